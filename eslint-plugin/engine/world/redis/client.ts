@@ -94,7 +94,12 @@ export class Clients {
       if (!callback && isPlain && answersAtOnce(this.kindOf(call.self))) return this.sendAtOnce(sending);
       return bring(sending, callback, call);
     }
-    batch.sendings.push(sending);
+    batch.sendings.push(() => {
+      const reply = sending();
+      // Go asks each command of a pipeline for its own reply afterwards.
+      call.scope.run.given.set(`${self.id}.reply@${call.site.range[0]}`, reply);
+      return reply;
+    });
     return self;
   }
 
