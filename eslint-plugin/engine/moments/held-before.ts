@@ -2,7 +2,7 @@
 import type { Observation } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import { comesFrom } from '../interpreter/values.js';
-import { isFunction, type Node } from '../syntax.js';
+import { isFunction, isWithin, type Node } from '../syntax.js';
 import { blameOf, placeOf, type Trace } from '../trace.js';
 import { recipeOf } from '../world/redis/keys.js';
 import type { Command, Hold } from '../world/redis/server.js';
@@ -89,7 +89,7 @@ export function heldBefore(found: Case): void {
   const harm = harmOf(found);
   const isWorking = worksAnyway(found) && !asksForHolder(found) && !asksForResult(found);
   const vain = releaseInVain(found);
-  if ((!isWorking && harm.length === 0 && !vain) || isDoubtful(found)) return;
+  if ((!isWorking && harm.length === 0 && !vain) || isJudgedElsewhere(found) || isDoubtful(found)) return;
   const raced = refusal.trace;
   if (isWorking) {
     const refused = raced.commands[taken.number];
@@ -174,6 +174,18 @@ function harmOf({ hold, refusal: { trace } }: Case): Act[] {
   const asking = trace.commands[hold.taken.number];
   return harmDone(trace, hold.taken.number, hold).filter(
     ({ command }) => entryOf(command) === entryOf(asking ?? command),
+  );
+}
+
+/** `if (isTaken(reply)) return`: somebody else's function is told of the refusal, and what it makes of that was guessed. */
+function isJudgedElsewhere({ alone, refusal: { trace, won, lost } }: Case): boolean {
+  const usual = new Set(won.map(({ id }) => id));
+  const told = lost.filter(({ kind, id }) => kind === 'call' && !usual.has(id));
+  return trace.run.choices.some(
+    ({ id, site }) =>
+      site?.type === 'IfStatement' &&
+      told.some((call) => isWithin(site.test, call.site)) &&
+      alone.run.choices.some((choice) => choice.id === id),
   );
 }
 
