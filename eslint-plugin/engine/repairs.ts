@@ -24,6 +24,8 @@ export interface Repaired {
   readonly program: Program;
   /** What was changed, as places of the text before. */
   readonly changed: readonly (readonly [start: number, end: number])[];
+  /** What it may bring to light, and leaves to people. */
+  readonly leaves?: readonly Defect[];
 }
 
 export interface Trial {
@@ -88,7 +90,9 @@ export function tryRepair(program: Program, verdict: Verdict, repaired: Repaired
       const { findings, locks } = judgedFor(finding);
       const after = countOf(findings);
       const added = (one: Finding): number => (after.get(idOf(one)) ?? 0) - (before.get(idOf(one)) ?? 0);
-      const isNoWorse = findings.every((one) => SAID_LATER.has(one.defect) || added(one) <= 0);
+      const isLeft = ({ defect }: Finding): boolean =>
+        SAID_LATER.has(defect) || !!repaired.leaves?.includes(defect);
+      const isNoWorse = findings.every((one) => isLeft(one) || added(one) <= 0);
       const isStill = findings.some(
         (one) => idOf(one) === idOf(finding) && one.site.range[0] === finding.site.range[0],
       );

@@ -89,12 +89,15 @@ function readerOf(sourceCode: SourceCode, settings: LockproofSettings, context: 
   const tester = lazy(() => {
     const parse = parser()?.parse;
     const again = traitsOf(context.sourceCode).language ? parseAll : reparse;
+    // Without the runtime, no suggestion knows how to stop the work when a renewal fails.
+    const leaves = traitsOf(context.sourceCode).language ? (['droppedRenewal'] as const) : [];
     return parse
       ? testerOf(
           sourceCode,
           () => locks().verdict,
           host,
           (edits) => again(sourceCode, edits, (text) => parse(text, context.filename)),
+          leaves,
         )
       : null;
   });

@@ -1,5 +1,5 @@
 /** Tests repairs: has the engine run the program as they would leave it. */
-import { tryRepair, type Host, type Trial, type Verdict } from 'lockproof-engine';
+import { tryRepair, type Finding, type Host, type Trial, type Verdict } from 'lockproof-engine';
 import type { Program, SourceCode } from '../types.js';
 import type { Edit } from './repair.js';
 
@@ -12,6 +12,7 @@ export function testerOf(
   verdict: () => Verdict,
   host: () => Host,
   reparse: (edits: readonly Edit[]) => Program | null,
+  leaves: readonly Finding['defect'][],
 ): Tester {
   const known = new Map<string, Trial | null>();
   return (edits) => {
@@ -20,7 +21,7 @@ export function testerOf(
     if (trial === undefined) {
       const program = reparse(edits);
       const changed = edits.map(({ range }) => range);
-      trial = program && tryRepair(source.ast, verdict(), { program, changed }, host());
+      trial = program && tryRepair(source.ast, verdict(), { program, changed, leaves }, host());
       known.set(id, trial);
     }
     return trial;
