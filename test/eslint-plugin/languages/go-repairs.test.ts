@@ -235,8 +235,8 @@ func (l *Locks) Unlock(ctx context.Context, key string) error {
   });
 });
 
-test('a heartbeat extends the lock only while it holds the token', () => {
-  const text = repaired(`${GO_REDIS}
+test('a heartbeat extends the lock only while it holds the token; stopping the work is left to people', () => {
+  const before = `${GO_REDIS}
 func job(ctx context.Context, rdb *redis.Client, id string) error {
 	key := "job:lock:" + id
 	if !rdb.SetNX(ctx, key, "1", time.Minute).Val() {
@@ -252,7 +252,13 @@ func job(ctx context.Context, rdb *redis.Client, id string) error {
 	ticker.Stop()
 	return rdb.Del(ctx, key).Err()
 }
-`);
+`;
+  const text = repairAll(
+    before,
+    (body) => lintGo(body).filter(({ messageId }) => messageId !== 'droppedRenewal'),
+    HEAD.length,
+  );
+  expect(lintGo(text)).toMatchObject([{ messageId: 'droppedRenewal' }]);
   expect(text).toContain('if err := extendLock(ctx, rdb, key, token, time.Minute); err != nil {');
 });
 

@@ -1,7 +1,9 @@
 /** Answers of Redis clients: go-redis hands on a command that is asked for its value and its error, others bring both at once. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { ANSWERS, CONVERTS, NIL } from './clients.js';
+import { radixCall } from './radix.js';
+import { behind, originOf } from './origins.js';
+import { ANSWERS, CONVERTS, NIL, type Question } from './clients.js';
 import { isOwnCall, methodOf, sending } from './commands.js';
 import { expression } from './expressions.js';
 import { type GoFile } from './file.js';
@@ -12,18 +14,22 @@ import { argumentsOf, field } from '../syntax.js';
 export interface Answer {
   readonly value: Node;
   /** Null for a bare call: what it brings depends on who asks. */
-  readonly asks: 'value' | 'error' | 'both' | null;
+  readonly asks: Question | null;
   readonly failsOnNil: boolean;
 }
 
 export function answerOf(node: Syntax, file: GoFile): Answer | null {
   const byLibrary = isOwnCall(node, file) ? null : libraryCall(node, file);
   if (byLibrary) return { value: byLibrary, asks: null, failsOnNil: true };
+  const byRadix = radixCall(node, file);
+  if (byRadix) return { value: byRadix, asks: 'value', failsOnNil: false };
   const own = sending(node, file);
   if (own) return { value: own.node, asks: null, failsOnNil: false };
   const converted = CONVERTS.test(field(node, 'function')?.text ?? '') ? argumentsOf(node)[0] : undefined;
   const inner = converted && answerOf(converted, file);
   if (inner) return { ...inner, failsOnNil: true };
+  // `redis.String(reply, err)`
+  if (converted) return { value: expression(converted, file), asks: 'both', failsOnNil: true };
   const method = methodOf(node, file);
   if (method?.args.length !== 0) return null;
   const asks = ANSWERS[method.name];
@@ -35,16 +41,38 @@ export function answerOf(node: Syntax, file: GoFile): Answer | null {
   const command = method.on.type === 'call_expression' ? file.commands.get(made) : undefined;
   // SETNX answers no, and all others nothing.
   if (command) return { value: expression(method.on, file), asks, failsOnNil: command !== 'BoolCmd' };
-  // `cmd := client.SetNX(…)`, and then `cmd.Val()`
-  const isKept = method.on.type === 'identifier' && /cmd|res|ret|reply|result/i.test(method.on.text);
-  return isKept ? { value: expression(method.on, file), asks, failsOnNil: false } : null;
+  return keptAnswer(method.on, asks, file);
 }
+
+/** `cmd := client.SetNX(…)`, and then `cmd.Val()` */
+function keptAnswer(name: Syntax, asks: Question, file: GoFile): Answer | null {
+  if (name.type !== 'identifier' || isErrorName(name.text)) return null;
+  const call = behind(name, file);
+  const sent = sending(call, file);
+  const isCalledSo = /cmd|res|ret|reply/i.test(name.text) || originOf(name, file)?.type.endsWith('Cmd');
+  if (!sent && !isCalledSo) return null;
+  const kept = expression(name, file);
+  const value = sent && isQueued(call, file) ? file.tree.read(name, kept, `reply@${call.startIndex}`) : kept;
+  return { value, asks, failsOnNil: sent?.failsOnNil ?? false };
+}
+
+/** A command in a pipeline has its answer once all are sent. */
+function isQueued(call: Syntax, file: GoFile): boolean {
+  const on = methodOf(call, file)?.on;
+  const origin = on && originOf(on, file);
+  return /Pipeline(?:r|\(\))$/.test(origin?.value?.text ?? origin?.type ?? '');
+}
+
+export const isErrorName = (name: string): boolean => /^err|err(?:or)?$/i.test(name);
 
 /** What a house's own client brings where one value is wanted, and that is an error: `err := cache.Del(key)`. */
 export function onlyError(node: Syntax, file: GoFile): Node | null {
   const answer = answerOf(node, file);
   if (answer?.asks !== null) return null;
-  return errorAlone(node, answer, file);
+  if (!/^setnx/i.test(methodOf(node, file)?.name ?? '')) return errorAlone(node, answer, file);
+  // It has no other way to tell of a refusal.
+  const [consequent, alternate] = [null, NIL].map((error) => file.tree.literal(node, error));
+  return file.tree.make(node, 'ConditionalExpression', { test: answer.value, consequent, alternate });
 }
 
 /** `client.SetNX(…).Err()` is nil, whoever has the key. */

@@ -17,6 +17,7 @@ export function call(node: Syntax, file: GoFile): Node {
   const built = builtCommand(node, file) ?? madeMutex(node, file) ?? transaction(node, file);
   if (built) return built;
   const answer = answerOf(node, file);
+  if (answer?.asks === 'nothing') return tree.not(node, answer.value);
   if (answer) return answer.asks === 'error' ? errorAlone(node, answer, file) : answer.value;
   const called = field(node, 'function') ?? node;
   const args = argumentsOf(node).filter((arg) => !isContext(arg, file));

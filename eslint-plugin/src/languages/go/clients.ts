@@ -1,9 +1,9 @@
 /**
- * How the Redis clients of Go spell commands: go-redis 8 and 9, redigo, rueidis, and the wrappers that houses write around them. Data,
- * not code.
+ * How the Redis clients of Go spell commands: go-redis 8 and 9, redigo, rueidis, valkey-go, go-zero, GoFrame, and the wrappers that
+ * houses write around them. Data, not code.
  */
 
-/** A word of the command; an argument, counted from 0 without the context; a length of time there; all arguments from there on. */
+/** A word of the command; an argument, counted from 0 without the context; a length of time or options there; all arguments from there on. */
 export type Part = string | number | { readonly ttl: number } | { readonly from: number };
 
 export interface Command {
@@ -23,7 +23,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   setnx: command('set', 0, 1, { ttl: 2 }, 'NX'),
   setnxex: command('set', 0, 1, { ttl: 2 }, 'NX'),
   setxx: command('set', 0, 1, { ttl: 2 }, 'XX'),
-  setargs: lookup('set', 0, 1, 2),
+  setargs: lookup('set', 0, 1, { ttl: 2 }),
   get: lookup('get', 0),
   getdel: lookup('getdel', 0),
   getset: lookup('getset', 0, 1),
@@ -39,6 +39,8 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   pttl: command('pttl', 0),
   incr: command('incr', 0),
   eval: lookup('eval', { from: 0 }),
+  scriptrun: lookup('eval', { from: 0 }),
+  scriptload: command('scriptLoad', 0),
   evalsha: lookup('eval', { from: 0 }),
 };
 
@@ -57,11 +59,16 @@ export const RUNS_SCRIPT: ReadonlySet<string> = new Set([
 ]);
 
 /** Methods and functions that make a script of its text. */
-export const MAKES_SCRIPT = /\.New(?:Lua)?Script(?:NoSha)?$/;
+export const MAKES_SCRIPT = /\.New(?:Lua|Eval)?Script(?:NoSha)?$/;
 
-/** What an answer is asked for. */
-export const ANSWERS: Readonly<Record<string, 'value' | 'error' | 'both'>> = {
+/** What an answer is asked for; `nothing` is whether there is none. */
+export type Question = 'value' | 'error' | 'both' | 'nothing';
+
+export const ANSWERS: Readonly<Record<string, Question>> = {
   Val: 'value',
+  String: 'value',
+  IsNil: 'nothing',
+  IsEmpty: 'nothing',
   Err: 'error',
   Error: 'error',
   NonRedisError: 'error',
@@ -83,7 +90,7 @@ export const ANSWERS: Readonly<Record<string, 'value' | 'error' | 'both'>> = {
 };
 
 /** redigo's functions around an answer and its error: `redis.String(conn.Do(…))`. */
-export const CONVERTS = /^redis(?:igo)?\.(?:String|Int|Int64|Uint64|Bool|Bytes|Float64|Values|Strings)$/;
+export const CONVERTS = /^\w*redi(?:s|go)\w*\.(?:String|Int|Int64|Uint64|Bool|Bytes|Float64|Values|Strings)$/;
 
 /** The text that stands for the error "there is nothing". */
 export const NIL = 'redis: nil';
@@ -101,3 +108,16 @@ export const BUILDER: Readonly<Record<string, string>> = {
   ExSeconds: 'EX',
   PxMilliseconds: 'PX',
 };
+
+/** The fields of go-redis's `SetArgs` and GoFrame's `SetOption` that tell when a key expires. */
+export const EXPIRIES: Readonly<Record<string, string>> = {
+  TTL: 'PX',
+  ExpireAt: 'PXAT',
+  EX: 'EX',
+  PX: 'PX',
+  EXAT: 'EXAT',
+  PXAT: 'PXAT',
+};
+
+/** Those that are a word of the command where they are true. */
+export const SWITCHES: ReadonlySet<string> = new Set(['NX', 'XX', 'Get', 'KeepTTL']);

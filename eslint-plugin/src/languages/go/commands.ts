@@ -1,14 +1,25 @@
 /** Calls of Redis clients, as the command that they send. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { BUILDER, COMMANDS, MAKES_SCRIPT, RAW, RUNS_SCRIPT, type Command, type Part } from './clients.js';
+import { behind, fieldsIn } from './origins.js';
+import {
+  BUILDER,
+  COMMANDS,
+  EXPIRIES,
+  SWITCHES,
+  MAKES_SCRIPT,
+  RAW,
+  RUNS_SCRIPT,
+  type Command,
+  type Part,
+} from './clients.js';
 import { signalOf } from './contexts.js';
 import { expression } from './expressions.js';
-import { isAnyContext, type GoFile } from './file.js';
+import { isAnyContext, itemsOf, type GoFile } from './file.js';
 import { isKnown } from './function.js';
 import { packageBehind } from './module.js';
-import { executed } from './transactions.js';
-import { argumentsOf, field, partsOf } from '../syntax.js';
+import { executed, queued } from './transactions.js';
+import { argumentsOf, field } from '../syntax.js';
 
 interface Method {
   readonly name: string;
@@ -68,12 +79,20 @@ function runScript(call: Syntax, { name, on, args }: Method, file: GoFile): Send
 }
 
 /** `conn.Do("SET", key, token, "NX")`, `client.Do(ctx, client.B().Set()…Build())` */
-function sendRaw(call: Syntax, { name, on, args }: Method, file: GoFile): Sending | null {
+function sendRaw(call: Syntax, method: Method, file: GoFile): Sending | null {
+  const { name } = method;
+  // `redis.DoContext(conn, ctx, "SET", …)`
+  const isTold = name === 'DoContext' && method.args.findIndex(isCommandName) === 1;
+  const [on = method.on, ...args] = isTold ? method.args : [method.on, ...method.args];
   const [first, second] = args;
-  const isWhole = first && (isCommandName(first) || first.text.includes('.Build()') || !second);
+  const isWhole =
+    first &&
+    (isCommandName(first) || first.text.includes('.Build()') || (!second && first.type !== 'func_literal'));
   if (!RAW.has(name) || !isWhole) return null;
   return {
-    node: file.tree.send(call, expression(on, file), 'customCommand', all(args, file)),
+    node:
+      queued(call, on, args, file) ??
+      file.tree.send(call, expression(on, file), 'customCommand', all(args, file)),
     failsOnNil: true,
   };
 }
@@ -83,16 +102,27 @@ function sendCommand(call: Syntax, { name, on, args: given }: Method, file: GoFi
   const args = withoutClient(given);
   const [script, ...rest] = args;
   if (!command || !script) return null;
+  if (command.name === 'set' && !isUnderstood(name, args, file))
+    return { node: file.tree.send(call, expression(on, file), 'store', all(args, file)), failsOnNil: false };
   const isScript = command.name === 'eval';
+  const sent = nameOf(command, args, on, call);
+  // A house has its own unit of time.
+  const parts = sent === 'setnx' ? [0, 1, 2] : command.parts;
   const words = isScript
     ? [expression(script, file), ...keysAndArguments(rest, file)]
-    : command.parts.flatMap((part) => wordsOf(part, args, file));
+    : parts.flatMap((part) => wordsOf(part, args, file));
   const ends = isScript || command.name === 'del' ? endOf(call, file) : [];
   return {
-    node: file.tree.send(call, senderIn(on, file), nameOf(command, args, on), [...words, ...ends]),
+    node: file.tree.send(call, senderIn(on, file), sent, [...words, ...ends]),
     // Few scripts answer nothing; where one does, somebody asks.
     failsOnNil: command.failsOnNil && (!isScript || file.asksForNil),
   };
+}
+
+/** Options that can't be seen may say NX. */
+function isUnderstood(name: string, [, , options, more]: readonly Syntax[], file: GoFile): boolean {
+  if (name === 'SetArgs') return !!options && behind(options, file).type === 'composite_literal';
+  return name !== 'Set' || !more;
 }
 
 /** `cache.SetNX(ctx, client, key, value, ttl)`: a function of the house is told which client to use. */
@@ -117,10 +147,12 @@ const endOf = (call: Syntax, file: GoFile): Node[] => {
 
 const all = (nodes: readonly Syntax[], file: GoFile): Node[] => nodes.map((node) => expression(node, file));
 
-/** SETNX without a time to live answers a number. */
-function nameOf({ name, parts }: Command, args: readonly Syntax[], on: Syntax): string {
+/** SETNX without a time to live answers a number, and that of a house may do so, too. */
+function nameOf({ name, parts }: Command, args: readonly Syntax[], on: Syntax, call: Syntax): string {
   if (name === 'delete' && /redis|rdb|cache|client|valkey/i.test(on.text)) return 'del';
-  return parts.at(-1) === 'NX' && args.length < 3 ? 'setnx' : name;
+  const holder = call.parent?.type === 'expression_list' ? call.parent.parent : null;
+  const isOfHouse = !!holder && itemsOf(field(holder, 'left')).length > 1;
+  return parts.at(-1) === 'NX' && (args.length < 3 || (isOfHouse && args[2]?.text !== '0')) ? 'setnx' : name;
 }
 
 const isCommandName = ({ type, text }: Syntax): boolean =>
@@ -140,7 +172,9 @@ function keysAndArguments(args: readonly Syntax[], file: GoFile): Node[] {
   const [keys, ...others] = args;
   const [first] = others;
   if (!keys) return [];
-  const isList = ({ type }: Syntax): boolean => type === 'composite_literal';
+  // GoFrame is told how many keys there are.
+  if (keys.type === 'int_literal') return all(args, file);
+  const isList = (node: Syntax): boolean => /^(?:\[\](?!byte)|append\()/.test(behind(node, file).text);
   const listOf = (at: Syntax): Node =>
     isList(at)
       ? expression(at, file)
@@ -156,8 +190,8 @@ function wordsOf(part: Part, args: readonly Syntax[], file: GoFile): Node[] {
   if (typeof part === 'object' && 'from' in part) return all(args.slice(part.from), file);
   const arg = args[typeof part === 'number' ? part : part.ttl];
   if (!arg) return [];
-  if (arg.type === 'composite_literal') return optionWords(arg, file);
   if (typeof part === 'number') return [expression(arg, file)];
+  if (behind(arg, file).type === 'composite_literal') return optionWords(arg, file);
   if (arg.text === '0') return [];
   if (arg.text.endsWith('KeepTTL')) return [tree.literal(arg, 'KEEPTTL')];
   // A plain number is a house's own seconds.
@@ -166,11 +200,16 @@ function wordsOf(part: Part, args: readonly Syntax[], file: GoFile): Node[] {
 
 /** `redis.SetArgs{Mode: "NX", TTL: ttl}` */
 function optionWords(options: Syntax, file: GoFile): Node[] {
-  return partsOf(field(options, 'body')).flatMap((option) => {
-    const [key, value] = partsOf(option).map((part) => partsOf(part)[0] ?? part);
-    if (!key || !value) return [];
-    if (key.text === 'Mode') return [expression(value, file)];
-    return key.text === 'TTL' ? [file.tree.literal(key, 'PX'), expression(value, file)] : [];
+  const { tree } = file;
+  const literal = behind(options, file);
+  return [...fieldsIn(literal)].flatMap(([name, value]) => {
+    const word = (text: string): Node => tree.literal(options, text);
+    const given =
+      literal === options ? expression(value, file) : tree.read(options, expression(options, file), name);
+    if (name === 'Mode') return [/nx/i.test(value.text) ? word('NX') : given];
+    if (SWITCHES.has(name)) return value.text === 'false' ? [] : [word(name)];
+    const unit = EXPIRIES[name];
+    return unit ? [word(unit), given] : [];
   });
 }
 

@@ -3,6 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { type GoFile } from './file.js';
 import { declares, outwards, valueGiven } from './scopes.js';
+import { signalled } from './values.js';
 import { argumentsOf, around, field } from '../syntax.js';
 
 const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|signal\.NotifyContext)$/;
@@ -26,7 +27,16 @@ export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; can
       tree.name(made, name),
       tree.object(made, [['aborted', tree.literal(made, false)]]),
     ),
-    cancel: tree.fn(made, 'FunctionExpression', null, [], tree.block(made, [tree.run(made, end)])),
+    cancel: tree.fn(
+      made,
+      'FunctionExpression',
+      null,
+      [],
+      tree.block(
+        made,
+        [end, signalled(made, name, tree.literal(made, true), tree)].map((step) => tree.run(made, step)),
+      ),
+    ),
   };
 }
 

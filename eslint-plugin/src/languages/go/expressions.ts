@@ -1,12 +1,14 @@
 /** Expressions of Go as those of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import { asksForNothing } from './radix.js';
+import { behind, originOf } from './origins.js';
 import { call } from './calls.js';
 import { IS_NIL, NIL } from './clients.js';
 import { functionOf } from './function.js';
 import { plainType, type GoFile } from './file.js';
 import { packageBehind } from './module.js';
-import { DURATIONS, made } from './values.js';
+import { DURATIONS, lastSent, made } from './values.js';
 import { field, partsOf } from '../syntax.js';
 
 export function expression(node: Syntax, file: GoFile): Node {
@@ -21,7 +23,9 @@ export function expression(node: Syntax, file: GoFile): Node {
     case 'package_identifier':
     case 'type_identifier':
     case 'blank_identifier':
-      return isError(node.text) ? tree.literal(node, node.text) : tree.name(node, node.text);
+      return isError(node.text) && !originOf(node, file)
+        ? tree.literal(node, node.text)
+        : tree.name(node, node.text);
     case 'nil':
       return tree.literal(node, null);
     case 'iota':
@@ -58,6 +62,7 @@ export function expression(node: Syntax, file: GoFile): Node {
     case 'func_literal':
       return functionOf(node, 'FunctionExpression', null, file);
     case 'composite_literal':
+      if (node.text === 'struct{}{}') return tree.literal(node, '{}');
       return literal(node, plainType(field(node, 'type')), field(node, 'body'), file);
     case 'call_expression':
       return call(node, file);
@@ -82,19 +87,31 @@ function unquoted(text: string): string {
   }
 }
 
-function unary(node: Syntax, operand: Node, { tree }: GoFile): Node {
+/** Asking for these channels is no work. */
+const ONLY_WAITS = /^<-\s*(?:[\w.]+\.Done\(\)|time\.After\()/;
+
+function unary(node: Syntax, operand: Node, file: GoFile): Node {
+  const { tree } = file;
   const operator = field(node, 'operator')?.text ?? '';
   if (operator === '!') return tree.not(node, operand);
   if (operator === '-')
     return tree.make(node, 'UnaryExpression', { operator, argument: operand, prefix: true });
+  if (operator !== '<-') return operand;
   // What comes out of a channel comes some time.
-  return operator === '<-' ? tree.wait(node, tree.call(node, tree.name(node, 'sleep'), [operand])) : operand;
+  const given = ONLY_WAITS.test(node.text) ? [] : [operand];
+  const waited = tree.wait(node, tree.call(node, tree.name(node, 'sleep'), given));
+  const channel = field(node, 'operand') ?? node;
+  if (!behind(channel, file).text.startsWith('make(')) return waited;
+  return tree.make(node, 'SequenceExpression', { expressions: [waited, lastSent(node, channel.text, tree)] });
 }
 
 function binary(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const [left, right] = [field(node, 'left'), field(node, 'right')];
   const operator = field(node, 'operator')?.text ?? '';
+  const both = [field(node, 'left'), field(node, 'right')];
+  // `nil != err`
+  const [left, right] =
+    /^(?:nil|true|false|"") *[=!]=/.test(node.text) && /^[=!]=$/.test(operator) ? both.reverse() : both;
   if (!left || !right) return tree.name(node, 'undefined');
   const isSame = operator === '==';
   if (!isSame && operator !== '!=')
@@ -103,6 +120,16 @@ function binary(node: Syntax, file: GoFile): Node {
   if (right.type === 'true' || right.type === 'false') {
     const value = expression(left, file);
     return isSame === (right.type === 'true') ? value : tree.not(node, value);
+  }
+  // Where Redis has nothing, Go has an empty text.
+  if (right.text === '""') {
+    const sides = { left: expression(left, file), operator: '??', right: expression(right, file) };
+    return tree.binary(
+      node,
+      tree.make(left, 'LogicalExpression', sides),
+      `${operator}=`,
+      expression(right, file),
+    );
   }
   const exactly = right.type === 'nil' ? '' : '=';
   return tree.binary(node, expression(left, file), operator + exactly, expression(right, file));
@@ -114,9 +141,10 @@ function selector(node: Syntax, file: GoFile): Node {
   const name = field(node, 'field')?.text ?? '';
   const ms = DURATIONS[text];
   if (ms !== undefined) return tree.literal(node, ms);
+  const on = field(node, 'operand');
+  if (on && asksForNothing(on, name, file)) return tree.not(node, expression(on, file));
   if (IS_NIL.test(text)) return tree.literal(node, NIL);
   if (isError(name)) return tree.literal(node, name);
-  const on = field(node, 'operand');
   if (on && packageBehind(on, name, file.packages)) return tree.name(node, text);
   return tree.read(node, on ? expression(on, file) : tree.name(node, 'undefined'), name);
 }

@@ -1,5 +1,6 @@
 /** What the whole of a Go file says about the names in it. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { originOf, originsIn, type Origins } from './origins.js';
 import type { Tree } from '../tree.js';
 import { MAKES_SCRIPT } from './clients.js';
 import { libraryIn } from './libraries.js';
@@ -15,9 +16,10 @@ export interface GoFile {
   readonly methods: ReadonlyMap<string, ReadonlySet<string>>;
   /** The types of parameters, receivers and fields, as they are written without pointers. */
   readonly typeOf: ReadonlyMap<string, string>;
+  readonly origins: Origins;
   /** The functions that bring a command, not yet its answer, with its type. */
   readonly commands: ReadonlyMap<string, string>;
-  /** Does it ask whether an error means "there is nothing"? */
+  /** Does it ask whether an error means "there is nothing", or have a script that may answer so? */
   readonly asksForNil: boolean;
   /** The names that hold scripts. */
   readonly scripts: ReadonlySet<string>;
@@ -79,8 +81,9 @@ export function surveyOf(root: Syntax, tree: Tree, others: Package, packages: Pa
     types,
     methods,
     typeOf,
+    origins: originsIn(root),
     commands: new Map([...others.commands, ...packageOf(new Map([['', root.text]])).commands]),
-    asksForNil: /\b(?:Nil|ErrNil|IsRedisNil)\b/.test(root.text),
+    asksForNil: /\b(?:Nil|ErrNil|IsRedisNil|IsValkeyNil|redis\.p?call)\b/.test(root.text),
     scripts: scriptsIn(root),
     library: libraryIn(root.text),
     others,
@@ -146,12 +149,19 @@ export function receiverOf(method: Syntax): { name: string | null; type: string 
   };
 }
 
-const CONTEXT = /(?:^|\.)_?\w*ctx$|(?:^|\.)context$|^context\.\w+\(.*\)$|\.Context\(\)$/is;
+/** go-zero's `svcCtx` holds clients. */
+const CONTEXT =
+  /(?:^|\.)(?!svc)\w*ctx$|^ctx\w+$|(?:^|\.)context$|^(?:context|gctx)\.\w+\(.*\)$|\.(?:user|get)?(?:context|ctx)\(\)$/is;
+
+/** gin's is handed to whoever asks for a plain one. */
+export const isContextType = (type: string): boolean => /^(?:context|gin)\.Context$|^g\.Ctx$/.test(type);
 
 /** A context says how long to wait, and no more: functions are told here without it. */
-export function isContext({ text }: Syntax, { typeOf }: GoFile): boolean {
-  const type = typeOf.get(text);
-  return type === undefined ? CONTEXT.test(text) : type === 'context.Context';
+export function isContext(node: Syntax, file: GoFile): boolean {
+  const origin = originOf(node, file);
+  if (origin?.value && CONTEXT.test(origin.value.text)) return true;
+  const type = origin ? origin.type : file.typeOf.get((field(node, 'field') ?? node).text);
+  return type ? isContextType(type) : CONTEXT.test(node.text);
 }
 
 /** That of a web framework is more, but says no more than that to a command. */

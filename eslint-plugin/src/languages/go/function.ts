@@ -3,19 +3,20 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
 import { isCommand } from './commands.js';
-import { isContext, receiverOf, resultsOf, type GoFile } from './file.js';
+import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';
 import { blockOf } from './statements.js';
 import { zero } from './values.js';
 import { field, partsOf } from '../syntax.js';
 
-/** A type of another package that has the methods of a client is one. */
+/** A type of another package that has the methods of a client is one, unless it has some for locks, too. */
 export const isKnown = (type: string, { types, others, packages }: GoFile): boolean => {
   const [owner = '', name = ''] = type.split('.');
   const methods = packages.get(owner)?.methods.get(name)?.keys() ?? [];
   return types.has(type) || others.names.has(type) || (packages.has(owner) && isHelper([...methods]));
 };
 
-const isHelper = (methods: readonly string[]): boolean => methods.length > 0 && !methods.some(isCommand);
+const isHelper = (methods: readonly string[]): boolean =>
+  methods.length > 0 && (!methods.some(isCommand) || methods.some((name) => name.includes('Lock')));
 
 export const annotation = (at: Span, type: string, { tree }: GoFile): Node =>
   tree.make(at, 'TSTypeAnnotation', {
@@ -34,7 +35,7 @@ export const parametersOf = (node: Syntax, file: GoFile, list = 'parameters'): N
   partsOf(field(node, list)).flatMap((declaration) =>
     declaration
       .childrenForFieldName('name')
-      .filter((param) => !isContext(param, file))
+      .filter(() => !isContextType(plainType(field(declaration, 'type'))))
       .map((param) =>
         declaration.type === 'variadic_parameter_declaration'
           ? file.tree.make(param, 'RestElement', { argument: file.tree.name(param, param.text) })

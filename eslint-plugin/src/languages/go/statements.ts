@@ -1,40 +1,40 @@
 /** Statements of Go as those of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { placeIn, type Tree } from '../tree.js';
-import { answerOf, errorOf, onlyError } from './answers.js';
+import { choice } from './choices.js';
+import { endHeard, intoResults, jumpTo, sequence, withLabel } from './order.js';
+import { placeIn } from '../tree.js';
+import { answerOf, errorOf, isErrorName, onlyError } from './answers.js';
 import { makesContext, openContext } from './contexts.js';
 import { expression } from './expressions.js';
-import { type GoFile, itemsOf, statementsIn } from './file.js';
-import { zero } from './values.js';
-import { field, jumpOf, labelled, partsOf } from '../syntax.js';
+import { type GoFile, isContext, itemsOf, statementsIn } from './file.js';
+import { atFirst, signalled } from './values.js';
+import { argumentsOf, field, jumpOf, partsOf } from '../syntax.js';
 
 /** @param before goes first */
 export const blockOf = (node: Syntax, file: GoFile, before: readonly Node[] = []): Node =>
   file.tree.block(node, [...before, ...sequence(statementsIn(node), file)]);
 
-/** What is deferred runs on every way out. */
-function sequence(nodes: readonly Syntax[], file: GoFile): Node[] {
+/** The process, or the goroutine, ends here. */
+const ENDS = /^(?:panic|os\.Exit|runtime\.Goexit|.*(?:log|zap).*\.(?:Fatal|Panic)\w*)$/i;
+
+/** It ends here unless what they are given is true, or is no error. */
+const ASSERTS = /(?:^|\.)(?:assert(?:True|Error|Nil)?|errIsNil|(?:check|panicIf|panicOn)Err(?:or)?)$/i;
+
+function called(node: Syntax, call: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const at = nodes.findIndex(({ type }) => type === 'defer_statement');
-  const deferred = nodes[at];
-  if (!deferred) return nodes.flatMap((node) => statement(node, file));
-  const rest = nodes.slice(at + 1);
-  const [call] = partsOf(deferred);
-  return [
-    ...nodes.slice(0, at).flatMap((node) => statement(node, file)),
-    tree.make(deferred, 'TryStatement', {
-      block: tree.block(rest[0] ?? deferred, sequence(rest, file)),
-      handler: null,
-      finalizer: tree.block(deferred, call ? [tree.run(call, expression(call, file))] : []),
-    }),
-  ];
+  const path = field(call, 'function')?.text ?? '';
+  const end = (): Node => tree.make(node, 'ThrowStatement', { argument: tree.literal(node, call.text) });
+  if (ENDS.test(path)) return end();
+  const claim = ASSERTS.test(path) ? argumentsOf(call).find((arg) => !isContext(arg, file)) : undefined;
+  if (!claim) return tree.run(node, expression(call, file));
+  const value = expression(claim, file);
+  const isError =
+    /(?:err(?:or)?|nil)$/i.test(path) || (claim.type === 'identifier' && isErrorName(claim.text));
+  return tree.when(node, isError ? value : tree.not(claim, value), end(), null);
 }
 
-/** The process, or the goroutine, ends here. */
-const ENDS = /^(?:panic|os\.Exit|log\.(?:Fatal|Panic)\w*|\w*log\w*\.Fatal\w*)$/i;
-
-function statement(node: Syntax, file: GoFile): Node[] {
+export function statement(node: Syntax, file: GoFile): Node[] {
   const { tree } = file;
   const [first] = partsOf(node);
   switch (node.type) {
@@ -53,20 +53,21 @@ function statement(node: Syntax, file: GoFile): Node[] {
       return [tree.run(node, tree.make(node, 'UpdateExpression', { operator, argument, prefix: false }))];
     }
     case 'expression_statement':
-      if (!first) return [];
-      return ENDS.test(field(first, 'function')?.text ?? '')
-        ? [tree.make(node, 'ThrowStatement', { argument: tree.literal(node, first.text) })]
-        : [tree.run(node, expression(first, file))];
+      return first ? [called(node, first, file)] : [];
     case 'receive_statement': {
       const [left, right] = [itemsOf(field(node, 'left')), itemsOf(field(node, 'right'))];
       return left.length > 0
         ? bind(node, left, right, file, declaring(file))
         : right.map((value) => tree.run(value, expression(value, file)));
     }
+    case 'send_statement': {
+      const value = expression(field(node, 'value') ?? node, file);
+      return [tree.run(node, signalled(node, first?.text ?? '', value, tree))];
+    }
     case 'go_statement':
       return first ? [tree.run(node, unawaited(expression(first, file)))] : [];
     case 'return_statement':
-      return [returned(node, file)];
+      return [...endHeard(node, file), returned(node, file)];
     case 'if_statement':
       return [conditional(node, file)];
     case 'for_statement':
@@ -78,7 +79,9 @@ function statement(node: Syntax, file: GoFile): Node[] {
     case 'block':
       return [blockOf(node, file)];
     case 'labeled_statement':
-      return labelled(node, tree, (part) => statement(part, file));
+      return withLabel(node, file);
+    case 'goto_statement':
+      return [jumpTo(node, file)];
     case 'break_statement':
     case 'continue_statement':
       return [jumpOf(node, tree)];
@@ -114,14 +117,15 @@ function bind(
   const { tree } = file;
   const [first, second] = targets;
   const [value] = values;
-  const target = (each: Syntax): Node => placeIn(expression(each, file));
+  const target = (each: Syntax): Node =>
+    each.type === 'identifier' ? tree.name(each, each.text) : placeIn(expression(each, file));
   const pattern = (): Node =>
     tree.make(at, 'ArrayPattern', {
       elements: targets.map((each) => (each.text === '_' ? null : target(each))),
     });
   if (!first || !value) return targets.map((each) => put(at, target(each), null));
   if (!second) {
-    const error = /err(?:or)?$/i.test(first.text) ? onlyError(value, file) : null;
+    const error = isErrorName(first.text) ? onlyError(value, file) : null;
     return [put(at, target(first), error ?? expression(value, file))];
   }
   if (values.length > 1)
@@ -141,7 +145,10 @@ function bind(
   }
   const answer = answerOf(value, file);
   // `text, ok := value.(string)`, `value, ok := table[key]`
-  const asks = value.type === 'index_expression' || value.type === 'type_assertion_expression';
+  const asks =
+    value.type === 'index_expression' ||
+    value.type === 'type_assertion_expression' ||
+    value.text.startsWith('<-');
   if (answer || asks) {
     // Where the value has no name here, what comes with it still depends on it.
     const name = first.text === '_' ? `value@${value.startIndex}` : null;
@@ -158,7 +165,7 @@ function bind(
 }
 
 /** @param unset what a variable holds that is given nothing */
-export function declared(node: Syntax, file: GoFile, unset = zero): Node[] {
+export function declared(node: Syntax, file: GoFile, unset = atFirst): Node[] {
   const specs = node.descendantsOfType(['var_spec', 'const_spec']).filter((spec) => isDirect(spec, node));
   return specs.flatMap((spec) =>
     bind(spec, spec.childrenForFieldName('name'), itemsOf(field(spec, 'value')), file, (at, target, value) =>
@@ -188,13 +195,20 @@ function returned(node: Syntax, file: GoFile): Node {
   const [value] = values;
   const bring = (all: readonly Node[]): Node =>
     tree.make(node, 'ReturnStatement', {
-      argument: all.length > 1 ? tree.list(node, all) : (all[0] ?? null),
+      argument: intoResults(node, all.length > 1 ? tree.list(node, all) : (all[0] ?? null), file),
     });
   if (!value) return bring(results.flatMap(({ name }) => (name === null ? [] : [tree.name(node, name)])));
   if (values.length > 1) return bring(values.map((each) => expression(each, file)));
   // `return client.SetNX(…).Result()` brings two values.
-  if (results.length > 1 && answerOf(value, file))
-    return bring([expression(value, file), tree.literal(node, null)]);
+  const answer = results.length > 1 ? answerOf(value, file) : null;
+  if (answer?.failsOnNil) {
+    const kept = (): Node => tree.name(value, `value@${value.startIndex}`);
+    return tree.block(node, [
+      tree.declare(value, kept(), answer.value),
+      bring([kept(), errorOf(value, answer, kept(), file)]),
+    ]);
+  }
+  if (answer) return bring([answer.value, tree.literal(node, null)]);
   return bring([(results[0]?.type === 'error' ? onlyError(value, file) : null) ?? expression(value, file)]);
 }
 
@@ -213,9 +227,13 @@ function conditional(node: Syntax, file: GoFile): Node {
   return initializer ? tree.block(node, [...statement(initializer, file), found]) : found;
 }
 
+/** `for range ticker.C { … break }`: nothing else ends it. */
+const isRetry = ({ text }: Syntax): boolean =>
+  /^for range (?:\S+\.C|time\.Tick\(.*\)) \{[^]*\bbreak\b/.test(text);
+
 function loop(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const [clause] = partsOf(node).filter(({ type }) => type !== 'block');
+  const [clause] = isRetry(node) ? [] : partsOf(node).filter(({ type }) => type !== 'block');
   const block = field(node, 'body') ?? node;
   const run = (name: string): Node[] => {
     const part = clause && field(clause, name);
@@ -233,7 +251,7 @@ function loop(node: Syntax, file: GoFile): Node {
       file,
       counts ? [tree.run(index, tree.make(index, 'UpdateExpression', next))] : [],
     );
-    const right = expression(field(clause, 'right') ?? clause, file);
+    const right = rangeOf(field(clause, 'right') ?? clause, file);
     const made = tree.make(node, 'ForOfStatement', { left, right, body, await: false });
     return counts ? tree.block(node, [tree.declare(index, count(), tree.literal(index, -1)), made]) : made;
   }
@@ -253,47 +271,13 @@ function loop(node: Syntax, file: GoFile): Node {
   return tree.block(node, [...run('initializer'), made]);
 }
 
-/** Something from outside, which may come in any round of a loop. */
-const happens = (at: Syntax, tree: Tree): Node =>
-  tree.binary(
-    at,
-    tree.call(at, tree.member(at, tree.name(at, 'Math'), 'random'), []),
-    '>',
-    tree.literal(at, 0.5),
-  );
-
-/** `switch` and `select`: one condition after the other, within something that `break` ends. */
-function choice(node: Syntax, file: GoFile): Node {
+/** `range 3` goes through some numbers, and `range nil` through nothing. */
+function rangeOf(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const subject = field(node, 'value');
-  const initializer = field(node, 'initializer');
-  const cases = partsOf(node).filter(({ type }) => type.endsWith('_case'));
-  const bodyOf = (each: Syntax): Node => {
-    const body = partsOf(each)
-      .filter(({ type }) => type === 'statement_list')
-      .flatMap(partsOf);
-    const received = field(each, 'communication');
-    return tree.block(each, [...(received ? statement(received, file) : []), ...sequence(body, file)]);
-  };
-  const testOf = (each: Syntax): Node => {
-    const values = itemsOf(field(each, 'value')).map((value) =>
-      subject && node.type === 'expression_switch_statement'
-        ? tree.binary(value, expression(subject, file), '===', expression(value, file))
-        : expression(value, file),
-    );
-    const [first, ...others] = values;
-    if (each.type === 'communication_case') return happens(each, tree);
-    if (!first) return tree.name(each, `case@${each.startIndex}`);
-    return others.reduce((left, right) => tree.binary(each, left, '||', right), first);
-  };
-  const last = cases.find(({ type }) => type === 'default_case');
-  const chain = cases
-    .filter((each) => each !== last)
-    .reduceRight<Node | null>(
-      (rest, each) => tree.when(node, testOf(each), bodyOf(each), rest),
-      last ? bodyOf(last) : null,
-    );
-  const only = tree.make(node, 'SwitchCase', { test: null, consequent: chain ? [chain] : [] });
-  const made = tree.make(node, 'SwitchStatement', { discriminant: tree.literal(node, 0), cases: [only] });
-  return initializer ? tree.block(node, [...statement(initializer, file), made]) : made;
+  if (/^\d+$|(?:tries|attempts|count|times)$/i.test(node.text)) return tree.name(node, `up to ${node.text}`);
+  return tree.make(node, 'LogicalExpression', {
+    left: expression(node, file),
+    operator: '??',
+    right: tree.list(node, []),
+  });
 }

@@ -1,6 +1,7 @@
-/** Transactions of go-redis: WATCH, MULTI and EXEC, each in the words of the tree. */
+/** Transactions of go-redis and redigo: WATCH, MULTI and EXEC, each in the words of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import { around } from '../syntax.js';
 import { methodOf, type Sending } from './commands.js';
 import { expression } from './expressions.js';
 import { type GoFile } from './file.js';
@@ -58,4 +59,27 @@ export function executed(call: Syntax, file: GoFile): Sending | null {
     tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
   ]);
   return { node, failsOnNil: true };
+}
+
+/** redigo's commands from `conn.Send("MULTI")` to `conn.Do("EXEC")`, and the WATCH before them; null for all others. */
+export function queued(call: Syntax, on: Syntax, args: readonly Syntax[], file: GoFile): Node | null {
+  const { tree } = file;
+  const word = args[0]?.text.toUpperCase();
+  const queue = tree.name(call, `queue of ${on.text}`);
+  const send = (to: Node): Node =>
+    tree.send(
+      call,
+      to,
+      'customCommand',
+      args.map((arg) => expression(arg, file)),
+    );
+  const made = (by: string): Node => tree.send(call, expression(on, file), by, []);
+  // A connection from a pool is nobody else's.
+  if (word === '"WATCH"') return send(made('duplicate'));
+  if (word === '"MULTI"')
+    return tree.make(call, 'AssignmentExpression', { operator: '=', left: queue, right: made('multi') });
+  if (word === '"EXEC"') return tree.send(call, queue, 'exec', []);
+  const fn = around(call, ['function_declaration', 'method_declaration']);
+  const before = fn?.text.slice(0, call.startIndex - fn.startIndex).toUpperCase() ?? '';
+  return before.lastIndexOf('"MULTI"') > before.lastIndexOf('"EXEC"') ? send(queue) : null;
 }

@@ -55,13 +55,18 @@ export function classOf(type: string, methods: readonly Syntax[], root: Syntax, 
   });
 }
 
+/** A function that takes the lock, too, is more than a constructor: its callers hear of a refusal. */
+const TAKES = /\.(?:try)?(?:lock|acquire|obtain|setnx)\(/i;
+
 /** `func NewLock(client *redis.Client, key string) *Lock`, `func (c *Client) NewLock(key string) *Lock` */
 function makerOf(type: string, root: Syntax): Syntax | undefined {
   const makers = partsOf(root).filter(
     (node) =>
       (node.type === 'function_declaration' || receiverOf(node).name !== null) &&
       /^new/i.test(field(node, 'name')?.text ?? '') &&
-      resultsOf(node)[0]?.type.replace('*', '') === type,
+      !TAKES.test(node.text) &&
+      // It may bring it as an interface.
+      (resultsOf(node)[0]?.type.replace('*', '') === type || node.text.includes(`return &${type}{`)),
   );
   // `NewDefaultLock(key)` calls the one that makes it.
   return makers.find(({ text }) => text.includes(`${type}{`)) ?? makers[0];
