@@ -15,7 +15,8 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export type Tree = ReturnType<typeof treeOf>;
 
-export function treeOf(text: string) {
+/** @param only the place of all nodes, for code that is written in one place and meant in another */
+export function treeOf(text: string, only?: Span) {
   const lines = [
     0,
     ...[...text.matchAll(/\r\n|[\r\n\u2028\u2029]/g)].map((end) => end.index + end[0].length),
@@ -32,7 +33,7 @@ export function treeOf(text: string) {
 
   /** @param at a part that may stand elsewhere, such as what is deferred, makes the node as long as it has to be */
   const make = (at: Span, type: string, fields: Fields = {}): Node => {
-    let { startIndex: start, endIndex: end } = at;
+    let { startIndex: start, endIndex: end } = only ?? at;
     // Most of what reading costs happens here: nothing is made but the node.
     const hold = (part: unknown): void => {
       const range = (part as Partial<Node> | null | undefined)?.range;
@@ -49,6 +50,8 @@ export function treeOf(text: string) {
   };
 
   const name = (at: Span, text: string): Node => make(at, 'Identifier', { name: text });
+  /** What the reader does not understand. It is named so that the engine takes it for any value, and not for the id of an order. */
+  const unread = (at: Span): Node => name(at, `value@${at.startIndex}-${at.endIndex}`);
   const literal = (at: Span, value: string | number | boolean | null): Node =>
     make(at, 'Literal', { value, raw: JSON.stringify(value) });
   const member = (at: Span, object: Node, property: string | Node): Node =>
@@ -120,8 +123,10 @@ export function treeOf(text: string) {
   };
 
   return {
+    text,
     make,
     name,
+    unread,
     literal,
     member,
     read,
