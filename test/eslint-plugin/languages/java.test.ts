@@ -400,3 +400,107 @@ test('random bytes are a token', () => {
   );
   expect(found(code)).toEqual(['redis.delete: no-blind-release']);
 });
+
+const ASK = 'redis.opsForValue().setIfAbsent(key, token, 8, TimeUnit.SECONDS)';
+const BLIND = ['no-blind-release'];
+const rulesOf = (...args: Parameters<typeof found>): string[] =>
+  found(...args).map((each) => each.replace(/^.*: /, ''));
+
+test.each([
+  `Assert.isTrue(${ASK}, "busy");`,
+  `Errors.throwIf(!${ASK}, BUSY);`,
+  `if (!${ASK}) Asserts.fail("busy");`,
+  `if (!Optional.ofNullable(${ASK}).orElse(false)) return;`,
+  `if (!Objects.equals(${ASK}, Boolean.TRUE)) return;`,
+  `if (!TRUE.equals(${ASK})) return;`,
+  `Boolean ok = ${ASK}; if (Objects.nonNull(ok) && !ok) return;`,
+  'Boolean ok = redisHelper.setNx(key, token, 8); if (ok != null && !ok) return;',
+  `AtomicBoolean ok = new AtomicBoolean(); ok.set(${ASK}); if (!ok.get()) return;`,
+  'if (!redisHelper.setNx(key, 30)) return;',
+  'SetParams how = new SetParams(); how.nx(); how.ex(8); if (jedis.set(key, token, how) == null) return;',
+  'Jedis one = pool.getResource(); var how = setParams().nx().ex(8); if (one.set(key, token, how) == null) return;',
+  'var bound = redis.boundValueOps(key); if (!bound.setIfAbsent(token, 8, SECONDS)) return;',
+  'RBucket<String> bucket = redisson.getBucket(key); if (!bucket.trySet(token, 8, SECONDS)) return;',
+  `StringBuilder text = new StringBuilder(); text.append(token); token = text.toString(); ${TAKEN}`,
+  'List<Object> all = redis.executePipelined(c -> c.set(texts.serialize(key), token, Expiration.milliseconds(800), SetOption.ifAbsent())); if (all.size() < 1 || !all.get(0)) return;',
+])('well taken: %s', (take) => {
+  expect(rulesOf(lockedBy(take))).toEqual(BLIND);
+});
+
+test.each([
+  ['RedisTemplate other = templates.first(); other.delete(key);', 'no-blind-release'],
+  ['redisHelper.deleteObject(key);', 'no-blind-release'],
+  ['if (UUID.fromString(redis.opsForValue().get(key)).equals(token)) redis.delete(key);', 'no-get-then-del'],
+  [
+    'Map<String, String> own = tokens(); if (own.get(key).equals(redis.opsForValue().get(key))) redis.delete(key);',
+    'no-get-then-del',
+  ],
+  [
+    'List<String> keys = new ArrayList<>(); keys.add(key); redis.execute(UNLOCK, keys, token);',
+    'no-unchecked-release',
+  ],
+  ['redis.execute(c -> c.eval(UNLOCK, ReturnType.BOOLEAN, 1, key, token));', 'no-unchecked-release'],
+])('badly given back: %s', (release, rule) => {
+  expect(rulesOf(lockedBy(TAKEN, release))).toEqual([rule]);
+});
+
+test.each([
+  'Object reply = redis.execute(UNLOCK, List.of(key), token); if (reply instanceof Long count && count == 0) log.warn("lost");',
+  'redis.watch(key); if (token.equals(redis.opsForValue().get(key))) { redis.multi(); redis.delete(key); if (redis.exec() == null) log.warn("lost"); }',
+  'redis.opsForHash().delete(key, token);',
+])('no blind release: %s', (release) => {
+  expect(found(lockedBy(TAKEN, release))).toEqual([]);
+});
+
+test.each([
+  'ReactiveRedisTemplate later = template(); later.opsForValue().setIfAbsent(key, token, ttl).subscribe(ok -> go(ok));',
+  `List<Try> tries = ids.stream().map(each -> { boolean ok = ${ASK}; return new Try(each, ok); }).toList();`,
+])("can't tell: %s", (take) => {
+  expect(found(lockedBy(take))).toEqual([]);
+});
+
+test.each([
+  ['RedisUtil', 'RedisUtil.setNx(key, 8, token)'],
+  ['RedisUtil', 'RedisUtil.setNx(key, token)'],
+  ['RedisStoreImpl', 'store.setNx(key, 8, token)'],
+])('the code of %s says what %s does', (name, take) => {
+  const kind = name === 'RedisUtil' ? 'static' : '';
+  const beside = {
+    'order/RedisStore.java':
+      'interface RedisStore { boolean setNx(String key, long seconds, String value); }',
+    [`order/${name}.java`]: `class ${name} {
+      ${kind} StringRedisTemplate redis;
+      ${kind} boolean setNx(String key, String value) { return setNx(key, 30, value); }
+      ${kind} boolean setNx(String key, long seconds, String value) {
+        return redis.opsForValue().setIfAbsent(key, value, seconds, SECONDS);
+      }
+    }`,
+  };
+  const text = lockedBy(`if (!${take}) return;`).replace('JedisPool pool', 'RedisStore store');
+  expect(rulesOf(text, { beside })).toEqual(BLIND);
+});
+
+test('a key from an enum whose getter Lombok writes', () => {
+  const text = lockedBy(TAKEN).replaceAll('(key', '(Keys.LOCK.getPrefix() + id');
+  expect(rulesOf(`${text} @Getter enum Keys { LOCK("lock:"); final String prefix; }`)).toEqual(BLIND);
+});
+
+test('a template that is inherited, and a command that is abstract', () => {
+  expect(rulesOf(lockedBy(TAKEN).replaceAll('redis.', 'template.'))).toEqual(BLIND);
+  expect(
+    rulesOf(lockedBy(TAKEN, 'del(key);').replace('public void', 'abstract void del(String key); void')),
+  ).toEqual(BLIND);
+});
+
+test('the write lock of Redisson, and who holds it', () => {
+  const paid = (asks: string): string =>
+    service(
+      `void pay(String id) {
+    RLock lock = redisson.getReadWriteLock(id).writeLock();
+    try { if (lock.tryLock()) charge(id); } finally { if (${asks}) lock.unlock(); }
+  }`,
+      'import org.redisson.api.RLock;',
+    );
+  expect(rulesOf(paid('lock.isLocked()'))).toEqual(['no-release-without-acquire']);
+  expect(rulesOf(paid('lock.getHoldCount() > 0'))).toEqual([]);
+});

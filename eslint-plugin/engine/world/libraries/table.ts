@@ -209,7 +209,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     releases: ['unlock'],
     extends: [],
     forces: ['forceUnlock'],
-    asks: { isHeldByCurrentThread: 'own', isLocked: 'any' },
+    asks: { isHeldByCurrentThread: 'own', isHeldByThread: 'own', getHoldCount: 'own', isLocked: 'any' },
     isOfThread: true,
     lost: 'throws',
   },

@@ -5,7 +5,7 @@ import { placeIn } from '../tree.js';
 import { MAKES_SCRIPT } from './clients.js';
 import { optionWords, sending } from './commands.js';
 import { expression } from './expressions.js';
-import { nameOfCalled, type JavaFile } from './file.js';
+import { isOfProject, nameOfCalled, type JavaFile } from './file.js';
 import { libraryCall } from './locks.js';
 import { knownCall, takesNoTime } from './known-methods.js';
 import { argumentsOf, field } from '../syntax.js';
@@ -31,7 +31,9 @@ export function call(node: Syntax, file: JavaFile): Node {
     callee,
     args.map((arg) => expression(arg, file)),
   );
-  return takesNoTime(path) ? made : tree.wait(node, made);
+  // What can be read waits for its answer, whatever it is called: `RedisUtil.setNx(…)`, `locks.getLock(…)`.
+  const isAtOnce = takesNoTime(path) && !isOwn(node, file) && !(on && isOfProject(on, name, file));
+  return isAtOnce ? made : tree.wait(node, made);
 }
 
 /** Does a class of this file have the method that is called? */

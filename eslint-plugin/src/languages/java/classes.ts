@@ -6,6 +6,7 @@ import { expression } from './expressions.js';
 import {
   declaratorsOf,
   FIELDS,
+  hasCode,
   isStatic,
   localsOf,
   membersOf,
@@ -14,8 +15,8 @@ import {
   type JavaClass,
   type JavaFile,
 } from './file.js';
-import { blockOf } from './statements.js';
-import { field, partsOf } from '../syntax.js';
+import { blockOf, statementsOf } from './statements.js';
+import { argumentsOf, field, partsOf } from '../syntax.js';
 
 export function classOf(owner: JavaClass, whole: JavaFile): Node {
   const { tree } = whole;
@@ -32,11 +33,12 @@ export function classOf(owner: JavaClass, whole: JavaFile): Node {
         tree.make(member, 'StaticBlock', { body: partsOf(member).map((block) => blockOf(block, inside)) }),
       ];
     }
-    return member.type === 'method_declaration' && field(member, 'body') ? [methodOf(member, file)] : [];
+    return hasCode(member) ? [methodOf(member, file)] : [];
   });
   return tree.make(owner.at, 'ClassDeclaration', {
     id: tree.name(field(owner.at, 'name') ?? owner.at, owner.name),
-    superClass: isKnown(above, file) ? tree.name(owner.at, above) : null,
+    // A class has more than its text shows: what Lombok writes, what it inherits, the values of an enum.
+    superClass: tree.name(owner.at, isKnown(above, file) ? above : `class ${owner.name}`),
     body: tree.make(owner.at, 'ClassBody', {
       body: [...(maker ? [constructorOf(maker, file)] : []), ...body],
     }),
@@ -54,13 +56,14 @@ function typed(at: Syntax, type: string, file: JavaFile): object {
   return { typeAnnotation: tree.make(at, 'TSTypeAnnotation', { typeAnnotation: reference }) };
 }
 
-/** What has no value here, and no class in the project, is filled in by others: nothing is known of it. */
+/** What gets no value in this file is filled in by others: only its type is known. */
 function fieldsOf(member: Syntax, file: JavaFile): Node[] {
   const { tree } = file;
   const type = plainType(field(member, 'type'));
   return declaratorsOf(member).flatMap((each) => {
     const [name, value] = [field(each, 'name') ?? each, field(each, 'value')];
-    if (!value && !isKnown(type, file)) return [];
+    const hidesMethod = file.owner?.methods.has(name.text) ?? false;
+    if (!value && !isKnown(type, file) && (isStatic(member) || hidesMethod)) return [];
     return [
       tree.make(each, 'PropertyDefinition', {
         key: tree.name(name, name.text),
@@ -94,24 +97,55 @@ function methodOf(method: Syntax, whole: JavaFile): Node {
   const file = { ...whole, locals: localsOf(method) };
   const name = field(method, 'name') ?? method;
   const params = parametersOf(method, file);
+  const body = field(method, 'body') ?? method;
   const value = tree.fn(
     method,
     'FunctionExpression',
     null,
     params,
-    file.isTest(method) ? tree.block(method, []) : blockOf(field(method, 'body') ?? method, file),
+    tree.block(
+      body,
+      file.isTest(method) ? [] : [...toOverloads(method, body, file), ...statementsOf(body, file)],
+    ),
   );
   const key = tree.name(name, nameOfMethod(method, owner));
   return memberOf(method, key, 'method', value, { static: isStatic(method) }, file);
 }
 
+/** Other files call all methods of one name by that name: the one that keeps it passes on the calls with fewer arguments. */
+function toOverloads(method: Syntax, { startIndex }: Syntax, file: JavaFile): Node[] {
+  const { tree, owner } = file;
+  const name = nameOfMethod(method, owner);
+  const at = { startIndex, endIndex: startIndex };
+  const most = partsOf(field(method, 'parameters')).length;
+  const given = (): Node => tree.name(at, 'arguments');
+  return (owner?.methods.get(name)?.overloads ?? []).flatMap(({ length }, index) => {
+    // Callers that can't be seen hand in nothing, too.
+    if (length === 0 || length === most) return [];
+    const fits = tree.binary(at, tree.member(at, given(), 'length'), '===', tree.literal(at, length));
+    const all = tree.make(at, 'SpreadElement', { argument: given() });
+    const argument = tree.send(at, tree.make(at, 'ThisExpression'), `${name}$${index}`, [all]);
+    return [tree.when(at, fits, tree.make(at, 'ReturnStatement', { argument }), null)];
+  });
+}
+
+/** `super(client)`, which Java calls by itself where it is left out. */
+function callAbove(body: Syntax, file: JavaFile): Node {
+  const { tree } = file;
+  const at = { startIndex: body.startIndex, endIndex: body.startIndex };
+  const written = partsOf(body).filter((each) => field(each, 'constructor')?.type === 'super');
+  const args = written.flatMap(argumentsOf).map((arg) => expression(arg, file));
+  return tree.run(at, tree.call(at, tree.make(at, 'Super'), args));
+}
+
 function constructorOf(maker: Syntax, whole: JavaFile): Node {
   const { tree } = whole;
   const file = { ...whole, locals: localsOf(maker) };
+  const body = field(maker, 'body') ?? maker;
   const value = tree.make(maker, 'FunctionExpression', {
     id: null,
     params: parametersOf(maker, file),
-    body: blockOf(field(maker, 'body') ?? maker, file),
+    body: tree.block(body, [callAbove(body, file), ...statementsOf(body, file)]),
     async: false,
     generator: false,
   });

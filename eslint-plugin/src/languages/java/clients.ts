@@ -15,6 +15,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     set: command('set', 0, 1, { ttl: 2 }),
     setifabsent: command('set', 0, 1, { ttl: 2 }, 'NX'),
+    tryset: command('set', 0, 1, { ttl: 2 }, 'NX'),
     setnx: command('set', 0, 1, { ttl: 2 }, 'NX'),
     setifpresent: command('set', 0, 1, { ttl: 2 }, 'XX'),
     setex: command('setex', 0, 1, 2),
@@ -30,6 +31,8 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     unlink: command('unlink', 0),
     // Much else has one, so that the name of what has it is looked at, too.
     delete: command('delete', 0),
+    remove: command('delete', 0),
+    deleteobject: command('delete', 0),
     expire: command('expire', 0, { ttl: 1 }),
     pexpire: command('pexpire', 0, 1),
     persist: command('persist', 0),
@@ -61,7 +64,25 @@ export const LEADS_TO_COMMANDS: ReadonlySet<string> = new Set([
 ]);
 
 /** They do the same for one key, which its methods are not told again. */
-export const BINDS_KEY = 'boundValueOps';
+export const BINDS_KEY: ReadonlySet<string> = new Set(['boundValueOps', 'getBucket']);
+
+/** The types of variables that may hold what these bring. */
+export const BOUND = /^(?:BoundValueOperations|RBucket|var)$/;
+
+/** They hand a connection to a lambda. */
+export const LENDS_CONNECTION: ReadonlySet<string> = new Set(['execute', 'executePipelined']);
+
+/** They refuse with `false`, never with null. */
+export const ANSWERS_TRUTH: ReadonlySet<string> = new Set(['setIfAbsent', 'trySet']);
+
+/** What a script shall answer; Lettuce and Spring's connections are told that before its keys. */
+export const KIND_OF_REPLY = /^(?:ReturnType|ScriptOutputType)\./;
+
+/** Clients whose SET takes options behind its value, and no length of time. */
+export const TAKES_OPTIONS = /^(?:(?:Sharded|Unified)?Jedis(?:Cluster|Pooled)?|\w+Commands)$/;
+
+/** The types that are Redis, whatever their objects are called. */
+export const SURELY_REDIS = /redis|jedis|valkey/i;
 
 /** The types of clients; a map has `get` and `remove`, too, and a repository has `delete`. */
 export const CLIENT = /redis|jedis|valkey|lettuce|cache|ValueOperations|StringCommands|SyncCommands/i;
@@ -87,3 +108,14 @@ export const OPTION_WORDS: ReadonlyMap<string, string> = new Map(
     SET_IF_PRESENT: 'XX',
   }),
 );
+
+/** Hashes, sets and lists: `opsForHash().delete(key, field)` deletes no key. */
+export const OTHER_DATA =
+  /^(?:opsFor(?:Hash|Z?Set|List)|[bB]ound(?:Hash|Z?Set|List)Op\w+|(?:Hash|Z?Set|List)Operations)$/;
+
+/** The types of libraries, as opposed to the helpers of a house. */
+export const LIBRARY_CLIENT =
+  /(?:Template|Operations|Commands|Connection|Jedis(?:Cluster|Pooled)?|RedissonClient)$/;
+
+/** They send nothing until somebody subscribes, which can't be followed. */
+export const REACTIVE = /Reactive/;

@@ -8,9 +8,9 @@ import { surveyOf } from './file.js';
 import { importsOf } from './imports.js';
 import { REDISSON } from './locks.js';
 
-export function readJava(root: Syntax, tree: Tree, { neighbours, isTest }: Around): Node[] {
-  const imports = importsOf(root, neighbours('.java'));
-  const file = surveyOf(root, tree, new Set(imports.keys()), isTest);
+export function readJava(root: Syntax, tree: Tree, { path, neighbours, isTest }: Around): Node[] {
+  const imports = importsOf(root, neighbours('.java'), path);
+  const file = surveyOf(root, tree, imports, isTest);
   const start: Span = { startIndex: root.startIndex, endIndex: root.startIndex };
   return [
     tree.make(start, 'ImportDeclaration', {
@@ -18,13 +18,13 @@ export function readJava(root: Syntax, tree: Tree, { neighbours, isTest }: Aroun
       specifiers: [tree.make(start, 'ImportNamespaceSpecifier', { local: tree.name(start, REDISSON) })],
       attributes: [],
     }),
-    ...[...imports].map(([name, source]) =>
+    ...[...imports].map(([local, { name, source }]) =>
       tree.make(start, 'ImportDeclaration', {
         source: tree.literal(start, source),
         specifiers: [
           tree.make(start, 'ImportSpecifier', {
             imported: tree.name(start, name),
-            local: tree.name(start, name),
+            local: tree.name(start, local),
           }),
         ],
         attributes: [],

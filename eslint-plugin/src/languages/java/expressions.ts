@@ -3,7 +3,8 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { placeIn } from '../tree.js';
 import { call } from './calls.js';
-import { MAKES_SCRIPT, OPTION_WORDS } from './clients.js';
+import { MAKES_SCRIPT, OPTION_WORDS, OPTIONS } from './clients.js';
+import { isListFilledHere } from './containers.js';
 import { plainType, type JavaFile } from './file.js';
 import { blockOf } from './statements.js';
 import { argumentsOf, field, partsOf } from '../syntax.js';
@@ -33,6 +34,8 @@ export function expression(node: Syntax, file: JavaFile): Node {
       return first ? expression(first, file) : tree.name(node, 'undefined');
     case 'cast_expression':
       return inner('value');
+    case 'instanceof_expression':
+      return typeTest(node, inner('left'), file);
     case 'unary_expression':
       return tree.make(node, 'UnaryExpression', {
         operator: field(node, 'operator')?.text,
@@ -89,7 +92,7 @@ export function expression(node: Syntax, file: JavaFile): Node {
     default:
       return /_(?:integer|floating_point)_literal$/.test(node.type)
         ? tree.literal(node, Number(node.text.replace(/_|(?<!^0x.*)[ldf]$/gi, '')))
-        : tree.name(node, `${node.type}@${node.startIndex}`);
+        : tree.unread(node);
   }
 }
 
@@ -104,6 +107,18 @@ function named(node: Syntax, { tree, locals, owner, classes }: JavaFile): Node {
   const on =
     holder.fields.get(text) === true ? tree.name(node, holder.name) : tree.make(node, 'ThisExpression');
   return tree.member(node, on, text);
+}
+
+/** `reply instanceof Long count` gives a name to what is usually of that type. */
+function typeTest(node: Syntax, right: Node, { tree }: JavaFile): Node {
+  const name = field(node, 'name');
+  if (!name) return tree.unread(node);
+  const given = tree.make(node, 'AssignmentExpression', {
+    operator: '=',
+    left: tree.name(name, name.text),
+    right,
+  });
+  return tree.binary(node, given, '!=', tree.literal(node, null));
 }
 
 /** A text in quotes, or between three of them. */
@@ -121,6 +136,9 @@ function binary(node: Syntax, file: JavaFile): Node {
   const [left, right] = [field(node, 'left'), field(node, 'right')];
   const operator = field(node, 'operator')?.text ?? '';
   if (!left || !right) return tree.name(node, 'undefined');
+  // `Keys.ORDER.getPrefix() + id` is a text, though neither part can be seen.
+  if (operator === '+' && /(?:key|prefix|lock)(?:\(\))?$/i.test(left.text))
+    return tree.template(node, ['', '', ''], [expression(left, file), expression(right, file)]);
   // A truth is compared with a truth alone, however the client spells its answer.
   const truth = [left, right].find(({ text }) => /^(?:true|false|Boolean\.(?:TRUE|FALSE))$/.test(text));
   if (truth && /^[!=]=$/.test(operator)) {
@@ -171,6 +189,9 @@ function made(node: Syntax, file: JavaFile): Node {
     return arrow(node, names, blockOf(field(method, 'body') ?? method, file), file);
   }
   if (first && (MAKES_SCRIPT.test(type) || type === 'String')) return expression(first, file);
+  if (/^StringBu(?:ilder|ffer)$/.test(type) && node.parent?.type === 'variable_declarator')
+    return tree.unread(node);
+  if (OPTIONS.test(type) || isListFilledHere(node, type)) return tree.list(node, []);
   if (!first && /^(?:Date|\w*Time)$/.test(type))
     return tree.call(node, tree.member(node, tree.name(node, 'Date'), 'now'), []);
   return tree.make(node, 'NewExpression', {

@@ -2,14 +2,16 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Around } from '../parser.js';
 import type { Tree } from '../tree.js';
-import { argumentsOf, field, partsOf } from '../syntax.js';
+import { argumentsOf, around, field, partsOf } from '../syntax.js';
+import { CLIENT, LENDS_CONNECTION } from './clients.js';
+import type { Imported } from './imports.js';
 
 export interface JavaFile {
   readonly tree: Tree;
   /** The classes of this file, by their names. */
   readonly classes: ReadonlyMap<string, JavaClass>;
   /** Other classes of the project that this file names. */
-  readonly imported: ReadonlySet<string>;
+  readonly imported: ReadonlyMap<string, Imported>;
   /** The class around the code that is read. */
   readonly owner: JavaClass | null;
   /** The parameters and variables of the method around. */
@@ -53,6 +55,10 @@ export const membersOf = (declaration: Syntax): Syntax[] =>
     member.type === 'enum_body_declarations' ? partsOf(member) : [member],
   );
 
+/** A method that is not abstract. */
+export const hasCode = (member: Syntax): boolean =>
+  member.type === 'method_declaration' && field(member, 'body') !== null;
+
 export const declaratorsOf = (declaration: Syntax): Syntax[] =>
   declaration.childrenForFieldName('declarator');
 
@@ -61,7 +67,7 @@ const nameIn = (node: Syntax): string => field(node, 'name')?.text ?? '';
 export function surveyOf(
   root: Syntax,
   tree: Tree,
-  imported: ReadonlySet<string>,
+  imported: JavaFile['imported'],
   isTest: Around['isTest'],
 ): JavaFile {
   const classes = new Map(root.descendantsOfType(CLASSES).map((at) => [nameIn(at), classAt(at)] as const));
@@ -70,7 +76,35 @@ export function surveyOf(
     for (const each of declaratorsOf(declared)) typeOf.set(nameIn(each), plainType(field(declared, 'type')));
   for (const declared of root.descendantsOfType(['formal_parameter', 'resource']))
     typeOf.set(nameIn(declared), plainType(field(declared, 'type')));
+  for (const name of root.descendantsOfType('lambda_expression').flatMap(connectionIn))
+    typeOf.set(name, 'RedisConnection');
   return { tree, classes, imported, owner: null, locals: new Set(), typeOf, isTest };
+}
+
+/** `template.execute(connection -> …)` */
+function connectionIn(lambda: Syntax): string[] {
+  const call = around(lambda, ['method_invocation']);
+  if (!call || !LENDS_CONNECTION.has(nameIn(call)) || !CLIENT.test(field(call, 'object')?.text ?? ''))
+    return [];
+  return /\w+(?=\)?$)/.exec(field(lambda, 'parameters')?.text ?? '') ?? [];
+}
+
+/** Empty where this file doesn't say it. */
+export const typeNamed = ({ text }: Syntax, { typeOf }: JavaFile): string =>
+  typeOf.get(text.replace(/^this\./, '')) ?? '';
+
+/** Is it a method whose code can be read, in this file or in another one? */
+export function isOfProject(on: Syntax, method: string, file: JavaFile): boolean {
+  const type = typeNamed(on, file) || on.text.replace(/\.getInstance\(\)$/, '');
+  return (file.imported.get(type)?.methods() ?? file.classes.get(type)?.methods)?.has(method) ?? false;
+}
+
+/** What a variable of the method around was given at first. */
+export function firstValueOf(name: Syntax): Syntax | null {
+  const declared = around(name, ['method_declaration'])
+    ?.descendantsOfType('variable_declarator')
+    .findLast((each) => each.endIndex <= name.startIndex && nameIn(each) === name.text);
+  return declared ? field(declared, 'value') : null;
 }
 
 function classAt(at: Syntax): JavaClass {
@@ -79,8 +113,12 @@ function classAt(at: Syntax): JavaClass {
     .filter(({ type }) => FIELDS.includes(type))
     .flatMap((each) => declaratorsOf(each).map((name) => [nameIn(name), isStatic(each)] as const));
   const ofRecord = partsOf(at.type === 'record_declaration' ? field(at, 'parameters') : null);
+  // What is abstract is somebody else's function, and may be told by its name.
+  const withCode = new Set(members.filter(hasCode).map(nameIn));
   const methods = new Map<string, Method>();
-  for (const member of members.filter(({ type }) => type === 'method_declaration')) {
+  for (const member of members.filter(
+    (each) => each.type === 'method_declaration' && withCode.has(nameIn(each)),
+  )) {
     const before = methods.get(nameIn(member))?.overloads ?? [];
     methods.set(nameIn(member), { isStatic: isStatic(member), overloads: [...before, typesOf(member)] });
   }

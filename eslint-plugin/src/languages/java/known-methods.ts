@@ -1,6 +1,7 @@
 /** Methods of Java's standard library and of a few that everybody uses, in the words of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import { containerCall } from './containers.js';
 import { expression } from './expressions.js';
 import { type JavaFile } from './file.js';
 import { isDuration, milliseconds, unitIn } from './times.js';
@@ -8,18 +9,18 @@ import { argumentsOf, field } from '../syntax.js';
 
 /** They bring what they are given, as another type. */
 const CONVERTS =
-  /^(?:(?:String|Long|Integer|Boolean|Double)\.(?:valueOf|parse\w+|toString)|Objects\.(?:requireNonNull|toString)|Optional\.of(?:Nullable)?|Boolean\.TRUE\.equals|Boolean(?:s|Utils?)\.isTrue|Collections\.unmodifiable\w+)$/;
+  /^(?:(?:String|Long|Integer|Boolean|Double)\.(?:valueOf|parse\w+|toString)|Objects\.(?:requireNonNull|toString)|Optional\.of(?:Nullable)?|(?:Boolean\.)?TRUE\.equals|Boolean(?:s|Utils?)\.(?:isTrue|toBoolean)|UUID\.fromString|SafeEncoder\.encode|.+\.(?:de)?serialize|Collections\.unmodifiable\w+)$/;
 
 /** The same, of what they are called on. */
 const CONVERTS_ITSELF =
-  /^(?:toString|getBytes|trim|strip|intern|(?:boolean|int|long|double)Value|toMillis|toLowerCase|toUpperCase|serialize)$/;
+  /^(?:toString|getBytes|trim|strip|intern|(?:boolean|int|long|double)Value|toMillis|toLowerCase|toUpperCase)$/;
 
-const DENIES = /^(?:Boolean\.FALSE\.equals|Boolean(?:s|Utils?)\.(?:isFalse|isNotTrue|negate))$/;
+const DENIES = /^(?:(?:Boolean\.)?FALSE\.equals|Boolean(?:s|Utils?)\.(?:isFalse|isNotTrue|negate))$/;
 const IS_SAME =
   /^(?:Objects|ObjectUtils?|StringUtils?|StrUtil|ObjectUtil)\.(?:equals|equal|nullSafeEquals|equalsIgnoreCase)$/;
-const IS_THERE =
-  /^(?:Objects\.nonNull|\w*Utils?\.(?:isNot(?:Blank|Empty|Null)|hasText|hasLength))$|^StrUtil\.isNot\w+$/;
-const IS_MISSING = /^(?:Objects\.isNull|\w*Utils?\.is(?:Blank|Empty|Null))$|^StrUtil\.is(?:Blank|Empty)$/;
+const IS_THERE = /^(?:\w*Utils?\.)?(?:isNot(?:Blank|Empty)|hasText|hasLength)$|^StrUtil\.isNot\w+$/;
+const IS_MISSING = /^(?:\w*Utils?\.|Strings\.)?is(?:Blank|Empty|NullOrEmpty)$/;
+const ASKS_FOR_NULL = /^(?:\w*Utils?\.|Objects\.)?(?:is|non|isNot)Null$/;
 const LISTS =
   /^(?:Collections\.(?:singleton(?:List)?|emptyList)|Arrays\.asList|(?:Immutable)?(?:List|Set)\.(?:of|copyOf)|Lists\.newArrayList|ListUtil\.\w+|CollUtil\.newArrayList)$/;
 
@@ -31,7 +32,11 @@ const ALIKE: readonly (readonly [RegExp, of: string, name: string])[] = [
     'now',
   ],
   [/^(?:\w*[rR]andom\.next\w+|RandomUtil\.randomInt|ThreadLocalRandom\.current\(\)\.\w+)$/, 'Math', 'random'],
-  [/^UUID\.\w+$|^IdUtil\.\w*UUID$|^RandomStringUtils\.\w+$|^IdUtil\.\w+$/, 'crypto', 'randomUUID'],
+  [
+    /^UUID\.(?!fromString)\w+$|^IdUtil\.\w*UUID$|^RandomStringUtils\.\w+$|^IdUtil\.\w+$/,
+    'crypto',
+    'randomUUID',
+  ],
 ];
 
 const THREAD = /^Thread\.currentThread\(\)\.(?:getId|threadId|getName)$/;
@@ -74,6 +79,13 @@ export function knownCall(at: Syntax, file: JavaFile): Node | null {
     if (factor !== null) return milliseconds(first, factor, file);
     if (CONVERTS.test(path)) return expression(first, file);
     if (DENIES.test(path)) return tree.not(at, expression(first, file));
+    if (ASKS_FOR_NULL.test(path))
+      return tree.binary(
+        at,
+        expression(first, file),
+        name === 'isNull' ? '==' : '!=',
+        tree.literal(at, null),
+      );
     if (IS_THERE.test(path)) return tree.not(at, tree.not(at, expression(first, file)));
     if (IS_MISSING.test(path)) return tree.not(at, expression(first, file));
     if (path === 'String.format') return tree.format(at, '%', all());
@@ -92,7 +104,7 @@ export function knownCall(at: Syntax, file: JavaFile): Node | null {
     return tree.binary(at, expression(on, file), '/', tree.literal(at, 1_000));
   return FUNCTION.test(typeOf.get(on.text) ?? '')
     ? tree.wait(at, tree.call(at, expression(on, file), all()))
-    : null;
+    : containerCall(at, on, name, file);
 }
 
 /** Each request has a thread, and finds there what it put there. */
@@ -111,10 +123,10 @@ const unitOf = (path: string): number | null =>
 
 /** What Redis answers as a number may be compared as a text. */
 function same(at: Syntax, left: Syntax, right: Syntax, file: JavaFile): Node {
-  const truth = [left, right].find(({ text }) => /^(?:true|false)$/.test(text));
+  const truth = [left, right].find(({ text }) => /^(?:true|false|Boolean\.(?:TRUE|FALSE))$/.test(text));
   if (truth) {
     const value = expression(truth === left ? right : left, file);
-    return truth.text === 'true' ? value : file.tree.not(at, value);
+    return /true$/i.test(truth.text) ? value : file.tree.not(at, value);
   }
   const isNumber = [left, right].some(({ text }) => /^"?\d+L?"?$/.test(text));
   return file.tree.binary(at, expression(left, file), isNumber ? '==' : '===', expression(right, file));

@@ -3,8 +3,9 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { placeIn } from '../tree.js';
+import { sending } from './commands.js';
 import { expression } from './expressions.js';
-import type { JavaFile } from './file.js';
+import { firstValueOf, typeNamed, type JavaFile } from './file.js';
 import { milliseconds, unitIn } from './times.js';
 
 /** The package under which the engine knows them. */
@@ -28,37 +29,41 @@ export function libraryCall(call: Syntax, file: JavaFile): Node | null {
   const on = field(call, 'object');
   const args = argumentsOf(call);
   if (!on) return null;
-  if (isMaker(call, file))
+  const maker = makerOf(call, file);
+  if (maker)
     return tree.make(call, 'NewExpression', {
       callee: tree.member(call, tree.name(call, REDISSON), 'Lock'),
-      arguments: args.slice(0, 1).map((key) => expression(key, file)),
+      arguments: argumentsOf(maker).map((key) => expression(key, file)),
     });
-  if (isObject(on, file)) return tree.name(call, `${name}@${call.startIndex}`);
+  if (isObject(on, file)) return sending(call, file) ?? tree.name(call, `${name}@${call.startIndex}`);
   const takes = TAKES.get(name);
   if (takes === undefined || !isLock(on, file)) return null;
   return tree.send(call, placeIn(expression(on, file)), takes, leaseOf(name, args, file));
 }
 
+/** The call that names the key of a lock. Of a lock for readers and writers, only the half for writers keeps everybody out. */
+function makerOf(call: Syntax, file: JavaFile): Syntax | null {
+  if (isMaker(call, MAKES, file)) return call;
+  const on = field(call, 'name')?.text === 'writeLock' ? field(call, 'object') : null;
+  const pair = on && (firstValueOf(on) ?? on);
+  return pair && isMaker(pair, /^getReadWriteLock$/, file) ? pair : null;
+}
+
 /** `redisson.getLock(key)`; a class of the project may have such a method, too, and is read itself. */
-function isMaker(call: Syntax, file: JavaFile): boolean {
+function isMaker(call: Syntax, names: RegExp, file: JavaFile): boolean {
   const on = field(call, 'object');
-  if (!on || !MAKES.test(field(call, 'name')?.text ?? '') || argumentsOf(call).length !== 1) return false;
+  if (!on || !names.test(field(call, 'name')?.text ?? '') || argumentsOf(call).length !== 1) return false;
   const type = typeNamed(on, file);
-  return type === undefined
-    ? /redisson(?:Client)?(?:\(\))?$/i.test(on.text)
-    : /^Redisson(?:Client)?$/.test(type);
+  return type === '' ? /redisson(?:Client)?(?:\(\))?$/i.test(on.text) : /^Redisson(?:Client)?$/.test(type);
 }
 
 /** A map, a list or a number of Redisson knows its key: `map.expire(Duration.ofHours(1))` is about no lock. */
 const isObject = (on: Syntax, file: JavaFile): boolean =>
-  /^R(?!\w*Lock\b)[A-Z][a-z]\w+$/.test(typeNamed(on, file) ?? '') ||
+  /^R(?!\w*Lock\b)[A-Z][a-z]\w+$/.test(typeNamed(on, file)) ||
   /redisson(?:Client)?(?:\(\))?\s*\.get(?!\w*Lock\b)[A-Z]\w+\([^]*\)$/i.test(on.text);
 
 const isLock = (on: Syntax, file: JavaFile): boolean =>
-  isMaker(on, file) || /^(?:R\w*Lock|Lock|var)$/.test(typeNamed(on, file) ?? '');
-
-const typeNamed = ({ text }: Syntax, { typeOf }: JavaFile): string | undefined =>
-  typeOf.get(text.replace(/^this\./, ''));
+  makerOf(on, file) !== null || /^(?:R\w*Lock|Lock|var)$/.test(typeNamed(on, file));
 
 /** `tryLock(3, SECONDS)` says how long to wait, `tryLock(3, 8, SECONDS)` also how long the lock lasts. -1 leaves that to renewal. */
 function leaseOf(name: string, args: readonly Syntax[], file: JavaFile): Node[] {

@@ -1,15 +1,16 @@
 /** Statements of Java as those of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import { assertion } from './assertions.js';
 import { expression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
 import { field, jumpOf, labelled, partsOf } from '../syntax.js';
 
+export const statementsOf = (block: Syntax, file: JavaFile): Node[] =>
+  partsOf(block).flatMap((each) => statement(each, file));
+
 export const blockOf = (node: Syntax, file: JavaFile): Node =>
-  file.tree.block(
-    node,
-    partsOf(node).flatMap((each) => statement(each, file)),
-  );
+  file.tree.block(node, statementsOf(node, file));
 
 /** What stands where one statement may stand. */
 const bodyOf = (node: Syntax | null, at: Syntax, file: JavaFile): Node =>
@@ -33,7 +34,7 @@ function statement(node: Syntax, file: JavaFile): Node[] {
         return tree.declare(each, tree.name(name, name.text), init && expression(init, file));
       });
     case 'expression_statement':
-      return first ? [tree.run(node, expression(first, file))] : [];
+      return first ? [assertion(first, file) ?? tree.run(node, expression(first, file))] : [];
     case 'return_statement':
       return [tree.make(node, 'ReturnStatement', { argument: first ? expression(first, file) : null })];
     case 'throw_statement':

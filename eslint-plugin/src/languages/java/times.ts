@@ -16,7 +16,8 @@ const UNITS: Readonly<Record<string, number>> = {
 
 /** @param unit `TimeUnit.SECONDS`, `ofSeconds`; a variable says nothing */
 export function unitIn(unit: string): number | null {
-  const [, word = ''] = /(?:^|\.|of|parse)(nano|micro|milli|second|minute|hour|day)s?$/i.exec(unit) ?? [];
+  const [, word = ''] =
+    /(?:^|\.|of|parse)(nano|micro|milli|second|minute|hour|day)(?:second)?s?$/i.exec(unit) ?? [];
   return UNITS[word.toUpperCase()] ?? null;
 }
 
