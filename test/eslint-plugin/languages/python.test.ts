@@ -433,3 +433,92 @@ def job(redis, name):
   const beside = { 'shop/app.py': '', 'app/utils/locks.py': own };
   expect(found(text, { beside })).not.toContain('RedisLock: require-expiry');
 });
+
+const ASK = 'r.set(key, token, nx=True, ex=8)';
+const BLIND = ['no-blind-release'];
+const rulesOf = (...args: Parameters<typeof found>): string[] =>
+  found(...args).map((each) => each.replace(/^.*: /, ''));
+
+test.each([
+  `assert ${ASK}`,
+  `if ${ASK} not in (True, "OK"): return`,
+  `if not ${ASK}: self.retry(countdown=3)`,
+  `ok = bool(${ASK})\nif ok is not None and not ok: return`,
+  'how = {"nx": True, "ex": 8}\nif not r.set(key, token, **how): return',
+  'if not r.set(key, token, pexpire=8000, exist=r.SET_IF_NOT_EXIST): return',
+  'if not r.set(key, token, nx=True, seconds=8): return',
+  'if not r.setnx(key, token, 8): return',
+  'if not cache.set(key, token, nx=True): return',
+  'if not await cache.aadd(key, token, 8): return',
+  'if not await asyncio.to_thread(r.set, key, token, nx=True, ex=8): return',
+])('well taken: %j', (take) => {
+  expect(rulesOf(lockedBy(take))).toEqual(BLIND);
+});
+
+test.each([
+  'json.dumps(dict(owner=token))',
+  'json.dumps({**about(token), "step": 1})',
+  'secrets.randbits(128)',
+  'hashlib.sha1(os.urandom(16)).hexdigest()',
+  '"%(owner)s" % {"owner": token}',
+  '":".join(str(part) for part in (order_id, token))',
+])('a token of its own: %s', (token) => {
+  expect(rulesOf(lockedBy(`token = ${token}\n${TAKEN}`))).toEqual(BLIND);
+});
+
+test.each([
+  ['r.delete("progress", key)', 'no-blind-release'],
+  ['await loop.run_in_executor(None, r.delete, key)', 'no-blind-release'],
+  ['if r.get(key) in (token, token.encode()): r.delete(key)', 'no-get-then-del'],
+  [
+    'owner = r.get(key)\nif isinstance(owner, bytes) and owner.decode() == token: r.delete(key)',
+    'no-get-then-del',
+  ],
+  ['r.eval(TEXT, keys=[key], args=[token])', 'no-unchecked-release'],
+  ['r.register_script(TEXT)(keys=[key], args=[token])', 'no-unchecked-release'],
+  ['drop = connect_redis().register_script(TEXT)\ndrop([key], [token])', 'no-unchecked-release'],
+  ['keys = []\nkeys.extend([key])\nUNLOCK(keys, [token])', 'no-unchecked-release'],
+])('badly given back: %j', (release, rule) => {
+  expect(rulesOf(lockedBy(TAKEN, release))).toEqual([rule]);
+});
+
+test.each([
+  ['if not cache.add(key, token, None): return', 'cache.delete(key)', 'require-expiry'],
+  ['if key in cache: return\ncache.set(key, token)', 'cache.delete(key)', 'no-unchecked-acquire'],
+  [
+    'lock = r.lock(key, timeout=8, blocking_timeout=2)\nlock.acquire()',
+    'lock.release()',
+    'no-unchecked-acquire',
+  ],
+  ['lock = r.lock(key)\nwith lock: reserve(order_id)', 'pass', 'require-expiry'],
+])('badly taken: %j', (take, release, rule) => {
+  expect(rulesOf(lockedBy(take, release))).toContain(rule);
+});
+
+test.each([
+  'lock = r.lock(key, timeout=8)\nlock.acquire(token=token)',
+  'lock = redis.lock.Lock(timeout=8, redis=r, name=key)\nlock.acquire()',
+  'from kazoo.recipe.lock import Lock\nlock = Lock(keeper, key)\nlock.acquire()',
+])('nothing is wrong with %j', (take) => {
+  expect(found(lockedBy(take, 'lock.release()'))).toEqual([]);
+});
+
+test.each(['redis_store', 'open_redis()'])(
+  '%s is a helper of the project, with the methods of a client',
+  (store) => {
+    const beside = {
+      'shop/store.py': `${HEAD}
+class Store:
+    def set(self, key, value, nx=False, ex=None):
+        return r.set(key, value, ex=ex, nx=nx)
+    def delete(self, key):
+        return r.delete(key)
+redis_store = Store()
+def open_redis():
+    return redis_store
+`,
+    };
+    const text = lockedBy(TAKEN.replace('r.', `${store}.`), `${store}.delete(key)`);
+    expect(rulesOf(`from .store import redis_store, open_redis\n${text}`, { beside })).toEqual(BLIND);
+  },
+);

@@ -5,7 +5,7 @@ import { argumentsOf, field } from '../syntax.js';
 import { placeIn } from '../tree.js';
 import { sending } from './commands.js';
 import { expression } from './expressions.js';
-import { calledBy, lastName, type PythonFile } from './file.js';
+import { calledBy, handedBy, lastName, type PythonFile } from './file.js';
 import { knownCall, takesNoTime } from './known-functions.js';
 import { libraryCall } from './locks.js';
 
@@ -16,7 +16,7 @@ export function call(node: Syntax, file: PythonFile): Node {
   const isOwn = called.type === 'identifier' && outline.params.has(name);
   const known = libraryCall(node, file) ?? sending(node, file) ?? (isOwn ? null : knownCall(node, file));
   if (known) return known;
-  const args = inOrder(outline.params.get(name) ?? [], argumentsOf(node), node, file);
+  const args = inOrder(outline.params.get(name) ?? [], handedBy(node), node, file);
   if (called.text === 'super')
     return owner?.hasAbove ? tree.make(node, 'Super') : tree.name(node, 'super class');
   // `super().__init__(key)`, `Lock.__init__(self, key)`

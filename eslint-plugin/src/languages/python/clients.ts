@@ -22,7 +22,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     set: {
       name: 'set',
-      params: ['name|key', 'value', 'ex|timeout|expire|ttl', 'px', 'nx', 'xx'],
+      params: ['name|key', 'value', 'ex|timeout|expire|ttl', 'px|pexpire', 'nx|exist', 'xx'],
       parts: [
         'name',
         'value',
@@ -40,21 +40,25 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
       params: ['key', 'value', 'ex|timeout'],
       parts: ['key', 'value', value('ex'), { word: 'NX' }],
     },
-    setnx: plain('setnx', 'name', 'value'),
+    setnx: plain('setnx', 'name|key', 'value', 'ttl|ex|expire|timeout'),
     setex: plain('setex', 'name', 'time', 'value'),
     psetex: plain('psetex', 'name', 'time_ms', 'value'),
     getset: plain('getset', 'name', 'value'),
     getdel: plain('getdel', 'name'),
     exists: plain('exists', 'name'),
+    has_key: plain('exists', 'key'),
     delete: plain('del', 'name|key'),
     unlink: plain('unlink', 'name'),
-    expire: plain('expire', 'name|key', 'time'),
+    expire: plain('expire', 'name|key', 'time|timeout|ttl|seconds'),
     pexpire: plain('pexpire', 'name', 'time'),
     touch: plain('expire', 'key', 'timeout'),
     persist: plain('persist', 'name'),
     incr: plain('incr', 'name|key'),
   }),
 );
+
+/** What Django calls the methods of its cache that are awaited: `aadd`. */
+export const AWAITED = /^a(?=(?:add|set|delete|touch|has_key)$)/;
 
 /** What Django's cache is called. It runs no scripts. */
 export const CACHE = /(?:^|[._])cache$/i;
@@ -71,6 +75,12 @@ export const RUNS_SCRIPT: ReadonlySet<string> = new Set(['eval', 'evalsha']);
 /** They make a script of its text, which is then called with its keys and arguments. */
 export const MAKES_SCRIPT: ReadonlySet<string> = new Set(['register_script', 'script_load']);
 
+/** `UNLOCK = get_redis().register_script(text)` */
+export const KEEPS_SCRIPT = /\b(\w+)(?::[^=\n]+)? *= *[\w.() ]+\.register_script\(/g;
+
+/** Words that no other client has in its name. */
+export const SURELY_REDIS = /redis|valkey|cache/i;
+
 /** What clients are called where nothing else tells them; half of all objects have a `get`. */
 export const CLIENT =
   /redis|valkey|cache|(?:^|[._])(?:r|rdb|rds|rc|conn|connection|client|kv|db|pipe|pipeline)(?:$|\()/i;
@@ -81,4 +91,4 @@ export const SENT =
 
 /** Packages that bring a client, or a cache that is one. */
 export const CLIENT_PACKAGE =
-  /^(?:redis|aioredis|valkey|redis_sentinel|django_redis|django\.core\.cache|flask_caching|flask_redis|fakeredis)\b/;
+  /^(?:redis|aioredis|valkey|redis_sentinel|redis_lock|django_redis|django\.core\.cache|flask_caching|flask_redis|fakeredis)\b/;

@@ -4,7 +4,7 @@ import type { Node } from '../../types.js';
 import { field, partsOf } from '../syntax.js';
 import { expression, placeOf } from './expressions.js';
 import { calledBy, lastName, type PythonFile } from './file.js';
-import { isLock } from './locks.js';
+import { holdsLock } from './locks.js';
 import { statementsOf } from './statements.js';
 
 export function withStatement(node: Syntax, file: PythonFile): Node[] {
@@ -27,7 +27,7 @@ function around(item: Syntax, file: PythonFile, inner: Inner): Node[] {
   const maker = given.type === 'call' ? lastName(calledBy(given).text) : (typeOf.get(given.text) ?? '');
   if (maker === 'suppress') return [suppressed(item, inner(file), file)];
   if (outline.managers.has(maker)) return [eachOf(item, given, alias, file, inner)];
-  if (isLock(given, file)) return held(item, given, alias, ['acquire', 'release'], file, inner);
+  if (holdsLock(given, file)) return held(item, given, alias, ['acquire', 'release'], file, inner);
   if (outline.contexts.has(maker)) {
     const isAsync = item.parent?.parent?.parent?.text.startsWith('async') ?? false;
     const names = isAsync ? ['__aenter__', '__aexit__'] : ['__enter__', '__exit__'];

@@ -88,6 +88,7 @@ export function expression(node: Syntax, file: PythonFile): Node {
     case 'list_splat':
       return tree.make(node, 'SpreadElement', { argument: first ? expression(first, file) : nothing() });
     case 'dictionary':
+      if (parts.some(({ type }) => type === 'dictionary_splat')) return tree.unread(node);
       return tree.object(
         node,
         parts.flatMap((pair): [string, Node][] => {
@@ -111,7 +112,7 @@ export function expression(node: Syntax, file: PythonFile): Node {
     case 'yield':
       return yielded(node, first, file);
     default:
-      return tree.name(node, `${node.type}@${node.startIndex}`);
+      return tree.unread(node);
   }
 }
 
@@ -159,6 +160,9 @@ function calculated(node: Syntax, file: PythonFile): Node {
   const isText = left.type.endsWith('string') || (operator === '%' && /^[A-Z_.]+$/.test(left.text));
   if (operator === '%' && isText) {
     const values = right.type === 'tuple' ? partsOf(right) : [right];
+    // `'%(owner)s' % names`
+    if (left.text.includes('%('))
+      return tree.template(node, ['', '', ''], [expression(left, file), tree.unread(right)]);
     return tree.format(
       node,
       '%',
@@ -198,7 +202,8 @@ function compared(node: Syntax, sides: readonly Syntax[], file: PythonFile): Nod
 
 function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: PythonFile): Node {
   const { tree } = file;
-  if (/\bin$/.test(sign)) return tree.name(at, `${at.type}@${at.startIndex}`);
+  if (sign === 'in') return among(at, left, right, file);
+  if (sign === 'not in') return tree.not(at, among(at, left, right, file));
   const isSame = sign === '==' || sign === 'is';
   // A truth is compared with a truth alone, however the client spells its answer.
   const truth = [left, right].find(({ type }) => type === 'true' || type === 'false');
@@ -214,6 +219,27 @@ function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: Pytho
     isLoose ? operator.slice(0, 2) : operator,
     expression(right, file),
   );
+}
+
+/** `owner in (token, token.encode())`, `key in cache` */
+function among(at: Syntax, item: Syntax, all: Syntax, file: PythonFile): Node {
+  const { tree } = file;
+  if (file.fromClients.has(all.text))
+    return tree.send(at, expression(all, file), 'exists', [expression(item, file)]);
+  const choices = /^(?:tuple|list|set)$/.test(all.type) ? partsOf(all) : [];
+  if (choices.length === 0) return tree.name(at, `${at.type}@${at.startIndex}`);
+  // A call is made once, and then compared with each.
+  const isOneOf = (asked: () => Node): Node =>
+    choices
+      .map((each) =>
+        each.type === 'true' ? asked() : tree.binary(at, asked(), '==', expression(each, file)),
+      )
+      .reduce((some, next) => tree.binary(at, some, '||', next));
+  return /^(?:call|await|parenthesized_expression)$/.test(item.type)
+    ? tree.lend(at, expression(item, file), (lent) => [
+        tree.make(at, 'ReturnStatement', { argument: isOneOf(lent) }),
+      ])
+    : isOneOf(() => expression(item, file));
 }
 
 /** What something is written to. */

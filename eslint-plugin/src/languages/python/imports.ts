@@ -11,6 +11,8 @@ export interface Imports {
   readonly declarations: readonly Node[];
   /** The names under which this file has other files of the project. */
   readonly modules: ReadonlySet<string>;
+  /** The names that come from the packages of clients. */
+  readonly fromClients: ReadonlySet<string>;
   /** What the files of the project define from which names are imported. */
   readonly outlines: readonly Outline[];
 }
@@ -27,6 +29,7 @@ export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
   const find = moduleFinder(path);
   const outlines = new Map<string, Outline>();
   const modules = new Set<string>();
+  const fromClients = new Set<string>();
   const statements = root.descendantsOfType(['import_statement', 'import_from_statement']);
   const declarations = statements.flatMap((statement) => {
     const from = field(statement, 'module_name')?.text ?? null;
@@ -37,11 +40,12 @@ export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
       const home = module ?? (from === null ? null : find(from));
       if (home !== null && !outlines.has(home)) outlines.set(home, outlineAt(home));
       if (module !== null) modules.add(named.as);
+      if (CLIENT_PACKAGE.test(from ?? named.name)) fromClients.add(named.as);
       const source = home === null ? packageName(from ?? named.name) : relative(folder, home);
       return declaration(named, source, from === null || module !== null, tree);
     });
   });
-  return { declarations, modules, outlines: [...outlines.values()] };
+  return { declarations, modules, fromClients, outlines: [...outlines.values()] };
 }
 
 function namesIn(statement: Syntax, from: string | null): Named[] {

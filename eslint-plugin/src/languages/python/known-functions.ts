@@ -3,11 +3,12 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { expression } from './expressions.js';
-import { isClient, type PythonFile } from './file.js';
+import { isClient, lastValueOf, type PythonFile } from './file.js';
+import { holdsLock } from './locks.js';
 
 /** They bring what they are given, as another type or once it is there. */
 const CONVERTS =
-  /^(?:str|int|float|bool|bytes|repr|list|tuple|sorted|force_str|smart_str|force_bytes|(?:asyncio\.)?(?:wait_for|shield)|uuid\.UUID|UUID)$/;
+  /^(?:str|int|float|bytes|repr|list|tuple|sorted|force_str|smart_str|force_bytes|(?:asyncio\.)?(?:wait_for|shield)|uuid\.UUID|UUID)$/;
 
 /** The same, of what they are called on. */
 const CONVERTS_ITSELF = /^(?:decode|encode|strip|lstrip|rstrip|total_seconds|timestamp|isoformat)$/;
@@ -19,13 +20,9 @@ const ALIKE: readonly (readonly [RegExp, of: string, name: string])[] = [
     'Date',
     'now',
   ],
+  [/^random\.(?:rand\w*|random|choices?|uniform|sample|getrandbits)$|^randint$/, 'Math', 'random'],
   [
-    /^(?:random|secrets)\.(?:rand\w*|random|choices?|uniform|sample|getrandbits)$|^randint$/,
-    'Math',
-    'random',
-  ],
-  [
-    /^(?:uuid\.)?uuid\d$|^(?:secrets\.)?token_(?:hex|urlsafe|bytes)$|^os\.urandom$|(?:^|\.)get_random_string$/,
+    /^(?:\w+\.)?uuid\d$|^secrets\.(?:rand\w+|choice)$|^(?:secrets\.)?token_(?:hex|urlsafe|bytes)$|^os\.urandom$|(?:^|\.)get_random_string$/,
     'crypto',
     'randomUUID',
   ],
@@ -37,8 +34,6 @@ const SLEEPS = /^(?:time|asyncio|gevent|eventlet|trio|anyio)\.sleep$|^sleep$/;
 /** They run a function or a coroutine while the caller goes on. */
 const STARTS =
   /(?:^|\.)(?:create_task|ensure_future|run_coroutine_threadsafe|start_soon|create_background_task)$/;
-/** They run a function in another thread, and bring what it answers. */
-const MOVES = /(?:^|\.)(?:to_thread|run_sync|run_in_threadpool)$/;
 
 /** Functions and methods that only reckon. A lock can run out while any other call is under way. */
 const RECKONS =
@@ -48,7 +43,7 @@ const RECKONS =
 const COLLECTS = /^(?:collections\.)?(?:set|frozenset|defaultdict|OrderedDict|deque|Counter)$/;
 
 /** Functions that never come back. */
-const LEAVES = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^os\._exit$|^quit$/;
+const LEAVES = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^os\._exit$|^quit$|^self\.retry$/;
 
 export const neverReturns = (call: Syntax): boolean =>
   call.type === 'call' && LEAVES.test(field(call, 'function')?.text ?? '');
@@ -85,8 +80,7 @@ export function knownCall(at: Syntax, file: PythonFile): Node | null {
   const path = called.text;
   const args = argumentsOf(at);
   const [first, second] = args;
-  const all = (from = 0): Node[] =>
-    args.slice(from).map((arg) => expression(field(arg, 'value') ?? arg, file));
+  const all = (): Node[] => args.map((arg) => expression(field(arg, 'value') ?? arg, file));
   const alike = ALIKE.find(([pattern]) => pattern.test(path));
   if (alike) return tree.call(at, tree.member(at, tree.name(at, alike[1]), alike[2]), []);
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
@@ -95,12 +89,12 @@ export function knownCall(at: Syntax, file: PythonFile): Node | null {
   if (first) {
     if (CONVERTS.test(path)) return expression(first, file);
     if (STARTS.test(path)) return started(first, file);
-    if (MOVES.test(path)) return tree.wait(at, tree.call(at, expression(first, file), all(1)));
+    if (path === 'bool') return tree.not(at, tree.not(at, expression(first, file)));
     if (path === 'len') return tree.member(at, expression(first, file), 'length');
     if (path === 'cast' || path === 'typing.cast') return expression(second ?? first, file);
     if (path === 'getattr' && second?.type === 'string')
       return tree.read(at, expression(first, file), expression(second, file));
-    if (path === 'isinstance') return tree.literal(at, /^str\b/.test(second?.text ?? ''));
+    if (path === 'isinstance') return instanceTest(at, first, second?.text ?? '', file);
     if (path === 'hasattr' || path === 'callable') return tree.literal(at, true);
     if (/^os\.(?:getenv|environ\.get)$/.test(path))
       return tree.member(at, tree.member(at, tree.name(at, 'process'), 'env'), expression(first, file));
@@ -110,10 +104,28 @@ export function knownCall(at: Syntax, file: PythonFile): Node | null {
       return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'parse'), [expression(first, file)]);
   }
   if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return thread(at, args, file);
-  if (path === 'dict') return tree.object(at, []);
+  if (path === 'dict') return dictionary(at, args, file);
   if (COLLECTS.test(path)) return tree.name(at, `${path}@${at.startIndex}`);
   const on = field(called, 'object');
   return on ? knownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
+}
+
+/** Texts and bytes are one here. Of other types only this is known: `None` is of none. */
+function instanceTest(at: Syntax, value: Syntax, type: string, file: PythonFile): Node {
+  const { tree } = file;
+  const isThere = tree.binary(at, expression(value, file), '!=', tree.literal(at, null));
+  return /\b(?:str|bytes)\b/.test(type)
+    ? isThere
+    : tree.binary(at, isThere, '&&', tree.name(at, `${value.text} is ${type}`));
+}
+
+/** `dict(owner=token)`; null for a copy of another one. */
+function dictionary(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
+  if (args.some(({ type }) => type !== 'keyword_argument')) return null;
+  return file.tree.object(
+    at,
+    args.map((arg) => [field(arg, 'name')?.text ?? '', expression(field(arg, 'value') ?? arg, file)]),
+  );
 }
 
 function knownMethod(
@@ -132,8 +144,14 @@ function knownMethod(
   }
   if (CONVERTS_ITSELF.test(name)) return value();
   if (isClient(on, file) || (outline.params.has(name) && isOfProject(on, file))) return null;
+  if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unread(at);
   if (name === 'join' && first)
     return tree.call(at, tree.member(at, expression(first, file), 'join'), [value()]);
+  if (name === 'extend' && first && lastValueOf(on)?.type === 'list')
+    return tree.call(at, tree.member(at, value(), 'push'), [
+      tree.make(first, 'SpreadElement', { argument: expression(first, file) }),
+    ]);
+  if (name === 'extend' && holdsLock(on, file)) return null;
   const method = METHODS.get(name);
   if (method !== undefined)
     return tree.call(
@@ -145,7 +163,7 @@ function knownMethod(
   if (whole !== undefined && !first)
     return tree.call(at, tree.member(at, tree.name(at, 'Object'), whole), [value()]);
   if (name === 'get' && first) return tree.read(at, value(), expression(first, file));
-  return PLAIN.test(name) ? tree.name(at, `${name}@${at.startIndex}`) : null;
+  return PLAIN.test(name) ? tree.unread(at) : null;
 }
 
 /** An object of this file, or a module of the project. */

@@ -6,6 +6,9 @@ export interface Outline {
   readonly classes: ReadonlySet<string>;
   /** Those that belong to no class. */
   readonly functions: ReadonlySet<string>;
+  readonly methods: ReadonlySet<string>;
+  /** By name, the class of what is made for all to use: `store = Store()`. */
+  readonly objects: ReadonlyMap<string, string>;
   /** Those that are made of their fields: `@dataclass`. */
   readonly records: ReadonlySet<string>;
   /** Generators that are made for `with`: what stands behind `yield` runs at its end. */
@@ -16,12 +19,14 @@ export interface Outline {
 
 const DEFINED =
   /^([ \t]*)(?:@(?:[\w.]+\.)?(?:async_?)?(contextmanager)\b[^\n]*\n\s*(?:@[^\n]*\n\s*)*)?(?:(class)|(?:async[ \t]+)?def)[ \t]+(\w+)/gm;
+const MADE = /^(\w+)(?::[^=\n]+)? *= *(\w+)\((?![^\n]*\)\.)/gm;
 const FIELD = /^[ \t]+(\w+)[ \t]*:(?![ \t]*ClassVar\b)/gm;
 
 export function outlineOf(text: string): Outline {
   const params = new Map<string, readonly string[]>();
   const classes = new Set<string>();
   const functions = new Set<string>();
+  const methods = new Set<string>();
   const records = new Set<string>();
   const managers = new Set<string>();
   const contexts = new Set<string>();
@@ -40,13 +45,19 @@ export function outlineOf(text: string): Outline {
     }
     if (indent.length <= around.indent.length) around = { name: '', indent: '' };
     if (indent === '') functions.add(name);
+    else methods.add(name);
     if (manager) managers.add(name);
     const names = parametersAt(text, end).filter((each) => each !== 'self' && each !== 'cls');
     if (/^__a?enter__$/.test(name)) contexts.add(around.name);
     if (name === '__init__') params.set(around.name, names);
     else if (!params.has(name)) params.set(name, names);
   }
-  return { params, classes, functions, records, managers, contexts };
+  const objects = new Map(
+    [...text.matchAll(MADE)].flatMap(([, name = '', type = '']) =>
+      classes.has(type) ? [[name, type] as const] : [],
+    ),
+  );
+  return { params, classes, functions, methods, objects, records, managers, contexts };
 }
 
 /** Does `@dataclass` stand before a class? */

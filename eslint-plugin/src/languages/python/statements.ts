@@ -27,6 +27,10 @@ export function statement(node: Syntax, file: PythonFile): Node[] {
       const error = first ? expression(first, file) : tree.name(node, file.caught ?? 'error');
       return [tree.make(node, 'ThrowStatement', { argument: error })];
     }
+    case 'assert_statement': {
+      const thrown = tree.make(node, 'ThrowStatement', { argument: tree.name(node, 'AssertionError') });
+      return first ? [tree.when(node, tree.not(first, expression(first, file)), thrown, null)] : [];
+    }
     case 'if_statement':
       return [condition(node, node.childrenForFieldName('alternative'), file)];
     case 'while_statement':
