@@ -522,3 +522,7 @@ def open_redis():
     expect(rulesOf(`from .store import redis_store, open_redis\n${text}`, { beside })).toEqual(BLIND);
   },
 );
+
+test("a script that can't be read, and gets more than a token and a time, may do anything", () => {
+  expect(found(lockedBy(TAKEN, 'r.eval(TEXT, 1, key, token, 3, 8)'))).toEqual([]);
+});

@@ -86,10 +86,10 @@ export function runOnServer(
 /** A script that can't be read and gets one key and a token most likely compares them: with a length of time it extends, else it releases. */
 function unseen(
   [key, another]: readonly Value[],
-  [token, length]: readonly Value[],
+  [token, length, more]: readonly Value[],
   { server, command, decide }: Execution,
 ): Value {
-  if (!key || !token || another)
+  if (!key || !token || another || more)
     return unknown(`script#${command.number}`, 'result', { name: 'eval', from: key ? [key] : [] });
   const sending = { server, command, range: null, decide };
   if (!length) return execute('delifeq', [key, token], sending);
