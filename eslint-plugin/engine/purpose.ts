@@ -34,7 +34,7 @@ import {
   isReleaseName,
   isRenewName,
 } from './words.js';
-import { patternOf, recipeOf, tells } from './world/redis/keys.js';
+import { patternOf, recipeOf, sharedPattern, tells } from './world/redis/keys.js';
 import type { Command, Hold } from './world/redis/server.js';
 
 export interface Evidence extends Pick<Case, 'alone' | 'hold' | 'acts' | 'again'> {
@@ -119,7 +119,7 @@ function isCalledLockKey({ name, site }: Command): boolean {
 
 /** Nobody gives it back, but its key says what it is, and it stores nothing else: `SET lock:send:7 1 EX 60`. */
 export const isCalledGuard = (hold: Hold): boolean =>
-  hasLockWord(hold.pattern) && !isMarkerWord(hold.pattern) && isMark(hold);
+  hasLockWord(sharedPattern(hold.pattern)) && !isMarkerWord(hold.pattern) && isMark(hold);
 
 /** What somebody else's function brought is kept there: a cache. */
 const isFilled = ({ value }: Hold): boolean =>

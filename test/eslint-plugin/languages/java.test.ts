@@ -504,3 +504,13 @@ test('the write lock of Redisson, and who holds it', () => {
   expect(rulesOf(paid('lock.isLocked()'))).toEqual(['no-release-without-acquire']);
   expect(rulesOf(paid('lock.getHoldCount() > 0'))).toEqual([]);
 });
+
+test('a pause that nobody ends is no lock, though its constant is called one', () => {
+  const text = service(`void remind(String id) {
+    String lockKey = Limits.MAIL_LOCK.code() + ":" + id;
+    if (redis.hasKey(lockKey)) return;
+    redis.opsForValue().set(lockKey, "1", 60, SECONDS);
+    mail(id);
+  }`);
+  expect(found(text)).toEqual([]);
+});
