@@ -26,6 +26,7 @@ import { functionsAround } from '../purpose.js';
 import { isAcquireName, isMarkerWord, isTakeoverName } from '../words.js';
 import { brokenTest } from './reply-tests.js';
 import { steers } from './steering.js';
+import { handsAnswerOn, mayBeStopped } from './unseen-guards.js';
 
 export interface Refusal {
   readonly trace: Trace;
@@ -90,6 +91,7 @@ export function heldBefore(found: Case): void {
   const isWorking = worksAnyway(found) && !asksForHolder(found) && !asksForResult(found);
   const vain = releaseInVain(found);
   if ((!isWorking && harm.length === 0 && !vain) || isJudgedElsewhere(found) || isDoubtful(found)) return;
+  if ((isWorking && mayBeStopped(refusal)) || ((isWorking || vain) && handsAnswerOn(refusal))) return;
   const raced = refusal.trace;
   if (isWorking) {
     const refused = raced.commands[taken.number];

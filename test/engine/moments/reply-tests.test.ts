@@ -20,6 +20,15 @@ expectMarked(['cannotFail', 'invertedReply', 'uncheckedAcquire'], {
   'both answers are let in':
     sell(`const reply = await redis.set(seat, token, 'PX', 8000, 'NX'); // ! cannotFail
     if (reply !== 'OK' && reply !== null) return;`),
+  'a function that is told the answer may throw': sell(
+    "ensure(await redis.set(seat, token, 'PX', 8000, 'NX'));",
+  ),
+  'so may one that only a refused request calls': sell(
+    "if (!(await redis.set(seat, token, 'PX', 8000, 'NX'))) errors.conflict(seat);",
+  ),
+  'an answer to the customer stops nobody': sell(
+    "if (!(await redis.set(seat, token, 'PX', 8000, 'NX'))) res.status(409).json({}); // ! uncheckedAcquire",
+  ),
   'a busy seat is only logged':
     sell(`const reply = await redis.set(seat, token, 'PX', 8000, 'NX'); // ! uncheckedAcquire
     if (reply !== 'OK') console.warn('busy');`),
