@@ -142,8 +142,20 @@ const convert =
 const toText: Global = ([value = constant('')], { scope }) => asText(value, scope);
 const toNumber = convert(Number);
 
+/** For languages in which what is empty is false. Others may have filled it unseen. */
+const truthOf: Global = ([value = UNDEFINED]) => {
+  const isEmpty =
+    value.kind === 'list' ? value.items.length === 0 : value.kind === 'object' && value.properties.size === 0;
+  return isEmpty ? unknown(`filled(${value.id})`, 'computed') : value;
+};
+
+/** For clients that leave an option out where its value is null. */
+const option: Global = (words, place) => newList(place, words[1]?.id === NULL.id ? [] : words);
+
 const CALLS: Readonly<Record<string, Global>> = {
   ...FORMATS,
+  'Object.truth': truthOf,
+  'Array.option': option,
   'new Promise': makePromise,
   'new Map': newMap,
   'new WeakMap': newMap,
