@@ -450,3 +450,44 @@ func (s *Store) Lock(ctx context.Context, key, owner string) bool { return s.rdb
     expect(defects(top + locked({ token: 'token := owner', give: DELETE }))).toEqual(['blindDelete']);
   });
 });
+
+test('what a loop defers runs at the end of the function', () => {
+  const claims = `
+func send(ctx context.Context, ids []string) error {
+	done := false
+	for _, id := range ids {
+		key := "claim:" + id
+		if !rdb.SetNX(ctx, key, 1, time.Hour).Val() { return ErrSent }
+		defer func() { if !done { ${DELETE} } }()
+		prepare(id)
+	}
+	if err := deliver(ids); err != nil { return err }
+	done = true
+	return nil
+}`;
+  expect(defects(claims)).toEqual([]);
+  expect(defects(claims.replace('done = true', ''))).toContain('blindDelete');
+});
+
+test('a token that is read from the source of randomness', () => {
+  expect(
+    defects(locked({ token: 'var token uint64; binary.Read(rand.Reader, binary.BigEndian, &token)' })),
+  ).toEqual([]);
+});
+
+test('a watchdog that fails its group stops the work', () => {
+  const take = `${TAKE}
+	group.Go(func() error {
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(time.Second):
+				n, _ := rdb.Eval(ctx, "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('expire', KEYS[1], 8) end return 0", []string{key}, token).Int()
+				if n == 0 { return ErrLost }
+			}
+		}
+	})`;
+  expect(defects(locked({ take }))).toEqual([]);
+  expect(defects(locked({ take: take.replace('ErrLost', 'nil') }))).toEqual(['droppedRenewal']);
+});

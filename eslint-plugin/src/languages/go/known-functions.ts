@@ -91,6 +91,11 @@ const FUNCTIONS: Readonly<Record<string, Meaning>> = {
     const change = { operator: '=', left: placeIn(expression(first, file)), right };
     return tree.list(at, [tree.make(at, 'AssignmentExpression', change), tree.literal(at, null)]);
   },
+  'binary.Read': (at, first, [, into], file) => {
+    const read =
+      into && first.text.endsWith('rand.Reader') ? FUNCTIONS['rand.Read']?.(at, into, [], file) : null;
+    return read ? file.tree.member(at, read, file.tree.literal(at, 1)) : null;
+  },
   append: (at, first, rest, file) =>
     file.tree.list(at, [
       file.tree.make(first, 'SpreadElement', { argument: expression(first, file) }),

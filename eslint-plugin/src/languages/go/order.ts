@@ -39,15 +39,17 @@ const deferring: Order = (node, rest, file) => {
   const inner = node.text.includes('defer ') ? node.descendantsOfType('defer_statement') : [];
   const late = inner.filter((each) => outlived(each)?.id === node.id).reverse();
   if (late.length === 0) return null;
-  const run = (each: Syntax): Node =>
-    tree.when(
-      each,
-      nameOf(each, file),
-      tree.run(each, tree.wait(each, tree.call(each, nameOf(each, file), []))),
-      null,
-    );
+  const run = (each: Syntax): Node => {
+    const call = (): Node => tree.name(each, 'deferred call');
+    return tree.make(each, 'ForOfStatement', {
+      left: tree.declare(each, call(), null, 'const'),
+      right: nameOf(each, file),
+      body: tree.run(each, tree.wait(each, tree.call(each, call(), []))),
+      await: false,
+    });
+  };
   return [
-    ...late.map((each) => tree.declare(each, nameOf(each, file), null)),
+    ...late.map((each) => tree.declare(each, nameOf(each, file), tree.list(each, []))),
     guarded([...statement(node, file), ...sequence(rest, file)], late.map(run)),
   ];
 };
@@ -84,15 +86,15 @@ export function intoResults(exit: Syntax, right: Node | null, file: GoFile): Nod
   });
 }
 
-/** For a `defer` in a branch after which its function goes on: the outermost statement around it. */
+/** For a `defer` in a branch or a loop after which its function goes on: the outermost statement around it. */
 function outlived(deferred: Syntax): Syntax | null {
   const last = partsOf(deferred.parent).at(-1)?.type;
   if (last === 'return_statement') return null;
   let outer: Syntax | null = null;
   let goesOn = false;
   for (let node = deferred.parent; node && !FUNCTIONS.includes(node.type); node = node.parent) {
-    // Each round of a loop defers its own.
-    if (node.type === 'for_statement' && last !== 'break_statement') break;
+    // A run may never get to the end of `for { … }`: there it is seen at the end of its round.
+    if (node.type === 'for_statement' && node.namedChildCount === 1 && !/\bbreak\b/.test(node.text)) break;
     if (node.parent?.type !== 'statement_list') continue;
     outer = node;
     goesOn ||= node.nextNamedSibling !== null;
@@ -108,7 +110,7 @@ const callOf = (deferred: Syntax, file: GoFile): Node[] =>
 
 function putOff(deferred: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const right = tree.fn(
+  const call = tree.fn(
     deferred,
     'ArrowFunctionExpression',
     null,
@@ -117,15 +119,20 @@ function putOff(deferred: Syntax, file: GoFile): Node {
   );
   return tree.run(
     deferred,
-    tree.make(deferred, 'AssignmentExpression', { operator: '=', left: nameOf(deferred, file), right }),
+    tree.call(deferred, tree.member(deferred, nameOf(deferred, file), 'unshift'), [call]),
   );
 }
+
+/** `group.Go(func() error { return ErrLost })` ends the context of the others. */
+const failsGroup = (exit: Syntax): boolean =>
+  /^return (?!nil$|\w+\.Err\(\)$)/.test(exit.text) &&
+  /^\w+\.Go\(/.test(around(exit, ['call_expression'])?.text ?? '');
 
 /** A goroutine with `defer close(lost)` or `defer cancel()` tells others by leaving its loop. */
 export function endHeard(exit: Syntax, { tree, results }: GoFile): Node[] {
   const loop = results.length === 0 ? around(exit, ['for_statement', ...FUNCTIONS]) : null;
   const text = loop?.type === 'for_statement' ? around(loop, FUNCTIONS)?.text : '';
-  if (!/\bdefer [\w.]*(?:close|[cC]ancel\w*)\(/.test(text ?? '')) return [];
+  if (!/\bdefer [\w.]*(?:close|[cC]ancel\w*)\(/.test(text ?? '') && !failsGroup(exit)) return [];
   return [tree.run(exit, signalled(exit, 'end', tree.literal(exit, exit.startIndex), tree))];
 }
 
