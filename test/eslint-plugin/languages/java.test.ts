@@ -514,3 +514,24 @@ test('a pause that nobody ends is no lock, though its constant is called one', (
   }`);
   expect(found(text)).toEqual([]);
 });
+
+describe('a refused request is stopped', () => {
+  const ask = 'redis.opsForValue().setIfAbsent(key, token, 8, TimeUnit.SECONDS)';
+  test.each([
+    `try { if (!${ask}) throw new Busy(); } catch (Busy busy) { throw busy; } catch (Exception e) { log.warn("down"); }`,
+    `try { if (!${ask}) throw new Busy(); } catch (RedisConnectionFailureException e) { log.warn("down"); }`,
+    `BizAssert.isTrue(Code.BUSY, ${ask});`,
+    `Awaitility.await().atMost(LIMIT).until(() -> ${ask});`,
+    `if (!${ask}) System.exit(1);`,
+    `if (!${ask}) strategy.onBusy(key);`,
+  ])('%s', (take) => {
+    expect(found(lockedBy(take))).toEqual(['redis.delete: no-blind-release']);
+  });
+});
+
+test.each(['held.key()', 'held.key'])('a record keeps what it is given: %s', (key) => {
+  const text = lockedBy(`${TAKEN} Held held = new Held(key, token);`, `redis.delete(${key});`);
+  expect(found(`${text}record Held(String key, String token) {}`)).toEqual([
+    'redis.delete: no-blind-release',
+  ]);
+});

@@ -13,7 +13,12 @@ const THROWS: readonly (readonly [path: RegExp, when: boolean | 'always'])[] = [
     false,
   ],
   [/(?:Assert|Valid|Precondition|Check)\w*\.isFalse$|\.(?:assertFalse|throwIf(?:True)?)$/, true],
-  [/(?:Assert|Exception)\w*\.(?:fail|cast)$|\.throw(?!If)\w*(?:Exception|Error|Ex)$/, 'always'],
+  [
+    /(?:Assert|Exception)\w*\.(?:fail|cast)$|\.throw(?!If)\w*(?:Exception|Error|Ex)$|^System\.exit$/,
+    'always',
+  ],
+  // Awaitility asks again and again.
+  [/\bawait\(.*\.until$/s, false],
 ];
 
 /** Null for anything else. */
@@ -25,8 +30,11 @@ export function assertion(call: Syntax, file: JavaFile): Node | null {
   if (when === undefined || (on === '' && owner?.methods.has(name))) return null;
   const thrown = tree.make(call, 'ThrowStatement', { argument: tree.name(call, `error@${call.startIndex}`) });
   if (when === 'always') return thrown;
-  const [first] = argumentsOf(call);
+  // An error code or a message may come before it.
+  const first = argumentsOf(call).find(({ text }) => !/^(?:"[^"]*"|(?:\w+\.)*[A-Z_\d]+)$/.test(text));
   if (!first) return null;
-  const test = expression(first, file);
+  const given = expression(first, file);
+  const test =
+    given.type === 'ArrowFunctionExpression' ? tree.wait(first, tree.call(first, given, [])) : given;
   return tree.when(call, when ? test : tree.not(first, test), thrown, null);
 }

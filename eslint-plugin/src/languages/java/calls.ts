@@ -50,9 +50,10 @@ const ownerOf = (on: Syntax, { classes, owner, typeOf }: JavaFile) =>
 /** A method without an object is one of the class around, or of one around that. */
 function own(at: Syntax, name: string, file: JavaFile): Node {
   const { tree, owner, classes } = file;
-  const holder = owner?.methods.has(name)
-    ? owner
-    : [...classes.values()].find(({ methods }) => methods.get(name)?.isStatic);
+  const holder =
+    owner?.methods.has(name) || owner?.components.includes(name)
+      ? owner
+      : [...classes.values()].find(({ methods }) => methods.get(name)?.isStatic);
   if (!holder) return tree.name(at, name);
   const on = holder.methods.get(name)?.isStatic
     ? tree.name(at, holder.name)

@@ -10,6 +10,7 @@ import {
   isStatic,
   localsOf,
   membersOf,
+  nameOfField,
   nameOfMethod,
   plainType,
   type JavaClass,
@@ -40,7 +41,7 @@ export function classOf(owner: JavaClass, whole: JavaFile): Node {
     // A class has more than its text shows: what Lombok writes, what it inherits, the values of an enum.
     superClass: tree.name(owner.at, isKnown(above, file) ? above : `class ${owner.name}`),
     body: tree.make(owner.at, 'ClassBody', {
-      body: [...(maker ? [constructorOf(maker, file)] : []), ...body],
+      body: [...(maker ? [constructorOf(maker, file)] : recordOf(owner, file)), ...body],
     }),
   });
 }
@@ -150,4 +151,38 @@ function constructorOf(maker: Syntax, whole: JavaFile): Node {
     generator: false,
   });
   return memberOf(maker, tree.name(maker, 'constructor'), 'constructor', value, {}, file);
+}
+
+/** The constructor and the accessors that Java writes for a record. */
+function recordOf(owner: JavaClass, file: JavaFile): Node[] {
+  const { tree } = file;
+  const { components, methods } = owner;
+  const at = field(owner.at, 'parameters');
+  if (!at || components.length === 0) return [];
+  const place = (name: string): Node =>
+    tree.member(at, tree.make(at, 'ThisExpression'), nameOfField(name, owner));
+  const member = (name: string, kind: string, params: readonly Node[], body: readonly Node[]): Node => {
+    const value = tree.make(at, 'FunctionExpression', {
+      id: null,
+      params,
+      body: tree.block(at, body),
+      async: false,
+      generator: false,
+    });
+    return memberOf(at, tree.name(at, name), kind, value, {}, file);
+  };
+  const kept = components.map((name) =>
+    tree.run(
+      at,
+      tree.make(at, 'AssignmentExpression', { operator: '=', left: place(name), right: tree.name(at, name) }),
+    ),
+  );
+  return [
+    member('constructor', 'constructor', parametersOf(owner.at, file), [callAbove(at, file), ...kept]),
+    ...components
+      .filter((name) => !methods.has(name))
+      .map((name) =>
+        member(name, 'method', [], [tree.make(at, 'ReturnStatement', { argument: place(name) })]),
+      ),
+  ];
 }

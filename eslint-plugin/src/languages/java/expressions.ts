@@ -5,7 +5,7 @@ import { placeIn } from '../tree.js';
 import { call } from './calls.js';
 import { MAKES_SCRIPT, OPTION_WORDS, OPTIONS } from './clients.js';
 import { isListFilledHere } from './containers.js';
-import { plainType, type JavaFile } from './file.js';
+import { nameOfField, plainType, typeNamed, type JavaFile } from './file.js';
 import { blockOf } from './statements.js';
 import { argumentsOf, field, partsOf } from '../syntax.js';
 
@@ -70,7 +70,8 @@ export function expression(node: Syntax, file: JavaFile): Node {
       const word = OPTION_WORDS.get(name);
       if (word !== undefined && /SetOption\b/.test(node.text)) return tree.literal(node, word);
       if (/\b(?:Boolean\.(?:TRUE|FALSE))$/.test(node.text)) return tree.literal(node, name === 'TRUE');
-      return tree.read(node, inner('object'), name);
+      const holder = first?.type === 'this' ? file.owner : first && file.classes.get(typeNamed(first, file));
+      return tree.read(node, inner('object'), nameOfField(name, holder));
     }
     case 'array_access':
       return tree.read(node, inner('array'), inner('index'));
@@ -106,7 +107,7 @@ function named(node: Syntax, { tree, locals, owner, classes }: JavaFile): Node {
   if (!holder) return tree.name(node, text);
   const on =
     holder.fields.get(text) === true ? tree.name(node, holder.name) : tree.make(node, 'ThisExpression');
-  return tree.member(node, on, text);
+  return tree.member(node, on, nameOfField(text, holder));
 }
 
 /** `reply instanceof Long count` gives a name to what is usually of that type. */

@@ -27,6 +27,8 @@ export interface JavaClass {
   /** Is it there without an object? By the names of fields. */
   readonly fields: ReadonlyMap<string, boolean>;
   readonly methods: ReadonlyMap<string, Method>;
+  /** Of a record that keeps what it is given as it is. */
+  readonly components: readonly string[];
 }
 
 interface Method {
@@ -127,8 +129,18 @@ function classAt(at: Syntax): JavaClass {
     at,
     fields: new Map([...ofRecord.map((each) => [nameIn(each), false] as const), ...fields]),
     methods,
+    components: members.some(changesComponents) ? [] : ofRecord.map(nameIn),
   };
 }
+
+const changesComponents = (member: Syntax): boolean =>
+  member.type === 'constructor_declaration' ||
+  (member.type === 'compact_constructor_declaration' &&
+    member.descendantsOfType('assignment_expression').length > 0);
+
+/** What a field is called in the tree: in a record, a method has its name. */
+export const nameOfField = (name: string, owner: JavaClass | null | undefined): string =>
+  owner?.components.includes(name) ? `${name}$` : name;
 
 const typesOf = (method: Syntax): string[] =>
   partsOf(field(method, 'parameters')).map((param) => plainType(field(param, 'type')));

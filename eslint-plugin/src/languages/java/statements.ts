@@ -1,6 +1,7 @@
 /** Statements of Java as those of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import { catching } from '../catching.js';
 import { assertion } from './assertions.js';
 import { expression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
@@ -120,22 +121,25 @@ function tried(node: Syntax, file: JavaFile): Node[] {
     },
     blockOf(body, file),
   );
-  // Nobody interrupts a thread here, and of several clauses the last one catches most.
+  // Nobody interrupts a thread here.
   const caught = parts
     .filter(({ type }) => type === 'catch_clause')
     .filter((each) => !/^(?:final\s+)?InterruptedException\b/.test(partsOf(each)[0]?.text ?? ''))
-    .at(-1);
+    .map((at) => {
+      const [param = at] = partsOf(at);
+      return {
+        at,
+        types: param.text,
+        name: field(param, 'name')?.text ?? '',
+        body: bodyOf(field(at, 'body'), at, file),
+      };
+    });
   const last = parts.find(({ type }) => type === 'finally_clause');
-  if (!caught && !last) return [held];
+  if (caught.length === 0 && !last) return [held];
   return [
     tree.make(node, 'TryStatement', {
       block: held,
-      handler: caught
-        ? tree.make(caught, 'CatchClause', {
-            param: nameOf(partsOf(caught)[0] ?? caught),
-            body: bodyOf(field(caught, 'body'), caught, file),
-          })
-        : null,
+      handler: catching(caught, tree),
       finalizer: last ? bodyOf(partsOf(last)[0] ?? null, last, file) : null,
     }),
   ];
