@@ -4,6 +4,7 @@ import type { Finding as Defect } from 'lockproof-engine';
 import { byHand, type Reason } from './fixes/by-hand.js';
 import { offerOf, type Offer } from './fixes/offer.js';
 import { SUGGESTIONS, type Repair } from './fixes/repair.js';
+import type { Language } from './languages/traits.js';
 import type { Lock, Locks } from './locks/index.js';
 import type { FileFacts } from './syntax/file.js';
 import { readSettings, type LockproofSettings } from './settings.js';
@@ -72,6 +73,8 @@ interface CheckedFile<MessageId extends string> {
   settings: LockproofSettings;
   options: Readonly<Record<string, number | boolean>>;
   file: FileFacts;
+  /** Null for JavaScript. */
+  language: Language | null;
   locks: Locks;
   report: (finding: Finding<MessageId>) => void;
 }
@@ -165,6 +168,7 @@ function listenersOf<MessageId extends string>(
         // ESLint 8 knows no defaultOptions.
         options: { ...defaults, ...(context.options[0] as typeof defaults | undefined) },
         file: facts,
+        language,
         get locks() {
           return file.locks();
         },

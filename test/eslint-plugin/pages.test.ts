@@ -25,10 +25,14 @@ test.each(RULES)('%s has a page in both languages', (rule) => {
 
 const messageIdsOf = (rule: string): string[] => Object.keys(ruleNamed(rule).meta?.messages ?? {});
 
+/** No JavaScript can show them: the guide to their language does. */
+const OF_OTHER_LANGUAGES = ['comparesBytes'];
+
 /** The reports of a rule; the texts of suggestions are those that every rule has. */
 const reportsOf = (rule: string): string[] =>
   messageIdsOf(rule)
     .filter((id) => !RULES.every((other) => messageIdsOf(other).includes(id)))
+    .filter((id) => !OF_OTHER_LANGUAGES.includes(id))
     .map((id) => reportNamed(id, rule));
 
 const optionsOf = (rule: string): string[] =>

@@ -1,5 +1,6 @@
 /** Parsers for ESLint that read other languages than JavaScript, with the grammars of tree-sitter. */
 import type { Linter } from 'eslint';
+import type { Finding } from 'lockproof-engine';
 import { Language as Grammar, Parser, type Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../types.js';
 import { textMatters } from '../gate.js';
@@ -37,13 +38,17 @@ export interface Language {
   readonly throws: boolean;
   /** Turns what the grammar saw into the statements of a program. */
   readonly read: (root: Syntax, tree: Tree, around: Around) => Node[];
+  /** How its clients spell the replies of those of JavaScript, where they differ. */
+  readonly replies?: Readonly<Record<string, string>>;
+  /** For a language in which bytes can be compared with a text, and never equal it. */
+  readonly comparesBytes?: (root: Syntax, finding: Finding) => boolean;
   /** The best repair first. */
   readonly repair: (root: Syntax, wrong: Wrong, around: Around) => readonly (Repair | Reason)[];
 }
 
 /** @param folder with the grammar, and with tree-sitter itself */
 export async function loadParser(
-  { name, comment, throws, read, repair }: Language,
+  { name, comment, throws, read, repair, replies = {}, comparesBytes }: Language,
   folder: URL,
 ): Promise<Linter.Parser> {
   started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
@@ -72,6 +77,9 @@ export async function loadParser(
     throws,
     language: {
       guide: name,
+      replies,
+      comparesBytes: (text, finding) =>
+        !!comparesBytes && withRoot(text, (root) => comparesBytes(root, finding)),
       repair: (wrong) => withRoot(wrong.text, (root) => repair(root, wrong, around(wrong.path))),
     },
   };

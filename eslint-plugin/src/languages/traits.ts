@@ -17,6 +17,10 @@ export interface Wrong {
 export interface Language {
   /** The page that shows the right code. */
   readonly guide: string;
+  /** How its clients spell the replies of those of JavaScript, where they differ. */
+  readonly replies: Readonly<Record<string, string>>;
+  /** Does the GET before a DEL bring bytes, which are compared with a text and never equal it? */
+  readonly comparesBytes: (text: string, finding: Finding) => boolean;
   /** The best one first. */
   readonly repair: (wrong: Wrong) => readonly (Repair | Reason)[];
 }

@@ -40,7 +40,7 @@ export default defineRule<MessageId>({
       zh: '这条 SET 没有带 NX，对谁都会成功：A 还在工作时，请求 B 也能拿到 {{key}}。',
     },
   },
-  check({ sourceCode, locks, report }) {
+  check({ sourceCode, language, locks, report }) {
     for (const { defect, act, lock, other, finding } of locks.told(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;
@@ -52,7 +52,7 @@ export default defineRule<MessageId>({
           key: quote(act.key),
           line: lineOf((other ?? act).call),
           harm: release && !release.compares ? harmOf(release) : '',
-          reason: finding.compared ? reasonOf(finding.compared) : '',
+          reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',
         },
         finding,
         repairs: () => [
@@ -72,7 +72,13 @@ const harmOf = ({ call }: Act): Text => ({
 });
 
 /** Why a test of the reply is the same with and without the lock. */
-function reasonOf({ answers, with: compared }: Comparison): Text {
+function reasonOf(
+  { answers, with: compared }: Comparison,
+  spelled: Readonly<Record<string, string>> = {},
+): Text {
+  const shown = (value: Comparison['answers'][number]): string =>
+    (answers.includes(value) || typeof value !== 'string' ? spelled[String(value)] : undefined) ??
+    (typeof value === 'string' ? `'${value}'` : String(value));
   const [never] = compared.filter((value) => !answers.includes(value));
   if (compared.length === 0)
     return {
@@ -90,6 +96,3 @@ function reasonOf({ answers, with: compared }: Comparison): Text {
     zh: `返回值是 ${told.join(' 或 ')}，从不是 ${shown(never)}`,
   };
 }
-
-const shown = (value: Comparison['answers'][number]): string =>
-  typeof value === 'string' ? `'${value}'` : String(value);

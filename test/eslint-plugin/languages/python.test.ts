@@ -526,3 +526,174 @@ def open_redis():
 test("a script that can't be read, and gets more than a token and a time, may do anything", () => {
   expect(found(lockedBy(TAKEN, 'r.eval(TEXT, 1, key, token, 3, 8)'))).toEqual([]);
 });
+
+const defects = (text: string): (string | undefined)[] => lintPython(text).map(({ messageId }) => messageId);
+const SET = 'r.set(key, token, nx=True, ex=8)';
+const GIVEN_BACK = 'if not UNLOCK(keys=[key], args=[token]):\n    log.warning("lost")';
+
+describe('bytes never equal a str', () => {
+  const ASKS = 'if r.get(key) == token:\n    r.delete(key)';
+  const releasedBy = (release: string, client = 'Redis(host=HOST)'): string =>
+    lockedBy(TAKEN, release).replace('Redis(decode_responses=True)', client);
+
+  test.each([ASKS, 'owner = r.get(key)\nif not owner or token != owner:\n    return\nr.delete(key)'])(
+    '%s',
+    (release) => {
+      const [first] = lintPython(releasedBy(release));
+      expect(first?.message).toMatch(/^`key` is never released here/);
+      expect(first?.suggestions).toHaveLength(1);
+      expect(lintPython(releasedBy(release), { language: 'zh-CN' })[0]?.message).toContain('永远不等于');
+    },
+  );
+
+  test.each([
+    ['a client that decodes', lockedBy(TAKEN, ASKS)],
+    ['a pool', releasedBy(ASKS, 'Redis(connection_pool=pool)')],
+    ['options', releasedBy(ASKS, 'Redis(**options)')],
+    ['a URL from elsewhere', releasedBy(ASKS, 'from_url(URL)')],
+    ['a decoded reply', releasedBy(ASKS.replace(' ==', '.decode() =='))],
+    [
+      'a reply that is decoded later',
+      releasedBy('owner = r.get(key)\nowner = owner.decode()\nif owner == token:\n    r.delete(key)'),
+    ],
+    ['an encoded token', releasedBy(ASKS).replace('.hex', '.hex.encode()')],
+    [
+      'both types',
+      releasedBy('owner = r.get(key)\nif owner == token or owner == token.encode():\n    r.delete(key)'),
+    ],
+  ])('is not said of %s', (_, text) => {
+    expect(defects(text)).toEqual(['compareInClient']);
+  });
+});
+
+test.each([
+  ['match', `match ${SET}:\n    case None:\n        return`],
+  [
+    'an earlier except',
+    `try:\n    if not ${SET}:\n        raise Busy()\nexcept Busy:\n    raise\nexcept Exception:\n    pass`,
+  ],
+  [
+    'an error that passes an except',
+    `try:\n    if not ${SET}:\n        raise Busy()\nexcept redis.RedisError:\n    pass`,
+  ],
+  [
+    'the else of a try',
+    `try:\n    ok = ${SET}\nexcept Exception:\n    pass\nelse:\n    if not ok:\n        raise Busy()`,
+  ],
+  ['an empty list', `held = []\nif ${SET}:\n    held.append(key)\nif not held:\n    return`],
+  [
+    'an empty dictionary',
+    `def take():\n    return {"key": key} if ${SET} else {}\nheld = take()\nif not held:\n    return`,
+  ],
+  [
+    'a decorator that insists',
+    `@retry(retry=retry_if_not_result(bool))\ndef take():\n    return ${SET}\ntake()`,
+  ],
+])('a refused request is stopped by %s', (_, take) => {
+  expect(defects(lockedBy(take))).toEqual(['blindDelete']);
+});
+
+test('the id of a task is a token', () => {
+  expect(defects(lockedBy(TAKEN, GIVEN_BACK).replace('uuid.uuid4().hex', 'current_task.request.id'))).toEqual(
+    [],
+  );
+});
+
+test('del deletes a key', () => {
+  expect(defects(lockedBy(TAKEN, 'del r[key]'))).toEqual(['blindDelete']);
+});
+
+test('redis-py refuses a SET with None; other clients may say False', () => {
+  const text = lockedBy(`if ${SET} is False:\n    return`, GIVEN_BACK);
+  expect(lintPython(text)[0]?.message).toContain('the reply is True or None, never False');
+  expect(defects(text.replace('redis.Redis(', 'connect('))).toEqual([]);
+});
+
+test('a lock of etcd needs no timeout', () => {
+  const text = lockedBy('lock = client.lock(key)\nlock.acquire()', 'lock.release()');
+  expect(defects(`import etcd3\nclient = etcd3.client()\n${text}`)).toEqual([]);
+  expect(defects(`import etcd3\nclient = redis.Redis()\n${text}`)).toEqual(['missingExpiry']);
+});
+
+test('whoever waits for the first of two tasks hears that the watchdog has ended', () => {
+  const watched = `${TAKEN}
+async def renew():
+    while True:
+        await asyncio.sleep(2)
+        if not await r.eval("${COMPARES.replace("'del', KEYS[1]", "'expire', KEYS[1], 8")}", 1, key, token):
+            return
+watchdog = asyncio.create_task(renew())`;
+  const text = lockedBy(watched, GIVEN_BACK);
+  expect(defects(text)).toContain('droppedRenewal');
+  expect(
+    defects(
+      text.replace('charge(order_id)', 'await asyncio.wait([watchdog, work], return_when=FIRST_COMPLETED)'),
+    ),
+  ).toEqual([]);
+});
+
+describe('a class for locks', () => {
+  const withClass = (more: string): string => `${HEAD}
+class Guard:
+    def __init__(self, key, wait=0, ttl=None):
+        self.key = f"lock:{key}"
+        self.ttl = ttl
+
+    def acquire(self):
+        self.token = uuid.uuid4().hex
+        self._taken = bool(r.set(self.key, self.token, nx=True, ex=self.ttl))
+        return self._taken
+
+    def __exit__(self, *error):
+        if not UNLOCK(keys=[self.key], args=[self.token]):
+            log.warning("lost")
+${more}`;
+  const DROPS = '    def __enter__(self):\n        self.acquire()\n        return self\n';
+
+  test('lets everybody into its block', () => {
+    expect(found(withClass(DROPS))).toEqual(['self.acquire: no-unchecked-acquire']);
+  });
+
+  test('leaves it to the block to ask', () => {
+    const asks = `${DROPS}
+    def __bool__(self):
+        return self._taken
+
+def pay(order_id):
+    with Guard(order_id, ttl=8) as guard:
+        if guard:
+            charge(order_id)`;
+    expect(defects(withClass(asks))).toEqual([]);
+  });
+
+  test.each([
+    ['Guard(order_id)', ['missingExpiry']],
+    ['Guard(order_id, ttl=8)', []],
+    ['Guard(order_id, **options)', []],
+    ['OrderGuard(order_id)', []],
+  ])('has None as its time to live by default: %s', (made, expected) => {
+    const used = `
+class OrderGuard(Guard):
+    def __init__(self, key):
+        super().__init__(key, ttl=8)
+
+def pay(order_id):
+    guard = ${made}
+    if guard.acquire():
+        charge(order_id)
+        guard.__exit__()`;
+    expect(defects(withClass(used))).toEqual(expected);
+  });
+
+  test('is asked as soon as it is made', () => {
+    const text = `${lockedBy('if not Remote().take(key, token, ttl=8):\n    return', GIVEN_BACK)}
+class Local:
+    def take(self, key, token):
+        return True
+
+class Remote:
+    def take(self, key, token, ttl=None):
+        return r.set(key, token, nx=True, ex=ttl)`;
+    expect(defects(text)).toEqual([]);
+  });
+});

@@ -12,18 +12,18 @@ import { libraryCall } from './locks.js';
 export function call(node: Syntax, file: PythonFile): Node {
   const { tree, outline, owner } = file;
   const called = calledBy(node);
-  const name = lastName(called.text);
+  const name = field(called, 'attribute')?.text ?? lastName(called.text);
   const isOwn = called.type === 'identifier' && outline.params.has(name);
   const known = libraryCall(node, file) ?? sending(node, file) ?? (isOwn ? null : knownCall(node, file));
   if (known) return known;
-  const args = inOrder(outline.params.get(name) ?? [], handedBy(node), node, file);
+  const isMaker = called.type === 'attribute' && name === '__init__';
+  const handed = handedBy(node).slice(isMaker && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
+  const args = inOrder(outline.params.get(isMaker ? (owner?.above ?? '') : name) ?? [], handed, node, file);
   if (called.text === 'super')
-    return owner?.hasAbove ? tree.make(node, 'Super') : tree.name(node, 'super class');
+    return owner?.above ? tree.make(node, 'Super') : tree.name(node, 'super class');
   // `super().__init__(key)`, `Lock.__init__(self, key)`
-  if (called.type === 'attribute' && name === '__init__') {
-    const given = argumentsOf(node)[0]?.text === 'self' ? args.slice(1) : args;
-    return owner?.hasAbove ? tree.call(node, tree.make(node, 'Super'), given) : tree.literal(node, null);
-  }
+  if (isMaker)
+    return owner?.above ? tree.call(node, tree.make(node, 'Super'), args) : tree.literal(node, null);
   const callee = placeIn(expression(called, file));
   if (
     outline.classes.has(name) ||
@@ -35,12 +35,13 @@ export function call(node: Syntax, file: PythonFile): Node {
   return takesNoTime(called.text) ? made : tree.wait(node, made);
 }
 
+const TIME = /^(?:[ep]x|(?:lock_)?timeout)$|ttl|expir|lease/;
+
 /** Arguments that are given by name, at the places of these names. Where they are not known, as they come. */
 function inOrder(params: readonly string[], args: readonly Syntax[], at: Syntax, file: PythonFile): Node[] {
   const { tree } = file;
   const placed: Node[] = [];
   for (const arg of args) {
-    // `**options` says nothing here.
     if (arg.type === 'dictionary_splat') continue;
     const name = arg.type === 'keyword_argument' ? (field(arg, 'name')?.text ?? '') : '';
     const place = params.indexOf(name);
@@ -48,5 +49,8 @@ function inOrder(params: readonly string[], args: readonly Syntax[], at: Syntax,
     if (place < 0 && name !== '' && params.length > 0) continue;
     placed[place < 0 ? placed.length : place] = value;
   }
+  // `**options` may hold a time to live.
+  if (args.some(({ type }) => type === 'dictionary_splat'))
+    for (const [place, name] of params.entries()) if (TIME.test(name)) placed[place] ??= tree.unread(at);
   return Array.from(placed, (value) => (value as Node | undefined) ?? tree.name(at, 'undefined'));
 }

@@ -4,7 +4,7 @@ import type { Node } from '../../types.js';
 import { field, partsOf } from '../syntax.js';
 import { placeIn } from '../tree.js';
 import { expression } from './expressions.js';
-import { type PythonClass, type PythonFile } from './file.js';
+import { lastName, type PythonClass, type PythonFile } from './file.js';
 import { functionOf } from './functions.js';
 
 interface Member {
@@ -33,7 +33,7 @@ export function classOf(node: Syntax, whole: PythonFile): Node {
     common: new Set(
       [...methods.filter(isStatic), ...constants.filter(isCommon)].map((member) => member.name),
     ),
-    hasAbove: above !== undefined,
+    above: above ? lastName(above.text) : null,
   };
   const file: PythonFile = { ...whole, owner };
   const keyed = ({ at, name: key }: Member, type: string, fields: object): Node =>

@@ -92,3 +92,10 @@ export const SENT =
 /** Packages that bring a client, or a cache that is one. */
 export const CLIENT_PACKAGE =
   /^(?:redis|aioredis|valkey|redis_sentinel|redis_lock|django_redis|django\.core\.cache|flask_caching|flask_redis|fakeredis)\b/;
+
+/** They make a client of redis-py itself. */
+export const MAKES_CLIENT =
+  /^(?:(?:redis|aioredis|valkey)\.(?:asyncio\.)?)?(?:Strict)?(?:Redis|Valkey)(?:\.from_url)?$|^(?:redis|aioredis|valkey)\.(?:asyncio\.)?from_url$/;
+
+/** Imports of other clients that have a `lock`. */
+export const OTHER_LOCKS = /^[ \t]*(?:import|from) .*(?:etcd|kazoo|consul|hazelcast)/m;

@@ -1,7 +1,7 @@
 /** Calls of Redis clients, as the command that they send. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
+import { around, field, partsOf } from '../syntax.js';
 import {
   AWAITED,
   CACHE_SECONDS,
@@ -14,7 +14,7 @@ import {
   type Part,
 } from './clients.js';
 import { expression } from './expressions.js';
-import { calledBy, handedBy, isClient, lastName, type PythonFile } from './file.js';
+import { calledBy, handedBy, isClient, lastName, lastValueOf, type PythonFile } from './file.js';
 import { transaction } from './transactions.js';
 
 const BY_NAME = /^(?:keyword_argument|dictionary_splat)$/;
@@ -100,7 +100,13 @@ function wordsOf(part: Part, { params }: Command, args: readonly Syntax[], file:
   const given = givenFor(part.option, params, args);
   if (!given || /^(?:None|False)$/.test(given.text)) return [];
   const word = file.tree.literal(given, part.option.toUpperCase());
-  if (part.takes === 'value') return [word, expression(given, file)];
+  if (part.takes === 'value') {
+    const { tree } = file;
+    const words = [word, expression(given, file)];
+    return mayBeNone(given)
+      ? [tree.call(given, tree.member(given, tree.name(given, 'Array'), 'option'), words)]
+      : words;
+  }
   // aioredis 1 has one argument for both conditions.
   if (given.text.includes('SET_IF_EXIST')) return [file.tree.literal(given, 'XX')];
   if (given.type !== 'identifier') return [word];
@@ -112,6 +118,14 @@ function wordsOf(part: Part, { params }: Command, args: readonly Syntax[], file:
       alternate: file.tree.list(given, []),
     }),
   ];
+}
+
+/** `def lock(key, ttl=None)`: the client then leaves the option out. What a module or a class holds, others may have set. */
+function mayBeNone(given: Syntax): boolean {
+  const name = given.type === 'attribute' ? lastValueOf(given) : given;
+  if (name?.type !== 'identifier') return false;
+  const own = around(name, ['function_definition'])?.text ?? '';
+  return new RegExp(`\\b${name.text}(?::[^=\\n]+)? *= *None\\b`).test(own);
 }
 
 /** `unlock(keys=[key], args=[token])`, `self.unlock(keys=[key], args=[token], client=self.redis)` */

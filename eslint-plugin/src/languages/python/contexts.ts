@@ -87,3 +87,62 @@ const suppressed = (item: Syntax, body: readonly Node[], { tree }: PythonFile): 
     handler: tree.make(item, 'CatchClause', { param: null, body: tree.block(item, []) }),
     finalizer: null,
   });
+
+const ACQUIRES = /^self\.\w*(?:acquire|lock)\w*\(/;
+
+const standsAlone = ({ parent }: Syntax): boolean =>
+  (parent?.type === 'await' ? parent.parent : parent)?.type === 'expression_statement';
+
+/** With one of these, the block can ask whether it has the lock. */
+const TELLS =
+  /(?:self\.|def )(?!_)\w*(?:acquired|locked|own(?:ed|s)|held|has_|have_|got|success|is_)|__bool__/;
+
+/**
+ * A class whose `__enter__` drops the answer of its acquire does harm in the blocks of other files. This is such a block, as a
+ * function beside the class, with the place of that call.
+ */
+export function usualBlock(owner: Syntax, { tree }: PythonFile): Node[] {
+  const methods = partsOf(field(owner, 'body'));
+  const method = (name: string): Syntax | undefined =>
+    methods.find((each) => field(each, 'name')?.text === name);
+  const kind = method('__enter__') ? '' : 'a';
+  const [type, enter, maker] = [field(owner, 'name'), method(`__${kind}enter__`), method('__init__')];
+  const at = enter?.descendantsOfType('call').find((call) => ACQUIRES.test(call.text) && standsAlone(call));
+  if (!type || !at || !enter || !maker) return [];
+  if (TELLS.test(owner.text) || /\breturn (?!self\s*$)/m.test(enter.text)) return [];
+  // What has a default keeps it, but for the time to live.
+  const names = partsOf(field(maker, 'parameters'))
+    .slice(1)
+    .filter(({ text }) => /^\w/.test(text))
+    .map(({ text }) => {
+      const name = text.replace(/\W.*/s, '');
+      return !text.includes('=') || new RegExp(`\\b[ep]x *= *self\\._?${name}\\b`).test(owner.text)
+        ? name
+        : 'undefined';
+    });
+  const named = (name: string): Node => tree.name(at, name);
+  const manager = (): Node => tree.name(at, 'the manager');
+  const step = (name: string): Node => tree.run(at, tree.send(at, manager(), `__${kind}${name}__`, []));
+  const body = tree.block(at, [
+    tree.declare(
+      at,
+      manager(),
+      tree.make(at, 'NewExpression', { callee: tree.name(at, type.text), arguments: names.map(named) }),
+    ),
+    step('enter'),
+    tree.make(at, 'TryStatement', {
+      block: tree.block(at, [tree.run(at, tree.wait(at, tree.call(at, tree.name(at, 'block'), [])))]),
+      handler: null,
+      finalizer: tree.block(at, [step('exit')]),
+    }),
+  ]);
+  return [
+    tree.fn(
+      at,
+      'FunctionDeclaration',
+      tree.name(at, `with ${type.text}`),
+      names.filter((name) => name !== 'undefined').map(named),
+      body,
+    ),
+  ];
+}

@@ -6,7 +6,9 @@ import { placeIn } from '../tree.js';
 import { call } from './calls.js';
 import type { PythonFile } from './file.js';
 import { parametersOf } from './functions.js';
+import { refusesWithNone } from './replies.js';
 import { textOf } from './texts.js';
+import { truthOf } from './truth.js';
 
 export function expression(node: Syntax, file: PythonFile): Node {
   const { tree } = file;
@@ -37,7 +39,7 @@ export function expression(node: Syntax, file: PythonFile): Node {
     case 'await':
       return awaited(first, file) ?? nothing();
     case 'not_operator':
-      return tree.not(node, inner('argument'));
+      return tree.not(node, first ? truthOf(first, file) : nothing());
     case 'unary_operator':
       return tree.make(node, 'UnaryExpression', {
         operator: node.text.charAt(0),
@@ -145,6 +147,8 @@ function attribute(node: Syntax, file: PythonFile): Node {
     return tree.member(node, tree.name(on, owner.name), name);
   // A function has what others have given it: `send_mail.delay(order)`, `index_orders.redis`.
   if (on.type === 'identifier' && outline.functions.has(on.text)) return tree.name(node, node.text);
+  // Celery gives each task a UUID.
+  if (/^(?:self|\w*task)\.request\.id$/.test(node.text)) return tree.name(node, 'request_id');
   // `uuid.uuid4().hex`
   if (/^(?:hex|value|ident|int|bytes)$/.test(name) && on.type === 'call') return expression(on, file);
   return on.text === 'self'
@@ -205,6 +209,8 @@ function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: Pytho
   if (sign === 'in') return among(at, left, right, file);
   if (sign === 'not in') return tree.not(at, among(at, left, right, file));
   const isSame = sign === '==' || sign === 'is';
+  if (right.type === 'false' && refusesWithNone(left))
+    return tree.binary(at, expression(left, file), isSame ? '===' : '!==', expression(right, file));
   // A truth is compared with a truth alone, however the client spells its answer.
   const truth = [left, right].find(({ type }) => type === 'true' || type === 'false');
   if (truth) {

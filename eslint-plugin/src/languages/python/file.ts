@@ -42,7 +42,8 @@ export interface PythonClass {
   readonly name: string;
   /** The names that it has without an object: constants and static methods. */
   readonly common: ReadonlySet<string>;
-  readonly hasAbove: boolean;
+  /** The name of the class that it inherits from. */
+  readonly above: string | null;
 }
 
 /** The last name of `self.redis.set`. */

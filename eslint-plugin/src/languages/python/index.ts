@@ -5,12 +5,15 @@ import { repairsOf } from '../repairs/index.js';
 import { readPython } from './declarations.js';
 import { useClientLock } from './repairs/client-lock.js';
 import { handFor } from './repairs/hand.js';
+import { comparesBytes } from './replies.js';
 
 const python: Language = {
   name: 'python',
   comment: '#',
   throws: true,
   read: readPython,
+  comparesBytes,
+  replies: { OK: 'True', true: 'True', false: 'False', null: 'None' },
   repair: (root, wrong) => {
     const open = () => handFor(root);
     return [...repairsOf(root, wrong, open), ...useClientLock(root, wrong, open())];

@@ -1,7 +1,7 @@
 /** Functions and methods of Python's standard library and of a few that everybody uses, in the words of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, around, field } from '../syntax.js';
 import { expression } from './expressions.js';
 import { isClient, lastValueOf, type PythonFile } from './file.js';
 import { holdsLock } from './locks.js';
@@ -170,10 +170,26 @@ function knownMethod(
 const isOfProject = ({ text }: Syntax, { typeOf, modules }: PythonFile): boolean =>
   /^(?:self|cls|super\(\))$/.test(text) || typeOf.has(text) || modules.has(text);
 
+/** With these, somebody hears that a task has ended. */
+const WATCHES_TASKS = /\b(?:TaskGroup|FIRST_COMPLETED|FIRST_EXCEPTION|add_done_callback)\b/;
+
 /** A coroutine that nobody waits for. */
 function started(coroutine: Syntax, file: PythonFile): Node {
+  const { tree } = file;
   const made = expression(coroutine, file);
-  return made.type === 'AwaitExpression' ? made.argument : made;
+  if (made.type !== 'AwaitExpression') return made;
+  if (!WATCHES_TASKS.test(around(coroutine, ['function_definition'])?.text ?? '')) return made.argument;
+  const tell = (how: string): Node => {
+    const told = tree.call(coroutine, tree.name(coroutine, 'task ended'), [tree.literal(coroutine, how)]);
+    return tree.fn(
+      coroutine,
+      'ArrowFunctionExpression',
+      null,
+      [],
+      tree.block(coroutine, [tree.run(coroutine, told)]),
+    );
+  };
+  return tree.call(coroutine, tree.member(coroutine, made.argument, 'then'), ['well', 'badly'].map(tell));
 }
 
 /** `threading.Thread(target=self._renew, args=(key,))` runs beside the rest. */

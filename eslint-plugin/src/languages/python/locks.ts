@@ -3,10 +3,11 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, around, field } from '../syntax.js';
 import { placeIn } from '../tree.js';
-import { SURELY_REDIS } from './clients.js';
+import { OTHER_LOCKS, SURELY_REDIS } from './clients.js';
 import { givenFor } from './commands.js';
 import { expression } from './expressions.js';
 import { calledBy, isClient, lastValueOf, type PythonFile } from './file.js';
+import { valuesOf } from './replies.js';
 
 /** The package under which the engine knows it. */
 export const LOCKS = 'redis-py/lock';
@@ -24,6 +25,8 @@ export function isLock(call: Syntax, file: PythonFile): boolean {
   if (/^(?:Redis)?Lock$/.test(name))
     return file.fromClients.has(called.text.split('.')[0] ?? '') && argumentsOf(call).length > 1;
   if (name !== 'lock' || !on || !isClient(on, file, name) || !SURELY_REDIS.test(file.tree.text)) return false;
+  if (OTHER_LOCKS.test(file.tree.text) && ![on, ...valuesOf(on)].some(({ text }) => SURELY_REDIS.test(text)))
+    return false;
   // `def lock(self, key): return self.redis.lock(key)`
   const passesOn = field(around(call, ['function_definition']) ?? call, 'name')?.text === name;
   return passesOn || !isOfProject(name, on, file);

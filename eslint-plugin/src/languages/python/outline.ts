@@ -50,7 +50,8 @@ export function outlineOf(text: string): Outline {
     const names = parametersAt(text, end).filter((each) => each !== 'self' && each !== 'cls');
     if (/^__a?enter__$/.test(name)) contexts.add(around.name);
     if (name === '__init__') params.set(around.name, names);
-    else if (!params.has(name)) params.set(name, names);
+    // Of several with one name the first counts, or one that takes the same and more.
+    else if ((params.get(name) ?? []).every((each, place) => each === names[place])) params.set(name, names);
   }
   const objects = new Map(
     [...text.matchAll(MADE)].flatMap(([, name = '', type = '']) =>

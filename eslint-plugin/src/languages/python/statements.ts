@@ -1,13 +1,16 @@
 /** Statements of Python as those of the tree. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, field, partsOf } from '../syntax.js';
+import { catching, type Clause } from '../catching.js';
+import { argumentsOf, around, field, partsOf } from '../syntax.js';
+import type { Span } from '../tree.js';
 import { classOf } from './classes.js';
-import { withStatement } from './contexts.js';
+import { usualBlock, withStatement } from './contexts.js';
 import { expression, placeOf } from './expressions.js';
 import type { PythonFile } from './file.js';
 import { functionOf } from './functions.js';
 import { neverReturns } from './known-functions.js';
+import { truthOf } from './truth.js';
 
 export const statementsOf = (block: Syntax, file: PythonFile): Node[] =>
   partsOf(block).flatMap((each) => statement(each, file));
@@ -22,7 +25,7 @@ export function statement(node: Syntax, file: PythonFile): Node[] {
     case 'expression_statement':
       return partsOf(node).flatMap((each) => effect(each, file));
     case 'return_statement':
-      return [tree.make(node, 'ReturnStatement', { argument: first ? expression(first, file) : null })];
+      return [tree.make(node, 'ReturnStatement', { argument: first ? returned(first, file) : null })];
     case 'raise_statement': {
       const error = first ? expression(first, file) : tree.name(node, file.caught ?? 'error');
       return [tree.make(node, 'ThrowStatement', { argument: error })];
@@ -43,7 +46,7 @@ export function statement(node: Syntax, file: PythonFile): Node[] {
     case 'function_definition':
       return [functionOf(node, 'FunctionDeclaration', file)];
     case 'class_definition':
-      return [classOf(node, file)];
+      return [classOf(node, file), ...usualBlock(node, file)];
     case 'decorated_definition': {
       const definition = field(node, 'definition');
       return definition ? statement(definition, file) : [];
@@ -52,7 +55,9 @@ export function statement(node: Syntax, file: PythonFile): Node[] {
     case 'continue_statement':
       return [jump(node, file)];
     case 'match_statement':
-      return chosen(partsOf(field(node, 'body')), file);
+      return matched(node, file);
+    case 'delete_statement':
+      return first ? deleted(first, file) : [];
     default:
       return [];
   }
@@ -104,19 +109,62 @@ function condition(node: Syntax, [next, ...rest]: readonly Syntax[], file: Pytho
     (next.type === 'elif_clause' ? condition(next, rest, file) : blockOf(field(next, 'body'), next, file));
   return file.tree.when(
     node,
-    test ? expression(test, file) : file.tree.literal(node, true),
+    test ? truthOf(test, file) : file.tree.literal(node, true),
     blockOf(field(node, 'consequence'), node, file),
     otherwise ?? null,
   );
 }
 
-/** One of the cases of `match`, whichever. */
-function chosen([first, ...rest]: readonly Syntax[], file: PythonFile): Node[] {
-  if (!first) return [];
+/** `match reply:` */
+function matched(node: Syntax, file: PythonFile): Node[] {
   const { tree } = file;
-  const test = tree.name(first, `case@${first.startIndex}`);
-  const otherwise = tree.block(first, chosen(rest, file));
-  return [tree.when(first, test, blockOf(field(first, 'consequence'), first, file), otherwise)];
+  const given = field(node, 'subject') ?? node;
+  const subject = (at: Syntax): Node => tree.name(at, `subject@${node.startIndex}`);
+  const cases = partsOf(field(node, 'body')).reduceRight<Node | null>((otherwise, each) => {
+    const [pattern = each] = partsOf(each);
+    const test = field(each, 'guard') ? tree.unread(pattern) : fits(subject(pattern), pattern, file);
+    return tree.when(each, test, blockOf(field(each, 'consequence'), each, file), otherwise);
+  }, null);
+  return [tree.declare(given, subject(given), expression(given, file), 'var'), ...(cases ? [cases] : [])];
+}
+
+/** Of a pattern that is no plain value, only this is known: it depends on the subject. */
+function fits(subject: Node, pattern: Syntax, { tree }: PythonFile): Node {
+  const { text } = pattern;
+  if (text === '_') return tree.literal(pattern, true);
+  if (text === 'True') return subject;
+  if (/^(?:None|False)$/.test(text)) return tree.not(pattern, subject);
+  return tree.binary(
+    pattern,
+    subject,
+    '==',
+    /^\d+$/.test(text) ? tree.literal(pattern, Number(text)) : tree.unread(pattern),
+  );
+}
+
+/** Decorators of tenacity and backoff that call a function until they like its answer. */
+const INSISTS = /\b(?:retry_if_(?:not_)?result|on_predicate)\b/;
+
+/** Under such a decorator, a no may never get to the caller. */
+function returned(value: Syntax, file: PythonFile): Node {
+  const { tree } = file;
+  const whole = around(value, ['function_definition'])?.parent;
+  const insists =
+    whole?.type === 'decorated_definition' &&
+    partsOf(whole).some((part) => part.type === 'decorator' && INSISTS.test(part.text));
+  if (!insists) return expression(value, file);
+  const thrown = tree.make(value, 'ThrowStatement', { argument: tree.name(value, 'RetryError') });
+  return tree.lend(value, expression(value, file), (answer) => [
+    tree.when(value, tree.binary(value, tree.not(value, answer()), '&&', tree.unread(value)), thrown, null),
+    tree.make(value, 'ReturnStatement', { argument: answer() }),
+  ]);
+}
+
+/** `del client[key]` sends DEL. Dictionaries are called caches, too. */
+function deleted(item: Syntax, file: PythonFile): Node[] {
+  const [on, key] = [field(item, 'value'), field(item, 'subscript')];
+  if (!on || !key || !file.clients.has(on.text) || /cache/i.test(on.text)) return [];
+  return [file.tree.run(item, file.tree.send(item, expression(on, file), 'del', [expression(key, file)]))];
 }
 
 /** A loop, and what comes after it unless it was left by `break`. */
@@ -172,10 +220,9 @@ function counted(node: Syntax, left: Syntax, right: Syntax, body: Node, file: Py
 
 function jump(node: Syntax, { tree, loop }: PythonFile): Node {
   const isBreak = node.type === 'break_statement';
-  let around = node.parent;
-  while (around && !/^(?:for|while)_statement$/.test(around.type)) around = around.parent;
+  const inner = around(node, ['for_statement', 'while_statement']);
   // What follows a loop that was run to its end is left out, too.
-  const isLeft = isBreak && around && field(around, 'alternative');
+  const isLeft = isBreak && inner && field(inner, 'alternative');
   const name = isLeft ? `all of ${loop?.name ?? ''}` : loop?.isNamed ? loop.name : null;
   return tree.make(node, isBreak ? 'BreakStatement' : 'ContinueStatement', {
     label: name === null ? null : tree.name(node, name),
@@ -187,24 +234,34 @@ function tried(node: Syntax, file: PythonFile): Node {
   const parts = partsOf(node);
   const find = (type: string): Syntax | undefined => parts.find((part) => part.type === type);
   const [otherwise, last] = [find('else_clause'), find('finally_clause')];
-  // Of several clauses the last one catches most.
-  const caught = parts.findLast(({ type }) => type.startsWith('except'));
+  const caught = parts.filter(({ type }) => type.startsWith('except')).map((each) => clauseOf(each, file));
   const body = field(node, 'body') ?? node;
-  const then = otherwise ? statementsOf(field(otherwise, 'body') ?? otherwise, file) : [];
-  return tree.make(node, 'TryStatement', {
-    block: tree.block(body, [...statementsOf(body, file), ...then]),
-    handler: caught ? handler(caught, file) : null,
-    finalizer: last ? blockOf(partsOf(last)[0] ?? null, last, file) : null,
+  const block = blockOf(body, node, file);
+  const finalizer = last ? blockOf(partsOf(last)[0] ?? null, last, file) : null;
+  if (!otherwise)
+    return tree.make(node, 'TryStatement', { block, handler: catching(caught, tree), finalizer });
+  // No clause catches what `else` raises, and each one jumps over it.
+  const label = (at: Span): Node => tree.name(at, `try@${node.startIndex}`);
+  const leaving = caught.map((each) => ({
+    ...each,
+    body: tree.block(each.at, [each.body, tree.make(each.at, 'BreakStatement', { label: label(each.at) })]),
+  }));
+  const both = tree.make(body, 'LabeledStatement', {
+    label: label(body),
+    body: tree.block(body, [
+      tree.make(body, 'TryStatement', { block, handler: catching(leaving, tree), finalizer: null }),
+      blockOf(field(otherwise, 'body'), otherwise, file),
+    ]),
   });
+  return finalizer
+    ? tree.make(node, 'TryStatement', { block: tree.block(body, [both]), handler: null, finalizer })
+    : both;
 }
 
-function handler(clause: Syntax, file: PythonFile): Node {
-  const { tree } = file;
-  const block = partsOf(clause).find(({ type }) => type === 'block') ?? null;
-  const [alias] = partsOf(clause.descendantsOfType('as_pattern_target')[0] ?? null);
-  const name = alias?.text ?? `error@${clause.startIndex}`;
-  return tree.make(clause, 'CatchClause', {
-    param: tree.name(alias ?? clause, name),
-    body: blockOf(block, clause, { ...file, caught: name }),
-  });
+function clauseOf(at: Syntax, file: PythonFile): Clause {
+  const parts = partsOf(at);
+  const block = parts.find(({ type }) => type === 'block') ?? null;
+  const head = parts.find(({ type }) => type !== 'block');
+  const name = (head && field(head, 'alias')?.text) ?? `error@${at.startIndex}`;
+  return { at, types: head?.text ?? '', name, body: blockOf(block, at, { ...file, caught: name }) };
 }

@@ -47,6 +47,9 @@ function lockBehind(taking: Syntax): Syntax | null {
 }
 
 function added(call: Syntax, words: string): Edit[] | null {
+  // `ex=ttl` stands there already, and is `None`.
+  if (argumentsOf(call).some((arg) => /^(?:ex|px|timeout)$/.test(field(arg, 'name')?.text ?? '')))
+    return null;
   const last = argumentsOf(call).at(-1);
   return last ? [{ range: [last.endIndex, last.endIndex], text: `, ${words}` }] : null;
 }
