@@ -1,10 +1,15 @@
 /** Locks that a function gives back or extends without having taken them: another file does that, or another request. */
-import { turnsOf, type Way } from './explore.js';
+import { turnsOf } from './explore.js';
 import type { Defect } from './findings.js';
 import { leaves, type Value } from './interpreter/values.js';
+import { workBefore } from './moments/after-failure.js';
+import { tellsOwner } from './moments/steering.js';
 import { actsOn, compares, does, type Act } from './moments/case.js';
-import { functionsAround, wordsOf } from './purpose.js';
-import { perform, type Source, type Trace } from './trace.js';
+import { isInFinally } from './purpose/conduct.js';
+import { functionsAround, wordsOf } from './purpose/names.js';
+import { surveyOf } from './survey.js';
+import { blameOf, perform, type Source, type Trace } from './trace.js';
+import type { Way } from './ways.js';
 import {
   hasLockWord,
   isForcedName,
@@ -53,14 +58,20 @@ export function* heldElsewhere(
   for (const { entry, trace } of ways) {
     if (trace.plan.ways || trace.plan.steps.length > 1) continue;
     const theirs = trace.commands.filter(({ effects }) => effects.some(isOfOthers));
-    const first = theirs.find((command) => keysOfOthers(command).some(isLock)) ?? theirs[0];
+    const first =
+      theirs.find((command) => keysOfOthers(command).some(isLock)) ??
+      theirs.find((command) => keysOfOthers(command).some((key) => hasLockWord(textsOf(key)))) ??
+      theirs[0];
     const keys = first ? keysOfOthers(first) : [];
     const lock = keys.find(isLock);
     const key = lock ?? keys.find((one) => !taken.has(patternOf(one)));
     // What a helper does whose code can't be read is its own affair.
     if (!first || !key || first.library === HOUSE) continue;
     const names = [entry.name.split('.').at(-1) ?? '', ...functionsAround(first)];
-    const isMeant = lock ? !names.some((name) => isForcedName(name) || isRemovalName(name)) : false;
+    const isMeant =
+      (!!lock || endsWork(first, key)) &&
+      !names.some((name) => isForcedName(name) || isRemovalName(name)) &&
+      (taken.has(patternOf(key)) || !isClearing(first, key, trace));
     if (!isMeant && !first.library && !speaksOfLock(names, key)) continue;
     const found = borrowed(perform(source, { ...trace.plan, ours: { at: first.number, key } }));
     if (!found) continue;
@@ -68,6 +79,37 @@ export function* heldElsewhere(
     // A DEL that asks nobody says nothing of an owner.
     if (!isMeant && !best.acts.some((act) => compares(act.command) || does(act, 'reads'))) continue;
     yield { ...best, defects: isMeant ? ANY : COMPARING };
+    if (isMeant && !taken.has(patternOf(key)))
+      for (const other of otherEnds(source, trace, best)) yield { ...other, defects: ANY };
+  }
+}
+
+/** All locks that a search finds, or the one lock of a service before any work: somebody makes a fresh start. */
+function isClearing(command: Command, key: Value, { commands, seen }: Trace): boolean {
+  if (commands.slice(0, command.number).some(({ name }) => name === 'keys' || name === 'scan')) return true;
+  const hasWorked = seen.slice(0, command.seen).some(({ kind }) => kind === 'call');
+  return key.kind === 'constant' && !hasWorked && !functionsAround(command).some(isReleaseName);
+}
+
+/** The other places where an entry deletes the lock: further on, and in each `catch`. */
+function* otherEnds(source: Source, usual: Trace, { hold, acts }: Found): Generator<Found> {
+  const failed = surveyOf(source.program).catches.flatMap((clause) => {
+    const fails = workBefore(clause, usual, [{ seen: -1 }]);
+    return fails === null ? [] : perform(source, { ...usual.plan, fails });
+  });
+  const known = new Set(acts.map(({ command }) => blameOf(command, hold.key)));
+  for (const { plan, commands } of [usual, ...failed]) {
+    const own = commands.flatMap((command) =>
+      keysOfOthers(command).flatMap((key) => (patternOf(key) === hold.pattern ? { command, key } : [])),
+    );
+    for (const { command, key } of own) {
+      // A DEL behind a look at the owner is not judged without that look.
+      if (tellsOwner(command)) break;
+      if (known.has(blameOf(command, key))) continue;
+      const found = borrowed(perform(source, { ...plan, ours: { at: command.number, key } }));
+      for (const act of found?.acts ?? []) known.add(blameOf(act.command, key));
+      if (found && isActedOn(found)) yield found;
+    }
   }
 }
 
@@ -80,6 +122,10 @@ export const isTakenElsewhere = ({ taken }: Hold): boolean => taken.number < 0;
 const isOfOthers = ({ deed, hold }: Effect): boolean => !hold && (deed === 'misses' || deed === 'reads');
 
 const keysOfOthers = ({ effects }: Command): Value[] => effects.filter(isOfOthers).map(({ key }) => key);
+
+/** `finally { await redis.del(lockKey) }` of a worker: whoever sent the job has taken the lock. */
+const endsWork = (command: Command, key: Value): boolean =>
+  hasLockWord(textsOf(key)) && !isMarkerWord(textsOf(key)) && isInFinally(blameOf(command, key));
 
 function speaksOfLock(names: readonly string[], key: Value): boolean {
   const words = `${names.join(' ')} ${wordsOf({ key })}`;

@@ -1,31 +1,22 @@
 /** The ways through a program that may take a lock: each entry by itself, with each unknown condition turned, and two in a row. */
 import { entriesOf, handlersAround, topOf, type Entry } from './entries.js';
-import { middlesOf } from './middle.js';
-import { workBefore } from './moments/after-failure.js';
-import { callsAround } from './moments/case.js';
-import { surveyOf, type Survey } from './survey.js';
 import type { Choice } from './interpreter/run.js';
 import { comesFrom, type Value } from './interpreter/values.js';
+import { middlesOf } from './middle.js';
+import { workBefore } from './moments/after-failure.js';
+import { pairsOf } from './pairs.js';
+import { surveyOf, type Survey } from './survey.js';
 import { isFunction, isWithin, leaves, type Node } from './syntax.js';
 import { open, perform, type Plan, type Returned, type Source, type Step, type Trace } from './trace.js';
-import { hasLockWord, isAcquireName, isReleaseName, isRenewName } from './words.js';
-import { fits, patternOf, tells } from './world/redis/keys.js';
-import type { Command, Hold } from './world/redis/server.js';
-import { plainName } from './world/redis/spellings.js';
+import { isPassingOn, missedBy, type Way } from './ways.js';
 
 /** Conditions of one entry that are turned, one at a time. */
 const MOST_TURNS = 10;
-const MOST_PAIRS = 24;
 /** Calls of one entry that no way has got to. */
 const MOST_GOALS = 3;
 const MOST_DETOURS = 6;
 /** Kept for the locks that are left in a long file. */
 const STEPS_FOR_MIDDLES = 5_000;
-
-export interface Way {
-  readonly entry: Entry;
-  readonly trace: Trace;
-}
 
 export interface Ways {
   readonly single: readonly Way[];
@@ -34,7 +25,7 @@ export interface Ways {
 }
 
 export function explore(source: Source): Ways {
-  const { leading, direct, acting, takesAtTop } = surveyOf(source.program);
+  const { leading, direct, acting, keyed, takesAtTop } = surveyOf(source.program);
   const { module } = open(source, { steps: [] });
   const entries = [...entriesOf(module, leading), ...(takesAtTop ? [topOf(source.program)] : [])].sort(
     (a, b) => distance(a, direct) - distance(b, direct) || sizeOf(a) - sizeOf(b),
@@ -62,7 +53,7 @@ export function explore(source: Source): Ways {
       ({ entry, trace }) =>
         trace.plan.steps.length === 1 &&
         !trace.stopped &&
-        isTaking(entry, direct) &&
+        isTaking(entry, [...direct, ...(trace.commands.length > 0 ? keyed : [])]) &&
         !isPassingOn({ entry, trace }, direct),
     )
     .map(({ entry, trace }) => ({ entry, plan: trace.plan, turns: turnsOf(trace, source) }));
@@ -73,6 +64,7 @@ export function explore(source: Source): Ways {
       if (choice && source.budget.steps > 0)
         add(entry, { ...plan, ways: new Map([[choice.id, !choice.value]]) });
     }
+  source.budget.steps = Math.max(source.budget.steps, STEPS_FOR_MIDDLES);
   let missed = missedBy(single, [...direct, ...acting]);
   for (const { entry, trace } of single.filter(({ trace: { plan } }) => !plan.ways)) {
     const takes = trace.commands.some(({ effects }) => effects.some(({ deed }) => deed === 'takes'));
@@ -93,36 +85,8 @@ export function explore(source: Source): Ways {
   source.budget.steps = Math.max(source.budget.steps, STEPS_FOR_MIDDLES);
   for (const entry of middlesOf(missedBy(ended, direct), acting))
     if (source.budget.steps > 0) add(entry, { steps: [{ entry }] });
-  return { single, pairs: () => pairsOf(source, single, direct) };
+  return { single, pairs: () => pairsOf(source, single) };
 }
-
-/** `set(key, value, options) { … this.client.set(key, value, options) }` of an adapter: what it is for is decided by its callers. */
-function isPassingOn(way: Way, direct: readonly Node[]): boolean {
-  const { name, parameters } = way.entry;
-  const command = plainName(lastOf(name));
-  const isPassed = ({ name: sent, effects }: Command): boolean =>
-    effects.length === 0 ||
-    (sent === command && effects.every(({ key }) => key.kind === 'unknown' && parameters.includes(key.name)));
-  return way.trace.commands.every(isPassed) && missedBy([way], direct).length < direct.length;
-}
-
-/** The calls that none of the ways has got to. */
-function missedBy(ways: readonly Way[], calls: readonly Node[]): Node[] {
-  const reached = new Set(
-    ways.flatMap(({ trace }) => [...trace.commands.flatMap(sitesOf), ...unnamedIn(trace)]),
-  );
-  return calls.filter((call) => !reached.has(call));
-}
-
-/** `client.call(...words)` sends a command that only its callers can name. */
-const unnamedIn = ({ seen }: Trace): Node[] =>
-  seen.flatMap(({ kind, site }) => (kind === 'call' ? [site] : []));
-
-/** Where a command is sent, and the calls that led there. */
-const sitesOf = (command: Command): Node[] => [
-  command.site,
-  ...callsAround(command).flatMap(({ site }) => site ?? []),
-];
 
 /** A way to a call behind several conditions: the straight one, or else with one of its last conditions turned. */
 function getTo(goal: Node, { steps }: Plan, source: Source): Trace | null {
@@ -225,7 +189,11 @@ const isAlike = (a: Value, b: Value | undefined): boolean =>
 function within(result: Value | undefined, seen: Trace['seen'], leading: ReadonlySet<Node>): Returned[] {
   const isLeading = (value: Value | undefined): boolean =>
     value?.kind === 'function' && leading.has(value.node);
-  if (result?.kind === 'function') return isLeading(result) ? [{ returned: null }] : [];
+  // `release.extend = () => …; return release`
+  if (result?.kind === 'function')
+    return [[null, result] as const, ...result.properties].flatMap(([returned, value]) =>
+      isLeading(value) ? [{ returned }] : [],
+    );
   // `descriptor.value = async function () { … }; return descriptor`
   if (result?.kind === 'unknown')
     return seen.flatMap(({ kind, id, name, values }) =>
@@ -240,87 +208,3 @@ function within(result: Value | undefined, seen: Trace['seen'], leading: Readonl
   const { properties } = made === result && made.model?.kind === 'object' ? made.model : made;
   return [...properties].flatMap(([name, value]) => (isLeading(value) ? [{ returned: name }] : []));
 }
-
-function* pairsOf(source: Source, single: readonly Way[], direct: readonly Node[]): Generator<Trace> {
-  const done = new Set<string>();
-  for (const way of single) {
-    if (source.budget.steps < 0) return;
-    const { trace } = way;
-    const left = trace.server.holds.filter(({ holder }) => holder === 'A');
-    // What does not come to its end will not do so in a pair, either.
-    if (left.length === 0 || trace.stopped !== null || isPassingOn(way, direct)) continue;
-    const name = nameOf(way);
-    for (const partner of partnersOf(way, single)) {
-      const id = `${name} ${partner.id} ${left.map(({ taken, value }) => `${taken.site.range[0]}${value.kind}`).join()}`;
-      if (done.has(id) || done.size >= MOST_PAIRS) continue;
-      // What an object keeps of its locks shows only when it has one.
-      const keeps = (partner.shares || comesAfter(name, partner.name)) && partner.trace.commands.length === 0;
-      if (!keeps && !left.some((hold) => meets(hold, name, partner))) continue;
-      done.add(id);
-      const ways = new Map([...(trace.plan.ways ?? []), ...(partner.trace.plan.ways ?? [])]);
-      yield perform(source, { ...trace.plan, steps: [...trace.plan.steps, partner.step], ways });
-    }
-  }
-}
-
-/** Something that may be called next, and what it does by itself. */
-interface Partner {
-  readonly id: string;
-  readonly name: string;
-  readonly step: Step;
-  readonly trace: Trace;
-  /** Does it work on the same object, or on what the same call made? */
-  readonly shares: boolean;
-}
-
-function partnersOf({ entry, trace }: Way, single: readonly Way[]): Partner[] {
-  const made = trace.plan.steps.slice(0, -1);
-  const sent = new Set<Node>();
-  return single.flatMap((way): Partner[] => {
-    const { steps, ways } = way.trace.plan;
-    const last = steps.at(-1);
-    // `release(key, token)` may do something else without a token.
-    const isNew = way.trace.commands.some(({ site }) => !sent.has(site));
-    for (const { site } of way.trace.commands) sent.add(site);
-    if ((ways && !isNew) || !last) return [];
-    const name = nameOf(way);
-    const partner = { id: `${name}${[...(ways?.keys() ?? [])].join()}`, name, trace: way.trace };
-    if (steps.length === 1) {
-      const shares = entry.owner !== '' && entry.owner === way.entry.owner;
-      return [{ ...partner, step: { entry: way.entry }, shares }];
-    }
-    // `const { acquire, release } = createLock(key)`
-    const isBeside = steps.length === made.length + 1 && made.every((step, index) => step === steps[index]);
-    return isBeside && 'returned' in last
-      ? [{ ...partner, step: { ...last, by: made.length - 1 }, shares: true }]
-      : [];
-  });
-}
-
-const nameOf = ({ entry, trace }: Way): string =>
-  [entry.name, ...trace.plan.steps.flatMap((step) => ('returned' in step ? [step.returned ?? ''] : []))].join(
-    '.',
-  );
-
-/** Could the second one act on what the first one holds? */
-function meets(hold: Hold, taking: string, { name, trace }: Partner): boolean {
-  return trace.commands.some(({ effects }) =>
-    effects.some(({ key, deed }) => {
-      if (deed === 'takes' && taking !== name) return false;
-      const pattern = patternOf(key);
-      if (!fits(hold.pattern, pattern)) return false;
-      const [a, b] = [lastOf(taking), lastOf(name)];
-      // A key that is handed in whole goes with a named one only if that one is named like a lock, or both functions are.
-      const speaks = hasLockWord(hold.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
-      if (tells(hold.pattern) !== tells(pattern) && !speaks) return false;
-      if (hold.pattern === pattern && tells(pattern)) return true;
-      return comesAfter(taking, name);
-    }),
-  );
-}
-
-const lastOf = (name: string): string => name.split('.').at(-1) ?? '';
-
-/** `acquire`, then `release` or `renew` */
-const comesAfter = (taking: string, name: string): boolean =>
-  isAcquireName(lastOf(taking)) && (isReleaseName(lastOf(name)) || isRenewName(lastOf(name)));

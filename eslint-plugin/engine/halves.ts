@@ -2,7 +2,7 @@
 import type { Halves, Lock } from './findings.js';
 import { does, isPartOfTaking, type Act } from './moments/case.js';
 import { timeToLive } from './moments/time-to-live.js';
-import { isCalledLock } from './purpose.js';
+import { isCalledLock } from './purpose/names.js';
 import type { Node } from './syntax.js';
 import { blameOf, type Trace } from './trace.js';
 import type { Command, Hold } from './world/redis/server.js';

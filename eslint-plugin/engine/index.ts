@@ -19,16 +19,19 @@ import { neverSent } from './moments/never-sent.js';
 import { outdatedLock } from './moments/outdated-lock.js';
 import { sameValue } from './moments/same-value.js';
 import { sharedWatch } from './moments/shared-watch.js';
+import { takeover } from './moments/takeover.js';
 import { wrongUnit } from './moments/time-to-live.js';
 import { told } from './moments/told.js';
 import { unguardedWrite } from './moments/unguarded-write.js';
-import { isCalledGuard, isCalledLock, isLock } from './purpose.js';
+import { isGuard, isLock } from './purpose/index.js';
+import { functionsAround, hasLockKey, isCalledLock } from './purpose/names.js';
 import { isAdapter, surveyOf } from './survey.js';
 import { isWithin, type Node, type Program } from './syntax.js';
 import { blameOf, perform, placeOf, sourceOf, type Host, type Plan, type Trace } from './trace.js';
+import { isSweepName } from './words.js';
 import { NO_NAMES } from './world/index.js';
 import { HOUSE } from './world/house.js';
-import { isIgnored, patternOf, tells } from './world/redis/keys.js';
+import { isIgnored, patternOf, sharedPattern, tells } from './world/redis/keys.js';
 import type { Hold } from './world/redis/server.js';
 
 export type { Defect, Finding, Lock, Verdict } from './findings.js';
@@ -47,8 +50,13 @@ export type { Names } from './world/index.js';
 export type { Wrapper } from './world/wrappers.js';
 export type { Command, Hold } from './world/redis/server.js';
 
-/** They say more of a DEL than that it is blind. */
-const CLOSER: readonly Defect[] = ['compareInClient', 'deleteAfterLost', 'neverSent'];
+/** One report for one mistake: where a place has one of the others too, that one says more. */
+const SAID_BETTER: Partial<Record<Defect, readonly Defect[]>> = {
+  blindDelete: ['compareInClient', 'deleteAfterLost', 'neverSent'],
+  compareThenRenew: ['checkThenSet'],
+  missingExpiry: ['nonAtomicExpiry'],
+  releaseWithoutAcquire: ['compareInClient'],
+};
 
 const NOTHING: Verdict = { findings: [], locks: [], halves: { taken: [], ended: [] }, ways: [] };
 
@@ -82,7 +90,7 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
   const heard = new Set<Node>();
   const seen = new Map<string, number>();
   const doubtful: Case[] = [];
-  const guards: Pick<Case, 'alone' | 'hold'>[] = [];
+  const guards = new Map<string, Pick<Case, 'alone' | 'hold'>>();
 
   const changing = ({ plan }: Trace): Case['again'] =>
     remembering((change) => perform(source, { ...plan, ...change }));
@@ -101,14 +109,15 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
     if (isIgnored(hold.key, host.names.ignoreKeys)) return;
     const acts = actsOn(alone, hold);
     if (!acts.some((act) => does(act, 'deletes', 'extends', 'misses', 'fails'))) {
-      if (isCalledGuard(hold)) guards.push({ alone, hold });
+      const id = `${hold.taken.site.range[0]} ${hold.pattern}`;
+      if (!guards.has(id) && isGuard(alone, hold)) guards.set(id, { alone, hold });
       return;
     }
     const sites = [hold.taken, ...acts.map(({ command }) => command)]
       .flatMap((command) => [command.site, placeOf(command), blameOf(command, hold.key)])
       .map(({ range }) => range[0]);
     // `code ?? '1'` is a token on one way and none on the other.
-    const places = [...sites, hold.value.kind].join();
+    const places = [...sites, hold.value.kind, !hold.expiry && !alone.plan.ways].join();
     const doubts = seen.get(places) ?? 0;
     if (doubts >= MOST_DOUBTS || source.budget.steps < 0) return;
     const again = changing(alone);
@@ -138,6 +147,7 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
     afterExpiry(found);
     afterFailure(found, catches);
     heldBefore(found);
+    takeover(found);
     checkThenSet(found);
     dying(found);
     for (const site of told(found)) heard.add(site);
@@ -159,22 +169,25 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
   const sure = new Set(locks.map(({ hold }) => hold.pattern));
   for (const found of doubtful) {
     const isNamed = found.acts.every(({ effect }) => tells(patternOf(effect.key)));
-    if (isNamed && sure.has(found.hold.pattern)) lookInto(found);
+    if (isNamed && !isSwept(found) && sure.has(found.hold.pattern)) lookInto(found);
   }
   // Left to its TTL, a lock can still be taken by two at once.
-  for (const { alone, hold } of guards) {
+  for (const { alone, hold } of guards.values()) {
     if (sure.has(hold.pattern)) continue;
     const tell = reporter(alone, hold);
     const report: Case['report'] = (finding) => {
       locks.push(lockOf(alone, hold, []));
       tell(finding);
     };
-    checkThenSet({ alone, hold, report });
+    checkThenSet({ alone, hold, refusal: refuse({ alone, hold, again: changing(alone) }), report });
   }
   const taken = new Set(traces.flatMap((trace) => [...takenIn(trace)].map(({ pattern }) => pattern)));
+  // One function gets the id as a parameter, another one reads it from a record.
   const own = new Set(locks.map(({ hold }) => hold.pattern));
   const isKnown = (pattern: string): boolean =>
-    own.has(pattern) || fileWith(host.elsewhere?.taken, pattern) !== null;
+    own.has(pattern) ||
+    own.has(sharedPattern(pattern) ?? '') ||
+    fileWith(host.elsewhere?.taken, pattern) !== null;
   for (const { alone, hold, acts, defects } of heldElsewhere(source, single, taken, isKnown)) {
     if (isIgnored(hold.key, host.names.ignoreKeys)) continue;
     locks.push(lockOf(alone, hold, acts));
@@ -191,7 +204,7 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
   for (const lock of halvesOf(traces, locks).taken) {
     const { alone, hold } = lock;
     const isReleased = fileWith(host.elsewhere?.released, hold.pattern) !== null;
-    const isTimed = hold.expiry !== null && hold.expiry !== hold.taken && isCalledGuard(hold);
+    const isTimed = hold.expiry !== null && hold.expiry !== hold.taken && hasLockKey(hold);
     if (!isReleased && !isCalledLock(hold) && !isTimed) continue;
     locks.push(lock);
     const found = {
@@ -208,8 +221,7 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
   const inOrder = [...findings.values(), ...handWritten(locks, findings.values())]
     .filter(
       ({ defect, site }) =>
-        !(defect === 'missingExpiry' && findings.has(idOf('nonAtomicExpiry', site, null))) &&
-        !(defect === 'blindDelete' && CLOSER.some((other) => findings.has(idOf(other, site, null)))) &&
+        !SAID_BETTER[defect]?.some((other) => findings.has(idOf(other, site, null))) &&
         !(defect === 'droppedRenewal' && heard.has(site)),
     )
     .sort((a, b) => a.site.range[0] - b.site.range[0]);
@@ -221,6 +233,11 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
     ways: traces,
   };
 }
+
+/** `deleteRoom(id)` means to delete the lock of that room. Who deletes all that a search finds hits the locks of others. */
+const isSwept = ({ acts, alone }: Case): boolean =>
+  acts.every(({ command }) => functionsAround(command).some(isSweepName)) &&
+  !alone.commands.some(({ name }) => name === 'keys' || name === 'scan');
 
 /** The moments ask for the same second run more than once. */
 function remembering(run: Case['again']): Case['again'] {

@@ -85,6 +85,19 @@ export function tryRepair(program: Program, verdict: Verdict, repaired: Repaired
       lock.hold.pattern === hold.pattern && lock.acts.some((act) => does(act, 'deletes'));
     return locks.some(isEnded) || leftBy(perform(young, plan)) <= leftBy(alone);
   };
+  const staysAlike = (way: Trace, pattern: string): boolean => {
+    const plan = planFor(way.plan, entries);
+    if (!plan) return false;
+    const side = (source: Source, alone: Trace): Side => ({
+      alone,
+      again: (change) => perform(source, { ...alone.plan, ...change }),
+      isOwn: ({ site, args }) => isChanged(site) || args.some((arg) => patternOf(arg) === pattern),
+      isNew: isChanged,
+    });
+    return isSame(side(old, way), side(young, perform(young, plan)));
+  };
+  /** The findings of one lock share their repair, and ask the same of it. */
+  const kept = new Map<Trace, Map<string, boolean>>();
   return {
     ends: (finding) => {
       const { findings, locks } = judgedFor(finding);
@@ -103,16 +116,11 @@ export function tryRepair(program: Program, verdict: Verdict, repaired: Repaired
         [finding.alone, ...verdict.ways].filter((way) => way.stopped === null && isTouched(way)),
       );
       return [...ways].slice(0, MOST_WAYS).every((way) => {
-        const plan = planFor(way.plan, entries);
-        if (!plan) return false;
-        const side = (source: Source, alone: Trace): Side => ({
-          alone,
-          again: (change) => perform(source, { ...alone.plan, ...change }),
-          isOwn: ({ site, args }) =>
-            isChanged(site) || args.some((arg) => patternOf(arg) === finding.hold.pattern),
-          isNew: isChanged,
-        });
-        return isSame(side(old, way), side(young, perform(young, plan)));
+        const { pattern } = finding.hold;
+        const answers = kept.get(way) ?? new Map<string, boolean>();
+        const answer = answers.get(pattern) ?? staysAlike(way, pattern);
+        kept.set(way, answers.set(pattern, answer));
+        return answer;
       });
     },
   };
@@ -172,7 +180,12 @@ function isSame(before: Side, after: Side): boolean {
   const alone = shownBy(after, after.alone);
   if (!equal(shownBy(before, before.alone), alone)) return false;
   const moments = momentsOf(after);
-  return momentsOf(before).every((moment, index) => {
+  const earlier = momentsOf(before);
+  return earlier.every((moment, index) => {
+    const isRepeated = [earlier, moments].every(
+      (list) => list[index]?.down?.[0] === list[index - 1]?.down?.[0],
+    );
+    if (index > AFTER_WORK && isRepeated) return true;
     const [was, is] = [shownAt(before, moment), shownAt(after, moments[index] ?? null)];
     return equal(was, is) || (index >= AFTER_WORK && isSparedRequest(was, is, alone));
   });

@@ -1,5 +1,5 @@
 /** What is known of a command beyond its own file: which key it is about, and the names around it. */
-import { functionsAround, wordsOf } from './purpose.js';
+import { functionsAround, wordsOf } from './purpose/names.js';
 import { patternOf, sharedPattern } from './world/redis/keys.js';
 import type { Command } from './world/redis/server.js';
 

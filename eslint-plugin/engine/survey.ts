@@ -1,5 +1,7 @@
 /** A quick look at a file before it runs: which functions can lead to a lock, and which scripts were given names. */
 import { wordsIn } from './interpreter/facts.js';
+import { getsNamedKey, isNamedKey } from './named-keys.js';
+import { isClientName } from './words.js';
 import { isHouseTaking } from './world/house.js';
 import { LIBRARIES } from './world/libraries/table.js';
 import type { Wrapper } from './world/wrappers.js';
@@ -9,6 +11,7 @@ import {
   calledName,
   childrenOf,
   functionName,
+  guardedBy,
   isFunction,
   keyOf,
   receiverName,
@@ -30,8 +33,10 @@ export interface Survey {
   readonly taking: readonly Node[];
   /** The calls that give a lock back or extend it. */
   readonly acting: readonly Node[];
-  /** Each `catch` that sends something to Redis, or calls a function that does: it runs only when something fails. */
-  readonly catches: readonly TSESTree.CatchClause[];
+  /** Other calls that are handed the key of a lock. */
+  readonly keyed: readonly Node[];
+  /** Each `catch`, also of a promise, that sends something to Redis, or calls a function that does: it runs only when something fails. */
+  readonly catches: readonly Node[];
   readonly scripts: ReadonlyMap<string, Node>;
 }
 
@@ -73,9 +78,11 @@ export const isAdapter = ({ direct, acting, scripts }: Survey): boolean =>
 function isPassedOn(call: Node): boolean {
   if (call.type !== 'CallExpression') return false;
   const name = calledName(call);
-  const sent = plainName(name);
+  const word = firstWord(call);
+  const isNamed = word !== null && namesCommand(word, name);
+  const sent = plainName(isNamed ? word : name);
   const around = nameAround(call);
-  if (isRaw(name) || sent.startsWith('eval')) return /command|eval|exec|script/i.test(around);
+  if ((isRaw(name) && !isNamed) || sent.startsWith('eval')) return /command|eval|exec|script/i.test(around);
   const isLocking = LIBRARY_TAKES.has(name) || LIBRARY_ACTS.has(name) || isHouseTaking(name);
   return isBareRelease(name, call) || (!isLocking && plainName(around) === sent);
 }
@@ -89,7 +96,7 @@ function nameAround(call: Node): string {
 }
 
 /** What a call could do, by its name and the shape of its arguments. */
-type Role = 'takes' | 'acts' | null;
+type Role = 'takes' | 'acts' | 'gets a key' | null;
 
 function roleOf(call: TSESTree.CallExpression, name: string, own: Roles): Role {
   const named = own.get(name);
@@ -103,18 +110,29 @@ function roleOf(call: TSESTree.CallExpression, name: string, own: Roles): Role {
   if (length === 0) return null;
   const plain = plainName(name);
   const [first] = call.arguments;
-  if (first?.type === 'Literal' && namesCommand(first.value, name)) return 'takes';
+  const word = firstWord(call);
+  if (word && namesCommand(isRaw(name) ? word.toUpperCase() : word, name))
+    return /^(?:get|del|unlink|p?expire)$/i.test(word) ? 'acts' : 'takes';
+  if (
+    call.arguments.slice(2).some((arg) => arg.type === 'Literal' && arg.value === 'NX') &&
+    !/add|expire/i.test(name)
+  )
+    return 'takes';
   // `listener.call(this, error)` calls a function; a command has its name first.
   if (name === 'call' && first?.type !== 'SpreadElement' && first?.type !== 'Literal') return null;
   if (isRaw(name)) return plain !== 'send' && plain !== 'command' ? 'takes' : null;
   // Helpers of another file: `delKey(client, key)`, `cacheSetNx(key, value, ttl)`, `cacheDel(key)`.
   if (/^(?:del|p?expire)(?:key|async)$/.test(plain) || /[a-z]Del$/.test(name)) return 'acts';
   if (/setnx$/i.test(name)) return 'takes';
+  if (/^(?:add|put|putIfAbsent)$/.test(name) && length > 2 && (name.length > 3 || isNamedLikeRedis(call)))
+    return 'gets a key';
   if (!ACTS.has(plain)) return null;
   switch (plain) {
     case 'set':
       // `map.set(key, value)` is everywhere; an option makes it a command.
-      return length > 2 || call.arguments[0]?.type === 'ArrayExpression' ? 'takes' : null;
+      return length > 2 || first?.type === 'ArrayExpression' || first?.type === 'SpreadElement'
+        ? 'takes'
+        : null;
     case 'del':
       return /^(?:delete|remove)$/.test(name) && !isNamedLikeRedis(call) ? null : 'acts';
     case 'setnx':
@@ -184,8 +202,9 @@ function renamedBy({ id, init }: TSESTree.VariableDeclarator): [string, Role][] 
 }
 
 /** Half of all objects have a `get` and a `delete`. */
-const isNamedLikeRedis = (call: TSESTree.CallExpression): boolean =>
-  /redis|cache|client|kv|store|valkey/i.test(receiverName(call));
+const isNamedLikeRedis = (call: TSESTree.CallExpression): boolean => isClientName(receiverName(call));
+
+const isLogging = (name: string): boolean => /^(?:require|log|info|warn|error|debug|emit|on)$/.test(name);
 
 const TOUCHES = new Set(['get', 'mget', 'set']);
 
@@ -202,10 +221,15 @@ const isTouching = ({ name, node }: Called): boolean =>
 const METHODS_OF_MAPS = new Set(['get', 'set', 'has', 'add', 'delete', 'clear']);
 
 /** `this.send(['HSET', key, field])`: it names a command, and none that locks are made of. */
-function isForData({ arguments: [first] }: TSESTree.CallExpression): boolean {
+function isForData(call: TSESTree.CallExpression): boolean {
+  const word = firstWord(call) ?? '';
+  return /^[A-Z]{3,}$/.test(word) && !ACTS.has(word.toLowerCase());
+}
+
+/** `send('SET', …)`, `send(['SET', …])` */
+function firstWord({ arguments: [first] }: TSESTree.CallExpression): string | null {
   const word = first?.type === 'ArrayExpression' ? first.elements[0] : first;
-  if (word?.type !== 'Literal' || typeof word.value !== 'string') return false;
-  return /^[A-Z]{3,}$/.test(word.value) && !ACTS.has(word.value.toLowerCase());
+  return word?.type === 'Literal' && typeof word.value === 'string' ? word.value : null;
 }
 
 /** The name of a function of this file that may be called; empty where it is surely another one, or leads to no lock. */
@@ -225,6 +249,7 @@ function look(program: Program, named: Roles): Survey {
   const scripts = new Map<string, Node>();
   const places = new Map<Node, Place>();
   const names = new Map<Node, string>();
+  const keys = new Set<string>();
   let takesAtTop = false;
 
   const visit = (node: Node, around: readonly Place[], name: string | null): void => {
@@ -240,7 +265,12 @@ function look(program: Program, named: Roles): Survey {
       noteScripts(node, scripts);
       const called = calledName(node);
       const role =
-        called === 'fetch' ? roleOfFetch(node, program) : called ? roleOf(node, called, own) : null;
+        called === 'fetch'
+          ? roleOfFetch(node, program)
+          : called
+            ? (roleOf(node, called, own) ??
+              (!isLogging(called) && getsNamedKey(node, keys) ? 'gets a key' : null))
+            : null;
       takesAtTop ||= role === 'takes' && inside.length === 1;
       const call = { node, name: called, role };
       for (const place of inside) {
@@ -248,8 +278,10 @@ function look(program: Program, named: Roles): Survey {
         if (role && place.role !== 'takes') place.role = role;
       }
     } else if (node.type === 'Property' && keyOf(node) === 'scripts') noteOptions(node.value, scripts);
-    else if (node.type === 'VariableDeclarator')
+    else if (node.type === 'VariableDeclarator') {
+      if (node.id.type === 'Identifier' && node.init && isNamedKey(node.init, keys)) keys.add(node.id.name);
       for (const [renamed, role] of renamedBy(node)) if (!own.has(renamed)) own.set(renamed, role);
+    }
     for (const child of childrenOf(node)) visit(child, inside, nameGiven(node, child));
   };
   visit(program, [], null);
@@ -265,6 +297,7 @@ function look(program: Program, named: Roles): Survey {
       direct: [],
       taking: [],
       acting: [],
+      keyed: [],
       takesAtTop,
       catches: [],
       scripts,
@@ -279,11 +312,12 @@ function look(program: Program, named: Roles): Survey {
     touching: new Set([...places].flatMap(([fn, { calls }]) => (calls.some(isTouching) ? [fn] : []))),
     direct: taking.map(({ node }) => node),
     takesAtTop,
-    catches: [...places].flatMap(([node, { role }]) => (role && node.type === 'CatchClause' ? [node] : [])),
+    catches: [...places].flatMap(([node, { role }]) => (role && guardedBy(node) ? [node] : [])),
     taking: [...new Set([...taking, ...calls].map(({ node }) => node))].sort(
       (a, b) => a.range[0] - b.range[0],
     ),
     acting: (all?.calls ?? []).filter(({ role }) => role === 'acts').map(({ node }) => node),
+    keyed: (all?.calls ?? []).filter(({ role }) => role === 'gets a key').map(({ node }) => node),
     scripts,
   };
 }
@@ -305,7 +339,7 @@ function spread(
     for (const place of places.values()) {
       if (place.role === 'takes') continue;
       const found = place.calls.map((call) => roles.get(ownName(call)));
-      const role = found.includes('takes') ? 'takes' : found.includes('acts') ? 'acts' : place.role;
+      const role = found.includes('takes') ? 'takes' : found.some(Boolean) ? 'acts' : place.role;
       if (role === place.role) continue;
       place.role = role;
       grew = true;

@@ -69,6 +69,8 @@ const isNode = (value: unknown): value is Node => typeof (value as Node | null)?
 /** Each file is walked from end to end, so this makes nothing but its result. */
 export function childrenOf(node: Node): Node[] {
   const children: Node[] = [];
+  if (node.type === 'Identifier' || node.type === 'Literal' || node.type === 'TemplateElement')
+    return children;
   for (const name of Object.keys(node)) {
     if (NO_CHILDREN.has(name)) continue;
     const child = (node as unknown as Record<string, unknown>)[name];
@@ -137,6 +139,19 @@ function throwsByName(node: Node): boolean {
   if (callee.type === 'Identifier') return /^(?:throw|fail|notFound$|redirect$)/.test(callee.name);
   if (callee.type !== 'MemberExpression' || callee.property.type !== 'Identifier') return false;
   return /^(?:throw|exit$)/.test(callee.property.name);
+}
+
+/** The code whose errors come to a `catch`, or to a function that handles those of a promise; null for any other node. */
+export function guardedBy(handler: Node): Node | null {
+  if (handler.type === 'CatchClause') return handler.parent.block;
+  const call = handler.parent;
+  const isHandler = call?.type === 'CallExpression' && rejectionHandlerOf(call) === handler;
+  return isHandler ? call.callee : null;
+}
+
+/** `work.catch(handler)`, `work.then(next, handler)` */
+export function rejectionHandlerOf(call: TSESTree.CallExpression): Node | undefined {
+  return call.arguments[['catch', 'then'].indexOf(calledName(call))];
 }
 
 /** Is a node part of a tree? */

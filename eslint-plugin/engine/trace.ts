@@ -11,7 +11,14 @@ import { Run, type Course, type Observation } from './interpreter/run.js';
 import { contents, UNDEFINED, unknown, type Value } from './interpreter/values.js';
 import { calledName, functionName, receiverName, type Node, type Program } from './syntax.js';
 import { surveyOf } from './survey.js';
-import { hasLockWord, isAcquireName, isGenericName, isLockName, isReleaseName } from './words.js';
+import {
+  hasLockWord,
+  isAcquireName,
+  isGenericName,
+  isLockName,
+  isReleaseName,
+  isStoringName,
+} from './words.js';
 import { Around, type Names } from './world/index.js';
 import { isLibrary } from './world/libraries/table.js';
 import { isCommand } from './world/redis/commands.js';
@@ -214,7 +221,8 @@ export function blameOf(command: Command, key: Value): Node {
   const isHelper =
     (isReleaseName(name) || isAcquireName(name)) &&
     (owner === '' || last.args.length > 1 || hasLockWord(`${owner} ${name}`));
-  const isPlain = isGenericName(name) || isCommand(plainName(name)) || endsInCommand(name);
+  const isPlain =
+    isGenericName(name) || isCommand(plainName(name)) || endsInCommand(name) || isStoringName(name);
   const passesOn = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isEndOf(arg, key)));

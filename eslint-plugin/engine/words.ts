@@ -5,7 +5,7 @@ const LOCK = String.raw`(?<![bcfv])lock(?!out|down|smith|er?room|ed(?:$|[^a-z])|
 /** lock, mutex, lease, leader … as a word part; not release, leaderboard. */
 const LOCK_WORD = new RegExp(`${LOCK}|mutex|(?<!re|p)lease(?!d)|leader(?!board)|exclusive`, 'i');
 const RELEASE_NAME = new RegExp(
-  `release|unlock|^free|^drop|^give|relinquish|^yield|resign|^leave|^__a?exit__$|^(?:done|unset)|(?:del|delete|remove|clear|end|finish|stop|cleanup).*${LOCK}`,
+  `release|unlock|^un(?!der)\\w*lock$|^free|^drop|^give|relinquish|^yield|resign|^leave|^__a?exit__$|^(?:done|unset)|(?:del|delete|remove|clear|end|finish|stop|cleanup).*${LOCK}`,
   'i',
 );
 const ACQUIRE_NAME = new RegExp(
@@ -20,13 +20,21 @@ const GENERIC_NAME =
 
 /** What a SET NX is for when it is no lock: a record that something happened, or a throttle. */
 const MARKER_WORD =
-  /dedup|idempot|replay|cool_?down|throttle|nonce|debounce|rate_?limit|seen|notified|processed|once|otp|verification|window/i;
+  /dedup|idempot|replay|cool_?down|throttle|nonce|debounce|rate_?limit|seen|notified|processed|once|otp|verification|window|online|presence|resend|\bsms|captcha/i;
+
+/** What a key says while somebody is at work. */
+const BUSY_WORD =
+  /busy|running|processing|executing|syncing|refreshing|generating|in[_-]?(?:progress|flight)|single_?flight/i;
 
 /** A `JobLock` is no block. */
 const apart = (text: string): string => text.replaceAll(/(?<=[bcfv])(?=Lock)/g, '_');
 
 export const isHeartbeatWord = (text: string): boolean =>
   /heart_?beat|alive|last_?(?:seen|active)/i.test(text);
+export const isBusyWord = (text: string): boolean => BUSY_WORD.test(text);
+/** A function that runs when the work has not been done. */
+export const isFailureName = (name: string): boolean =>
+  /fail|error|roll_?back|abort|cancel|retry/i.test(name);
 export const isMarkerWord = (text: string): boolean => MARKER_WORD.test(text);
 /** Where accounts are locked out, `unlock` lets somebody in again. */
 export const hasLockWord = (text: string | null | undefined): boolean =>
@@ -50,3 +58,17 @@ export const isLockName = (name: string): boolean => /(?:^|[a-z_])(?:lock|lease|
 export const isRemovalName = (name: string): boolean => /^(?:del|delete|remove|destroy)/i.test(name);
 /** A pass-through such as `del(key)` of a cache service, which says nothing about locks. */
 export const isGenericName = (name: string | null | undefined): boolean => !!name && GENERIC_NAME.test(name);
+/** What a Redis client is called, or a cache around one. */
+export const isClientName = (name: string): boolean => /redis|cache|client|kv|store|valkey/i.test(name);
+/** `startImport` and `finishImport`: something lasts from one to the other. */
+export const isStartAndEnd = (first: string, second: string): boolean =>
+  /^(?:try_?)?(?:start|begin|enter)/i.test(first) && /^(?:finish|end|exit)/i.test(second);
+/** What a cache calls its other commands. */
+export const isStoringName = (name: string): boolean =>
+  /^(?:add|put|putIfAbsent|save|write|touch)$/.test(name);
+/** It deletes a lock on purpose, whoever holds it: `forceUnlock`, or `deleteRoom` with all keys of the room. */
+export const isSweepName = (name: string): boolean =>
+  isForcedName(name) ||
+  (/^(?:delete|destroy|evict)_?[A-Za-z]{4}/.test(name) &&
+    !isGenericName(name) &&
+    !/lock|hold|lease|mutex|leader/i.test(name));

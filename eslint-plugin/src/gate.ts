@@ -8,19 +8,24 @@
  * goes before a word is looked at only where it was found. Not of `block`, `clock`, `release` and `please`.
  */
 const LOCK =
-  /lock(?<![bcBC]lock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning|RUNNING|[pP]rocessing|PROCESSING|[iI]n_?[pP]rogress|IN_PROGRESS|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|\.eval\w*\(|\.incr\(|\.getset\(|\.getSet\(|\.exists\(|IfNotExists?\(|IfAbsent\(/;
+  /lock(?<![bcBC]lock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning|RUNNING|[pP]rocessing|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|\.eval\w*\(|\.incr\(|\.getset\(|\.getSet\(|\.exists\(|[iI]f(?:NotExists?|Absent)[(:]/;
 
 /** What gives a lock back, extends it, or can be wrong by itself. */
 const ACT =
-  /[.'"`](?:del|unlink|delex|delifeq|p?expire(?:at)?|eval|evalsha|fcall)(?:_?ro|Async|Buffer)?\b|\.release\w*\((?!\))|\W(?:release|unlock)\w*\([^)\s]|If(?:NotExists?|Absent)\(|\W(?:nx\b|setnx|onlyIfDoesNotExist|define(?:Command|Script)|redis\.p?call|invokeScript|redlock|redsync|redislock|ioredis-lock|redis-semaphore|redisson|lockproof)|\W(?:del|remove|invalidate)\w*\([^)]{0,80}lock|\.set(?:ex)?\([^)]{0,80}(?<![bc])lock/i;
+  /[.'"`](?:del|unlink|delex|delifeq|p?expire(?:at)?|eval|evalsha|fcall)(?:_?ro|Async|Buffer)?\b|\.release\w*\((?!\))|\W(?:release|unlock)\w*\([^)\s]|If(?:NotExists?|Absent)[(:]|\W(?:nx\b|setnx|onlyIfDoesNotExist|define(?:Command|Script)|redis\.p?call|invokeScript|redlock|redsync|redislock|ioredis-lock|redis-semaphore|redisson|lockproof)|\W(?:del|remove|invalidate)\w*\([^)]{0,80}lock|\.set(?:ex)?\([^)]{0,80}(?:(?<![bc])lock|mutex)/i;
 
 /** The same in Python, where a lock may be a cache entry or an object of the client. */
 const ACT_IN_PYTHON = /cache\.add\(|\.delete\(|(?:\.lock|\bLock|\b(?:release|unlock)\w*)\(\s*[^)\s]/;
+
+/** The key of a lock, which a house's own client may get under any name. */
+const KEY =
+  /(?:(?<![bc])lock|mutex|in_?progress)_?(?:key|prefix)|(?<![bc])lock:['"`$\w]|:(?:lock|busy|running|refreshing|syncing|generating|in[_-]?flight)['"`:]/i;
 
 const UNLOCKS = /\.un_?lock\w*\((?!\))/i;
 
 const acts = (text: string): boolean =>
   ACT.test(text) ||
+  KEY.test(text) ||
   (text.includes('def ') && /^[ \t]*(?:async )?def \w+\(.*:?$/m.test(text) && ACT_IN_PYTHON.test(text)) ||
   // In Go, a mutex of the process is given nothing: this is a helper for locks.
   (UNLOCKS.test(text) && /^package \w+$/m.test(text)) ||

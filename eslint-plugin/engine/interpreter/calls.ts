@@ -1,5 +1,5 @@
 /** Calling: functions of the program run, all others are the world's. */
-import { keyOf, type FunctionNode, type Node } from '../syntax.js';
+import { isWithin, keyOf, type FunctionNode, type Node } from '../syntax.js';
 import { callAside } from './aside.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
@@ -13,7 +13,7 @@ import { generatorObject } from './generators.js';
 import { propertyOf } from './members.js';
 import { bind, tells } from './patterns.js';
 import { finish, pending, reject, rejected, resolve, start, whenReady } from './promises.js';
-import type { OuterCall } from './run.js';
+import type { OuterCall, Run } from './run.js';
 import { Activation, Scope } from './scope.js';
 import { runBlock } from './statements.js';
 import {
@@ -90,7 +90,7 @@ function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside
 /** Does the function say what a parameter usually is? `ttlMs = 0` and `options = {}` only say that it may be missing. */
 function* hasDefault(param: Node, scope: Scope): Flow<boolean> {
   const pattern = param.type === 'TSParameterProperty' ? param.parameter : param;
-  return pattern.type === 'AssignmentPattern' && tells(yield* evaluate(pattern.right, scope));
+  return pattern.type === 'AssignmentPattern' && tells(yield* evaluate(pattern.right, scope), scope);
 }
 
 /** What a caller hands in whom we don't see. It is named as the parameter is: two functions that call it `orderId` mean the same. */
@@ -98,8 +98,8 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const declared = pattern.type === 'TSParameterProperty' ? pattern.parameter : pattern;
   const node = declared.type === 'AssignmentPattern' ? declared.left : declared;
   const name = node.type === 'Identifier' ? node.name : '';
-  // Node's callbacks get the error first, then the result; the usual call has none.
-  if (isFirstOfMany && ERROR.test(name)) return NULL;
+  // Node's callbacks get the error first, then the result; the usual call has none, a way to a missed call may.
+  if (isFirstOfMany && ERROR.test(name) && !scope.run.course.goal) return NULL;
   const { run, activation } = scope;
   // Callbacks of settings, `(value) => value.trim()`, have nothing to do with each other.
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
@@ -231,7 +231,12 @@ function callOuter(call: OuterCall): Value {
   });
   const fails = run.callFails();
   // What a constructor is given may run some day; what waits for a job or an event is the world's to tell.
-  const answers = (isNew ? [] : functionsIn(args, fails)).map((fn) =>
+  const given = isNew
+    ? []
+    : args
+        .filter(mayHoldFunctions)
+        .flatMap((arg) => [...functionsIn([arg], fails), ...deeperIn(arg, site, run)]);
+  const answers = given.map((fn) =>
     run.whileStarting(false, () =>
       callFunction(fn, UNDEFINED, [], site, scope.activation, { fromOutside: true }),
     ),
@@ -278,9 +283,12 @@ function orElse({ scope, site }: OuterCall, answer: Value, result: Value): Value
   return promise;
 }
 
+const mayHoldFunctions = ({ kind }: Value): boolean =>
+  kind === 'function' || kind === 'object' || kind === 'list';
+
 /** The functions among arguments, also within an object of options: `{ next, error }` has one that runs when something fails. */
 export function functionsIn(args: readonly Value[], fails = false): Function[] {
-  return args.flatMap((arg) => {
+  return args.filter(mayHoldFunctions).flatMap((arg) => {
     if (arg.kind === 'function') return fails || !isErrorHandler(arg.node) ? [arg] : [];
     if (arg.kind !== 'object' || arg.model) return [];
     return [...arg.properties].flatMap(([name, value]) =>
@@ -289,9 +297,20 @@ export function functionsIn(args: readonly Value[], fails = false): Function[] {
   });
 }
 
+/** `series([take, work, release])`, `serve({ routes: { pay } })`: functions further inside run if one of them is being watched. */
+function deeperIn(arg: Value, site: Node, { world }: Run): Function[] {
+  const parts = arg.kind === 'object' && !arg.model ? [...arg.properties.values()] : [arg];
+  const inside = parts.flatMap((part) =>
+    part.kind === 'list' ? functionsIn(part.items) : part.kind === 'object' ? functionsIn([part]) : [],
+  );
+  // What is only handed on, such as a service among options, was written elsewhere.
+  const written = inside.filter(({ node }) => isWithin(site, node));
+  return written.some((fn) => world.concerns(fn)) ? written : [];
+}
+
 /** `(error, request, response, next) => …`, as Express asks for it: a usual request does without. */
 const isErrorHandler = ({ params: [first, ...others] }: FunctionNode): boolean =>
   others.length === 3 && first?.type === 'Identifier' && ERROR.test(first.name);
 
 const ERROR = /^_?err(?:or)?$/i;
-const HEARS_ERRORS = /^(?:on)?_?(?:error|fail(?:ure|ed)?|reject(?:ed)?)$/i;
+const HEARS_ERRORS = /^(?:on)?_?(?:catch|error|fail(?:ure|ed)?|reject(?:ed)?)$/i;

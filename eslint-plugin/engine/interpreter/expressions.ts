@@ -170,7 +170,8 @@ const EVALUATORS: Evaluators = {
   *YieldExpression(node, scope) {
     const { argument, delegate } = node;
     const value = argument ? yield* evaluate(argument, scope) : UNDEFINED;
-    if (!delegate) return yield new Yielded(value);
+    // `yield* Effect.promise(…)` brings what the promise does.
+    if (!delegate || value.kind === 'promise' || value.kind === 'unknown') return yield new Yielded(value);
     const body = bodyBehind(value);
     if (body) return yield* body;
     for (const item of eachItem(value, node, scope)) yield new Yielded(item);

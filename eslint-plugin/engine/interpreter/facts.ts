@@ -1,5 +1,5 @@
 /** What a piece of the tree says about itself. Worked out once for all runs. */
-import { bare, childrenOf, isFunction, namesIn, type Node, type TSESTree } from '../syntax.js';
+import { bare, childrenOf, isFunction, namesIn, throws, type Node, type TSESTree } from '../syntax.js';
 
 function once<Result>(work: (node: Node) => Result): (node: Node) => Result {
   const known = new WeakMap<Node, Result>();
@@ -50,6 +50,29 @@ export const wordsIn = once((inside) => {
   return names;
 });
 
+/** The names that inner functions tell their callers of: `() => lost`, `check() { if (lost) throw … }`. */
+export const toldIn = once((fn) => {
+  const names = new Set<string>();
+  const note = (node: Node): boolean => {
+    const told =
+      node.type === 'ReturnStatement'
+        ? node.argument
+        : node.type === 'IfStatement' && throws(node.consequent)
+          ? node.test
+          : node.type === 'ArrowFunctionExpression' && node.expression
+            ? node.body
+            : null;
+    if (told && /^(?:Identifier|Unary|Logical|Binary)/.test(told.type))
+      for (const name of wordsIn(told)) names.add(name);
+    return true;
+  };
+  walk(fn, (node) => {
+    if (isFunction(node) && note(node)) walk(node, note);
+    return !isFunction(node);
+  });
+  return names;
+});
+
 interface Write {
   readonly target: Node;
   /** Null for `count++`. */
@@ -91,11 +114,11 @@ const statesIn = once((inside) => {
 });
 
 /**
- * May something hold another value by now than the one that it was made with? What starts as null, false or 0 may, if it is written to
+ * May something hold another value by now than the one that it was made with? What starts as null, 0 or a switch may, if it is written to
  * anywhere; a text that is there from the start may be a setting, unless it is a state.
  */
 export const changes = (program: Node, name: string, first: unknown): boolean =>
-  first ? statesIn(program).get(name) === true : writtenIn(program).has(name);
+  first && first !== true ? statesIn(program).get(name) === true : writtenIn(program).has(name);
 
 /** What makes the values that are written, by name: `this.client = await createClient().connect()` tells `.client`: `createClient`. */
 export const makersIn = once((inside) => {

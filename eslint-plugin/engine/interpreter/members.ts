@@ -60,7 +60,8 @@ function memberOf(value: Unknown, name: string, scope: Scope): Value {
   if (special) return special;
   if (value.origin === 'global' && GLOBAL.has(value.name))
     return scope.run.given.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
-  return unknown(`${value.id}.${name}`, 'member', {
+  // `ids[0]` is what a loop through `ids` begins with.
+  return unknown(/^\d+$/.test(name) ? `${value.id}[${name}]` : `${value.id}.${name}`, 'member', {
     name,
     from: [value],
     path: value.path.length > 0 ? [...value.path, name] : [],
@@ -149,7 +150,10 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
       if (!run.loading && value.kind === 'function' && run.world.concerns(value))
         callLater(value, site, scope);
   }
-  if (!run.loading && outlives(target))
+  // What a timer notes on an object that was handed out, others can read at any time.
+  const isTold =
+    activation.background && run.seen.some(({ kind, values }) => kind !== 'log' && values.includes(target));
+  if (!run.loading && (outlives(target) || isTold))
     run.observe({
       kind: 'write',
       site,

@@ -14,7 +14,7 @@ import { finish } from './promises.js';
 import type { Run } from './run.js';
 import { Activation, Scope } from './scope.js';
 import { functionValue, runAlone } from './statements.js';
-import { plainObject, UNDEFINED, unknown, type Value } from './values.js';
+import { leaves, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
   /** Goes before the places in this file, so that two files don't share names for values. */
@@ -220,12 +220,18 @@ export class Module {
     }
     if (value.kind === 'collection') value.open = true;
     const now =
-      id.type === 'Identifier' && value.kind === 'constant' && changes(program, id.name, value.value)
+      id.type === 'Identifier' &&
+      (value.kind === 'constant'
+        ? changes(program, id.name, value.value)
+        : isMade(value) && writtenIn(program).has(id.name))
         ? unknown(`${tag}${id.name}`, 'state', { name: id.name, from: this.madeFor(id.name) })
         : value;
     return yield* bind(id, now, scope, 'declare');
   }
 }
+
+const isMade = (value: Value): boolean =>
+  value.kind !== 'object' && value.kind !== 'list' && [...leaves(value)].some(({ kind }) => kind === 'fresh');
 
 /** Calls that change what they are given first. */
 const CHANGES_FIRST = new Set(['assign', 'defineProperties', 'defineProperty', 'inherits', 'setPrototypeOf']);

@@ -64,6 +64,8 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   if (operator === '>') return binary('<', b, a, site, scope);
   const [x, y] = [asConstant(a, scope), asConstant(b, scope)];
   const compute = ON_CONSTANTS[operator];
+  // `round % 50 === 0` comes true some time, though not in the few rounds of a run.
+  if (operator === '%' && run.course.goal) return known(null, a, operator, b);
   if (x && y && compute) return calculate(compute, x, y, scope);
   if (operator === '<=') return not(binary('<', b, a, site, scope));
   if (operator === '>=') return not(binary('<', a, b, site, scope));
@@ -80,7 +82,9 @@ function isBefore(a: Value, b: Value): boolean | null {
 }
 
 const known = (answer: boolean | null, a: Value, operator: string, b: Value): Value =>
-  answer === null ? unknown(`${a.id}${operator}${b.id}`, 'computed', { from: [a, b] }) : bool(answer);
+  answer === null
+    ? unknown(`${a.id}${operator}${b.id}`, 'computed', { name: operator, from: [a, b] })
+    : bool(answer);
 
 /** Numbers of different kinds can't be mixed. */
 function calculate(compute: Compute, left: Constant, right: Constant, scope: Scope): Value {

@@ -2,6 +2,7 @@
 import { bare, namesIn, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { evaluate, member } from './expressions.js';
+import { toldIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { eachItem } from './iteration.js';
 import { nameOfKey } from './keys.js';
@@ -31,7 +32,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
       break;
     case 'AssignmentPattern': {
       const standard = isUndefined(value) || isOption(value) ? yield* evaluate(target.right, scope) : value;
-      yield* bind(target.left, isUndefined(value) || tells(standard) ? standard : value, scope, how);
+      yield* bind(target.left, isUndefined(value) || tells(standard, scope) ? standard : value, scope, how);
       break;
     }
     case 'ObjectPattern': {
@@ -73,19 +74,22 @@ function isOption(value: Value): boolean {
   return of?.kind === 'unknown' && of.origin === 'parameter';
 }
 
-/** A token or a length of time says more than that there may be one; an empty list or a switch that is off does not. */
-export const tells = (standard: Value): boolean =>
+/**
+ * A token or a length of time says more than that there may be one; an empty list or a switch that is off does not. On the way to
+ * a call that was missed, no constant does: `mode = 'fast'` may be what hid it.
+ */
+export const tells = (standard: Value, { run }: Scope): boolean =>
   standard.kind === 'constant'
-    ? typeof standard.value !== 'boolean' && Boolean(standard.value)
+    ? !run.course.goal && typeof standard.value !== 'boolean' && Boolean(standard.value)
     : !['list', 'object', 'collection'].includes(standard.kind);
 
-/** Takes items one by one, and no more than the pattern names. */
 /** `const [token, error] = newToken()`: what is made on the spot comes first. */
 function itemOf(value: Value, index: number, scope: Scope): Value {
   if (value.kind !== 'fresh') return propertyOf(value, String(index), scope);
   return index === 0 ? value : unknown(`${value.id}[${index}]`, 'member', { from: [value] });
 }
 
+/** Takes items one by one, and no more than the pattern names. */
 function* bindItems(
   { elements }: TSESTree.ArrayPattern,
   value: Value,
@@ -165,7 +169,9 @@ function assignName(name: string, value: Value, site: Node, scope: Scope): void 
   if (home?.parent === null) home.activation.module.write(name, value);
   else if (home) home.declare(name, value);
   else run.given.set(`global.${name}`, value);
-  if (!run.loading && !home?.parent)
+  // What a timer notes, others can ask for at any time.
+  const isTold = scope.activation.background && home?.activation.fn && toldIn(home.activation.fn).has(name);
+  if (!run.loading && (!home?.parent || isTold))
     run.observe({
       kind: 'write',
       site,

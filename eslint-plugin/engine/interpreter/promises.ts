@@ -75,6 +75,8 @@ export function whenReady(
     return;
   }
   const goOn = (): void => {
+    // An error is never null or empty.
+    if (value.state === 'rejected') run.assume(value.value);
     if (value.state !== 'pending') go(value.state, value.value);
   };
   if (value.state === 'pending') value.waiting.push(goOn);

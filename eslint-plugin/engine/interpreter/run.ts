@@ -178,7 +178,7 @@ export class Run {
 
   /** What an unknown turned out to be on this way, else the value itself. */
   known(value: Value): Value {
-    return this.equals.get(value.id) ?? value;
+    return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
   }
 
   /** Which way does a condition go? Where that can't be known, the run takes the planned way, else the `usual` one, and remembers. */

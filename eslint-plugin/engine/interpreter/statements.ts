@@ -2,6 +2,7 @@
 import {
   calledName,
   isFunction,
+  isWithin,
   leaves,
   namesIn,
   throws,
@@ -218,11 +219,13 @@ const RUNNERS: Runners = {
       cases.flatMap(({ consequent }) => consequent),
       inner,
     );
+    const { goal } = scope.run.course;
+    const wanted = cases.findIndex((one) => goal && isWithin(one, goal));
     let start = -1;
     for (const [index, { test }] of cases.entries()) {
       if (!test) continue;
       const same = binary('===', value, yield* evaluate(test, inner), test, inner);
-      if (!scope.run.decide(same, true, test)) continue;
+      if (!scope.run.decide(same, index >= wanted, test)) continue;
       start = index;
       break;
     }

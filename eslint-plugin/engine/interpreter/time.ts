@@ -49,6 +49,11 @@ export class Time {
     this.last.push(happen);
   }
 
+  /** Something repeats without end, so the moment when nothing is left to happen does not come. */
+  goOnForEver(): void {
+    this.last.length = 0;
+  }
+
   /** @param ms null where the length is unknown: some time, within that of a piece of work */
   timer(
     ms: number | null,

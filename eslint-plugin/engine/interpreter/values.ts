@@ -32,7 +32,7 @@ export interface Unknown {
   /** What it was made from. */
   readonly from: readonly Value[];
   /** What holds when it is true, for the result of a comparison. */
-  readonly means?: Meaning;
+  readonly means?: Meaning | undefined;
 }
 
 /** `left` and `right` are the same, or `of` is falsy. */
@@ -185,6 +185,8 @@ export const TRUE = constant(true);
 export const FALSE = constant(false);
 export const bool = (value: boolean): Constant => (value ? TRUE : FALSE);
 
+const NONE: readonly never[] = [];
+
 export const unknown = (
   id: string,
   origin: Unknown['origin'],
@@ -193,11 +195,11 @@ export const unknown = (
   kind: 'unknown',
   id: bounded(`‹${id}›`),
   origin,
-  name: '',
-  path: [],
-  module: null,
-  from: [],
-  ...more,
+  name: more.name ?? '',
+  path: more.path ?? NONE,
+  module: more.module ?? null,
+  from: more.from ?? NONE,
+  means: more.means,
 });
 
 export const fresh = (source: Source, place: string, made: Fresh['made'], by: Request = 'A'): Fresh => ({
@@ -233,13 +235,14 @@ export const listOf = (id: string, items: Iterable<Value>, open = false): List =
 /** Joins parts to one text; constants next to each other become one. */
 export function text(parts: readonly Value[]): Value {
   const joined: Value[] = [];
-  for (const part of parts.flatMap((value) => (value.kind === 'text' ? value.parts : [value]))) {
-    const last = joined.at(-1);
-    const spelled = spellingOf(part);
-    if (spelled === null) joined.push(part);
-    else if (last?.kind === 'constant') joined[joined.length - 1] = constant(String(last.value) + spelled);
-    else if (spelled !== '') joined.push(constant(spelled));
-  }
+  for (const value of parts)
+    for (const part of value.kind === 'text' ? value.parts : [value]) {
+      const last = joined.at(-1);
+      const spelled = spellingOf(part);
+      if (spelled === null) joined.push(part);
+      else if (last?.kind === 'constant') joined[joined.length - 1] = constant(String(last.value) + spelled);
+      else if (spelled !== '') joined.push(constant(spelled));
+    }
   const [only] = joined;
   if (!only) return constant('');
   if (joined.length === 1 && only.kind === 'constant')

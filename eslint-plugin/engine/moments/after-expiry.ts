@@ -1,8 +1,10 @@
 /** The lock runs out while A works, and B takes it. What does A do to B's lock? */
+import type { Node } from '../syntax.js';
 import { blameOf, type Trace } from '../trace.js';
-import { recipeOf } from '../world/redis/keys.js';
+import { patternOf, recipeOf } from '../world/redis/keys.js';
 import type { Command, Hold } from '../world/redis/server.js';
-import { functionsAround, holdsNew } from '../purpose.js';
+import { functionsAround } from '../purpose/names.js';
+import { holdsNew } from '../purpose/stored.js';
 import {
   compares,
   does,
@@ -14,13 +16,13 @@ import {
   type Act,
   type Known,
 } from './case.js';
-import { isAcquireName, isGenericName, isTakeoverName } from '../words.js';
+import { hasLockWord, isAcquireName, isGenericName, isSweepName, isTakeoverName } from '../words.js';
 import { isInTime } from './in-time.js';
 import { steers, tellsOwner } from './steering.js';
 
 export function afterExpiry(known: Known): void {
   const { hold, acts, traces, again, report } = known;
-  const later = acts.filter((act) => !isPartOfTaking(act, hold));
+  const later = acts.filter((act) => !isPartOfTaking(act, hold) && !followsAtOnce(act, known));
   const [next] = later;
   if (!next) return;
   const from = next.command.number;
@@ -34,6 +36,8 @@ export function afterExpiry(known: Known): void {
   for (const act of later) {
     const { name, number } = act.command;
     if (act.effect.deed !== 'misses' || compares(act.command) || !/^(?:del|unlink)$/.test(name)) continue;
+    if (entryOf(act.command) !== entryOf(hold.taken) && functionsAround(act.command).some(isSweepName))
+      continue;
     const next = again({ rival: { at: number, when: 'next' } });
     const [harm] = harmDone(next, number, hold);
     if (harm) blame(harm, next, number, known);
@@ -55,8 +59,11 @@ export function afterExpiry(known: Known): void {
     const [harm] = harmDone(late, command.number, hold);
     if (harm?.command.site !== command.site) continue;
     const stage = stageOf(late, command);
+    // What was read before the key was set asked whether it is free.
+    const written = later.findLast((other) => does(other, 'writes') && other.command.number < command.number);
     const look = later.find(
       (other) =>
+        other.command.number > (written?.command.number ?? -1) &&
         other.command.number < command.number &&
         stageOf(late, other.command) === stage &&
         does(other, 'reads') &&
@@ -74,6 +81,17 @@ export function afterExpiry(known: Known): void {
     });
   }
 }
+
+/** An EXPIRE right behind the SET: nothing in between could have taken long. */
+const followsAtOnce = (act: Act, { hold: { taken } }: Known): boolean =>
+  does(act, 'extends') &&
+  taken.number >= 0 &&
+  act.command.activation === taken.activation &&
+  act.command.seen === taken.seen + 1 &&
+  !isInLoop(act.command.site);
+
+const isInLoop = ({ parent }: Node): boolean =>
+  !!parent && (/^(?:For|While|Do)/.test(parent.type) || isInLoop(parent));
 
 /** `if (ttl < 0) await redis.expire(key, 8)`: a lock without a time to live does not run out in between. */
 const isForEver = (act: Act, later: readonly Act[]): boolean =>
@@ -96,9 +114,11 @@ const isTaking = (act: Act, { taken }: Hold): boolean =>
  * Locks are given back by a library, or by a function that compares: `del(key)` beside it serves callers in other files, who
  * know what the key is.
  */
-const isForAnybody = ({ command }: Act, { taken, recipe }: Hold, traces: readonly Trace[]): boolean =>
+const isForAnybody = ({ command, effect }: Act, { taken, recipe }: Hold, traces: readonly Trace[]): boolean =>
   entryOf(command) !== entryOf(taken) &&
+  functionsAround(command).length > 0 &&
   functionsAround(command).every(isGenericName) &&
+  !hasLockWord(patternOf(effect.key)) &&
   traces.some(({ commands }) =>
     commands.some((other) => compares(other) && other.effects.some(({ key }) => recipeOf(key) === recipe)),
   );

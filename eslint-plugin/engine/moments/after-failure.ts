@@ -1,12 +1,12 @@
 /** The work fails, or the release, and a `catch` gives the lock back. Does it ask whose lock that is by now? */
-import { isFunction, isWithin, type Node, type TSESTree } from '../syntax.js';
+import { guardedBy, isFunction, isWithin, rejectionHandlerOf, type Node } from '../syntax.js';
 import { placeOf, type Plan, type Trace } from '../trace.js';
 import type { Command } from '../world/redis/server.js';
 import { afterExpiry } from './after-expiry.js';
 import { actsOn, compares, does, type Case } from './case.js';
 
 /** @param catches those of the file that lead to Redis */
-export function afterFailure(found: Case, catches: readonly TSESTree.CatchClause[]): void {
+export function afterFailure(found: Case, catches: readonly Node[]): void {
   const { hold, again } = found;
   for (const clause of catches) {
     const fault = faultBefore(clause, found);
@@ -25,7 +25,7 @@ export function afterFailure(found: Case, catches: readonly TSESTree.CatchClause
 }
 
 /** What has to fail so that a `catch` runs while A holds the lock: its release, or else its work; null where there is neither. */
-function faultBefore(clause: TSESTree.CatchClause, { alone, hold, acts }: Case): Partial<Plan> | null {
+function faultBefore(clause: Node, { alone, hold, acts }: Case): Partial<Plan> | null {
   const release = acts.find(({ command }) => compares(command) && catchAround(command.site) === clause);
   if (release) {
     const { number } = release.command;
@@ -38,9 +38,9 @@ function faultBefore(clause: TSESTree.CatchClause, { alone, hold, acts }: Case):
 
 /** The number of the last call between two commands whose failure comes to a `catch`; null where there is none. */
 export function workBefore(
-  clause: TSESTree.CatchClause,
+  clause: Node,
   { seen }: Trace,
-  [from, to]: readonly [from: Command, to?: Command | undefined],
+  [from, to]: readonly [from: Pick<Command, 'seen'>, to?: Command | undefined],
 ): number | null {
   const calls = seen.flatMap((observation, index) =>
     observation.kind === 'call'
@@ -55,7 +55,7 @@ export function workBefore(
   const awaited = last((site) => catchAround(site) === clause && isAwaited(site));
   const direct = awaited < 0 ? last((site) => catchAround(site) === clause) : awaited;
   // Another `catch` within may throw again.
-  const call = direct < 0 ? last((site) => isWithin(clause.parent.block, site)) : direct;
+  const call = direct < 0 ? last((site) => isWithin(guardedBy(clause) ?? clause, site)) : direct;
   return call < 0 ? null : call + 1;
 }
 
@@ -66,10 +66,12 @@ function isAwaited(site: Node): boolean {
 }
 
 /** The `catch` that hears first of what goes wrong at a place. */
-function catchAround(site: Node): TSESTree.CatchClause | null {
+function catchAround(site: Node): Node | null {
   for (let node: Node | undefined = site; node; node = node.parent) {
     const { parent }: { parent?: Node } = node;
     if (parent?.type === 'TryStatement' && parent.block === node && parent.handler) return parent.handler;
+    const handler = parent?.type === 'CallExpression' && parent.callee === node && rejectionHandlerOf(parent);
+    if (handler) return handler;
   }
   return null;
 }

@@ -1,6 +1,7 @@
 /** One lock of one way through a program, and the means to run that way again. */
 import type { Comparison, Defect } from '../findings.js';
 import type { Activation } from '../interpreter/scope.js';
+import type { Value } from '../interpreter/values.js';
 import type { Node } from '../syntax.js';
 import type { Plan, Trace } from '../trace.js';
 import type { Refusal } from './held-before.js';
@@ -119,3 +120,11 @@ export function timesOf<Thing>(ids: readonly Thing[]): Map<Thing, number> {
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
 }
+
+/** SETEX has its seconds before the value. */
+export const valueGiven = ({ args, name }: Command): Value | undefined =>
+  args[name.endsWith('setex') ? 2 : 1];
+
+/** What was stored when the key was taken; it may hold something else by now. */
+export const firstValue = ({ taken, value }: Hold): Value =>
+  (taken.name.startsWith('set') ? valueGiven(taken) : undefined) ?? value;

@@ -12,6 +12,7 @@ import {
   compares,
   does,
   entryOf,
+  firstValue,
   harmDone,
   isPartOfTaking,
   looksAt,
@@ -22,7 +23,7 @@ import {
 } from './case.js';
 import { lookBefore } from './check-then-set.js';
 import { errorAt } from '../world/libraries/lease.js';
-import { functionsAround } from '../purpose.js';
+import { functionsAround } from '../purpose/names.js';
 import { isAcquireName, isMarkerWord, isTakeoverName } from '../words.js';
 import { brokenTest } from './reply-tests.js';
 import { steers } from './steering.js';
@@ -37,12 +38,17 @@ export interface Refusal {
   readonly heard: boolean;
   /** Is there work that is left out then? */
   readonly stops: boolean;
+  /** Does A write the key all the same? */
+  readonly overwrites: boolean;
+  /** Does the answer go where it can't be followed: `from(reply).pipe(…)`, `client.set(…, next)`? */
+  readonly escapes: boolean;
 }
 
 /** Runs the same way again, with the lock in the hands of B. */
 export function refuse({ alone, hold, again }: Pick<Case, 'alone' | 'hold' | 'again'>): Refusal {
   const asked = askedAt(alone, hold);
-  const trace = again({ rival: { at: asked, when: 'first' } });
+  const looks = asked !== hold.taken.number;
+  const trace = again({ rival: { at: asked, when: 'first', ...(looks && { stores: firstValue(hold) }) } });
   const won = afterAsking(alone, asked);
   const lost = afterAsking(trace, asked);
   const left = callsIn(lost);
@@ -53,8 +59,23 @@ export function refuse({ alone, hold, again }: Pick<Case, 'alone' | 'hold' | 'ag
     heard: idsOf(won).join() !== idsOf(lost).join(),
     // One of many jobs may be left out.
     stops: [...callsIn(won)].some(([site, times]) => (left.get(site) ?? 0) < times),
+    overwrites: trace.commands.some(
+      ({ site, effects }) =>
+        site === hold.taken.site &&
+        effects.some(({ deed, key }) => deed === 'writes' && recipeOf(key) === hold.recipe),
+    ),
+    escapes: !looks && won.some((seen) => getsReply(seen, hold.taken)),
   };
 }
+
+/** Is somebody else's function the callback of a command, or a method of a promise that is made around it? */
+const getsReply = ({ kind, site, self }: Observation, taken: Command): boolean =>
+  kind === 'call' &&
+  (site === taken.site ||
+    (self?.kind === 'promise' &&
+      [taken, ...callsAround(taken)].some(
+        (call) => call.site && isWithin(site, call.site) && site !== call.site,
+      )));
 
 /** The command that finds out whether the key is free: mostly the one that takes it, else the EXISTS or GET before it. */
 function askedAt(alone: Trace, hold: Hold): number {
@@ -78,6 +99,7 @@ const idsOf = (seen: readonly Observation[]): string[] => seen.map(({ kind, id }
 
 export function heldBefore(found: Case): void {
   const { hold, refusal, report } = found;
+  if (refusal.escapes) return;
   const { taken } = hold;
   const isPlain = taken.effects.some(({ deed, range }) => deed === 'writes' && !range);
   const broken = brokenTest(found);
@@ -88,7 +110,8 @@ export function heldBefore(found: Case): void {
     return;
   }
   const harm = harmOf(found);
-  const isWorking = worksAnyway(found) && !asksForHolder(found) && !asksForResult(found);
+  const isWorking =
+    worksAnyway(found) && !takesLater(found) && !asksForHolder(found) && !asksForResult(found);
   const vain = releaseInVain(found);
   if ((!isWorking && harm.length === 0 && !vain) || isJudgedElsewhere(found) || isDoubtful(found)) return;
   if ((isWorking && mayBeStopped(refusal)) || ((isWorking || vain) && handsAnswerOn(refusal))) return;
@@ -115,6 +138,16 @@ export function heldBefore(found: Case): void {
     } else if (does(act, 'extends')) report({ defect: 'blindRenew', site, raced });
   }
 }
+
+/** Does A get the lock after all, since it has deleted that of B? */
+const takesLater = ({ alone, hold, refusal: { trace } }: Case): boolean =>
+  trace.commands.some(
+    ({ number, effects }) =>
+      number > hold.taken.number &&
+      effects.some(({ deed, key }) => deed === 'takes' && recipeOf(key) === hold.recipe),
+  ) &&
+  trace.commands.filter(({ site }) => site === hold.taken.site).length >
+    alone.commands.filter(({ site }) => site === hold.taken.site).length;
 
 /** A library throws where a lock is given back by whoever never had it: the release whose error ends the request. */
 function releaseInVain({ hold, refusal: { trace } }: Case): Command | undefined {
@@ -270,5 +303,9 @@ function worksAnyway({ alone, hold, acts, refusal }: Case): boolean {
     !isPartOfTaking(act, hold) && !act.command.activation.background && stageOf(alone, act.command) === stage;
   if (refusal.heard && !acts.some(isInside)) return false;
   if (work.size > 0) return [...work].every(([id, times]) => (kept.get(id) ?? 0) >= times);
-  return !refusal.heard && (letsAllIn(hold) || done.some(({ kind }) => kind === 'command'));
+  // Two branches may end in the same release.
+  const [first, second] = [alone, refusal.trace].map(({ commands }) => commands.at(-1)?.activation.path);
+  return (
+    !refusal.heard && first === second && (letsAllIn(hold) || done.some(({ kind }) => kind === 'command'))
+  );
 }

@@ -1,20 +1,24 @@
 /** B runs the same code for the same thing. Does it store the value that A stored? */
 import { leaves, type Source, type Value } from '../interpreter/values.js';
 import type { Defect } from '../findings.js';
-import { functionsAround, isSameRequest } from '../purpose.js';
+import { isSameRequest } from '../purpose/conduct.js';
+import { functionsAround } from '../purpose/names.js';
 import { isTakeoverName } from '../words.js';
-import { isHandedIn } from '../world/redis/keys.js';
-import { bare, type Node } from '../syntax.js';
+import { isHandedIn, patternOf } from '../world/redis/keys.js';
+import { bare, calledName, type Node } from '../syntax.js';
 import { blameOf, type Trace } from '../trace.js';
-import type { Hold } from '../world/redis/server.js';
-import { compares, does, type Known, type Reported } from './case.js';
+import type { Command, Hold } from '../world/redis/server.js';
+import { isRaw } from '../world/redis/spellings.js';
+import { compares, does, isPartOfTaking, valueGiven, type Known, type Reported } from './case.js';
 import { isInTime } from './in-time.js';
 
 /** What makes a token, from the strongest sign on. */
 export type Makers = ReadonlySet<Source | 'shared' | 'handed in' | 'id' | 'same'>;
 
 const UNSEEN =
-  /token|uuid|nonce|owner|value|holder|lease|secret|random|lock_?id|instance|worker|server|replica|master|machine|node_?id|pod_?id|process_?id|identi(?:fier|ty)|request_?id|correlation|trace/i;
+  /token|uuid|nonce|owner|value|holder|lease|secret|random|lock_?id|instance|worker|server|replica|master|machine|node_?id|pod_?id|process_?id|identi(?:fier|ty)|request_?id|run_?id|execution_?id|correlation|trace/i;
+/** `now + getTimeout()` */
+const SETTING = /(?:timeout|ttl|getProperty|toMillis)$/i;
 const BUSINESS = /id$|key$|no$|name$|code$|num|email|user/i;
 
 /** What tells processes apart, when it is made once for each. */
@@ -25,10 +29,13 @@ export function makersOf(token: Value, isPerRequest: boolean): Makers {
     [...leaves(token)].map((leaf) => {
       if (leaf.kind === 'fresh')
         return isPerRequest && leaf.made === 'once' && MADE_ONCE.has(leaf.source) ? 'shared' : leaf.source;
+      // INCR hands out each number once.
+      if (leaf.kind === 'answer') return 'handed in';
       if (leaf.kind !== 'unknown') return 'same';
       // The name of a machine is right for the one key that its processes compete for.
       if (leaf.path[0] === 'process') return isPerRequest ? 'same' : 'handed in';
       if (leaf.origin === 'state' && isCounted(token)) return 'counter';
+      if (leaf !== token && SETTING.test(leaf.name)) return 'same';
       if (UNSEEN.test(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'handed in';
       return leaf === token && leaf.origin === 'parameter' && !BUSINESS.test(leaf.name) ? 'handed in' : 'id';
     }),
@@ -37,9 +44,11 @@ export function makersOf(token: Value, isPerRequest: boolean): Makers {
 
 /** `next + 1`: every process counts for itself. */
 const isCounted = (token: Value): boolean =>
-  token.kind === 'unknown' &&
-  token.origin === 'computed' &&
-  token.from.some((part) => part.kind === 'constant' && typeof part.value === 'number');
+  token.kind === 'text'
+    ? token.parts.some(isCounted)
+    : token.kind === 'unknown' &&
+      token.origin === 'computed' &&
+      token.from.some((part) => part.kind === 'constant' && typeof part.value === 'number');
 
 const CHANGING = ['clock', 'counter', 'random'] as const;
 
@@ -70,15 +79,31 @@ export function sameValue(found: Known): void {
   const endings = acts.filter((act) => does(act, 'deletes'));
   if (isTakenOver(hold) || (endings.length > 0 && endings.every((act) => isInTime(act, hold, alone)))) return;
   const isAsked = acts.some((act) => compares(act.command) || does(act, 'reads'));
-  // One user does not come twice in a millisecond: that tells owners apart, where somebody asks.
-  if (isAsked && makers.has('id') && makers.has('clock')) return;
   if (!defect || (defect === 'sharedToken' && !isForMany(found))) return;
   // Where one request takes the lock and another gives it back, only a lasting name can connect them, if anybody asks for it.
   const together = acts.some(
-    (act) => !does(act, 'reads', 'is refused') && isSameRequest(act.command, hold.taken, alone),
+    (act) =>
+      !does(act, 'reads', 'is refused') &&
+      !isPartOfTaking(act, hold) &&
+      isSameRequest(act.command, hold.taken, alone),
   );
-  if (defect !== 'businessValue' || together || (!isAsked && isSaidTwice(hold)))
-    report({ defect, ...givenAt(hold) });
+  // There a user's id tells owners apart, and the time beside it does no harm.
+  if (!together && isAsked && makers.has('id') && makers.has('clock')) return;
+  if (defect === 'businessValue' && !together && (isAsked || !isSaidTwice(hold))) return;
+  for (const taken of [hold.taken, ...laterTries(found)]) report({ defect, ...givenAt({ ...hold, taken }) });
+}
+
+/** The other places where a refused request tries again, with such a value. */
+function laterTries({ hold, again }: Known): Command[] {
+  const { number, name, site } = hold.taken;
+  const stored = (command: Command): string => patternOf(valueGiven(command) ?? hold.key);
+  return again({ rival: { at: number, when: 'briefly' } }).commands.filter(
+    (command) =>
+      command.name === name &&
+      command.site !== site &&
+      stored(command) === stored(hold.taken) &&
+      command.effects.some(({ deed, hold: theirs }) => deed === 'takes' && theirs?.recipe === hold.recipe),
+  );
 }
 
 /** `set(key, key, …)`: is the value made of nothing but what the command says anyway? */
@@ -100,7 +125,10 @@ function givenAt({ key, value, taken }: Hold): Pick<Reported, 'site' | 'part'> {
   const { site, activation, args } = taken;
   const position = args.findIndex(({ id }) => id === value.id);
   let found = { site: blameOf(taken, key), part: null as Node | null };
-  let name = site.type === 'CallExpression' ? nameAt(site.arguments[position]) : null;
+  let name =
+    site.type === 'CallExpression'
+      ? nameAt(site.arguments[position + (isRaw(calledName(site)) ? 1 : 0)])
+      : null;
   for (let at = activation; at.fn && at.site && at.caller; at = at.caller) {
     const named = at.fn.params.findIndex((param) => param.type === 'Identifier' && param.name === name);
     // `const mine = userId`

@@ -3,6 +3,7 @@ import type { Observation } from '../interpreter/run.js';
 import type { Node } from '../syntax.js';
 import type { Trace } from '../trace.js';
 import { LIBRARIES } from '../world/libraries/table.js';
+import { recipeOf } from '../world/redis/keys.js';
 import type { Command, Hold } from '../world/redis/server.js';
 import { wayOf } from './answers.js';
 import { compares, does, isPartOfTaking, stageOf, timesOf, wasRefused, type Known } from './case.js';
@@ -19,7 +20,9 @@ export function told({ alone, hold, acts, again, report }: Known): Node[] {
     const renews = does(act, 'extends');
     // Work that failed has nothing to take back.
     if (!renews && (alone.plan.fails || isUnused(alone, hold, command))) continue;
-    const seen = renews ? isDeaf(alone, lost, stageOf(alone, command)) : sameToAll(alone, lost);
+    const seen = renews
+      ? isDeaf(alone, lost, stageOf(alone, command)) && !stopsCommands(alone, lost, hold)
+      : sameToAll(alone, lost);
     const way = wayOf(command, answered);
     if (!seen) {
       heard.push(...way);
@@ -46,8 +49,12 @@ const isUnused = (alone: Trace, { taken }: Hold, release: Command): boolean =>
     .slice(taken.seen + 1, release.seen)
     .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== taken.site));
 
+/** `getRedis()` is no work. */
+const fetchesClient = ({ kind, name }: Observation): boolean =>
+  kind === 'call' && /\bget\w*(?:redis|client)$/i.test(name);
+
 const idsOf = (seen: readonly Observation[]): string[] =>
-  seen.filter(({ kind }) => kind !== 'log').map(({ kind, id }) => `${kind} ${id}`);
+  seen.filter((each) => each.kind !== 'log' && !fetchesClient(each)).map(({ kind, id }) => `${kind} ${id}`);
 
 /** Does a library say it by an error, and that ends in a log? */
 const isLogged = (alone: Trace, lost: Trace, { library }: Command): boolean => {
@@ -63,6 +70,13 @@ const sameToAll = (alone: Trace, lost: Trace): boolean => {
   const [before, after] = [alone, lost].map(({ seen }) => seen.map(({ kind, id }) => `${kind} ${id}`).join());
   return before === after;
 };
+
+/** What the request does to other keys is work, too. */
+function stopsCommands(alone: Trace, lost: Trace, { recipe }: Hold): boolean {
+  const isWork = ({ activation, effects }: Command): boolean =>
+    !activation.background && effects.every(({ key }) => recipeOf(key) !== recipe);
+  return lost.commands.filter(isWork).length < alone.commands.filter(isWork).length;
+}
 
 /** Nothing happens that would not have happened anyway, and no work is left out. */
 function isDeaf(alone: Trace, lost: Trace, stage: number): boolean {

@@ -5,6 +5,7 @@
 import { fulfilled } from '../interpreter/promises.js';
 import type { OuterCall } from '../interpreter/run.js';
 import { TRUE, unknown, type Value } from '../interpreter/values.js';
+import { hasLockWord } from '../words.js';
 import { begin } from './redis/begin.js';
 import type { Server } from './redis/server.js';
 
@@ -29,15 +30,19 @@ export function callHouse(server: Server, call: OuterCall): Value | undefined {
     const owner = given && isOwner(given) ? given : unknown(`owner of ${key.id}`, 'state');
     server.note(command, 'takes', key, server.put(command, key, owner), null);
   } else {
-    server.note(command, hold ? 'deletes' : 'misses', key, hold, null);
-    if (hold) server.remove(hold);
+    // What is given the owner compares it.
+    const deletes = hold && (hold.holder === 'A' || !given || !isOwner(given));
+    server.note(command, deletes ? 'deletes' : 'misses', key, hold, null);
+    if (deletes) server.remove(hold);
   }
   return fulfilled(scope.activation.name(site), TRUE);
 }
 
 /** Other things are locked, too: a table, a screen, a connection. */
 const isKey = (value: Value): boolean =>
-  value.kind === 'text' || (value.kind === 'constant' && typeof value.value === 'string');
+  (value.kind === 'unknown' && value.origin === 'result' && hasLockWord(value.name)) ||
+  value.kind === 'text' ||
+  (value.kind === 'constant' && /lock|[:_/-]/i.test(String(value.value)));
 
 /** A number is a length of time, an object holds options, a function is the work. */
 const isOwner = (value: Value): boolean =>

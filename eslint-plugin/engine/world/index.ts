@@ -1,10 +1,13 @@
 /** All that is around a program in one run. */
+import { wordsIn } from '../interpreter/facts.js';
 import type { OuterCall, World } from '../interpreter/run.js';
 import type { Class, Function, Unknown, Value } from '../interpreter/values.js';
 import type { Scope } from '../interpreter/scope.js';
 import { surveyOf } from '../survey.js';
 import {
+  calledName,
   childrenOf,
+  functionName,
   isFunction,
   isWithin,
   namesIn,
@@ -57,7 +60,10 @@ export class Around implements World {
     this.server = new Server({ rival, ours, down });
     this.clients = new Clients(this.server, new Scripts(scripts), names.clients, majors);
     this.libraries = new Libraries(this.server, majors);
-    this.platform = new Platform(() => this.server.holds.length > 0);
+    this.platform = new Platform(
+      () => this.server.holds.length > 0,
+      () => this.server.commands.at(-1)?.effects.some(({ deed }) => deed === 'is refused') ?? false,
+    );
   }
 
   call(call: OuterCall): Value | undefined {
@@ -86,7 +92,13 @@ export class Around implements World {
   /** In another file, only what leads to Redis, and what just puts a text together. */
   follows(fn: Function): boolean {
     const { tag, program } = fn.scope.activation.module;
-    return tag === '' || this.concerns(fn) || surveyOf(program).touching.has(fn.node) || isShort(fn.node);
+    return (
+      tag === '' ||
+      this.concerns(fn) ||
+      surveyOf(program).touching.has(fn.node) ||
+      isShort(fn.node) ||
+      makesKeyOrToken(fn.node)
+    );
   }
 
   spares(fn: Function): boolean {
@@ -131,6 +143,10 @@ function isShort({ body }: FunctionNode): boolean {
   return first?.type === 'ReturnStatement' && others.length === 0;
 }
 
+/** `buildLockKey(order)`, `generateLockValue(user)` */
+const makesKeyOrToken = (fn: FunctionNode): boolean =>
+  !fn.async && /lock_?(?:key|name|value|token|id|owner)$/i.test(functionName(fn) ?? '');
+
 const namesItself = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&
   statement.declarations.every(({ init }) => init?.type === 'ThisExpression');
@@ -158,6 +174,13 @@ function constantsIn(statement: Node): string[] {
       return calls(statement.declaration) ? [] : ['default'];
     case 'VariableDeclaration':
       return statement.declarations.flatMap(({ id, init }) => (init && calls(init) ? [] : namesIn(id)));
+    case 'ExpressionStatement': {
+      const { expression } = statement;
+      const isExport = expression.type === 'AssignmentExpression' && wordsIn(expression.left).has('exports');
+      return isExport && expression.right.type === 'ObjectExpression' && !calls(expression.right)
+        ? ['*']
+        : [];
+    }
     case 'TSEnumDeclaration':
       return [statement.id.name];
     case 'FunctionDeclaration':
@@ -179,6 +202,6 @@ const isNamespace = ({ body }: ClassNode): boolean =>
 
 /** Does it call anything when the file is loaded? */
 const calls = (node: Node): boolean =>
-  node.type === 'CallExpression' ||
+  (node.type === 'CallExpression' && !/^(?:freeze|require)$/.test(calledName(node))) ||
   node.type === 'NewExpression' ||
   (!isFunction(node) && [...childrenOf(node)].some(calls));

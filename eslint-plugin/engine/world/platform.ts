@@ -4,11 +4,13 @@ import { raise } from '../interpreter/flow.js';
 import { BACKGROUND, callLater, quietly } from '../interpreter/later.js';
 import type { OuterCall } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/time.js';
-import type { Node } from '../syntax.js';
+import { byName } from '../remember.js';
+import { isWithin, type Node } from '../syntax.js';
 import {
   bounded,
   contents,
   fresh,
+  NULL,
   UNDEFINED,
   unknown,
   type Source,
@@ -38,6 +40,12 @@ const MADE: readonly (readonly [RegExp, Source])[] = [
 const PURE =
   /^(?:(?:node:)?(?:path|util|crypto|url|querystring|buffer|Buffer|lodash|_|ramda|R)\.|Buffer|Intl|Reflect|Symbol|structuredClone$)|(?:^|\.)(?:create(?:Hash|Hmac|Sign|Verify)|update)\.update$|\.(?:digest|join|resolve|format|from|stringify|parse|toString|getTime|toISOString|valueOf|replace|split|slice|hex|base64|unix)$|(?:^|\.)hash\w*$/;
 
+/** `ctx.throw(409)`, `throwBusy()`; not `signal.throwIfAborted()`, nor `throwError` of RxJS. */
+const THROWS = /^throw(?!If|On|Unless|When|Error$)(?:[A-Z]\w*)?$/;
+
+/** They throw where their first argument is falsy. */
+const ASSERTS = /(?:^|[.:-])(?:assert(?:\.ok|\.isTrue)?|invariant)$/i;
+
 const WAITS = /(?:^|\.)_?(?:sleep|delay|wait|pause|backoff|setTimeout)\w*$/i;
 
 /** Registering for something that happens later: `on('close', …)`, `onFinished(response, …)`. */
@@ -45,13 +53,27 @@ const EVENTS = /^(?:on|once|on[A-Z]\w*|addListener|addEventListener|prependListe
 
 const FORGETS = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 
+/** What the names that lead to a function say of it. */
+const meaningOf = byName((path) => ({
+  isLog: LOG.test(path),
+  isPure: PURE.test(path),
+  asserts: ASSERTS.test(path),
+  waits: WAITS.test(path),
+  source: MADE.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null),
+}));
+
 export class Platform {
   private readonly timers = new Map<string, Timer>();
   private readonly armed = new Map<Node, number>();
   private readonly isLocked: () => boolean;
+  private readonly isRefused: () => boolean;
 
-  /** @param isLocked does anybody hold a lock? */
-  constructor(isLocked: () => boolean) {
+  /**
+   * @param isLocked does anybody hold a lock?
+   * @param isRefused was the last command turned away from one?
+   */
+  constructor(isLocked: () => boolean, isRefused: () => boolean) {
+    this.isRefused = isRefused;
     this.isLocked = isLocked;
   }
 
@@ -67,10 +89,15 @@ export class Platform {
     // `timer.unref()`
     if (self && this.timers.has(self.id)) return self;
     const path = (isNew ? 'new ' : '') + pathOf(callee, name);
+    const { isLog, isPure, asserts, waits, source } = meaningOf(path);
     const timer = this.timer(call, path);
     if (timer) return timer;
     const { run, activation } = scope;
-    if (LOG.test(path)) {
+    // `tracer.startActiveSpan('pay', work)` runs the work.
+    if (
+      isLog &&
+      !args.some((arg) => arg.kind === 'function' && (arg.node.async || run.world.concerns(arg)))
+    ) {
       const id = `log@${site.range[0]}(${args.map((arg) => contents(arg)).join()})`;
       run.observe({ kind: 'log', site, name: path, id, scope, values: args, self: null });
       // `logger.child({ … })` is a logger, too.
@@ -78,10 +105,16 @@ export class Platform {
     }
     // Nothing comes after it.
     if (path === 'process.exit') raise(unknown('process.exit', 'global', { name: 'exit' }));
+    const isViolated = (asserts || name === 'throwIf') && args[0] && run.truthOf(args[0]) === !asserts;
+    if (isViolated || THROWS.test(name))
+      raise(unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }));
     if (/promisify$|callbackify$/.test(path)) return args[0];
     if (name === 'bind') return call.self ?? undefined;
-    const handlers = args.filter((arg) => arg.kind === 'function');
-    // `new Worker('orders', async (job) => …)` runs it for each job; functions among options may never run.
+    // `new ReadableStream({ start, cancel })`, `new CronJob({ onTick })`
+    const handlers = functionsIn(args).filter(
+      (fn) => args.includes(fn) || (isNew && run.world.concerns(fn) && isWithin(site, fn.node)),
+    );
+    // `new Worker('orders', async (job) => …)` runs it for each job.
     if ((EVENTS.test(name) || isNew) && handlers.length > 0) {
       for (const fn of handlers)
         // What another file does on an event, and that has nothing to do with locks, is no work of this one.
@@ -90,12 +123,19 @@ export class Platform {
     }
     // `process.off('SIGTERM', close)` calls nothing.
     if (FORGETS.test(name) && handlers.length > 0) return call.self ?? UNDEFINED;
-    const source = MADE.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null);
     if (source && functionsIn(args).length === 0)
       return fresh(source, activation.name(site), run.loading ? 'once' : 'each time');
-    if (WAITS.test(path) && functionsIn(args).length === 0)
+    const [receive] = handlers;
+    if (receive && name === 'randomBytes')
+      return callValue(
+        receive,
+        null,
+        [NULL, fresh('unique', activation.name(site), 'each time')],
+        site,
+        scope,
+      );
+    if (waits && functionsIn(args).length === 0)
       return unknown(activation.name(site), 'result', { name, from: args });
-    const isPure = PURE.test(path) || (call.self?.kind === 'fresh' && PURE.test(`.${name}`));
     if (isPure && functionsIn(args).length === 0) {
       const from = call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       return unknown(bounded(`${path}(${from.map((value) => contents(value)).join()})`), 'computed', {
@@ -126,7 +166,11 @@ export class Platform {
     if (activation.background) {
       const armed = this.armed.get(site) ?? 0;
       this.armed.set(site, armed + 1);
-      if (armed >= MOST_ARMED) return timer;
+      if (armed >= MOST_ARMED) {
+        if (matters && this.isRefused()) run.time.goOnForEver();
+        this.timers.set(timer.id, { cancel: () => undefined });
+        return timer;
+      }
     }
     const happen = (): void => {
       quietly(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));

@@ -71,8 +71,15 @@ export function installedMajor(filename: Filename, name: string): number | null 
   return null;
 }
 
-/** Packages whose major versions behave differently. */
-const VERSIONED = ['redis', '@redis/client', 'ioredis', 'redlock', '@sesamecare-oss/redlock'];
+/** Packages that behave differently from each other, or from one major version to the next. */
+const VERSIONED = [
+  'redis',
+  '@redis/client',
+  'ioredis',
+  '@upstash/redis',
+  'redlock',
+  '@sesamecare-oss/redlock',
+];
 
 /** What is installed of them, as far as that can be seen. */
 export const majorsFor = (filename: Filename): Readonly<Record<string, number>> =>

@@ -67,7 +67,7 @@ export function builtInProperty(self: Value, name: string, scope: Scope): Value 
         : unknown(`${self.id}.${name}`, 'member', { name: 'item', from: [self] });
     if (name === 'length')
       return self.open
-        ? unknown(`${self.id}.length`, 'member', { name, from: [self] })
+        ? unknown(`${self.id}.length of ${self.items.length}`, 'member', { name, from: [self] })
         : constant(self.items.length);
   }
   if (name === 'size' && self.kind === 'collection') return constant(self.entries.size);

@@ -4,6 +4,7 @@ import { raise, Thrown } from '../../interpreter/flow.js';
 import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { OuterCall } from '../../interpreter/run.js';
 import {
+  contents,
   listOf,
   NULL,
   TRUE,
@@ -14,6 +15,8 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
+import { receiverName, type Node } from '../../syntax.js';
+import { isClientName } from '../../words.js';
 import { pathOf } from '../platform.js';
 import { begin, packageOf } from './begin.js';
 import { execute, isCommand } from './commands.js';
@@ -22,7 +25,17 @@ import { answersAtOnce, batched, replyOf, type Kind } from './replies.js';
 import { readRest, responseWith, REST_CLIENT } from './rest.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
-import { flatten, isRaw, namesCommand, plainName, readEval, readKeys, readRaw } from './spellings.js';
+import {
+  isHouseNx,
+  isRaw,
+  namesCommand,
+  plainName,
+  readEval,
+  readKeys,
+  readRaw,
+  saysNx,
+  wordsFor,
+} from './spellings.js';
 
 /** Sends one command, and brings its reply. */
 type Sending = () => Value;
@@ -34,6 +47,8 @@ interface Batch {
   /** Python's pipeline sends at once what stands between its WATCH and its MULTI. */
   isWatching: boolean;
 }
+
+const SOME_TIME = unknown('time to live', 'parameter');
 
 const BATCHES = new Set(['multi', 'pipeline', 'batch']);
 const EXECS = new Set(['exec', 'execaspipeline', 'execatomic', 'exectransaction']);
@@ -47,6 +62,8 @@ const COMMON = new Set(['get', 'keys', 'scan', 'set', 'del', 'exists', 'expire',
 
 export class Clients {
   private readonly batches = new Map<string, Batch>();
+  /** What has sent a command that only Redis has is a client, whatever it is called. */
+  private readonly proven = new Set<string>();
   private readonly server: Server;
   private readonly scripts: Scripts;
   /** Surely clients, by the names that lead to them. */
@@ -77,6 +94,7 @@ export class Clients {
     }
     const self = call.self ?? receiverOf(call.callee);
     const { name } = call;
+    if (name === 'defineCommand') this.scripts.define(call.args);
     const args = [...call.args];
     const callback = isCallback(args.at(-1)) ? args.pop() : undefined;
     const batch = self && this.batches.get(self.id);
@@ -85,8 +103,11 @@ export class Clients {
       batch.isWatching = false;
       return UNDEFINED;
     }
-    if (BATCHES.has(name.toLowerCase()) && self) return this.open(call, args);
-    const sending = this.twinOf(self, call) ?? this.prepare(name, self, args, call);
+    if (BATCHES.has(name.toLowerCase()) && self && !callback) return this.open(call, args);
+    const sending =
+      this.twinOf(self, call) ??
+      this.prepare(name, self, args, call) ??
+      (batch && !batch.isWatching && args.length > 0 ? otherCommand(call) : undefined);
     if (!sending) return undefined;
     if (batch && plainName(name) === 'watch') batch.isWatching = true;
     if (!batch || batch.isWatching) {
@@ -110,8 +131,10 @@ export class Clients {
     return first && (() => first.reply ?? UNDEFINED);
   }
 
-  private isNamed(self: Value | null): boolean {
-    return self?.kind === 'unknown' && this.named.includes(pathOf(self, self.name));
+  private isSure(self: Value | null): boolean {
+    return (
+      self?.kind === 'unknown' && (this.proven.has(self.id) || this.named.includes(pathOf(self, self.name)))
+    );
   }
 
   private sendAtOnce(send: Sending): Value {
@@ -153,13 +176,15 @@ export class Clients {
   }
 
   private exec({ sendings, atomic }: Batch, callback: Value | undefined, call: OuterCall): Value {
-    const kind = this.kindOf(call.self);
+    // In a project with one client, a transaction is that client's.
+    const isOnly = 'ioredis' in this.majors && !('redis' in this.majors || '@upstash/redis' in this.majors);
+    const library = packageOf(call.self) ?? (isOnly ? 'ioredis' : null);
     const sendAll = (): Value =>
       atomic && !this.server.startTransaction(sendings.length)
         ? NULL
         : listOf(
             `replies:${call.scope.activation.name(call.site)}`,
-            sendings.splice(0).map((send) => batched(send(), kind, call.scope.run)),
+            sendings.splice(0).map((send) => batched(send(), library, call.scope.run)),
           );
     return bring(sendAll, callback, call);
   }
@@ -192,11 +217,14 @@ export class Clients {
     }
     if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);
     if (!isCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
+    if (self && (name === 'setnx' || saysNx(args))) this.proven.add(self.id);
     if (
       (args.length === 0 && name !== 'unwatch') ||
-      (COMMON.has(name) && !this.isNamed(self) && isSomethingElse(self, method, args))
+      (COMMON.has(name) && !this.isSure(self) && isSomethingElse(self, method, args, call.site))
     )
       return undefined;
+    if (name === 'set' && isHouseNx(args))
+      return () => this.dispatch('setnx', [...args.slice(0, 2), SOME_TIME], call);
     return () => this.dispatch(name, args, call);
   }
 
@@ -205,7 +233,7 @@ export class Clients {
       const read = readEval(args);
       if (read) return this.run({ ...read, script: this.scripts.textOf(read.script) }, call);
     }
-    const command = this.begin({ ...call, name, args: flatten(args) });
+    const command = this.begin({ ...call, name, args: wordsFor(name, args) });
     const { run } = call.scope;
     const raw = execute(name, command.args, {
       server: this.server,
@@ -237,6 +265,15 @@ export class Clients {
   }
 }
 
+/** `multi().del(key).srem(set, key).exec()`: what says nothing of locks is work, and has its place among the replies. */
+function otherCommand({ scope, site, name, args, self }: OuterCall): Sending {
+  const id = `${site.range[0]}(${args.map((arg) => contents(arg)).join()})`;
+  scope.run.observe({ kind: 'call', site, name, id, scope, values: args, self });
+  const reply = unknown(scope.activation.name(site), 'result', { name, from: args });
+  const fails = scope.run.callFails();
+  return () => (fails ? raise(UNREACHABLE) : reply);
+}
+
 /** `const send = (...words) => client.call(...words)` passes on any command: it is sent by whoever names it. */
 function sentBy(name: string, call: OuterCall): OuterCall {
   let sender = call;
@@ -253,14 +290,19 @@ function sentBy(name: string, call: OuterCall): OuterCall {
 const receiverOf = (callee: Value): Value | null =>
   callee.kind === 'unknown' && callee.origin === 'member' ? (callee.from[0] ?? null) : null;
 
-function isSomethingElse(self: Value | null, method: string, args: readonly Value[]): boolean {
+function isSomethingElse(self: Value | null, method: string, args: readonly Value[], site: Node): boolean {
   const [key] = args;
   if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
   // `api.get('/orders', handler)`
   if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
+  // `app.redis.get('orders')` of Egg brings one of several clients.
+  if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
   if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
   if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
-  return /^(?:delete|remove|has)$/.test(method) && !/redis|cache|client|kv|store|valkey/i.test(self.id);
+  // `env.CACHE.delete(key)`: a binding of Cloudflare
+  if (method === 'delete' && /\benv\.\w+$/.test(pathOf(self, self.name))) return true;
+  const written = site.type === 'CallExpression' ? receiverName(site) : '';
+  return /^(?:delete|remove|has)$/.test(method) && !isClientName(`${self.id} ${written}`);
 }
 
 const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>

@@ -10,6 +10,8 @@ import {
   unknown,
   type Value,
 } from '../../interpreter/values.js';
+import { calledName } from '../../syntax.js';
+import { hasLockWord } from '../../words.js';
 import { refuse } from './errors.js';
 import { patternOf } from './keys.js';
 import type { Command, Effect, Hold, Server, Ttl } from './server.js';
@@ -168,7 +170,11 @@ const get: Handler = ([key = NULL], sending) => {
   const hold = server.isHeld(command, key, ONE);
   server.note(command, 'reads', key, hold, range);
   if (hold) return server.seenBy(command, hold);
-  return wasDeleted(key, server) ? NULL : found(key, sending);
+  // On the way to a SET that was missed, no lock stands in the way.
+  const { goal } = command.activation.run.course;
+  const isFree =
+    goal?.type === 'CallExpression' && /^p?set/i.test(calledName(goal)) && hasLockWord(patternOf(key));
+  return isFree || wasDeleted(key, server) ? NULL : found(key, sending);
 };
 
 const wasDeleted = (key: Value, { commands }: Server): boolean =>
@@ -253,9 +259,10 @@ function exists(key: Value, sending: Sending): Value {
 
 const COMMANDS: Readonly<Record<string, Handler>> = {
   set: ([key = NULL, value = NULL, ...words], sending) => set(key, value, readOptions(words), sending),
-  // A house's own client may take a time to live as well, in a unit that it alone knows.
+  // A house's own client may take a time to live as well, in a unit that it alone knows. node-redis drops it.
   setnx: ([key = NULL, value = NULL, ttl], sending) => {
-    const expiry = ttl && ttl !== NULL ? { unit: '', value: ttl } : null;
+    const expiry =
+      ttl && ttl !== NULL && sending.command.client !== 'redis' ? { unit: '', value: ttl } : null;
     return set(key, value, { ...readOptions([]), condition: 'nx', expiry }, sending).id === OK.id
       ? ONE
       : ZERO;

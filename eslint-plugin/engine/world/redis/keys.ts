@@ -1,5 +1,5 @@
 /** Do two keys name the same thing? */
-import { leaves, type Value } from '../../interpreter/values.js';
+import { leaves, text as joined, type Value } from '../../interpreter/values.js';
 
 /**
  * What a key is made of, whoever made it: `lockKey(id)` is the same key each time it is worked out, though each call could bring
@@ -44,6 +44,7 @@ export function patternOf(value: Value, depth = 5): string {
     case 'text':
       return value.parts.map(inside).join('').replaceAll(/\*+/g, ANY);
     case 'unknown':
+      if (value.name === '+') return patternOf(joined(value.from), depth);
       if (value.name === 'JSON.stringify') return value.from.map(inside).join();
       // What somebody else's function makes of a key is named by that function: `lockKey(id)` is not `resultKey(id)`.
       if (value.origin === 'result' && value.from.length > 0 && value.name !== 'get')
@@ -52,7 +53,10 @@ export function patternOf(value: Value, depth = 5): string {
     case 'fresh':
       return `⟨${value.source}⟩`;
     case 'object':
-      return `{${[...value.properties].map(([name, item]) => `${name}:${inside(item)}`).join()}}`;
+      return `{${[...value.properties]
+        .filter(([, { kind }]) => kind !== 'function')
+        .map(([name, item]) => `${name}:${inside(item)}`)
+        .join()}}`;
     default:
       return ANY;
   }

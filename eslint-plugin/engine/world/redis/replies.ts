@@ -31,16 +31,16 @@ function bringsBooleans({ name, major }: Kind): boolean | null {
 export const answersAtOnce = ({ name, major }: Kind): boolean =>
   name === 'redis' && major !== null && major <= 3;
 
-/** What was stored, as opposed to what the server says of a command. */
-const STORED: ReadonlySet<Value['kind']> = new Set(['fresh', 'text', 'unknown']);
+/** Replies that have no items of their own. */
+const SINGLE: ReadonlySet<Value['kind']> = new Set(['answer', 'fresh', 'text', 'unknown']);
 
 /**
  * A reply among those that `exec()` brings. ioredis puts the error before it. Where the client can't be seen, the reply can be read
  * both ways: by itself, and as the second of a pair.
  */
-export function batched(reply: Value, { name }: Kind, { given }: Run): Value {
+export function batched(reply: Value, name: Kind['name'], { given }: Run): Value {
   if (name === 'ioredis' || name === 'iovalkey') return listOf(`pair(${reply.id})`, [NULL, reply]);
-  if (name === null && STORED.has(reply.kind)) {
+  if (name === null && SINGLE.has(reply.kind)) {
     given.set(`${reply.id}.0`, NULL);
     given.set(`${reply.id}.1`, reply);
   }

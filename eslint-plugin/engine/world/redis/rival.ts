@@ -13,6 +13,10 @@ export function valueOfRival(value: Value, key: Value): Value {
   return theirs.id === value.id ? fresh('unique', `instead of ${value.id}`, 'each time', 'B') : theirs;
 }
 
+/** What A finds when it asks whether B is at work: `running` is the same for both. */
+export const storedByRival = (value: Value, key: Value): Value =>
+  [...leaves(value)].every(({ kind }) => kind === 'constant') ? value : valueOfRival(value, key);
+
 function remade(value: Value, shared: ReadonlySet<string>, depth: number): Value {
   if (depth === 0 || shared.has(value.id)) return value;
   const next = (inner: Value): Value => remade(inner, shared, depth - 1);

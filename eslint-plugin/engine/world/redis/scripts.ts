@@ -16,6 +16,7 @@ export interface NamedScript {
 /** Scripts of one run: those that got a name as a command, and those that were loaded. */
 export class Scripts {
   private readonly loaded = new Map<string, Value>();
+  private readonly defined = new Map<string, Value>();
   private readonly definitions: ReadonlyMap<string, Node>;
 
   /** @param definitions what `defineCommand('name', …)` and its kin were given, by name */
@@ -23,11 +24,16 @@ export class Scripts {
     this.definitions = definitions;
   }
 
+  /** `defineCommand(name, definition)`, where a run comes by it: then the names around it are known, too. */
+  define([name, definition]: readonly Value[]): void {
+    if (name?.kind === 'constant' && definition) this.defined.set(String(name.value), definition);
+  }
+
   /** The script behind `client.release(key, token)`. */
   named(method: string, scope: Scope): NamedScript | null {
     const node = this.definitions.get(method);
-    if (!node) return null;
-    const definition = scope.activation.module.evaluate(node);
+    const definition = this.defined.get(method) ?? (node && scope.activation.module.evaluate(node));
+    if (!definition) return null;
     const read = (...names: string[]): Value | undefined =>
       definition.kind === 'object'
         ? names.map((name) => definition.properties.get(name)).find(Boolean)

@@ -6,7 +6,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Request, type Value } from '../../interpreter/values.js';
 import type { Node } from '../../syntax.js';
 import { fits, isPartOf, patternOf, recipeOf } from './keys.js';
-import { valueOfRival } from './rival.js';
+import { storedByRival, valueOfRival } from './rival.js';
 
 /** When B takes the lock. */
 export interface Rival {
@@ -14,12 +14,15 @@ export interface Rival {
   readonly at: number;
   /**
    * - `first`: B already has the key that A wants.
+   * - `briefly`: so it does, and gives it back right after this command.
    * - `dead`: so it does, but died before it gave the key a time to live.
    * - `then`: just before this command, all that A held ran out and B took it.
    * - `next`: just before this command, B took what A had given back.
    * - `told`: nobody takes it, but this command is answered as if B had, each time it is sent.
    */
-  readonly when: 'first' | 'dead' | 'then' | 'next' | 'told';
+  readonly when: 'first' | 'briefly' | 'dead' | 'then' | 'next' | 'told';
+  /** What A stores, where the command only looks: B has run the same code. */
+  readonly stores?: Value;
 }
 
 /** A time to live, as it was given: `EX` in seconds, `PX` in milliseconds. */
@@ -154,7 +157,7 @@ export class Server {
     const number = this.commands.length;
     const [first, next] = this.transaction;
     const transaction = number < next ? first : null;
-    const begun: Command = { ...command, number, transaction, effects: [], reply: null };
+    const begun: Command = { number, transaction, effects: [], reply: null, ...command };
     this.commands.push(begun);
     const { ours } = this.plan;
     if (ours?.at === begun.number) this.borrow(ours.key, begun);
@@ -247,9 +250,16 @@ export class Server {
     const hold = found && isPartOf(key, found.key) ? null : found;
     const { rival } = this.plan;
     const isDead = rival?.when === 'dead';
-    if (hold || rival?.at !== command.number || !(isDead || rival.when === 'first')) return hold;
-    const theirs = this.put(command, key, valueOfRival(value, key), 'B');
+    if (hold || rival?.at !== command.number || !['first', 'briefly', 'dead'].includes(rival.when))
+      return hold;
+    const theirs = this.put(
+      command,
+      key,
+      rival.stores ? storedByRival(rival.stores, key) : valueOfRival(value, key),
+      'B',
+    );
     theirs.runsOut = !isDead;
+    if (rival.when === 'briefly') this.remove(theirs);
     return theirs;
   }
 
@@ -305,7 +315,7 @@ export class Server {
   }
 
   watch(key: Value): void {
-    const recipe = recipeOf(key);
+    const recipe = this.find(key)?.recipe ?? recipeOf(key);
     this.changed.delete(recipe);
     this.watched.add(recipe);
   }

@@ -4,6 +4,7 @@
  */
 import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { byName } from '../../remember.js';
 
 /** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
 const ALIASES: Readonly<Record<string, string>> = {
@@ -30,17 +31,22 @@ const RAW = new Set([
 ]);
 
 /** `setNxWithTtl(…)`, `setIfAbsent(…)`, `setCachedDataIfNotExists(…)` */
-const IF_MISSING = /^_?set_?(?:nx|\w*if_?(?:not_?exists?|absent|missing))/i;
+const IF_MISSING = /^_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)/i;
 
 /** `deleteRedisKey(key)`, `cache.deleteByKey(key)` */
 const DELETES_KEY = /^_?(?:del|delete|remove|invalidate)_?(?:async|by)?_?(?:redis|cache)?_?key$/i;
 
-export const plainName = (method: string): string => {
+/** `redisSet(key, …)`, `delCache(key)` */
+const WITH_STORE =
+  /^(?:redis|cache|kv)_?(set|setex|setnx|get|del|delete|exists|p?expire)$|^(del|delete|remove)_?(?:redis|cache)$/;
+
+export const plainName = byName((method) => {
   if (IF_MISSING.test(method)) return 'setnx';
   if (DELETES_KEY.test(method)) return 'del';
   const name = method.replace(/(?:Async|Buffer|Command)$/, '').toLowerCase();
-  return ALIASES[name] ?? name;
-};
+  const plain = name.replace(WITH_STORE, '$1$2');
+  return ALIASES[plain] ?? plain;
+});
 
 export const isRaw = (method: string): boolean => RAW.has(method.toLowerCase());
 
@@ -72,10 +78,27 @@ export function readRaw(args: readonly Value[]): Spelled | null {
 }
 
 /** Arguments as the server gets them: lists are spread, objects of options become words. */
-export const flatten = (args: readonly Value[]): Value[] =>
+const flatten = (args: readonly Value[]): Value[] =>
   args.flatMap((arg) =>
     arg.kind === 'list' ? flatten(arg.items) : arg.kind === 'object' ? optionWords(arg) : [arg],
   );
+
+/** Where commands have what they store. */
+const VALUE_AT: Readonly<Record<string, number>> = { set: 1, setnx: 1, getset: 1, setex: 2, psetex: 2 };
+
+/** The same for one command. Some clients store an object as it is: that one holds no options. */
+export const wordsFor = (name: string, args: readonly Value[]): Value[] =>
+  args.flatMap((arg, index) => (index === VALUE_AT[name] && arg.kind === 'object' ? [arg] : flatten([arg])));
+
+/** `set(key, value, { ifNotExists: true })`: no library spells it so, and a house's own client may answer in any way. */
+export const isHouseNx = ([, , options]: readonly Value[]): boolean =>
+  options?.kind === 'object' &&
+  [...options.properties].some(([name, value]) =>
+    (isOff(value) ? /over(?:ride|write)$/i : /(?:notexists?|ifabsent|ifmissing|onlynew)$/i).test(name),
+  );
+
+export const saysNx = (args: readonly Value[]): boolean =>
+  flatten(args.slice(2)).some((arg) => arg.kind === 'constant' && /^nx$/i.test(String(arg.value)));
 
 const word = (text: string): Value => constant(text);
 
@@ -95,6 +118,8 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
       case 'GET':
       case 'KEEPTTL':
         return [word(option)];
+      case 'TTLMS':
+        return [word('PX'), value];
       case 'RETURNOLDVALUE':
         return [word('GET')];
       case 'EX':
@@ -103,6 +128,7 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
       case 'PXAT':
         return [word(option), value];
       case 'TTL':
+      case 'TTLSECONDS':
         return [word('EX'), value];
       case 'CONDITION':
       case 'CONDITIONALSET':
@@ -157,6 +183,13 @@ export function readKeys(first: Value, rest: readonly Value[]): Pick<ScriptCall,
   }
   if (first.kind === 'list') return { keys: first.items, args: itemsOf(rest[0]) };
   const words = rest.flatMap((value) => itemsOf(value));
-  const count = first.kind === 'constant' && !Number.isNaN(Number(first.value)) ? Number(first.value) : 1;
+  const count = countOf(first);
   return { keys: words.slice(0, count), args: words.slice(count) };
+}
+
+/** `2`, `keys.length` */
+function countOf(given: Value): number {
+  const [of] = given.kind === 'unknown' ? given.from : [];
+  if (of?.kind === 'list') return of.items.length;
+  return given.kind === 'constant' && !Number.isNaN(Number(given.value)) ? Number(given.value) : 1;
 }

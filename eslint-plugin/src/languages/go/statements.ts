@@ -239,6 +239,9 @@ function loop(node: Syntax, file: GoFile): Node {
     const part = clause && field(clause, name);
     return part ? statement(part, file) : [];
   };
+  // `for range ticker.C`: the channel of a ticker is never closed.
+  if (/^range (?:[\w.]+\.C|time\.Tick\(.*)$/.test(clause?.text ?? ''))
+    return tree.make(node, 'WhileStatement', { test: tree.literal(node, true), body: blockOf(block, file) });
   if (clause?.type === 'range_clause') {
     const [index, value] = itemsOf(field(clause, 'left'));
     const each = value ?? index;

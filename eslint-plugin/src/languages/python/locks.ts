@@ -16,7 +16,7 @@ export const LOCKS = 'redis-py/lock';
 const PARAMS = ['name|key', 'timeout|expire|ttl'];
 
 /** Is it a lock of the client, and none within the process? */
-export function isLock(call: Syntax, file: PythonFile): boolean {
+function isLock(call: Syntax, file: PythonFile): boolean {
   if (call.type !== 'call' || argumentsOf(call).length === 0) return false;
   const called = calledBy(call);
   const on = field(called, 'object');

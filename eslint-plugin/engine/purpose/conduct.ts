@@ -1,0 +1,83 @@
+/** What requests do with a key, and what they do when they find it taken. */
+import type { Activation } from '../interpreter/scope.js';
+import { compares, does, harmDone, looksAt, stageOf, type Act } from '../moments/case.js';
+import type { Refusal } from '../moments/held-before.js';
+import { tellsOwner } from '../moments/steering.js';
+import type { Node } from '../syntax.js';
+import type { Trace } from '../trace.js';
+import type { Command, Hold } from '../world/redis/server.js';
+import type { Evidence } from './clues.js';
+
+/** Two handlers of events serve two requests, though one function registered both. */
+export function isSameRequest(a: Command, b: Command, alone: Trace): boolean {
+  if (stageOf(alone, a) !== stageOf(alone, b)) return false;
+  const [first, second] = [a, b].map(({ activation }) => eventAround(activation));
+  return !first || !second || first === second;
+}
+
+function eventAround(activation: Activation): Activation | null {
+  let event: Activation | null = null;
+  for (let at: Activation | null = activation; at?.background; at = at.caller) event = at;
+  return event;
+}
+
+/** Does A look whose key it is before it acts? Either the command compares, or a GET before it keeps A from touching the key of B. */
+export function isComparing({ command }: Act, { acts, alone, hold, again }: Evidence): boolean {
+  if (compares(command)) return true;
+  if (!tellsOwner(command)) return false;
+  const stage = stageOf(alone, command);
+  const steered = acts.some(
+    (act) =>
+      does(act, 'deletes', 'extends', 'writes') &&
+      act.command.number > command.number &&
+      stageOf(alone, act.command) === stage,
+  );
+  if (!steered) return false;
+  return harmDone(again({ rival: { at: command.number, when: 'then' } }), command.number, hold).length === 0;
+}
+
+/** Does a refused request leave out work, or answer something else? */
+export function turnsAway({ won, lost }: Refusal): boolean {
+  const [first, second] = [won, lost].map((seen) =>
+    seen.flatMap(({ kind, id }) => (kind === 'command' ? [] : id)).join(),
+  );
+  return first !== second;
+}
+
+/** Does a request that finds the key taken ask for it again and again, before it goes on all the same? */
+export function waits({ alone, hold, refusal }: Evidence): boolean {
+  const looksIn = ({ commands }: Trace): number =>
+    commands.filter((command) => looksAt(command, hold)).length;
+  return looksIn(refusal.trace) > looksIn(alone);
+}
+
+/** A timer keeps the key while the work goes on. */
+export const isHeartbeat = (act: Act): boolean => does(act, 'extends') && act.command.activation.background;
+
+/** On some way the work goes well and the key stays: then it is given back only when something went wrong. */
+export const isKeptAfterWork = ({ taken }: Hold, traces: readonly Trace[]): boolean =>
+  traces.some(
+    ({ server, stages, seen }) =>
+      !stages.some(({ threw }) => threw) &&
+      server.holds.some(
+        (hold) =>
+          hold.taken.site === taken.site &&
+          seen.slice(hold.taken.seen + 1).some(({ kind }) => kind === 'call'),
+      ),
+  );
+
+/** All that can be seen are ways that end in an error, and each gives the key back for itself, not in a `finally`: who knows of the good end? */
+export const isForFailures = ({ taken }: Hold, acts: readonly Act[], traces: readonly Trace[]): boolean =>
+  !acts.some(({ command }) => isInFinally(command.site)) &&
+  traces.every(
+    ({ stages, commands }) =>
+      !commands.some(({ site }) => site === taken.site) || stages.some(({ threw }) => threw),
+  );
+
+export function isInFinally(site: Node): boolean {
+  for (let node: Node | undefined = site; node; node = node.parent) {
+    const { parent }: { parent?: Node } = node;
+    if (parent?.type === 'TryStatement' && parent.finalizer === node) return true;
+  }
+  return false;
+}

@@ -1,0 +1,117 @@
+/**
+ * Is it meant to keep others out? SET NX also marks events as seen, throttles, holds seats and locks accounts out. No run can tell
+ * for sure, so this question has one home.
+ */
+import { leaves } from '../interpreter/values.js';
+import { does, isPartOfTaking } from '../moments/case.js';
+import { lookBefore } from '../moments/check-then-set.js';
+import type { Trace } from '../trace.js';
+import { hasLockWord, isBusyWord, isFailureName, isMarkerWord, isStartAndEnd } from '../words.js';
+import type { Hold } from '../world/redis/server.js';
+import { cluesOf, type Clues, type Evidence } from './clues.js';
+import { isForFailures, isHeartbeat, isInFinally, isKeptAfterWork, turnsAway, waits } from './conduct.js';
+import {
+  isAboutAnother,
+  isClaim,
+  isConsumed,
+  isData,
+  isForAnotherKey,
+  isNumber,
+  isOwnKey,
+  isProtected,
+  isRecord,
+  isSentAway,
+  isSwitch,
+} from './look-alikes.js';
+import { functionsAround, hasLockKey, isSetByAcquire, wordsOf } from './names.js';
+import { holdsNew, isFilled, isMark, isSignOfLife, isToken, namesOwner } from './stored.js';
+
+export function isLock(evidence: Evidence): boolean {
+  const { hold, acts, refusal, traces } = evidence;
+  if (hold.taken.library) return true;
+  const acting = acts.filter(
+    (act) => does(act, 'deletes', 'extends', 'misses') && !isPartOfTaking(act, hold),
+  );
+  if (acting.length === 0 || isRecord(hold, traces) || isNumber(hold, traces) || isOwnKey(hold)) return false;
+  const clues = cluesOf(evidence, acting);
+  const { how, speaks, comparing, asks, together, deletes } = clues;
+  // Where nobody is kept out, only a word, an owner or a test of the reply tells that somebody should be.
+  if (!refusal.heard && !refusal.escapes && !comparing && !speaks && !asks) return false;
+  // A first value for a counter or a cache.
+  if (!refusal.heard && !speaks && isFilled(hold)) return false;
+  if (!together && !comparing && isSwitch(hold)) return false;
+  if (isProtected(evidence, clues) || (together && !comparing && isClaim(evidence, clues))) return false;
+  // A counter keeps others out if the second one leaves the work to the first, or if it says so and is taken back afterwards.
+  if (how === 'counts' && !refusal.stops && !(speaks && refusal.heard && together && deletes)) return false;
+  if (how === 'writes') return isLockWithoutNx(evidence, clues);
+  return together ? isLockOfOneRequest(evidence, clues) : isLockOfTwoEntries(evidence, clues);
+}
+
+/** A plain SET is mostly a cache. */
+function isLockWithoutNx(evidence: Evidence, clues: Clues): boolean {
+  const { hold, refusal } = evidence;
+  const { acting, speaks, marks, comparing, asks, together, takes, deletes, isAnybodys } = clues;
+  if (marks || isFilled(hold) || isSignOfLife(hold)) return false;
+  const isNew = holdsNew(hold.value) && !isAboutAnother(evidence);
+  const isOwned = (isToken(hold.value) && comparing) || ((isNew || asks) && takes);
+  if (refusal.overwrites && !isOwned && !waits(evidence)) return false;
+  // Whoever is locked out is only marked; a lock names its holder.
+  const isMeant = takes || (hasLockKey(hold) && refusal.stops && [...leaves(hold.value)].length > 1);
+  if (!speaks) return together && refusal.stops && isMark(hold) && deletes;
+  return (
+    together || ((refusal.heard || isOwned) && isMeant && !isAnybodys && !isForAnotherKey(acting, evidence))
+  );
+}
+
+/** One request takes the key, works, and gives it back, also when all went well. */
+function isLockOfOneRequest(
+  { hold, refusal, traces }: Evidence,
+  { acting, speaks, comparing }: Clues,
+): boolean {
+  if (comparing) return true;
+  if (speaks) return !(isMarkerWord(hold.pattern) && isKeptAfterWork(hold, traces));
+  if (isMarkerWord(wordsOf({ key: hold.key }))) return false;
+  if (acting.some(isHeartbeat)) return true;
+  if (isBusyWord(hold.pattern) && acting.some(({ command }) => isInFinally(command.site))) return true;
+  const works = refusal.heard || refusal.won.some(({ kind }) => kind === 'call');
+  return works && (refusal.escapes || !isKeptAfterWork(hold, traces)) && !isForFailures(hold, acting, traces);
+}
+
+/** The work between the two can't be seen, so it takes one more sign: an owner that is compared, or names. */
+function isLockOfTwoEntries(evidence: Evidence, clues: Clues): boolean {
+  const { hold, refusal } = evidence;
+  const { acting, speaks, marks, comparing, takes, givesBack, isAnybodys } = clues;
+  const isMarker = isMarkerWord(hold.pattern) && !hasLockWord(hold.pattern) && !takes;
+  if ((marks && !speaks) || isMarker || isAnybodys) return false;
+  // Nobody asks whether it was set, and nothing is done under it: an account is locked out.
+  if (!takes && !comparing && !refusal.heard && !refusal.won.some(({ kind }) => kind === 'call'))
+    return false;
+  if ((givesBack && (speaks || takes)) || (takes && comparing)) return true;
+  if (!givesBack && !comparing && isData(evidence)) return false;
+  if (speaks) return comparing || !marks;
+  if (!givesBack && (isSentAway(evidence) || !turnsAway(refusal))) return false;
+  return isBusyFlag(evidence, clues) || (comparing && !acting.some((act) => isConsumed(act, evidence)));
+}
+
+/** It keeps others out for a time, and says only that somebody is at work. */
+function isBusyFlag(evidence: Evidence, { how, enders }: Clues): boolean {
+  const { hold, refusal } = evidence;
+  if (how !== 'takes' || !hold.expiry || !isMark(hold) || !turnsAway(refusal) || enders.some(isFailureName))
+    return false;
+  const starter = functionsAround(hold.taken).at(-1) ?? '';
+  return (
+    isBusyWord(hold.pattern) || enders.some((name) => isStartAndEnd(starter, name)) || namesOwner(evidence)
+  );
+}
+
+/**
+ * Nobody gives it back, but it is called a lock, and it is looked for and set before any work. An account is locked out after the
+ * work, when the password was wrong.
+ */
+export function isGuard(alone: Trace, hold: Hold): boolean {
+  const isCalledSo =
+    (hasLockKey(hold) && isMark(hold)) || (isSetByAcquire(hold) && !isFilled(hold) && !isSignOfLife(hold));
+  const isThrottle = alone.plan.steps.some((step) => 'entry' in step && isMarkerWord(step.entry.name));
+  const look = isCalledSo && !isThrottle && lookBefore(alone, hold);
+  return !!look && !alone.seen.slice(look.seen, hold.taken.seen).some(({ kind }) => kind === 'call');
+}

@@ -1,0 +1,56 @@
+/** What the code calls a key, and the functions around it. */
+import { wordsIn } from '../interpreter/facts.js';
+import type { Activation } from '../interpreter/scope.js';
+import { leaves, type Value } from '../interpreter/values.js';
+import { functionName } from '../syntax.js';
+import { hasLockWord, isAcquireName, isLockKeyName, isMarkerWord } from '../words.js';
+import { sharedPattern } from '../world/redis/keys.js';
+import type { Command, Hold } from '../world/redis/server.js';
+
+/** The names of the functions that a command runs in, from the inside out. */
+export function functionsAround({ activation }: Command): string[] {
+  const names: string[] = [];
+  for (let at: Activation | null = activation; at; at = writerOf(at)) {
+    const name = at.fn && functionName(at.fn);
+    if (name) names.push(name);
+  }
+  return names;
+}
+
+/** Who calls; for a function that was handed over, as in `withLock(key, work)`, who handed it. */
+function writerOf({ fn, caller }: Activation): Activation | null {
+  let writer = caller;
+  while (writer?.args.some((arg) => arg.kind === 'function' && arg.node === fn)) writer = writer.caller;
+  return writer;
+}
+
+/** The names and texts that a key is made of, and what is stored in it. */
+export const wordsOf = ({ key, value }: { readonly key: Value; readonly value?: Value }): string =>
+  [...leaves(key), ...(value ? leaves(value) : [])]
+    .map((leaf) => (leaf.kind === 'unknown' ? leaf.name : leaf.kind === 'constant' ? String(leaf.value) : ''))
+    .join(' ');
+
+/** Nobody gives it back in this file, but the function that takes it says what it is: `async lock(key) { … }`. */
+export function isCalledLock(hold: Hold): boolean {
+  // What counts locks is no lock, though a lock's function calls it.
+  if (hold.taken.name === 'incr') return isSetByAcquire(hold);
+  return functionsAround(hold.taken).some(
+    (name) => hasLockWord(name) && isAcquireName(name) && !isMarkerWord(name),
+  );
+}
+
+/** `lockSeats()` sets it by itself, or by a `set` of the house. */
+export function isSetByAcquire({ taken }: Hold): boolean {
+  const name = functionsAround(taken).find((each) => !/^set/i.test(each)) ?? '';
+  return /^(?:try|acquire|lock)/i.test(name) && hasLockWord(name) && !isMarkerWord(name);
+}
+
+/** `SET running:7`, but the code calls it `lockKey`. */
+export function isCalledLockKey({ name, site }: Command): boolean {
+  const key = name !== 'eval' && name !== 'incr' && 'arguments' in site ? site.arguments[0] : null;
+  return !!key && isLockKeyName([...wordsIn(key)].join(' '));
+}
+
+/** Its key says what it is: `lock:send:7`. */
+export const hasLockKey = (hold: Hold): boolean =>
+  hasLockWord(sharedPattern(hold.pattern)) && !isMarkerWord(hold.pattern);
