@@ -4,6 +4,7 @@ import type { Host } from 'lockproof-engine';
 import { parseAll, reparse } from './fixes/reparse.js';
 import { testerOf, type Tester } from './fixes/trial.js';
 import { findLocks, type Locks } from './locks/index.js';
+import { takersOf } from './locks/takers.js';
 import { namesIn, textMatters } from './gate.js';
 import { lazy } from './once.js';
 import { elsewhereFor, isTestFile, readSettings, type LockproofSettings } from './settings.js';
@@ -72,20 +73,31 @@ function hostOf(
     names: settings,
     elsewhere: elsewhereFor(context.filename, settings),
     throws: traitsOf(context.sourceCode).throws,
-    majors: majorsFor(context.filename),
+    majors: traitsOf(context.sourceCode).language ? {} : majorsFor(context.filename),
   };
+}
+
+/** A file that gives back the lock of another one is judged again, with that in mind. */
+function judgeFile(facts: FileFacts, alone: Host, settings: LockproofSettings): { locks: Locks; host: Host } {
+  const locks = findLocks(facts, alone);
+  const isTold = alone.path in settings.elsewhere;
+  const taken = settings.imports && !isTold ? takersOf(locks, facts.sourceCode, alone) : null;
+  if (!taken?.size) return { locks, host: alone };
+  const host = { ...alone, elsewhere: { taken, released: new Map() } };
+  return { locks: findLocks(facts, host), host };
 }
 
 function readerOf(sourceCode: SourceCode, settings: LockproofSettings, context: Rule.RuleContext): OpenFile {
   const parser = lazy(() => parserOf(context));
-  const host = lazy(() => hostOf(context, settings, parser()));
   const calls: Calls = [];
   const add = (node: unknown): void => {
     calls.push(node as Calls[number]);
   };
   let listening = false;
   const facts = lazy(() => readFile(sourceCode, calls, settings));
-  const locks = lazy(() => findLocks(facts(), host()));
+  const judged = lazy(() => judgeFile(facts(), hostOf(context, settings, parser()), settings));
+  const locks = (): Locks => judged().locks;
+  const host = (): Host => judged().host;
   const tester = lazy(() => {
     const parse = parser()?.parse;
     const again = traitsOf(context.sourceCode).language ? parseAll : reparse;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { plugin } from './plugin.js';
 
 let folder: string;
@@ -365,4 +365,58 @@ export async function report(day: string, work: () => Promise<void>) {
   expect(reportsOn('src/report.ts', report)).toEqual(['5 fixedValue', '6 blindDelete']);
   const [token] = messagesOn('src/report.ts', report);
   expect(token?.message).toContain('in `key`');
+});
+
+test("a house's own client is followed whatever its methods are called, also through a CommonJS index", () => {
+  write(
+    'lib/shelf.js',
+    `const redis = new (require('ioredis'))();
+exports.place = (key, value) => redis.set(key, value, 'EX', 9, 'NX');
+exports.wipe = (key) => redis.del(key);`,
+  );
+  write('lib/index.js', "module.exports = { redisShelf: require('./shelf') };");
+  const text = `const { redisShelf } = require('./lib');
+exports.play = async (game, work) => {
+  const name = 'game:lock:' + game;
+  if (!(await redisShelf.place(name, '1'))) return;
+  try { await work(); } finally { await redisShelf.wipe(name); }
+};`;
+  expect(reportsOn('play.js', text)).toEqual(['4 fixedValue', '5 blindDelete']);
+});
+
+describe('a lock that one file takes and another deletes, though neither imports the other', () => {
+  const WORKER = `export async function play(redis, job, work) {
+  try {
+    await work(job);
+    await redis.del('game:lock:' + job.game);
+  } catch {
+    await redis.del('game:lock:' + job.game);
+  }
+}`;
+  const TAKER =
+    "export const start = (redis, game, token) => redis.set('game:lock:' + game, token, 'EX', 9, 'NX');";
+  const reportsWith = (taker: string, worker: string, settings?: object): string[] => {
+    write('package.json', '{}');
+    write('src/routes/start.js', taker);
+    write('src/jobs/play.js', worker);
+    return reportsOn('src/jobs/play.js', worker, settings);
+  };
+
+  test('is reported at each DEL', () => {
+    expect(reportsWith(TAKER, WORKER)).toEqual(['4 blindDelete', '6 blindDelete']);
+  });
+
+  test('is none where the other file only writes the key', () => {
+    expect(reportsWith(TAKER.replace(", 'NX'", ''), WORKER)).toEqual([]);
+  });
+
+  test('is not looked for where each file is checked alone', () => {
+    expect(reportsWith(TAKER, WORKER, { imports: false })).toEqual([]);
+  });
+
+  test('may be cleared away with all others', () => {
+    expect(
+      reportsWith(TAKER, "export const seed = async (redis) => redis.del(await redis.keys('game:lock:*'));"),
+    ).toEqual([]);
+  });
 });

@@ -37,7 +37,7 @@ export function ownLocks(locks: Locks, reports: readonly Range[]): FileLocks {
 }
 
 /** Not what an administrator takes away, and not a record that is removed together with its lock. */
-function endsLock({ command, names }: Act): boolean {
+export function endsLock({ command, names }: Act): boolean {
   const isRecord = (command?.keys.length ?? 0) > 1 && names.some(isRemovalName);
   return !names.some(isForcedName) && !isRecord;
 }
