@@ -4,8 +4,12 @@ import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** What the rules read: code, and what says how it is imported. */
-const CODE = ['ts', 'tsx', 'mts', 'cts', 'js', 'jsx', 'mjs', 'cjs', 'lua'].map((end) => `*.${end}`);
-const CONFIGS = ['package', 'tsconfig*', 'jsconfig'].map((name) => `:(glob)**/${name}.json`);
+const CODE = ['ts', 'tsx', 'mts', 'cts', 'js', 'jsx', 'mjs', 'cjs', 'lua', 'go', 'java', 'py'].map(
+  (end) => `*.${end}`,
+);
+const CONFIGS = ['package.json', 'tsconfig*.json', 'jsconfig.json', 'go.mod'].map(
+  (name) => `:(glob)**/${name}`,
+);
 
 /**
  * @param cache keeps what was fetched

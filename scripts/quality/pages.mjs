@@ -41,7 +41,7 @@ function row(name, scores) {
   ];
 }
 
-export async function writePages(results, repositories) {
+export async function writePages(language, results, repositories) {
   const scores = results.filter(({ what }) => what !== 'not judged');
   const calls = repositories.flatMap(({ places }) => places).filter(({ verdict }) => verdict !== 'unsure');
   const rules = [...new Set(scores.map(({ rule }) => rule))].sort();
@@ -58,7 +58,7 @@ export async function writePages(results, repositories) {
       table(heads, [...rows, row(all, scores)]),
       rest(results.length - scores.length),
     ].join('\n\n');
-    const changed = between(readFileSync(file, 'utf8'), 'quality', text);
+    const changed = between(readFileSync(file, 'utf8'), language, text);
     writeFileSync(file, await format(changed, { parser: 'markdown', printWidth: 110 }));
   }
 }

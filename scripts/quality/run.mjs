@@ -1,5 +1,6 @@
 // Measures the rules on public code that people have judged, and writes the figures into docs/quality.md and its translation.
-// `--mirror DIR` takes the repositories from a folder; `--list` prints what was missed, and each false alarm.
+// `--languages go,java` measures only these; `--mirror DIR` takes the repositories from a folder;
+// `--list` prints what was missed, and each false alarm.
 import { mkdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -7,19 +8,34 @@ import { parseArgs } from 'node:util';
 import tsParser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
+import go from 'eslint-plugin-lockproof/go';
+import java from 'eslint-plugin-lockproof/java';
+import python from 'eslint-plugin-lockproof/python';
 import { checkOut } from './checkout.mjs';
 import { writePages } from './pages.mjs';
 import { readPlaces } from './places.mjs';
 import { score } from './score.mjs';
 
+/** Each has a list in `places/`, and a table on the page. */
+const LANGUAGES = {
+  javascript: {
+    files: ['**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs}'],
+    languageOptions: { parser: tsParser, parserOptions: { ecmaFeatures: { jsx: true } } },
+  },
+  go: { files: ['**/*.go'], languageOptions: { parser: go } },
+  java: { files: ['**/*.java'], languageOptions: { parser: java } },
+  python: { files: ['**/*.py'], languageOptions: { parser: python } },
+};
+
 const { values: options } = parseArgs({
-  options: { mirror: { type: 'string' }, list: { type: 'boolean' } },
+  options: { languages: { type: 'string' }, mirror: { type: 'string' }, list: { type: 'boolean' } },
 });
 // Outside of this project: the rules ask which packages are installed above a file.
 const cache = join(tmpdir(), 'lockproof-quality');
-const files = ['**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs}'];
-const languageOptions = { parser: tsParser, parserOptions: { ecmaFeatures: { jsx: true } } };
-const overrideConfig = [{ ...lockproof.configs.recommended, files, languageOptions }, lockproof.configs.lua];
+const overrideConfig = [
+  ...Object.values(LANGUAGES).map((language) => ({ ...lockproof.configs.recommended, ...language })),
+  lockproof.configs.lua,
+];
 
 async function reportsIn(folder, paths) {
   const eslint = new ESLint({
@@ -45,20 +61,24 @@ async function reportsIn(folder, paths) {
   );
 }
 
-mkdirSync(cache, { recursive: true });
-const repositories = readPlaces(readFileSync(join(import.meta.dirname, 'places.txt'), 'utf8'));
-const scores = [];
-for (const [index, repository] of repositories.entries()) {
-  const { name, commit, places } = repository;
-  process.stderr.write(`\r${index + 1} of ${repositories.length} repositories`);
-  const folder = checkOut(repository, cache, options.mirror);
-  const reports = await reportsIn(folder, new Set(places.map(({ path }) => path)));
-  for (const each of score(places, reports)) {
-    scores.push(each);
-    const { what, rule, path, line } = each;
-    const url = `https://github.com/${name}/blob/${commit}/${path}#L${line}`;
-    if (options.list && what !== 'found') process.stdout.write(`${what} ${rule} ${url}\n`);
+async function measure(language) {
+  const repositories = readPlaces(readFileSync(join(import.meta.dirname, `places/${language}.txt`), 'utf8'));
+  const scores = [];
+  for (const [index, repository] of repositories.entries()) {
+    const { name, commit, places } = repository;
+    process.stderr.write(`\r${language}: ${index + 1} of ${repositories.length} repositories`);
+    const folder = checkOut(repository, cache, options.mirror);
+    const reports = await reportsIn(folder, new Set(places.map(({ path }) => path)));
+    for (const each of score(places, reports)) {
+      scores.push(each);
+      const { what, rule, path, line } = each;
+      const url = `https://github.com/${name}/blob/${commit}/${path}#L${line}`;
+      if (options.list && what !== 'found') process.stdout.write(`${what} ${rule} ${url}\n`);
+    }
   }
+  process.stderr.write('\n');
+  await writePages(language, scores, repositories);
 }
-process.stderr.write('\n');
-await writePages(scores, repositories);
+
+mkdirSync(cache, { recursive: true });
+for (const language of options.languages?.split(',') ?? Object.keys(LANGUAGES)) await measure(language);
