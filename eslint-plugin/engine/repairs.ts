@@ -90,7 +90,7 @@ export function tryRepair(program: Program, verdict: Verdict, repaired: Repaired
     if (!plan) return false;
     const side = (source: Source, alone: Trace): Side => ({
       alone,
-      again: (change) => perform(source, { ...alone.plan, ...change }),
+      again: (change) => runAgain(source, alone, change),
       isOwn: ({ site, args }) => isChanged(site) || args.some((arg) => patternOf(arg) === pattern),
       isNew: isChanged,
     });
@@ -124,6 +124,17 @@ export function tryRepair(program: Program, verdict: Verdict, repaired: Repaired
       });
     },
   };
+}
+
+const reruns = new WeakMap<Trace, Map<string, Trace>>();
+
+/** Each repair is compared with the same runs of the program as it was. */
+function runAgain(source: Source, alone: Trace, change: Partial<Plan>): Trace {
+  const known = reruns.get(alone) ?? new Map<string, Trace>();
+  const id = [change.steps?.length, change.rival?.at, change.down?.[0]].join();
+  const trace = known.get(id) ?? perform(source, { ...alone.plan, ...change });
+  reruns.set(alone, known.set(id, trace));
+  return trace;
 }
 
 /** A way through the program on which nothing was made to happen. */

@@ -158,7 +158,10 @@ export function rejectionHandlerOf(call: TSESTree.CallExpression): Node | undefi
 export function isWithin(root: Node, node: Node): boolean {
   if (root === node) return true;
   const isAround = root.range[0] <= node.range[0] && node.range[1] <= root.range[1];
-  return isAround && childrenOf(root).some((child) => isWithin(child, node));
+  if (!isAround) return false;
+  for (let at = node.parent; at; at = at.parent) if (at === root) return true;
+  // In a repaired program, what has not changed still has its old parents.
+  return childrenOf(root).some((child) => isWithin(child, node));
 }
 
 /** The name of the function or method that is called. */

@@ -4,11 +4,17 @@
  */
 
 /**
- * What takes a lock: something named like one, a SET with NX, a counter, a question before a SET, a script. Plain words, since each file is searched for them; what
+ * What takes a lock: something named like one, a SET with NX, a script. Plain words, since each file is searched for them; what
  * goes before a word is looked at only where it was found. Not of `block`, `clock`, `release` and `please`.
  */
 const LOCK =
-  /lock(?<![bcBC]lock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning|RUNNING|[pP]rocessing|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|\.eval\w*\(|\.incr\(|\.getset\(|\.getSet\(|\.exists\(|[iI]f(?:NotExists?|Absent)[(:]/;
+  /lock(?<![bcBC]lock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning|RUNNING|[pP]rocessing|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:]/;
+
+/** Commands that can make a lock without any of these words; not in a client of the house, which passes on commands of all kinds. */
+const ASKS = /\.(?:eval\w*|incr|get[sS]et|exists)\(/;
+const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
+
+const takes = (text: string): boolean => LOCK.test(text) || (ASKS.test(text) && !IS_CLIENT.test(text));
 
 /** What gives a lock back, extends it, or can be wrong by itself. */
 const ACT =
@@ -41,7 +47,7 @@ export const LANGUAGES = {
 
 /** Pure form of the gate, for editors that look at a text before they parse it. */
 export const textMatters = (text: string, names: readonly string[] = []): boolean =>
-  (LOCK.test(text) && acts(text)) || names.some((name) => text.includes(name));
+  (takes(text) && acts(text)) || names.some((name) => text.includes(name));
 
 /** The names that open the gate by themselves: those of a project's own clients and lock helpers. */
 export const namesIn = (settings: {

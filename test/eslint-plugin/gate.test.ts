@@ -39,6 +39,10 @@ test('a program that the gate closes on has no report when it is opened', () => 
 test.each([
   ['prose', '// The cache can expire; then delete the block.\ncache.get(key);'],
   ['a pool', "const client = await pool.connect();\nclient.query('lock table a');\nclient.release();"],
+  [
+    'a client',
+    'class Client {\n hset(k, v) {\n raw.hset(k, v); }\n incr(k) { raw.incr(k); } del(k) { raw.del(k); } }',
+  ],
   ['a cache', 'await redis.del(key);'],
 ])('%s does not open it', (_, code) => {
   expect(textMatters(code)).toBe(false);

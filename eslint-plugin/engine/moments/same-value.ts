@@ -5,7 +5,8 @@ import { isSameRequest } from '../purpose/conduct.js';
 import { functionsAround } from '../purpose/names.js';
 import { isTakeoverName } from '../words.js';
 import { isHandedIn, patternOf } from '../world/redis/keys.js';
-import { bare, calledName, type Node } from '../syntax.js';
+import { surveyOf } from '../survey.js';
+import { bare, calledName, isWithin, type Node } from '../syntax.js';
 import { blameOf, type Trace } from '../trace.js';
 import type { Command, Hold } from '../world/redis/server.js';
 import { isRaw } from '../world/redis/spellings.js';
@@ -96,6 +97,9 @@ export function sameValue(found: Known): void {
 /** The other places where a refused request tries again, with such a value. */
 function laterTries({ hold, again }: Known): Command[] {
   const { number, name, site } = hold.taken;
+  const { direct } = surveyOf(hold.taken.activation.module.program);
+  const { fn } = hold.taken.activation;
+  if (!fn || !direct.some((call) => call !== site && isWithin(fn, call))) return [];
   const stored = (command: Command): string => patternOf(valueGiven(command) ?? hold.key);
   return again({ rival: { at: number, when: 'briefly' } }).commands.filter(
     (command) =>
