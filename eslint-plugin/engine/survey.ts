@@ -113,11 +113,9 @@ function roleOf(call: TSESTree.CallExpression, name: string, own: Roles): Role {
   const word = firstWord(call);
   if (word && namesCommand(isRaw(name) ? word.toUpperCase() : word, name))
     return /^(?:get|del|unlink|p?expire)$/i.test(word) ? 'acts' : 'takes';
-  if (
-    call.arguments.slice(2).some((arg) => arg.type === 'Literal' && arg.value === 'NX') &&
-    !/add|expire/i.test(name)
-  )
-    return 'takes';
+  // `put(key, value, 'NX')`: SET under another name
+  const words = call.arguments.map((arg) => (arg.type === 'Literal' ? arg.value : null));
+  if (words.includes('NX', 2) && !words.includes('SET') && !/add|expire/i.test(name)) return 'takes';
   // `listener.call(this, error)` calls a function; a command has its name first.
   if (name === 'call' && first?.type !== 'SpreadElement' && first?.type !== 'Literal') return null;
   if (isRaw(name)) return plain !== 'send' && plain !== 'command' ? 'takes' : null;
