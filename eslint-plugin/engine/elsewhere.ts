@@ -4,7 +4,7 @@ import type { Defect } from './findings.js';
 import { leaves, type Value } from './interpreter/values.js';
 import { workBefore } from './moments/after-failure.js';
 import { tellsOwner } from './moments/steering.js';
-import { actsOn, compares, does, type Act } from './moments/case.js';
+import { actsOn, compares, does, searches, type Act } from './moments/case.js';
 import { isInFinally } from './purpose/conduct.js';
 import { functionsAround, wordsOf } from './purpose/names.js';
 import { surveyOf } from './survey.js';
@@ -86,7 +86,7 @@ export function* heldElsewhere(
 
 /** All locks that a search finds, or the one lock of a service before any work: somebody makes a fresh start. */
 function isClearing(command: Command, key: Value, { commands, seen }: Trace): boolean {
-  if (commands.slice(0, command.number).some(({ name }) => name === 'keys' || name === 'scan')) return true;
+  if (commands.slice(0, command.number).some(searches)) return true;
   const hasWorked = seen.slice(0, command.seen).some(({ kind }) => kind === 'call');
   return key.kind === 'constant' && !hasWorked && !functionsAround(command).some(isReleaseName);
 }

@@ -5,7 +5,7 @@ import { halvesOf, lockOf } from './halves.js';
 import type { Defect, Finding, Lock, Verdict } from './findings.js';
 import { afterExpiry } from './moments/after-expiry.js';
 import { afterFailure } from './moments/after-failure.js';
-import { actsOn, compares, does, type Case } from './moments/case.js';
+import { actsOn, compares, does, searches, type Case } from './moments/case.js';
 import { checkThenSet } from './moments/check-then-set.js';
 import { deafLoop } from './moments/deaf-loop.js';
 import { dying } from './moments/dying.js';
@@ -236,8 +236,7 @@ export function judge(program: Program, host: Host = ALONE, before: Before | nul
 
 /** `deleteRoom(id)` means to delete the lock of that room. Who deletes all that a search finds hits the locks of others. */
 const isSwept = ({ acts, alone }: Case): boolean =>
-  acts.every(({ command }) => functionsAround(command).some(isSweepName)) &&
-  !alone.commands.some(({ name }) => name === 'keys' || name === 'scan');
+  acts.every(({ command }) => functionsAround(command).some(isSweepName)) && !alone.commands.some(searches);
 
 /** The moments ask for the same second run more than once. */
 function remembering(run: Case['again']): Case['again'] {

@@ -191,12 +191,7 @@ function isSame(before: Side, after: Side): boolean {
   const alone = shownBy(after, after.alone);
   if (!equal(shownBy(before, before.alone), alone)) return false;
   const moments = momentsOf(after);
-  const earlier = momentsOf(before);
-  return earlier.every((moment, index) => {
-    const isRepeated = [earlier, moments].every(
-      (list) => list[index]?.down?.[0] === list[index - 1]?.down?.[0],
-    );
-    if (index > AFTER_WORK && isRepeated) return true;
+  return momentsOf(before).every((moment, index) => {
     const [was, is] = [shownAt(before, moment), shownAt(after, moments[index] ?? null)];
     return equal(was, is) || (index >= AFTER_WORK && isSparedRequest(was, is, alone));
   });

@@ -128,3 +128,6 @@ export const valueGiven = ({ args, name }: Command): Value | undefined =>
 /** What was stored when the key was taken; it may hold something else by now. */
 export const firstValue = ({ taken, value }: Hold): Value =>
   (taken.name.startsWith('set') ? valueGiven(taken) : undefined) ?? value;
+
+/** Does a command find keys by a pattern? */
+export const searches = ({ name }: Command): boolean => name === 'keys' || name === 'scan';
