@@ -13,6 +13,7 @@ const ALONE = [
 ];
 /** They take half of the time; `LONG=1` and `FULL=1` run them, too. */
 const LONG = [
+  'test/**/*.long.test.ts',
   'test/examples/{demo,order-inventory,playground,readme}.test.ts',
   'test/extension/{bad-input,complaints,over-files}.test.ts',
   'test/eslint-plugin/{over-files,properties}.test.ts',
