@@ -196,6 +196,7 @@ test('what another file of the package has is not written twice', () => {
   const text = repaired(job(taken, 'return rdb.Del(ctx, key).Err()'), { beside });
   expect(text).toContain('return releaseLock(ctx, rdb, key, token)');
   expect(text).not.toContain('func releaseLock');
+  expect(text).not.toContain('"errors"');
 });
 
 describe('where one function takes the lock, and another one gives it back', () => {
@@ -211,16 +212,16 @@ func (l *Locks) Unlock(ctx context.Context, key string) error {
 }
 `;
 
-  test('the process keeps the token in between', () => {
-    const text = repaired(
+  test('no fix keeps the token in the process', () => {
+    const [found] = lintGo(
       pair('return l.rdb.SetNX(ctx, key, "1", ttl).Result()', 'return l.rdb.Del(ctx, key).Err()'),
     );
-    expect(text).toContain('return takeLock(ctx, l.rdb, key, uuid.NewString(), ttl).Result()');
-    expect(text).toContain('return releaseLock(ctx, l.rdb, key, keptToken(key))');
+    expect(found?.suggestions).toBeUndefined();
+    expect(found?.message).toContain('the callers have to pass the token');
   });
 
-  test('a command that is asked for its answer later stays one', () => {
-    const text = repaired(
+  test('the same holds for SetArgs', () => {
+    const [found] = lintGo(
       pair(
         `err := l.rdb.SetArgs(ctx, key, "1", redis.SetArgs{Mode: "NX", TTL: ttl}).Err()
 	if err == redis.Nil {
@@ -230,8 +231,8 @@ func (l *Locks) Unlock(ctx context.Context, key string) error {
         'deleted := l.rdb.Del(ctx, key)\n\treturn deleted.Err()',
       ),
     );
-    expect(text).toContain('err := takeLock(ctx, l.rdb, key, uuid.NewString(), ttl).Err()');
-    expect(text).toContain('deleted := deleteLock(ctx, l.rdb, key, keptToken(key))');
+    expect(found?.suggestions).toBeUndefined();
+    expect(found?.message).toContain('the callers have to pass the token');
   });
 });
 

@@ -69,8 +69,8 @@ ${methods}
 }
 `;
 
-test('a lock that one method takes and another releases belongs to its thread, and has its time from the start', () => {
-  const text = repaired(
+test('a lock that one method takes and another releases is not tied to a thread', () => {
+  const messages = lintJava(
     service(
       'private RedisTemplate<String, Object> redis;',
       `  public boolean tryLock(String key) {
@@ -84,26 +84,9 @@ test('a lock that one method takes and another releases belongs to its thread, a
   }`,
     ),
   );
-  expect(text).toContain(`
-    Boolean ok = redis.opsForValue().setIfAbsent(key, lockOwner(), 10, TimeUnit.SECONDS);
-    return Boolean.TRUE.equals(ok);
-  }
-
-  public boolean unlock(String key) {
-    return releaseOwnLock(redis, key, lockOwner());
-  }
-
-  private static final String PROCESS_ID = UUID.randomUUID().toString();
-
-  /** A text that only this thread has: no other one can release its locks. */
-  private static String lockOwner() {
-    return PROCESS_ID + ":" + Thread.currentThread().getId();
-  }
-
-  /** Deletes a lock only while it holds the token. */
-  private static boolean releaseOwnLock(RedisTemplate<String, Object> client, String key, String token) {
-`);
-  expect(text).toContain('      log.warn("lock " + key + " was lost before its release");');
+  const found = messages.find(({ ruleId }) => ruleId === 'lockproof/no-blind-release');
+  expect(found?.suggestions).toBeUndefined();
+  expect(found?.message).toContain('has to change together');
 });
 
 test('a release that asks whose lock it is has the token already: Jedis asks Redis', () => {

@@ -47,8 +47,8 @@ def pay_order(order_id):
 });
 
 describe('a lock that one function takes and another releases', () => {
-  test('belongs to its thread, so that no caller has to change', () => {
-    const text = repaired(`import logging
+  test('is not tied to a thread', () => {
+    const [found] = lintPython(`import logging
 import redis
 
 r = redis.Redis()
@@ -63,38 +63,12 @@ def acquire_lock(name):
 def release_lock(name):
     return r.delete(name)
 `);
-    expect(text).toBe(`import logging
-import os
-import redis
-import threading
-from uuid import uuid4
-
-r = redis.Redis()
-logger = logging.getLogger(__name__)
-
-
-PROCESS_ID = uuid4().hex
-
-
-def lock_owner():
-    """A text that only this thread has: no other one can release its locks."""
-    return f"{PROCESS_ID}:{os.getpid()}:{threading.get_ident()}"
-
-
-${RELEASE.replace('logging.warning', 'logger.warning')}
-
-# Both are called by the jobs.
-def acquire_lock(name):
-    return r.set(name, lock_owner(), nx=True, ex=10)
-
-
-def release_lock(name):
-    return release_own_lock(r, name, lock_owner())
-`);
+    expect(found?.suggestions).toBeUndefined();
+    expect(found?.message).toContain('has to change together');
   });
 
-  test('belongs to its task in asyncio', () => {
-    const text = repaired(`import redis.asyncio as redis
+  test('is not tied to an asyncio task', () => {
+    const [found] = lintPython(`import redis.asyncio as redis
 
 class Lock:
     def __init__(self, client: redis.Redis, key: str):
@@ -108,10 +82,8 @@ class Lock:
     async def __aexit__(self, *failure):
         await self.redis.delete(self.key)
 `);
-    expect(text).toContain('{id(asyncio.current_task())}');
-    expect(text).toContain('async def release_own_lock(client, key, token):');
-    expect(text).toContain('    done = await client.eval(script, 1, key, token)');
-    expect(text).toContain('        await release_own_lock(self.redis, self.key, lock_owner())');
+    expect(found?.suggestions).toBeUndefined();
+    expect(found?.message).toContain('has to change together');
   });
 });
 
@@ -165,7 +137,8 @@ def other(name):
 });
 
 test("Django's cache can't compare, the lock of django-redis can", () => {
-  const text = repaired(`from django.core.cache import cache
+  const text = repaired(`import django_redis
+from django.core.cache import cache
 
 
 def job(name):
@@ -222,4 +195,19 @@ def free_lock(name, token):
 def free_lock(name, token):
     release_own_lock(r, name, token)
 `);
+});
+
+test.each([
+  ['from django.core.cache import cache', 'cache.add(key, "1", 60)', 'cache'],
+  ['from storage import redis_store', 'redis_store.set(key, "1", nx=True, ex=60)', 'redis_store'],
+])('no fix calls a method that the receiver may lack: %s', (head, acquire, client) => {
+  const messages = lintPython(`${head}
+
+def job(name):
+    key = f"lock:{name}"
+    if ${acquire}:
+        work(name)
+        ${client}.delete(key)
+`);
+  expect(messages.map(({ suggestions }) => suggestions)).toEqual([undefined, undefined]);
 });

@@ -73,6 +73,10 @@ function declaration({ at, name, as }: Named, source: string, isWhole: boolean, 
 /** Packages of other languages may have the same name. */
 const packageName = (module: string): string => (CLIENT_PACKAGE.test(module) ? 'redis-py' : `pypi:${module}`);
 
+/** Standard modules whose names projects reuse for their own files. */
+const STANDARD_MODULE =
+  /^(?:abc|asyncio|collections|concurrent|contextlib|dataclasses|datetime|email|enum|functools|hashlib|http|io|json|logging|math|multiprocessing|os|platform|queue|random|secrets|signal|socket|string|subprocess|sys|threading|time|token|types|typing|uuid|warnings)$/;
+
 /** Finds the file of the project that holds a module; null for one that is installed. */
 function moduleFinder(path: string): (module: string) => string | null {
   const folders = foldersAbove(path);
@@ -82,6 +86,9 @@ function moduleFinder(path: string): (module: string) => string | null {
     let found = homes.get(name);
     if (!found) {
       found = folders.filter((folder) => isThere(`${folder}/${name}`) || isThere(`${folder}/${name}.py`));
+      // Inside a package, an absolute import of such a name means the installed module.
+      if (STANDARD_MODULE.test(name) || CLIENT_PACKAGE.test(name))
+        found = found.filter((folder) => !isThere(`${folder}/__init__.py`));
       homes.set(name, found);
     }
     return found;

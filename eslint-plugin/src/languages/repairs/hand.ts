@@ -24,8 +24,6 @@ export interface Hand {
   readonly sentBy: (call: Syntax) => Sent | null;
   /** A text that nobody else has. */
   readonly newToken: () => string;
-  /** A text that only the thread around a call has, or the task. */
-  readonly ownerToken: (call: Syntax) => string;
   readonly declare: (name: string, value: string) => string;
   /** Does the same as a command, but only while the lock holds the token; null for a client that can't. */
   readonly compare: (sent: Sent, token: string) => string | null;

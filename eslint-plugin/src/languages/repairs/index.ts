@@ -2,6 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Reason } from '../../fixes/by-hand.js';
 import type { Edit, Repair } from '../../fixes/repair.js';
+import { around } from '../syntax.js';
 import type { Wrong } from '../traits.js';
 import { endWhenRefused, hear, releaseWhenHeld } from './answers.js';
 import type { Hand } from './hand.js';
@@ -10,11 +11,7 @@ import { withToken, type Way } from './own-token.js';
 import { callAt } from './places.js';
 import { OF_TOKEN, type Title } from './titles.js';
 
-const WAYS: Readonly<Record<Way, Title | null>> = {
-  madeWell: null,
-  inVariable: null,
-  ofThread: 'threadToken',
-};
+const WAYS: readonly Way[] = ['madeWell', 'inVariable'];
 
 /** @param open gives a new hand, which has written nothing yet */
 export function repairsOf(root: Syntax, wrong: Wrong, open: () => Hand): (Repair | Reason)[] {
@@ -29,10 +26,10 @@ export function repairsOf(root: Syntax, wrong: Wrong, open: () => Hand): (Repair
   if (title) {
     const known = repair(title, (hand) => compareInRedis(root, wrong, hand));
     if (!lock.acquire || lock.elsewhere !== null) return [...known, 'callersToken'];
-    const ways = Object.entries(WAYS) as [Way, Title | null][];
     return [
       ...known,
-      ...ways.flatMap(([way, own]) => repair(own ?? title, (hand) => withToken(root, wrong, hand, way))),
+      ...WAYS.flatMap((way) => repair(title, (hand) => withToken(root, wrong, hand, way))),
+      'wholeLock',
     ];
   }
   switch (finding.defect) {
@@ -41,6 +38,8 @@ export function repairsOf(root: Syntax, wrong: Wrong, open: () => Hand): (Repair
       return call ? repair('reportLoss', (hand) => hear(call, hand, hand.warn(key))) : [];
     }
     case 'uncheckedAcquire':
+      // A handler would catch the new exception, and a `finally` would release the lock of another request.
+      if (call && around(call, ['try_statement'])) return ['whenBusy'];
       return call
         ? [
             ...repair('throwWhenBusy', (hand) => hear(call, hand, hand.refuse)),

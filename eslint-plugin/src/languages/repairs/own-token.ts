@@ -14,7 +14,7 @@ interface Token {
 }
 
 /** Where the token comes from. The first way that fits is the best one. */
-const WAYS = { madeWell, inVariable, ofThread } satisfies Record<string, (parts: Parts) => Token | null>;
+const WAYS = { madeWell, inVariable } satisfies Record<string, (parts: Parts) => Token | null>;
 
 export type Way = keyof typeof WAYS;
 
@@ -73,21 +73,6 @@ function inVariable(parts: Parts): Token | null {
   const { startIndex } = start;
   const declared = `${hand.declare(name, hand.newToken())}\n${indentAt(start)}`;
   return { name, edits: [{ range: [startIndex, startIndex], text: declared }, ...stored(parts, name)] };
-}
-
-/** One function takes the lock, and another one gives it back. */
-function ofThread(parts: Parts): Token | null {
-  const { hand, lock, takings } = parts;
-  // A renewal runs in a thread of its own.
-  if (lock.renewals.length > 0) return null;
-  const [first] = takings;
-  const fn = first && around(first.call, hand.functions);
-  const params = partsOf(fn ? field(fn, 'parameters') : null);
-  const given = params.map((param) => field(param, 'name')?.text ?? /\w+/.exec(param.text)?.[0]);
-  // Callers that say who they are may want to read it again.
-  if (!first || takings.some(({ value }) => given.includes(value.text))) return null;
-  const name = hand.ownerToken(first.call);
-  return { name, edits: stored(parts, name) };
 }
 
 function stored({ hand, takings, looks }: Parts, token: string): Edit[] {

@@ -4,7 +4,7 @@ import type { Imports } from './imports.js';
 import type { Known } from './sent.js';
 
 /** What a function is told about a lock. */
-export const paramsOf = ({ client, path }: Known, imports: Imports): string => {
+const paramsOf = ({ client, path }: Known, imports: Imports): string => {
   const context = client.hasContext ? `ctx ${imports.use('context')}.Context, ` : '';
   return `${context}client ${client.type(imports.use(path))}, key string, token interface{}`;
 };

@@ -55,7 +55,10 @@ export function importsOf(root: Syntax): Imports {
     const unused = present.filter(({ name }) => isUsed(name, root.text) && !isUsed(name, repaired));
     const kept = present.filter((one) => !unused.includes(one));
     return [
-      ...[...wanted].sort(([a], [b]) => (a < b ? -1 : 1)).map(([path, name]) => added(path, name, kept)),
+      ...[...wanted]
+        .filter(([, name]) => isUsed(name, repaired))
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([path, name]) => added(path, name, kept)),
       ...unused.map(({ at }) => withoutLine(at)),
     ];
   };

@@ -7,7 +7,6 @@ import { argumentsOf, around, field, partsOf } from '../../syntax.js';
 import { mayHaveEnded } from '../contexts.js';
 import { hear } from './hearing.js';
 import { answeringReleaser, extender, releaser } from './helpers.js';
-import { keptToken } from './kept.js';
 import { placeOf, replaceRelease, withoutQuestion, type Place } from './release.js';
 import { clientOf, sentBy, type Known, type Sent } from './sent.js';
 import { lastingContext, newToken, repairWith, tellOf, type Setting } from './shared.js';
@@ -39,7 +38,7 @@ export function repairWhole(lock: Lock, title: Repair['title'], setting: Setting
     return sent ? [{ act, sent, place: placeOf(sent.call, reads) }] : [];
   });
   if (found.length < wrong.length) return 'largerEdit';
-  const own = tokenFor({
+  const token = tokenFor({
     taking: taking.call,
     value,
     isUnique,
@@ -48,8 +47,6 @@ export function repairWhole(lock: Lock, title: Repair['title'], setting: Setting
       found.some(({ place: { range } }) => range[0] <= startIndex && endIndex <= range[1]),
     maker: () => newToken(setting),
   });
-  const token =
-    own ?? keptToken({ taking, value, isUnique, isRenewed: lock.renewals.length > 0, known }, setting);
   if (!token) return 'callersToken';
   const edits: Edit[] = [...token.edits];
   for (const one of found) {
@@ -62,7 +59,7 @@ export function repairWhole(lock: Lock, title: Repair['title'], setting: Setting
         : 'largerEdit';
     edits.push(edit);
   }
-  return repairWith(own ? title : 'keptToken', edits, setting) ?? 'largerEdit';
+  return repairWith(title, edits, setting) ?? 'largerEdit';
 }
 
 /** A call that compares the token instead of what was stored before; null where it compares something else. */

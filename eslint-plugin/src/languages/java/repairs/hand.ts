@@ -7,7 +7,7 @@ import { indentIn, withoutLine } from '../../repairs/places.js';
 import { argumentsOf, field, partsOf } from '../../syntax.js';
 import { clientOf } from '../commands.js';
 import { CLIENTS } from './clients.js';
-import { ownerMaker, releaser } from './helpers.js';
+import { releaser } from './helpers.js';
 import { importsOf } from './imports.js';
 import { warnerFor } from './logger.js';
 
@@ -68,7 +68,6 @@ export function handFor(root: Syntax): Hand {
       return bound ? null : { call, does, client, key, rest };
     },
     newToken: () => `${imports.use('java.util.UUID')}.randomUUID().toString()`,
-    ownerToken: () => helpers.call(ownerMaker(imports), []),
     declare: (name, value) => `String ${name} = ${value};`,
     compare: ({ does, client, key }, token) => {
       const type = typeOf(client.text.replace(/^this\./, ''));

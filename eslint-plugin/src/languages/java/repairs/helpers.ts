@@ -25,16 +25,3 @@ export const releaser = ({ brings, run }: Client, { type, imports, warn }: Aroun
     }
 `,
 });
-
-export const ownerMaker = (imports: Imports): Helper => ({
-  name: 'lockOwner',
-  write: (
-    name,
-  ) => `    private static final String PROCESS_ID = ${imports.use('java.util.UUID')}.randomUUID().toString();
-
-    /** A text that only this thread has: no other one can release its locks. */
-    private static String ${name}() {
-        return PROCESS_ID + ":" + Thread.currentThread().getId();
-    }
-`,
-});

@@ -8,6 +8,7 @@ import { argumentsOf, around } from '../../syntax.js';
 import type { Wrong } from '../../traits.js';
 import { CACHE, CACHE_SECONDS, COMMANDS } from '../clients.js';
 import { givenFor } from '../commands.js';
+import { isRedisClient } from './client.js';
 
 const NAMES = ['lock', 'own_lock', 'cache_lock'];
 
@@ -23,6 +24,8 @@ export function useClientLock(root: Syntax, wrong: Wrong, hand: Hand): Repair[] 
   if (blind.length === 0 || blind.some(({ does }) => does !== 'deletes')) return [];
   const name = freeName(NAMES, fn ?? root);
   const { client, key, call } = first;
+  const isDjangoRedis = CACHE.test(client.text) && /^(?:from|import) django_redis\b/m.test(root.text);
+  if (!isDjangoRedis && !isRedisClient(client)) return [];
   const ttl =
     givenFor('ex', COMMANDS.get('add')?.params ?? [], argumentsOf(call))?.text ?? String(CACHE_SECONDS);
   if (name === undefined || ttl === 'None') return [];

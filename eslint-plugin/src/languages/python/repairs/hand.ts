@@ -4,11 +4,12 @@ import type { Edit } from '../../../fixes/repair.js';
 import type { Hand, Sent } from '../../repairs/hand.js';
 import { helpersFor, indentedBy, type Helper } from '../../repairs/helpers.js';
 import { indentIn } from '../../repairs/places.js';
-import { argumentsOf, around, field, partsOf } from '../../syntax.js';
-import { CACHE, COMMANDS } from '../clients.js';
+import { argumentsOf, field, partsOf } from '../../syntax.js';
+import { COMMANDS } from '../clients.js';
 import { givenFor } from '../commands.js';
+import { isRedisClient } from './client.js';
 import { expire } from './expiry.js';
-import { ownerMaker, releaser, renewer } from './helpers.js';
+import { releaser, renewer } from './helpers.js';
 import { importsOf } from './imports.js';
 
 const DOES: ReadonlyMap<string, Sent['does']> = new Map(
@@ -65,14 +66,10 @@ export function handFor(root: Syntax): Hand {
       return key && isPlain ? { call, does, client, key, rest: rest.filter((one) => one !== null) } : null;
     },
     newToken: () => `${imports.named('uuid4', 'uuid')}().hex`,
-    ownerToken: (call) => {
-      const isAsync = around(call, ['function_definition'])?.text.startsWith('async') ?? false;
-      return callOf(call, ownerMaker({ ...helpersAt(call), isAsync }), []);
-    },
     declare: (name, value) => `${name} = ${value}`,
     compare: (sent, token) => {
       const { call, does, client, key, rest } = sent;
-      if (does === 'takes' || CACHE.test(client.text)) return null;
+      if (does === 'takes' || !isRedisClient(client)) return null;
       const name = field(field(call, 'function') ?? call, 'attribute')?.text ?? '';
       const helper = does === 'deletes' ? releaser(helpersAt(call)) : renewer(helpersAt(call), name);
       return callOf(call, helper, [client.text, key.text, token, ...rest.map((one) => one.text)]);

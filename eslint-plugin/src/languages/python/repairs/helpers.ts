@@ -48,20 +48,3 @@ export const renewer = (around: Around, command: string): Helper =>
     does: `"${command}", KEYS[1], ARGV[2]`,
     lost: 'its renewal',
   });
-
-export const ownerMaker = ({ isAsync, imports }: Around): Helper => {
-  const process = imports.named('uuid4', 'uuid');
-  const thread = isAsync
-    ? `id(${imports.module('asyncio')}.current_task())`
-    : `${imports.module('threading')}.get_ident()`;
-  return {
-    name: 'lock_owner',
-    write: (name) => `PROCESS_ID = ${process}().hex
-
-
-def ${name}():
-    """A text that only this ${isAsync ? 'task' : 'thread'} has: no other one can release its locks."""
-    return f"{PROCESS_ID}:{${imports.module('os')}.getpid()}:{${thread}}"
-`,
-  };
-};
