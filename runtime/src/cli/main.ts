@@ -1,57 +1,55 @@
-/** The `lockproof` command: runs it, undoes what must be undone, and ends. */
+/** The `lockproof` process: signals, clean-up and exit. */
 import { run } from './run.js';
 import { Terminal } from './terminal.js';
 
-/** As a shell tells what ended a program: a signal, or that nobody reads on. */
-const ENDED = { SIGINT: 130, SIGTERM: 143, SIGPIPE: 141 } as const;
+/** The shell's convention: 128 plus the signal's number. */
+const SIGNAL_EXIT = { SIGINT: 130, SIGTERM: 143, SIGPIPE: 141 } as const;
 
-/** What is to be undone, the last thing first. */
-const undos: (() => unknown)[] = [];
+/** npm forwards Ctrl-C, so one key press arrives twice. A signal after this delay kills the process. */
+const DUPLICATE_SIGNAL_MS = 1_000;
 
-async function undoAll(): Promise<void> {
-  for (let undo = undos.pop(); undo; undo = undos.pop()) {
+const cleanups: (() => unknown)[] = [];
+let isExiting = false;
+/** Set by a command that handles Ctrl-C itself. */
+let onStop: (() => void) | null = null;
+
+async function runCleanups(): Promise<void> {
+  for (let cleanup = cleanups.pop(); cleanup; cleanup = cleanups.pop()) {
     try {
-      await undo();
+      await cleanup();
     } catch {
-      // The server may be gone, and with it what there was to undo.
+      // The server may be gone, and with it the state to clean up.
     }
   }
 }
 
-let isEnding = false;
-
-/** The user's clients complain when their server stops, and would keep the process alive. */
-function end(code: number): void {
-  if (isEnding) return;
-  isEnding = true;
+/** Mutes output and forces the exit: the user's Redis clients log errors when their server stops, and keep the process alive. */
+function exit(code: number): void {
+  if (isExiting) return;
+  isExiting = true;
   process.stdout.write = process.stderr.write = () => true;
-  void undoAll().finally(() => process.exit(code));
+  void runCleanups().finally(() => process.exit(code));
 }
-
-/** npm passes Ctrl-C on, so that it comes twice. Whoever presses it again after this wants to wait no longer. */
-const TWICE_MS = 1_000;
-
-/** Set by a command that ends by itself when it is told to. */
-let stop: (() => void) | null = null;
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
-    if (stop) stop();
-    else end(ENDED[signal]);
-    setTimeout(() => process.removeAllListeners(signal), TWICE_MS);
+    if (onStop) onStop();
+    else exit(SIGNAL_EXIT[signal]);
+    setTimeout(() => process.removeAllListeners(signal), DUPLICATE_SIGNAL_MS);
   });
 }
-// As with `| head`.
-process.stdout.on('error', () => {
-  end(ENDED.SIGPIPE);
-});
+for (const stream of [process.stdout, process.stderr]) {
+  // The reader closed the pipe, as `| head` does.
+  stream.on('error', () => {
+    exit(SIGNAL_EXIT.SIGPIPE);
+  });
+}
 
 const args = process.argv.slice(2);
-const code = await run(args, new Terminal(args.includes('--json')), {
-  atEnd: (undo) => undos.push(undo),
-  untilStopped: () => new Promise((resolve) => (stop = resolve)),
+const terminal = new Terminal(args.includes('--json'));
+const code = await run(args, terminal, {
+  atEnd: (cleanup) => cleanups.push(cleanup),
+  untilStopped: () => new Promise((resolve) => (onStop = resolve)),
 });
-// What was printed goes out first.
-process.stdout.write('', () => {
-  end(code);
-});
+await terminal.flush();
+exit(code);

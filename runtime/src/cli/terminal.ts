@@ -1,43 +1,67 @@
-/** Where the words go: results to standard output, what is said beside them to standard error. */
+/** All output of the CLI: results on stdout, diagnostics on stderr, control characters escaped on both. */
 import { createInterface } from 'node:readline/promises';
 import { styleText } from 'node:util';
+import stringWidth from 'string-width';
+import wrapAnsi from 'wrap-ansi';
 
 export type Style = Parameters<typeof styleText>[0];
 
 type Output = NodeJS.WriteStream;
+type Row = readonly [name: string, text: string];
 
-const coloured = (stream: Output): boolean => stream.isTTY && stream.hasColors();
+const ESC = '\u001B';
+/** A noncharacter stands for ESC in our own styles until they are written, which separates them from an ESC in user text. */
+const STYLE_MARK = '\uFDD0';
+const MARKED_STYLE = new RegExp(`${STYLE_MARK}(?=\\[\\d+m)`, 'g');
+/** Control characters other than tab and line endings, and the overrides that reorder text. */
+const CONTROL = /(?![\t\n]|\r\n)[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
+
+/** The notation is valid in a JSON string, so escaped JSON keeps its value. */
+const escapeCharacter = (character: string): string =>
+  `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+const escapeControls = (text: string): string => text.replace(CONTROL, escapeCharacter);
+const render = (text: string): string => escapeControls(text).replace(MARKED_STYLE, ESC);
+const markStyles = (text: string): string => text.replaceAll(ESC, STYLE_MARK);
+
+/** Escapes line breaks and tabs too, for a name that must stay on its line. */
+export const singleLine = (text: string): string => text.replace(/\p{Cc}/gu, escapeCharacter);
+
+/** The columns that a text occupies when printed. */
+export const widthOf = (text: string): number => stringWidth(render(text));
 
 export class Terminal {
-  /** With `--json` the results are one object, and no other word goes to standard output. */
+  /** With `--json`, stdout carries one JSON value and nothing else. */
   readonly json: boolean;
-  readonly #out: Output;
-  readonly #aside: Output;
-  readonly #write: (text: string) => unknown;
-  #progress = false;
+  readonly #stdout: Output;
+  readonly #stderr: Output;
+  readonly #writeStdout: Output['write'];
+  readonly #writeStderr: Output['write'];
+  readonly #hasColors: boolean;
+  #showsProgress = false;
 
-  constructor(json: boolean, out: Output = process.stdout, aside: Output = process.stderr) {
+  constructor(json: boolean, stdout: Output = process.stdout, stderr: Output = process.stderr) {
     this.json = json;
-    this.#out = out;
-    this.#aside = aside;
-    this.#write = out.write.bind(out);
-    // The user's code may print as well: with `--json` it must not stand between our braces.
-    if (json) out.write = aside.write.bind(aside);
+    this.#stdout = stdout;
+    this.#stderr = stderr;
+    this.#writeStdout = stdout.write.bind(stdout);
+    this.#writeStderr = stderr.write.bind(stderr);
+    this.#hasColors = stdout.isTTY && stdout.hasColors();
+    // User code that a command loads may print too, which would corrupt the JSON.
+    if (json) stdout.write = this.#writeStderr;
   }
 
-  /** Columns of the screen; what is written to a file is as wide as people read. */
+  /** The column at which text wraps. */
   get width(): number {
-    return this.#out.isTTY ? Math.max(60, this.#out.columns) : 110;
+    return this.#stdout.isTTY ? Math.max(60, this.#stdout.columns) : 110;
   }
 
-  /** Prints a text for people; nothing with `--json`. */
+  /** Prints a line on stdout, except with `--json`. */
   say(text = ''): void {
-    if (this.json) return;
-    this.#clear();
-    this.#out.write(`${text}\n`);
+    if (!this.json) this.#print(this.#stdout, text);
   }
 
-  /** Begins a command with what it is going to touch. */
+  /** Prints the header that lists what a command is going to read and write. */
   sayFirst(rows: readonly Row[]): void {
     for (const row of rowsOf(rows)) this.say(row);
     this.say();
@@ -45,72 +69,79 @@ export class Terminal {
 
   /** Prints the result of `--json`. */
   result(value: unknown): void {
-    this.#write(`${JSON.stringify(value, null, 2)}\n`);
+    this.#clearProgress();
+    this.#writeStdout(`${escapeControls(JSON.stringify(value, null, 2))}\n`);
   }
 
-  /** Prints a text that is no result: what went wrong, what to do. */
+  /** Prints a diagnostic on stderr. */
   aside(text: string): void {
-    this.#clear();
-    this.#aside.write(`${text}\n`);
+    this.#print(this.#stderr, text);
   }
 
-  /** Shows how far a long work is, on a line of its own that the next text replaces; nothing where nobody looks. */
+  /** True if stderr is a terminal, where `progress` is shown. */
+  get isInteractive(): boolean {
+    return this.#stderr.isTTY;
+  }
+
+  /** Shows a status line that the next output replaces. */
   progress(text: string): void {
-    if (!this.#aside.isTTY) return;
-    this.#clear();
-    this.#aside.write(text.slice(0, (this.#aside.columns || 80) - 1));
-    this.#progress = true;
+    if (!this.isInteractive) return;
+    this.#clearProgress();
+    const columns = (this.#stderr.columns || 80) - 1;
+    const [line = ''] = wrapAnsi(render(text), columns, { hard: true, wordWrap: false }).split('\n');
+    this.#stderr.write(line);
+    this.#showsProgress = true;
   }
 
   /**
-   * Asks a question that is answered with yes or no; Enter is a yes.
+   * Asks a yes-or-no question; Enter means yes.
    *
-   * @returns null where nobody can answer
+   * @returns null without an interactive terminal
    */
   async ask(question: string): Promise<boolean | null> {
-    if (this.json || !process.stdin.isTTY || !this.#aside.isTTY) return null;
-    const lines = createInterface({ input: process.stdin, output: this.#aside });
-    // It reads Ctrl-C as a key: the command shall end as it always does.
+    if (this.json || !process.stdin.isTTY || !this.isInteractive) return null;
+    const lines = createInterface({ input: process.stdin, output: this.#stderr });
+    // readline consumes Ctrl-C as a key press.
     lines.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));
     try {
-      return !/^\s*(?:n|否|不)/i.test(await lines.question(`${question} [Y/n] `));
+      return !/^\s*(?:n|否|不)/i.test(await lines.question(`${render(question)} [Y/n] `));
     } finally {
       lines.close();
     }
   }
 
+  /** Styles a text that this terminal will print. */
   styled(style: Style, text: string): string {
-    // Asked by hand: Node 20 does not look at the stream.
-    return coloured(this.#out) ? styleText(style, text, { validateStream: false }) : text;
+    if (!this.#hasColors) return text;
+    return markStyles(styleText(style, render(text), { validateStream: false }));
   }
 
-  #clear(): void {
-    if (this.#progress) this.#aside.write('\r\u001B[K');
-    this.#progress = false;
+  /** Resolves once all output has left the process. `process.exit` discards what a pipe has not yet accepted. */
+  async flush(): Promise<void> {
+    this.#clearProgress();
+    const writers = [this.#writeStdout, this.#writeStderr];
+    await Promise.all(writers.map((write) => new Promise((resolve) => write('', resolve))));
+  }
+
+  #print(stream: Output, text: string): void {
+    this.#clearProgress();
+    stream.write(`${this.#hasColors ? render(text) : escapeControls(text)}\n`);
+  }
+
+  #clearProgress(): void {
+    if (this.#showsProgress) this.#stderr.write(`\r${ESC}[K`);
+    this.#showsProgress = false;
   }
 }
 
-/** How many columns a text takes: Chinese characters take two. */
-const widthOf = (text: string): number =>
-  text.length + (text.match(/[\u2E80-\u9FFF\uF900-\uFAFF\uFF00-\uFF60]/g)?.length ?? 0);
-
-type Row = readonly [name: string, text: string];
-
-/** Rows of a name and a text, the texts below each other. */
+/** Formats names and texts as two aligned columns. */
 export function rowsOf(rows: readonly Row[]): string[] {
-  const room = Math.max(...rows.map(([name]) => widthOf(name)));
-  return rows.map(([name, text]) => `  ${name}${' '.repeat(room - widthOf(name))}  ${text}`);
+  const width = Math.max(...rows.map(([name]) => widthOf(name)));
+  return rows.map(([name, text]) => `  ${name}${' '.repeat(width - widthOf(name))}  ${text}`);
 }
 
-/** Breaks a text into lines between words, each with the indent before it. */
+/** Wraps and indents a paragraph. Chinese may break anywhere; other text breaks between words, so paths stay whole. */
 export function wrapped(text: string, indent: string, width: number): string {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && indent.length + line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  return [...lines, line].map((each) => indent + each).join('\n');
+  const hard = /\p{Script=Han}/u.test(text);
+  return markStyles(wrapAnsi(render(text), width - indent.length, { hard })).replace(/^/gm, indent);
 }

@@ -29,7 +29,8 @@ test.each([
   [{ LANG: 'zh_CN.UTF-8' }, 'zh-CN'],
   [{ LANG: 'en_US.UTF-8' }, 'en'],
   [{ LC_ALL: 'C', LANG: 'zh_CN.UTF-8' }, 'en'],
-  [{ LC_ALL: '', LC_MESSAGES: 'zh_TW', LANG: 'en' }, 'zh-CN'],
+  [{ LC_ALL: '', LC_MESSAGES: 'zh_SG', LANG: 'en' }, 'zh-CN'],
+  [{ LANG: 'zh_TW' }, 'en'],
   [{}, 'en'],
 ])('%j reads %s', (env, language) => {
   expect(textsFor(env)).toBe(LANGUAGES[language]);

@@ -1,4 +1,5 @@
-/** What the command line says, in the language of whoever reads it. Each command has its own texts beside it. */
+/** The CLI's messages in each language. Every command keeps its catalog beside its code. */
+import { languageOf, localize, type Localized } from 'eslint-plugin-lockproof/text';
 import * as check from '../check/texts.js';
 import * as doctor from '../doctor/texts.js';
 import * as explain from '../explain/texts.js';
@@ -10,39 +11,30 @@ import * as ttl from '../ttl/texts.js';
 import * as watch from '../watch/texts.js';
 import * as common from './common.js';
 
-const en = {
-  ...common.en,
-  init: init.en,
-  check: check.en,
-  explain: explain.en,
-  report: report.en,
-  prove: prove.en,
-  'init-test': initTest.en,
-  ttl: ttl.en,
-  doctor: doctor.en,
-  watch: watch.en,
+type CatalogOf<Module> = Module extends { catalog: infer Catalog } ? Catalog : Module & { zh: unknown };
+
+const catalogOf = <Module extends { catalog: object } | { en: object; zhCN: object }>(module: Module) =>
+  ('catalog' in module ? module.catalog : { en: module.en, zh: module.zhCN }) as CatalogOf<Module>;
+
+const catalog = {
+  ...common.catalog,
+  init: catalogOf(init),
+  check: catalogOf(check),
+  explain: catalogOf(explain),
+  report: catalogOf(report),
+  prove: catalogOf(prove),
+  'init-test': catalogOf(initTest),
+  ttl: catalogOf(ttl),
+  doctor: catalogOf(doctor),
+  watch: catalogOf(watch),
 };
 
-/** Every language has the texts that English has. */
-export type Texts = typeof en;
+export type Texts = Localized<typeof catalog>;
 
-const zhCN: Texts = {
-  ...common.zhCN,
-  init: init.zhCN,
-  check: check.zhCN,
-  explain: explain.zhCN,
-  report: report.zhCN,
-  prove: prove.zhCN,
-  'init-test': initTest.zhCN,
-  ttl: ttl.zhCN,
-  doctor: doctor.zhCN,
-  watch: watch.zhCN,
-};
+const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
 
-export const LANGUAGES: Readonly<Record<string, Texts>> = { en, 'zh-CN': zhCN };
+/** By the values of `--lang`. */
+export const LANGUAGES: Readonly<Record<string, Texts>> = { en: TEXTS.en, 'zh-CN': TEXTS.zh };
 
-/** @param env LC_ALL, LC_MESSAGES and LANG are looked at, in this order */
-export function textsFor(env: NodeJS.ProcessEnv): Texts {
-  const locale = [env.LC_ALL, env.LC_MESSAGES, env.LANG].find((value) => value);
-  return locale?.startsWith('zh') ? zhCN : en;
-}
+export const textsFor = (env: NodeJS.ProcessEnv): Texts =>
+  TEXTS[languageOf([env.LC_ALL, env.LC_MESSAGES, env.LANG].find(Boolean))];

@@ -1,0 +1,67 @@
+/** Runs after tsc: minifies the library and bundles the CLI, so that the package has no dependencies. */
+/// <reference types="node" />
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
+
+const root = import.meta.dirname;
+
+const SHARED = {
+  absWorkingDir: root,
+  minifyWhitespace: true,
+  lineLimit: 120,
+  charset: 'utf8',
+  logLevel: 'warning',
+} satisfies BuildOptions;
+
+/** The CLI imports the library instead of copying it: `prove` shares classes and state with the user's code. */
+const externalLibrary: Plugin = {
+  name: 'external-library',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\.\.\// }, ({ path, resolveDir }) => {
+      const module = relative(join(root, 'src'), resolve(resolveDir, path)).replaceAll(sep, '/');
+      return /^(?:\.\.|cli)\//.test(module) ? null : { path: `../esm/${module}`, external: true };
+    });
+  },
+};
+
+async function minify(outdir: string, options?: BuildOptions): Promise<void> {
+  await build({ ...SHARED, entryPoints: [`${outdir}/**/*.js`], outdir, allowOverwrite: true, ...options });
+}
+
+function collectLicenses({ inputs }: Metafile): string {
+  const folders = Object.keys(inputs).flatMap(
+    (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
+  );
+  const notices = [...new Set(folders)].map((folder) => {
+    const name = folder.replace(/^.*node_modules\//, '');
+    const file = readdirSync(join(root, folder)).find((entry) => /^licen[cs]e/i.test(entry));
+    if (file === undefined) throw new Error(`The bundled package ${name} has no licence file.`);
+    return `${name}\n\n${readFileSync(join(root, folder, file), 'utf8').trim()}\n`;
+  });
+  return [...new Set(notices)].sort().join('\n---\n\n');
+}
+
+/** Each dynamic import becomes a chunk, so a run loads only the command that it needs. */
+async function bundleCli(): Promise<void> {
+  const outdir = join(root, 'dist/cli');
+  rmSync(outdir, { recursive: true, force: true });
+  const { metafile } = await build({
+    ...SHARED,
+    entryPoints: { main: 'src/cli/main.ts' },
+    outdir,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    minifySyntax: true,
+    metafile: true,
+    plugins: [externalLibrary],
+  });
+  writeFileSync(join(outdir, 'THIRD-PARTY-LICENSES.txt'), collectLicenses(metafile));
+}
+
+// Node detects the exports of a CommonJS module only in the syntax that tsc emits, so that syntax stays.
+await Promise.all([minify('dist/esm', { minifySyntax: true }), minify('dist/cjs'), bundleCli()]);
+writeFileSync(join(root, 'dist/cjs/package.json'), `${JSON.stringify({ type: 'commonjs' })}\n`);
