@@ -9,7 +9,8 @@ const { DIALECTS } = await source('languages');
 
 const RULES = Object.entries(plugin.rules).sort(([a], [b]) => a.localeCompare(b));
 const textsOf = (language) => [
-  ...Object.entries(SETTINGS).flatMap(([name, { description, choices = {} }]) => [
+  ...Object.entries(SETTINGS).flatMap(([name, { description, deprecated, choices = {} }]) => [
+    ...(deprecated ? [[`settings.${name}.deprecated`, deprecated[language]]] : []),
     [`settings.${name}`, description[language]],
     ...Object.entries(choices).map(([value, text]) => [`settings.${name}.${value}`, text[language]]),
   ]),
@@ -38,7 +39,7 @@ export function manifest(text) {
   return JSON.stringify(json, null, 2);
 }
 
-function property(name, { default: value, choices, schema }) {
+function property(name, { default: value, choices, deprecated, schema }) {
   return {
     scope: 'resource',
     type: Array.isArray(value) ? 'array' : typeof value,
@@ -48,6 +49,7 @@ function property(name, { default: value, choices, schema }) {
       enum: Object.keys(choices),
       markdownEnumDescriptions: Object.keys(choices).map((choice) => `%settings.${name}.${choice}%`),
     }),
+    ...(deprecated && { markdownDeprecationMessage: `%settings.${name}.deprecated%` }),
     ...schema,
     ...(name === 'rules' && { properties: levelsByRule(schema.additionalProperties) }),
   };
@@ -67,7 +69,8 @@ export const manifestTexts = (language) => (text) => {
 
 /** A README with the table of settings. */
 export const settingsTable = (language) => (text) => {
-  const rows = Object.entries(SETTINGS).map(([name, { default: value, description, choices }]) => {
+  const current = Object.entries(SETTINGS).filter(([, { deprecated }]) => !deprecated);
+  const rows = current.map(([name, { default: value, description, choices }]) => {
     const values = Object.entries(choices ?? {}).map(([choice, what]) => `\`${choice}\`: ${what[language]}`);
     return [
       `\`lockproof.${name}\``,

@@ -11,6 +11,7 @@ import {
 } from 'vscode';
 import { DebugInfoRequest } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
+import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
 import { fixAll } from './fix-all.js';
 import { scanWorkspace, type Scanned } from './scan/scan.js';
@@ -26,6 +27,7 @@ export function registerCommands(
 ): Disposable[] {
   const handlers: Record<string, (...values: never[]) => unknown> = {
     scanWorkspace: () => scanWorkspace(server, scanned),
+    ...deprecatedCommands(context, scanned),
     fixAll,
     openExample,
     restartServer: () => server.restart(),

@@ -1,8 +1,9 @@
 /** What Lockproof shows in the editor and in the Problems panel: one collection, however a finding was found. */
-import { languages, Uri, type Diagnostic, type Disposable } from 'vscode';
+import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
 import { LOCKPROOF } from '../protocol/names.js';
 import { ruleOf, withoutDuplicates } from './duplicates.js';
 import { linkRulePage } from './rule-pages.js';
+import { readSetting } from './settings.js';
 
 export class Findings implements Disposable {
   readonly #shown = languages.createDiagnosticCollection(LOCKPROOF);
@@ -18,6 +19,11 @@ export class Findings implements Disposable {
   // Our own events end here: what is shown already is not set again.
   readonly #listener = languages.onDidChangeDiagnostics(({ uris }) => {
     uris.forEach(this.#show);
+  });
+
+  readonly #settingsListener = workspace.onDidChangeConfiguration((change) => {
+    if (change.affectsConfiguration(`${LOCKPROOF}.hideDuplicates`))
+      [...this.open.uris(), ...this.scanned.uris()].forEach(this.#show);
   });
 
   /** @param extension its folder, which holds the pages that findings link to */
@@ -40,6 +46,7 @@ export class Findings implements Disposable {
 
   dispose(): void {
     this.#listener.dispose();
+    this.#settingsListener.dispose();
     this.#shown.dispose();
   }
 
@@ -51,7 +58,9 @@ export class Findings implements Disposable {
     const found = this.#of(uri);
     const shown = this.#shown.get(uri) ?? [];
     if (found.length === 0 && shown.length === 0) return;
-    const next = withoutDuplicates(found, languages.getDiagnostics(uri));
+    const next = readSetting('hideDuplicates', uri)
+      ? withoutDuplicates(found, languages.getDiagnostics(uri))
+      : found;
     if (next.length === shown.length && next.every((finding, index) => finding === shown[index])) return;
     this.#shown.set(uri, next);
   }

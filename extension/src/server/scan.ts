@@ -7,10 +7,10 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { LANGUAGES } from '../protocol/languages.js';
 import type { ScannedFile, ScanPart, ScanResult } from '../protocol/messages.js';
 import { rangeOf, toDiagnostic } from './answers/diagnostics.js';
-import { pathOf } from './folders.js';
+import { pathOf, placeOf } from './folders.js';
 import type { LinterThread } from './linter/thread.js';
 import type { LockFiles } from './lock-files.js';
-import { decide, LARGEST_KB, type Workspace } from './workspace.js';
+import { decide, type Workspace } from './workspace.js';
 
 /** Files that are read at the same time. */
 const AT_ONCE = 16;
@@ -104,7 +104,8 @@ async function lintFile(
   const languageId = LANGUAGES[extname(path ?? '').slice(1)];
   if (!path || !languageId) return nothing;
   try {
-    if ((await stat(path)).size > LARGEST_KB * 1024) return nothing;
+    const { maxFileSizeKb } = await workspace.settingsOf(placeOf(uri, languageId, workspace.folders).folder);
+    if ((await stat(path)).size > maxFileSizeKb * 1024) return nothing;
     const text = await readFile(path, 'utf8');
     const decision = await decide(workspace, { uri, languageId, text });
     if (decision.kind !== 'lint') return nothing;

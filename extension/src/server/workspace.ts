@@ -26,9 +26,6 @@ export type Decision =
   | { readonly kind: 'clean' }
   | { readonly kind: 'skip'; readonly reason: string };
 
-/** Nobody writes larger files by hand. */
-export const LARGEST_KB = 512;
-
 /** Most texts end here, within microseconds. */
 export async function decide(workspace: Workspace, { uri, languageId, text }: Text): Promise<Decision> {
   const { folders, language } = workspace;
@@ -39,13 +36,14 @@ export async function decide(workspace: Workspace, { uri, languageId, text }: Te
   const settings = await workspace.settingsOf(place.folder);
   if (!settings.enable || OTHER_LANGUAGES.some((name) => name === dialect && !settings[name]))
     return { kind: 'skip', reason: texts.switchedOff };
-  if (text.length > LARGEST_KB * 1024) return { kind: 'skip', reason: texts.tooLarge(LARGEST_KB) };
+  if (text.length > settings.maxFileSizeKb * 1024)
+    return { kind: 'skip', reason: texts.tooLarge(settings.maxFileSizeKb) };
   if (!textMatters(text, namesOf(settings))) return { kind: 'clean' };
   const eslint = settings.useEslintConfig ? await workspace.eslintLevelsOf(place) : null;
   if (eslint && Object.keys(eslint.rules).length === 0)
     return { kind: 'skip', reason: texts.ignoredByEslint };
-  const { config, rules, clients, wrappers, ignoreKeys, tests } = settings;
-  const ruleSettings = { config, rules, clients, wrappers, ignoreKeys, tests, language, eslint };
+  const { config, rules, clients, wrappers, ignoreKeys, fixes, tests } = settings;
+  const ruleSettings = { config, rules, clients, wrappers, ignoreKeys, fixes, tests, language, eslint };
   const { filename, root } = place;
   return { kind: 'lint', input: { text, dialect, filename, root, rules: ruleSettings } };
 }

@@ -25,8 +25,12 @@ export const keeperOf =
     locks.set(uri, own);
   };
 
+export function clearScanResults({ findings, locks }: Scanned): void {
+  findings.scanned.clear();
+  locks.clear();
+}
+
 export async function scanWorkspace(server: Server, scanned: Scanned): Promise<void> {
-  const { findings, locks, view } = scanned;
   const title = l10n.t('Looking for wrong locks');
   const options = { location: ProgressLocation.Notification, title, cancellable: true };
   const result = await window.withProgress(options, async (progress, token) => {
@@ -38,8 +42,7 @@ export async function scanWorkspace(server: Server, scanned: Scanned): Promise<v
       );
       return undefined;
     }
-    findings.scanned.clear();
-    locks.clear();
+    clearScanResults(scanned);
     let before = 0;
     return lintFiles(server, files, {
       token,
@@ -52,7 +55,7 @@ export async function scanWorkspace(server: Server, scanned: Scanned): Promise<v
     });
   });
   if (!result) return;
-  await view.open();
+  await scanned.view.open();
   await tell(result);
 }
 

@@ -21,8 +21,8 @@ export function configFor(settings: RuleSettings, withRepairs: boolean): RuleCon
     levels.set(rule, level);
     rules[rule] = ['error', ...options];
   }
-  const { language, clients, wrappers, ignoreKeys, tests, eslint } = settings;
-  const own = { clients, wrappers, ignoreKeys, tests };
+  const { language, clients, wrappers, ignoreKeys, fixes, tests, eslint } = settings;
+  const own = { clients, wrappers, ignoreKeys, fixes, tests };
   return {
     config: {
       plugins: { lockproof },

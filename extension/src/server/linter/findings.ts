@@ -24,7 +24,7 @@ export interface LintText {
 /** What decides which rules speak, and how loud. */
 export interface RuleSettings extends Pick<
   Settings,
-  'config' | 'rules' | 'clients' | 'wrappers' | 'ignoreKeys' | 'tests'
+  'config' | 'rules' | 'clients' | 'wrappers' | 'ignoreKeys' | 'fixes' | 'tests'
 > {
   readonly language: Language;
   /** What the workspace's own ESLint says of our rules; null where it says nothing. Its levels then replace all others. */
