@@ -1,0 +1,28 @@
+/**
+ * Fails when the build lacks a name that released.txt lists. `--record` adds the names of a release to that list and never removes one.
+ *
+ * Usage: npm run surface -- [--record] [BUILT_CHECKOUT]
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { listSurface } from './list.js';
+
+const RELEASED = join(import.meta.dirname, 'released.txt');
+
+const { values, positionals } = parseArgs({
+  options: { record: { type: 'boolean' } },
+  allowPositionals: true,
+});
+const surface = await listSurface(resolve(positionals[0] ?? join(import.meta.dirname, '../..')));
+const released = readFileSync(RELEASED, 'utf8').split('\n').filter(Boolean);
+const lost = released.filter((name) => !surface.has(name));
+
+if (values.record) {
+  writeFileSync(RELEASED, `${[...new Set([...released, ...surface])].sort().join('\n')}\n`);
+} else if (lost.length > 0) {
+  console.error(`Released names are missing. Keep each as a deprecated alias:\n${lost.join('\n')}`);
+  process.exitCode = 1;
+} else {
+  console.log(`All ${released.length} released names are present.`);
+}
