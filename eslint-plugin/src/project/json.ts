@@ -36,7 +36,7 @@ export function jsonAt(path: string): JsonFile | null {
 function parse(path: string): JsonFile | null {
   const text = readText(path);
   if (text === null || text.length > LONGEST) return null;
-  const json = parsed(text) ?? parsed(withoutComments(text));
+  const json = parsed(text.replace(/^\uFEFF/, '')) ?? parsed(withoutComments(text));
   return typeof json === 'object' && json !== null ? { path, json: json as JsonFile['json'] } : null;
 }
 
