@@ -1,7 +1,9 @@
-/** Changes several files as one: all of them, or none. */
+/** Replaces the contents of several files: all of them or none. */
 import { isUtf8 } from 'node:buffer';
 import {
   accessSync,
+  chmodSync,
+  chownSync,
   constants,
   readFileSync,
   realpathSync,
@@ -40,41 +42,63 @@ export function encode(before: Buffer, text: string): Buffer | null {
   return Buffer.from([...parts, ...bytes.slice(at)].join(''), 'latin1');
 }
 
-/**
- * Writes all new texts beside their files first, and then puts them into their places.
- *
- * @throws an error of the file system; or `Changed` for a file that is not what it was: then all files are as they were
- */
-export function replaceFiles(files: readonly Replacement[]): void {
-  const staged = files.map((file) => {
-    const path = realpathSync(file.path);
-    return { ...file, path, beside: `${path}.${process.pid}.lockproof` };
-  });
-  const replaced: Replacement[] = [];
-  try {
-    for (const { path, before, after, beside } of staged) {
-      accessSync(path, constants.W_OK);
-      if (!readFileSync(path).equals(before)) throw new Changed(path);
-      writeFileSync(beside, after, { mode: statSync(path).mode });
-    }
-    for (const file of staged) {
-      renameSync(file.beside, file.path);
-      replaced.push(file);
-    }
-  } catch (error) {
-    for (const { path, before } of replaced) writeFileSync(path, before);
-    throw error;
-  } finally {
-    for (const { beside } of staged) rmSync(beside, { force: true });
-  }
-}
-
-/** Somebody else wrote the file meanwhile. */
-export class Changed extends Error {
+/** Another program wrote the file after it was read. */
+export class FileChangedError extends Error {
   readonly path: string;
 
   constructor(path: string) {
     super(path);
     this.path = path;
+  }
+}
+
+/**
+ * Stages every new file beside its original, then renames them. It is synchronous, so no signal handler can end it halfway.
+ *
+ * @throws FileChangedError or a file system error; all files then have their old contents
+ */
+export function replaceFiles(replacements: readonly Replacement[]): void {
+  const files = replacements.map((file) => ({ ...file, path: realpathSync(file.path) }));
+  const touched: Replacement[] = [];
+  for (const { path, before } of files) {
+    accessSync(path, constants.W_OK);
+    if (!readFileSync(path).equals(before)) throw new FileChangedError(path);
+  }
+  try {
+    const staged = new Set(files.filter(stage));
+    for (const file of files) {
+      touched.push(file);
+      if (staged.has(file)) renameSync(stagingPath(file), file.path);
+      else writeFileSync(file.path, file.after);
+    }
+  } catch (error) {
+    removeStaged(files);
+    for (const { path, before } of touched) writeFileSync(path, before);
+    throw error;
+  }
+  removeStaged(files);
+}
+
+const stagingPath = ({ path }: Replacement): string => `${path}.${process.pid}.lockproof`;
+
+function removeStaged(files: readonly Replacement[]): void {
+  for (const file of files) rmSync(stagingPath(file), { force: true });
+}
+
+/** @returns false if the file must be written in place: it has hard links, its owner cannot be copied, or its folder is read-only */
+function stage(file: Replacement): boolean {
+  const { mode, uid, gid, nlink } = statSync(file.path);
+  if (nlink > 1) return false;
+  const copy = stagingPath(file);
+  try {
+    writeFileSync(copy, file.after, { mode, flag: 'wx' });
+    chownSync(copy, uid, gid);
+    // The umask and chown both clear mode bits.
+    chmodSync(copy, mode);
+    return true;
+  } catch (error) {
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (code === 'EACCES' || syscall === 'chown' || syscall === 'chmod') return false;
+    throw error;
   }
 }

@@ -4,7 +4,6 @@ import { defineCommand, EXIT, Problem, type Exit } from '../command.js';
 import { repositoryOf, writeInto } from '../project.js';
 import type { Texts } from '../texts/index.js';
 import { readBaseline, withBaseline } from './baseline.js';
-import { borrow, shouldBorrow } from './borrow.js';
 import { toGitlab } from './gitlab.js';
 import { chosenLanguages } from './languages.js';
 import { lint, lintAgain, type Linted } from './lint.js';
@@ -36,7 +35,6 @@ export const command = defineCommand(
     if (values.format !== undefined && !forAgent) throw new Problem(texts.check.noFormat(values.format));
     const { baseline } = values;
     const known = baseline === undefined ? null : readBaseline(baseline, texts);
-    if (shouldBorrow()) return borrow();
     const tools = await loadTools(texts);
     const languages = chosenLanguages(tools, values.languages, texts);
     const isDry = values['fix-dry-run'] ?? false;

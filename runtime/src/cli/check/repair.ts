@@ -5,7 +5,7 @@ import type { Linter } from 'eslint';
 import { Problem, type Call } from '../command.js';
 import { manifestFor, withRuntime } from '../manifest.js';
 import { version } from '../project.js';
-import { Changed, encode, replaceFiles, type Replacement } from '../replace-files.js';
+import { FileChangedError, encode, replaceFiles, type Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
 import { repairApart, type Change } from './apart.js';
 import { configFor, knowing, type Scope } from './config.js';
@@ -82,7 +82,7 @@ export function applyRepairs(repairs: Repairs, { check }: Texts): Repairs {
     replaceFiles(repairs.files);
     return { ...repairs, isWritten: true };
   } catch (error) {
-    throw error instanceof Changed ? new Problem(check.changedMeanwhile(error.path)) : error;
+    throw error instanceof FileChangedError ? new Problem(check.changedMeanwhile(error.path)) : error;
   }
 }
 

@@ -1,10 +1,9 @@
 /** Runs after tsc: minifies the library and bundles the CLI, so that the package has no dependencies. */
-/// <reference types="node" />
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 
-const root = import.meta.dirname;
+const root = join(import.meta.dirname, '../runtime');
 
 const SHARED = {
   absWorkingDir: root,
