@@ -58,11 +58,10 @@ const redis = new Redis();
 export async function lock(key: string): Promise<boolean> {
   // One command, so that no crash comes in between.
   const reply = await redis.set(key, 'locked', 'PX', 8000, 'NX');
-  return reply === 'OK';
-}
-
-export async function unlock(key: string): Promise<void> {
+  if (!reply) return false;
+  await ship(key);
   await redis.del(key);
+  return true;
 }
 `;
     const text = await repaired(code, 'no-blind-release');
@@ -111,10 +110,10 @@ export class Locks {
   async lock(key: string): Promise<boolean> {
     const time = new Date().valueOf().toString(); // any value
     const reply = await this.redis.set(key, time, 'PX', 8000, 'NX');
-    return reply === 'OK';
-  }
-  async unlock(key: string): Promise<void> {
+    if (!reply) return false;
+    await ship(key);
     await this.redis.del(key);
+    return true;
   }
 }
 `;

@@ -69,8 +69,8 @@ export async function bill(work: () => Promise<void>): Promise<void> {
 }
 `;
 
-test('a token waits in this process, by --fix only where no other one can be asked to release the lock', async () => {
-  expect(await repairsOf(helpers('async function unlock(): Promise<void>'))).toEqual(['fix', 'fix']);
+test('helpers without a token parameter get no fix', async () => {
+  expect(await repairsOf(helpers('async function unlock(): Promise<void>'))).toEqual(['none', 'none']);
   const shared = helpers('export async function unlock(): Promise<void>');
-  expect(await repairsOf(shared)).toEqual(['suggestion', 'suggestion']);
+  expect(await repairsOf(shared)).toEqual(['none', 'none']);
 });

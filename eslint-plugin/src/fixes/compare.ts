@@ -28,7 +28,10 @@ export function compare(
   const needed = [...optionalObject(sourceCode, call), ...needs];
   const guard = needed.map((name) => `${name} && `).join('');
   const fn = parentOf(reply);
-  if (fn?.type === 'ArrowFunctionExpression' && isPassedOn(sourceCode, reply)) {
+  if (
+    fn?.type === 'ArrowFunctionExpression' &&
+    (isPassedOn(sourceCode, reply) || fn.parent.type === 'ConditionalExpression')
+  ) {
     const [at] = fn.range;
     const edit = replaceNode(reply, inPlaceOf(reply, guard + count(act, `(await ${text})`)));
     return fn.async ? [edit] : [{ range: [at, at], text: 'async ' }, edit];

@@ -22,6 +22,8 @@ export function setWithExpiry(sourceCode: SourceCode, acquire: Act, expiry: Act)
   const ttl = sent?.command?.args[0];
   const statement = sent && parentOf(wrapped(replyNode(sent.call)));
   if (another || !ttl || !isPure(ttl) || statement?.type !== 'ExpressionStatement') return null;
+  const declared = ttl.type === 'Identifier' ? variableOf(sourceCode, ttl)?.defs[0]?.name : null;
+  if (declared && functionOf(declared) && declared.range[0] > acquire.call.range[0]) return null;
   const unit = calleeName(expiry.call)?.toLowerCase() === 'pexpire' ? 'PX' : 'EX';
   const set = inOneCommand(sourceCode, acquire, { unit, text: sourceCode.getText(ttl) });
   if (!set) return null;

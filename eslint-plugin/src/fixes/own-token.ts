@@ -7,8 +7,7 @@ import { compare, isOfHouse, isSeen, obstacleAt } from './compare.js';
 import { byRuntime, byScript, waysFor, type Comparing, type Place, type Way } from './comparing.js';
 import { comparisonWith } from './comparison.js';
 import { hearingAt } from './hearing.js';
-import { keepToken } from './kept-token.js';
-import { haveOneCaller } from './one-caller.js';
+import { findObstacle } from './preconditions.js';
 import { commonStatement, linesBefore, statementAround } from './place.js';
 import { isString, removeUnreadConstants } from './pure.js';
 import { dropsComment, replaceNode, type Edit, type Repair } from './repair.js';
@@ -37,6 +36,11 @@ export function* giveOwnToken(found: OwnToken): Generator<Repair | Reason | null
   const { sourceCode, lock } = context;
   if (lock.acquire && lock.elsewhere !== null) {
     yield 'callersToken';
+    return;
+  }
+  const obstacle = findObstacle(context);
+  if (obstacle) {
+    yield obstacle;
     return;
   }
   const value = context.value ?? lock.acquire?.command?.value;
@@ -85,7 +89,7 @@ function* withToken(context: OwnToken, by: Way): Generator<Repair | Reason | nul
     yield parts;
     return;
   }
-  const { acts, blind, comparing, takings } = parts;
+  const { blind, comparing, takings } = parts;
   const isPlain = by === byScript;
   const isTold = !parts.isRight && !lock.token.weak;
   // Another file may want to know whose lock it is.
@@ -98,12 +102,6 @@ function* withToken(context: OwnToken, by: Way): Generator<Repair | Reason | nul
     const edits = edited(inOneFunction(parts, isOutside));
     if (edits) yield { ...more, edits, safe: isSafe, title: 'ownToken' };
   }
-  const edits = edited(keepToken(parts));
-  const isOfOneProcess = haveOneCaller(
-    sourceCode,
-    [...takings.map(({ act }) => act), ...acts].map(({ call }) => call),
-  );
-  if (edits) yield { ...more, edits, safe: isSafe && isOfOneProcess, title: 'keptToken' };
 }
 
 /** Where a release looks at one field of a record, a further field tells it nothing. */

@@ -69,6 +69,8 @@ export function repairScriptRelease(context: ReleaseContext): Repair[] {
   ) {
     return [];
   }
+  // A script that does more than GET and DEL has to stay.
+  if (command.script?.text.match(/\.p?call\b/g)?.length !== 2) return [];
   const script = scriptNodeOf(command);
   if (script && isExplained(context.sourceCode, script)) return [];
   return swapIn(context, {

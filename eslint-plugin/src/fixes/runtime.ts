@@ -4,9 +4,9 @@ import { clientOf, type Client } from '../syntax/clients.js';
 import type { Library } from '../syntax/libraries.js';
 import { canResolve } from '../project/index.js';
 import type { Node, SourceCode } from '../types.js';
+import { isRuntimeInProduction, RUNTIME } from './manifest.js';
 import { ensureImport, type ImportEdit } from './import.js';
 
-const RUNTIME = 'lockproof';
 const SUPPORTED: ReadonlySet<Library> = new Set<Library>([
   'ioredis',
   'node-redis',
@@ -37,7 +37,7 @@ const found = new WeakMap<SourceCode, boolean>();
 export function runtimeFound(sourceCode: SourceCode, filename: string): boolean {
   let answer = found.get(sourceCode);
   if (answer === undefined) {
-    answer = canResolve(filename, RUNTIME);
+    answer = canResolve(filename, RUNTIME) && isRuntimeInProduction(filename);
     found.set(sourceCode, answer);
   }
   return answer;

@@ -58,6 +58,7 @@ export function makerOf(sourceCode: SourceCode, value: Node): Node | null {
   if (declarator?.type !== 'VariableDeclarator' || declarator.id.type !== 'Identifier') return null;
   const isReckonedWith = variable?.references.some(({ identifier }) => {
     const up = parentOf(identifier);
+    if (up?.type === 'Property' && /(?:At|time|date)$/i.test(identifier.name)) return true;
     return up?.type === 'BinaryExpression' && !/^[!=]==?$/.test(up.operator);
   });
   return isReckonedWith || functionOf(declarator) !== functionOf(value) ? null : declarator.init;

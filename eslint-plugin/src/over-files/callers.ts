@@ -42,8 +42,9 @@ export function passLeases(
 /** The call that took what is given back: around it, of the same thing, and the first that is not given back yet. */
 function takingFor(ts: Ts, release: ts.CallExpression, takings: readonly Taking[]): Taking | undefined {
   const around = takings.filter(({ call }) => sees(ts, release, call));
-  const [what] = release.arguments;
-  const same = around.filter(({ call }) => call.arguments[0]?.getText() === what?.getText());
+  const same = around.filter(({ call }) =>
+    release.arguments.every((given, index) => call.arguments[index]?.getText() === given.getText()),
+  );
   return same.find((taking) => taking.releases.length === 0) ?? same[0];
 }
 

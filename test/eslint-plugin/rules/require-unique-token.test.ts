@@ -177,13 +177,13 @@ export async function unlock(orderId: string) { await redis.del(\`lock:order:\${
       name: 'upper-case options of node-redis',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { NX: true, PX: 8000 }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3, 2)],
+      errors: [reported('fixedValue', 3)],
     },
     {
       name: 'condition and expiration of node-redis 5',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { condition: 'NX', expiration: { type: 'PX', value: 8000 } }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3, 2)],
+      errors: [reported('fixedValue', 3)],
     },
     {
       name: 'lower-case options of Upstash',
@@ -210,7 +210,7 @@ module.exports = { lockRoom, unlockRoom };`,
       name: 'a raw command',
       code: ioredis(`export async function acquireLock(name: string) { return redis.call('SET', \`lock:\${name}\`, 'x', 'NX', 'PX', 8000); }
 export async function releaseLock(name: string) { await redis.call('DEL', \`lock:\${name}\`); }`),
-      errors: [reported('fixedValue', 3, 2)],
+      errors: [reported('fixedValue', 3)],
     },
     {
       name: 'the id of the thing that is locked',
@@ -220,12 +220,12 @@ export async function releaseLock(name: string) { await redis.call('DEL', \`lock
     {
       name: 'one uuid for all locks of a service',
       code: service('private readonly id = randomUUID();', 'this.id'),
-      errors: [reported('sharedToken', 7, 1)],
+      errors: [reported('sharedToken', 7)],
     },
     {
       name: 'one uuid for all locks of a module',
       code: `import { randomUUID } from 'node:crypto';\nconst OWNER = randomUUID();\n${service('', 'OWNER')}`,
-      errors: [reported('sharedToken', 9, 1)],
+      errors: [reported('sharedToken', 9)],
     },
     {
       name: 'a helper of another file',
@@ -287,7 +287,7 @@ export async function pay(order: string, charge: () => Promise<void>) {
       errors: [
         {
           message:
-            "Every request stores the same value `1` in `'lock:' + order`: if request A outlives the TTL and B takes the lock, A's release on line 4 deletes B's lock. Repair it by hand, because lockproof can't rewrite one of its commands: https://github.com/lockproof/lockproof/blob/main/eslint-plugin/docs/rules/require-unique-token.md#by-hand",
+            "Every request stores the same value `1` in `'lock:' + order`: if request A outlives the TTL and B takes the lock, A's release on line 4 deletes B's lock. Repair it by hand, because lockproof can't rewrite one of its commands. See `npx lockproof explain require-unique-token`.",
         },
       ],
     },

@@ -1,0 +1,55 @@
+/** What emitters hand to the planner: unverified edits, or the reason why there are none. */
+import type { Range } from '../../types.js';
+import type { Edit } from '../result.js';
+import type { Change, Reason, Title } from '../texts.js';
+
+export interface Span {
+  readonly path: string;
+  readonly range: Range;
+}
+
+export interface DraftEdit extends Edit {
+  /** Defaults to the file of the finding. */
+  readonly path?: string;
+}
+
+export interface Caveat {
+  readonly change: Change;
+  readonly at?: Span;
+}
+
+export interface Draft {
+  readonly title: Title;
+  /** Insertions at one offset keep their order. */
+  readonly edits: readonly DraftEdit[];
+  /** Any caveat makes the fix unsafe. */
+  readonly caveats?: readonly Caveat[];
+  /** Test files whose mock of the client needs `eval`. */
+  readonly mocks?: readonly string[];
+  /** Files in which the edits import the runtime. */
+  readonly importsRuntime?: readonly string[];
+}
+
+/** Why a draft cannot be written. Emitters throw it from any depth; `attempt` turns it into a value. */
+export class Obstacle extends Error {
+  readonly reason: Reason;
+  readonly at: Span | null;
+
+  constructor(reason: Reason, at: Span | null = null) {
+    super(reason);
+    this.reason = reason;
+    this.at = at;
+  }
+}
+
+/** Null stands for a strategy that does not apply. */
+export type Candidate = Draft | Obstacle | null;
+
+export function attempt<Result>(write: () => Result): Result | Obstacle {
+  try {
+    return write();
+  } catch (error) {
+    if (error instanceof Obstacle) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,43 @@
+/** The result of planning a fix. It is plain data, so it can be sent between threads. */
+import type { Text } from '../text.js';
+import type { Range } from '../types.js';
+import type { Reason, Title } from './texts.js';
+
+export interface Edit {
+  readonly range: Range;
+  readonly text: string;
+}
+
+export interface FileChange {
+  readonly path: string;
+  /** The text that the edits apply to, without its byte order mark. */
+  readonly before: string;
+  readonly after: string;
+  /** Sorted and disjoint. */
+  readonly edits: readonly Edit[];
+}
+
+export interface Rewrite {
+  /** `safe` removes the defect and keeps all other behaviour; `unsafe` needs a review of `changes`. */
+  readonly kind: 'safe' | 'unsafe';
+  readonly id: Title;
+  readonly title: Text;
+  /** Apply all of them or none. */
+  readonly files: readonly FileChange[];
+  /** What behaves differently afterwards. Empty for a safe fix. */
+  readonly changes: readonly Text[];
+  /** Follow-up work, such as a mock that needs another method. */
+  readonly notes: readonly Text[];
+  /** Files that import `lockproof` afterwards although their package does not depend on it yet. */
+  readonly needsRuntime: readonly string[];
+}
+
+export interface Declined {
+  readonly kind: 'declined';
+  readonly reason: Reason;
+  /** Reads after "because", and names the blocking line. */
+  readonly message: Text;
+  readonly blockedAt: { readonly path: string; readonly line: number } | null;
+}
+
+export type Fix = Rewrite | Declined;

@@ -1,0 +1,125 @@
+/** Titles of fixes, reasons for declining one, and what an unsafe one changes. */
+import type { Texts } from '../text.js';
+
+/** What an editor's menu offers, for all rules: each fits on one line, and its finding names the lock. */
+export const SUGGESTIONS = {
+  useLease: { en: 'Repair this lock with lockproof', zh: '用 lockproof 修复这把锁' },
+  ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
+  keptToken: {
+    en: 'Keep the token in this process: no other one can release the lock',
+    zh: '把令牌留在本进程：其他进程不能释放这把锁',
+  },
+  threadToken: { en: 'Let only the thread that took the lock release it', zh: '只让加锁的线程释放这把锁' },
+  whenHeld: { en: 'Release the lock only where it was taken', zh: '只在拿到锁时释放' },
+  clientLock: { en: 'Use the lock that the Redis client brings', zh: '改用 Redis 客户端自带的锁' },
+  cacheLock: { en: 'Use the lock of django-redis', zh: '改用 django-redis 的锁' },
+  releaseByToken: { en: 'Delete the lock only while it is yours', zh: '只在锁仍属于自己时删除' },
+  renewByToken: { en: 'Extend the lock only while it is yours', zh: '只在锁仍属于自己时续期' },
+  keepLostLock: { en: 'Leave the key to its next holder', zh: '把键留给下一个持有者' },
+  throwWhenBusy: { en: 'Throw when somebody else holds the lock', zh: '锁被别人持有时抛出错误' },
+  addNx: {
+    en: 'Add NX, so that only one request gets the lock',
+    zh: '加上 NX，这样只有一个请求能拿到锁',
+  },
+  setWithExpiry: { en: 'Set the key and its TTL in one command', zh: '用一条命令同时设置键和 TTL' },
+  setWithLimit: {
+    en: 'Let the lock end after 10 minutes at the latest',
+    zh: '让这把锁最迟在 10 分钟后结束',
+  },
+  hashToken: { en: 'Log a hash of the token, which unlocks nothing', zh: '只记录令牌的哈希，它解不开锁' },
+  otherSpelling: { en: 'Spell the options as this library reads them', zh: '按这个库的写法传选项' },
+  presentMethod: { en: 'Call the method by its present name', zh: '改用这个方法现在的名称' },
+  keepNewLock: { en: 'Keep the lock that the extension brings', zh: '保留续期返回的锁对象' },
+  keysInArray: { en: 'Pass the keys as an array', zh: '用数组传入这些键' },
+  rightUnit: { en: 'Write the TTL in the right unit', zh: '用正确的单位写 TTL' },
+  acquireFirst: { en: 'Take the lock before the try block', zh: '在 try 之前加锁' },
+  releaseInFinally: { en: 'Release the lock in a finally block', zh: '在 finally 里释放锁' },
+  openContext: {
+    en: 'Release the lock on a context that is still open',
+    zh: '用仍然有效的 context 释放锁',
+  },
+  awaitWork: { en: 'Wait for the work before the release', zh: '等工作结束再释放锁' },
+  stopWhenLost: { en: 'Throw when the lease is lost', zh: '租约丢失时抛出错误' },
+  warnWhenLost: {
+    en: 'Log it when the lock was lost before its release',
+    zh: '锁在释放前已丢失时写一条日志',
+  },
+  reportLoss: {
+    en: 'Report a lock that was lost before its release',
+    zh: '锁在释放前已丢失时报告出来',
+  },
+  stopRenewal: { en: 'Stop the timer before the release', zh: '释放之前先停掉定时器' },
+  inPlainCode: { en: '{{title}}, without a package', zh: '{{title}}（不加依赖）' },
+  installRuntime: {
+    en: '{{title}} (first: npm install lockproof)',
+    zh: '{{title}}（先运行 npm install lockproof）',
+  },
+} satisfies Texts<string>;
+
+export type Title = keyof typeof SUGGESTIONS;
+
+/** Each is read after "because". */
+export const REASONS = {
+  anyKey: { en: 'its release also deletes keys that are no locks', zh: '释放它的代码也会删除不是锁的键' },
+  answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
+  callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  inPipeline: { en: 'one of its commands waits in a pipeline', zh: '有一条命令在 pipeline 里排队' },
+  largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
+  newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
+  onTimer: { en: 'nobody catches an error that a timer throws', zh: '定时器里抛出的错误没有代码处理' },
+  otherClient: { en: 'lockproof has no adapter for this client', zh: 'lockproof 不支持这个客户端' },
+  otherCommand: {
+    en: "lockproof can't rewrite one of its commands",
+    zh: 'lockproof 不会改写其中的一条命令',
+  },
+  ownerRead: { en: 'other code reads who holds the lock', zh: '其他代码会读取持有者' },
+  sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
+  severalKeys: { en: 'one of its commands is about several keys', zh: '有一条命令涉及多个键' },
+  takenUnknown: {
+    en: 'the release has to know whether the lock was taken',
+    zh: '释放时要先知道有没有拿到锁',
+  },
+  unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
+  unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
+  valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
+  whenBusy: { en: 'only you know what to do while the lock is busy', zh: '锁被占用时该怎么做，只有你知道' },
+  wholeLock: {
+    en: 'all code that takes or releases this lock has to change together',
+    zh: '加锁和释放锁的代码要一起改',
+  },
+  yourData: { en: 'the right condition depends on your data', zh: '合适的条件取决于你的数据' },
+} satisfies Texts<string>;
+
+export type Reason = keyof typeof REASONS;
+
+export const CHANGES = {
+  addsTtl: {
+    en: 'The lock now expires, even if the work is still running',
+    zh: '锁现在会过期，即使工作还没有结束',
+  },
+  behaviour: {
+    en: 'Results, side effects or error handling may differ',
+    zh: '返回值、副作用或错误处理可能改变',
+  },
+  newSignature: {
+    en: 'Callers outside this project must pass the token',
+    zh: '项目之外的调用方需要传入令牌',
+  },
+  newValue: {
+    en: 'The key no longer stores the value that identified its holder',
+    zh: '键中不再保存原来标识持有者的值',
+  },
+  stopsWhenBusy: { en: 'The work no longer runs while the lock is busy', zh: '锁被占用时不再执行工作' },
+  stopsWhenLost: { en: 'The work now fails when the lease is lost', zh: '租约丢失时工作会失败' },
+  unknownClient: {
+    en: 'The client could not be identified and must support EVAL',
+    zh: '无法识别客户端，它必须支持 EVAL',
+  },
+  unknownUse: {
+    en: 'Code that could not be analysed also uses the key',
+    zh: '还有无法分析的代码在使用这个键',
+  },
+  unverified: { en: 'The fixed code could not be verified', zh: '无法验证修复后的代码' },
+} satisfies Texts<string>;
+
+export type Change = keyof typeof CHANGES;
