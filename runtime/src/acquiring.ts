@@ -39,7 +39,7 @@ export function lockedBy(
     redis,
     key: locks.join(', '),
     locks,
-    queues: queues.includes(null) ? [] : (queues as string[]),
+    queues: queues.includes(null) || (redis.isOpaque && !fence) ? [] : (queues as string[]),
     hashes: hashes as string[],
   };
 }

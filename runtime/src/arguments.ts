@@ -5,6 +5,12 @@ export const SHORTEST_TTL_MS = 100;
 /** The longest TTL: 2^53 - 1 would overflow Redis' clock; a hundred years are enough. */
 const LONGEST_TTL_MS = 100 * 365 * 24 * 3_600_000;
 
+/** A Redis key. Numbers and UTF-8 buffers are converted to strings, as clients do. */
+export type LockKey = string | number | bigint | Uint8Array;
+
+/** One key, or several that are acquired together. */
+export type LockKeys = LockKey | readonly LockKey[];
+
 export interface AcquireOptions {
   /** How long you hold the lock if it is not renewed: an integer number of milliseconds, at least 100. */
   ttlMs?: number;
@@ -26,6 +32,9 @@ export interface AcquireOptions {
   /** The longest time to hold the lock, including renewals, in milliseconds; no limit by default. */
   maxHoldMs?: number;
 }
+
+/** The options as a call accepts them: `ttlMs` may be a string of digits. */
+export type OptionsInput<Options = AcquireOptions> = Omit<Options, 'ttlMs'> & { ttlMs?: number | string };
 
 export interface CheckedOptions {
   ttlMs: number;
@@ -67,23 +76,45 @@ export function checkKeys(key: unknown): readonly string[] {
     : wrongType(`key ${JSON.stringify(twice)} stands twice in the list: give each once`);
 }
 
+/** Converts a command argument to the string that Redis would receive. Returns null for other types and for binary data. */
+function toRedisString(value: unknown): string | null {
+  if (typeof value === 'string') return value;
+  if (typeof value === 'bigint' || Number.isFinite(value)) return String(value);
+  if (!ArrayBuffer.isView(value)) return null;
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(value as Uint8Array);
+  } catch {
+    return null;
+  }
+}
+
+const A_STRING = 'a string, a number or a UTF-8 buffer';
+
 export function checkKey(key: unknown): string {
-  if (typeof key !== 'string') return fail(TypeError, `key must be a string, got ${show(key)}`);
-  if (key === '')
-    return fail(TypeError, 'key must not be empty: give the lock a name, such as "order:lock:10086"');
-  return key;
+  const text = toRedisString(key) ?? wrongType(`key must be ${A_STRING}, got ${show(key)}`);
+  return text || wrongType('key must not be empty: give the lock a name, such as "order:lock:10086"');
 }
 
 export function checkToken(token: unknown): string {
-  if (typeof token !== 'string') return fail(TypeError, `token must be a string, got ${typeof token}`);
-  return token === ''
-    ? fail(TypeError, 'token must not be empty: pass the one that the acquire stored')
-    : token;
+  const text = toRedisString(token) ?? wrongType(`token must be ${A_STRING}, got ${typeof token}`);
+  return text || wrongType('token must not be empty: pass the one that the acquire stored');
+}
+
+/** Clients accept integers as strings, and TTLs often come from `process.env`. */
+const parseInteger = (value: unknown): unknown =>
+  typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value;
+
+/** Accepts every integer, as PEXPIRE does. */
+export function checkExactTtl(value: unknown): number {
+  const ttlMs = parseInteger(value);
+  if (typeof ttlMs === 'number' && Number.isSafeInteger(ttlMs)) return ttlMs;
+  return wrongType(`ttlMs must be an integer number of milliseconds, got ${show(value)}`);
 }
 
 const A_TTL = `an integer number of milliseconds from ${SHORTEST_TTL_MS} on`;
 
-export function checkTtl(ttlMs: unknown): number {
+export function checkTtl(value: unknown): number {
+  const ttlMs = parseInteger(value);
   if (ttlMs === undefined) {
     return fail(TypeError, `ttlMs is missing: give ${A_TTL}, to createLocks or to this call`);
   }
@@ -122,7 +153,7 @@ function checkSignal(signal: unknown): AbortSignal | null {
 
 /** Merges the options of a call over those of its locks and checks them. */
 export function checkOptions(
-  defaults: AcquireOptions,
+  defaults: OptionsInput,
   given: unknown,
   renewByDefault: boolean,
 ): CheckedOptions {

@@ -1,9 +1,11 @@
 /** One command each: the replies of the scripts as answers. */
 import type { QuorumAdapter, RedisAdapter } from './clients/adapter.js';
 import { bounded } from './bounded.js';
+import { LockUnavailableError } from './errors.js';
+import { warnReleaseFailed } from './warnings.js';
 import { askMost } from './quorum.js';
 import { allKeysOf, argsOf, numberedKeysOf, runBeside } from './on-locks.js';
-import { ACQUIRE, CHANNEL, INSPECT, LEAVE, RELEASE, REMEMBER_FENCE, RENEW, run } from './scripts.js';
+import { ACQUIRE, CHANNEL, INSPECT, LEAVE, RELEASE, REMEMBER_FENCE, RENEW, run, SET_TTL } from './scripts.js';
 import { isOpenHandOver } from './waiting/open-hand-over.js';
 import { othersFirst } from './waiting/others-first.js';
 
@@ -97,6 +99,12 @@ function renewOnMost(
   return renewed;
 }
 
+export async function sendSetTtl(held: Held, ttlMs: number): Promise<true | 'expired' | 'taken'> {
+  const command = run(held.redis, SET_TTL, held.locks, argsOf(held, String(ttlMs)));
+  const reply = Number(await bounded(held.redis.clock, command, ANSWER_MS));
+  return reply > 0 || (reply === 0 ? 'taken' : 'expired');
+}
+
 /** Renews a lock that was taken elsewhere, and numbers it anew: the fence, or null when it is not held. */
 export async function sendResume(held: Held, ttlMs: number, withinMs: number): Promise<number | null> {
   const { redis } = held;
@@ -116,14 +124,22 @@ const OTHERS_FIRST = 2;
  * @param holdMs how long the lock was held: the longer, the more often others come first
  */
 export const sendRelease = (held: Held, withinMs: number, holdMs = 0): Promise<ReleaseOutcome> =>
-  askRelease(held, withinMs, holdMs).catch(() => ({ released: false, reason: 'unconfirmed' }));
+  askRelease(held, withinMs, holdMs).catch((error: unknown) => {
+    warnReleaseFailed(held.redis, new LockUnavailableError(held.key, 'release', error));
+    return { released: false, reason: 'unconfirmed' };
+  });
 
 /** The same, but it rejects when nobody answers. */
 export function askRelease(held: Held, withinMs: number, holdMs = 0): Promise<ReleaseOutcome> {
   const { redis } = held;
   const connection = redis.connection();
   const isOpen = isOpenHandOver(holdMs);
-  const release = runBeside(held, allKeysOf(held), RELEASE, argsOf(held, isOpen ? 'open' : ''));
+  const release = runBeside(
+    held,
+    allKeysOf(held),
+    { ...RELEASE, sha: null },
+    argsOf(held, isOpen ? 'open' : ''),
+  );
   return bounded(redis.clock, release, withinMs).then(
     (reply) => {
       const answer = Number(reply);

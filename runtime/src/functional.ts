@@ -1,14 +1,36 @@
 /** The functional forms: the client first, for code that is repaired call by call. */
-import { checkKey, checkToken, checkTtl, show, wrongType, type AcquireOptions } from './arguments.js';
+import {
+  type LockKey,
+  type LockKeys,
+  checkExactTtl,
+  checkKey,
+  checkToken,
+  checkTtl,
+  show,
+  wrongType,
+  type OptionsInput,
+} from './arguments.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { lockedBy } from './acquiring.js';
-import { ANSWER_MS, askRelease, lossOf, sendRenew, type Held, type ReleaseOutcome } from './commands.js';
+import {
+  ANSWER_MS,
+  askRelease,
+  lossOf,
+  sendRelease,
+  sendRenew,
+  sendSetTtl,
+  type Held,
+  type ReleaseOutcome,
+} from './commands.js';
 import { LockUnavailableError } from './errors.js';
 import type { Lost } from './events/publish.js';
 import { leaseWith, type LockLease } from './lease.js';
 import { Locks } from './locks.js';
 import { announce } from './losses.js';
 import type { Work } from './work.js';
+
+type StoredToken = LockKey | null | undefined | false;
+type Options = { throws?: boolean } | undefined;
 
 const functional = new WeakMap<object, Locks>();
 
@@ -26,8 +48,8 @@ function locksOf(client: RedisClient): Locks {
 /** {@link Locks.tryAcquire} with the client first. */
 export async function tryAcquireLease(
   client: RedisClient,
-  key: string | readonly string[],
-  options: AcquireOptions,
+  key: LockKeys,
+  options: OptionsInput,
 ): Promise<LockLease | null> {
   return locksOf(client).tryAcquire(key, options);
 }
@@ -35,8 +57,8 @@ export async function tryAcquireLease(
 /** {@link Locks.acquire} with the client first. */
 export async function acquireLease(
   client: RedisClient,
-  key: string | readonly string[],
-  options: AcquireOptions,
+  key: LockKeys,
+  options: OptionsInput,
 ): Promise<LockLease> {
   return locksOf(client).acquire(key, options);
 }
@@ -44,8 +66,8 @@ export async function acquireLease(
 /** {@link Locks.withLock} with the client first. */
 export async function withLock<T>(
   client: RedisClient,
-  key: string | readonly string[],
-  options: AcquireOptions,
+  key: LockKeys,
+  options: OptionsInput,
   work: Work<T>,
 ): Promise<T> {
   return locksOf(client).withLock(key, options, work);
@@ -57,7 +79,7 @@ export async function withLock<T>(
  * @param lease a lease of this runtime
  * @returns what happened to the lock
  */
-export function releaseLease(lease: LockLease): Promise<ReleaseOutcome>;
+export function releaseLease(lease: LockLease | null | undefined, options?: Options): Promise<ReleaseOutcome>;
 /**
  * Releases a lock whose token you have stored yourself.
  *
@@ -70,25 +92,37 @@ export function releaseLease(lease: LockLease): Promise<ReleaseOutcome>;
  */
 export function releaseLease(
   client: RedisClient,
-  key: string,
-  token: string,
+  key: LockKey,
+  token: StoredToken,
   options?: { throws?: boolean },
 ): Promise<ReleaseOutcome>;
 export async function releaseLease(
-  ...args: [LockLease] | [RedisClient, string, string, ({ throws?: boolean } | undefined)?]
+  ...args: [LockLease | null | undefined, Options?] | [RedisClient, LockKey, StoredToken, Options?]
 ): Promise<ReleaseOutcome> {
-  if (args.length === 1) {
-    const [lease] = args as [unknown];
-    if (isLease(lease)) return lease.release();
+  if (args.length === 1 || args.length === 2) {
+    const [lease, options] = args;
+    if (!lease) return { released: false, reason: 'absent' };
+    if (isLease(lease)) {
+      const outcome = await lease.release();
+      if (!options?.throws || outcome.released || outcome.reason !== 'unconfirmed') return outcome;
+      throw new LockUnavailableError(lease.key, 'release', 'Redis did not confirm it');
+    }
     return wrongType(
       `lease must be one that acquire answered, got ${show(lease)}; or call releaseLease(client, key, token)`,
     );
   }
-  const [client, key, token, { throws = false } = {}] = args;
-  const held = heldBy(client, key, token);
-  const asking = askRelease(held, ANSWER_MS);
+  const [client, given, token, { throws = false } = {}] = args as [
+    RedisClient,
+    LockKey,
+    StoredToken,
+    Options?,
+  ];
+  if (!token && token !== 0) return { released: false, reason: 'absent' };
+  const held = heldBy(client, given, token);
+  const { key } = held;
+  const asking = (throws ? askRelease : sendRelease)(held, ANSWER_MS);
   const answered = asking.catch((): ReleaseOutcome => ({ released: false, reason: 'unconfirmed' }));
-  void leaseWith(key, token)?.endWith(answered);
+  void leaseWith(key, held.token)?.endWith(answered);
   const outcome = await (throws ? orThrow(asking, key) : answered);
   const reason = lossOf(outcome);
   if (reason) announce(lost(key, reason, 'release'));
@@ -100,7 +134,7 @@ const orThrow = (asking: Promise<ReleaseOutcome>, key: string): Promise<ReleaseO
     throw new LockUnavailableError(key, 'release', error);
   });
 
-const heldBy = (client: RedisClient, key: string, token: string): Held => ({
+const heldBy = (client: RedisClient, key: LockKey, token: LockKey): Held => ({
   ...lockedBy(adapterOf(client), [checkKey(key)], { fence: false }),
   token: checkToken(token),
 });
@@ -127,14 +161,19 @@ const isLease = (value: unknown): value is LockLease =>
  */
 export async function renewLease(
   client: RedisClient,
-  key: string,
-  token: string,
-  ttlMs: number,
+  key: LockKey,
+  token: StoredToken,
+  ttlMs: number | string,
+  { exact = false }: { exact?: boolean } = {},
 ): Promise<boolean> {
+  if (!token && token !== 0) return false;
   const held = heldBy(client, key, token);
-  const answer = await sendRenew(held, checkTtl(ttlMs), ANSWER_MS).catch((error: unknown) => {
-    throw new LockUnavailableError(key, 'renew', error);
+  const renewal = exact
+    ? sendSetTtl(held, checkExactTtl(ttlMs))
+    : sendRenew(held, checkTtl(ttlMs), ANSWER_MS);
+  const answer = await renewal.catch((error: unknown) => {
+    throw new LockUnavailableError(held.key, 'renew', error);
   });
-  if (answer !== true) announce(lost(key, answer, 'renewal'));
+  if (answer !== true) announce(lost(held.key, answer, 'renewal'));
   return answer === true;
 }

@@ -143,8 +143,7 @@ export class LockLease {
    * @throws LockUnavailableError if Redis did not answer. You still hold the lock until its TTL ends
    */
   async renew(ttlMs: number = this.ttlMs): Promise<boolean> {
-    checkTtl(ttlMs);
-    return this.#renewNow(ttlMs, 0);
+    return this.#renewNow(checkTtl(ttlMs), 0);
   }
 
   /**

@@ -5,8 +5,9 @@ import {
   checkOptions,
   checkToken,
   checkWork,
-  type AcquireOptions,
+  type OptionsInput,
   type CheckedOptions,
+  type LockKeys,
 } from './arguments.js';
 import { lockedBy } from './acquiring.js';
 import { Bag } from './bag.js';
@@ -37,7 +38,7 @@ export interface LockHolder {
 
 export class Locks {
   readonly #redis: RedisAdapter;
-  readonly #defaults: AcquireOptions;
+  readonly #defaults: OptionsInput;
   readonly #leases = new Bag<LockLease>();
   /** How many works run. */
   #works = 0;
@@ -53,7 +54,7 @@ export class Locks {
   };
 
   /** @internal Use `createLocks`. */
-  constructor(redis: RedisAdapter, defaults: AcquireOptions) {
+  constructor(redis: RedisAdapter, defaults: OptionsInput) {
     this.#redis = redis;
     this.#defaults = defaults;
   }
@@ -65,7 +66,7 @@ export class Locks {
    * @returns the lease, or null if someone else holds the lock
    * @throws LockUnavailableError if Redis refused or did not answer
    */
-  async tryAcquire(key: string | readonly string[], options?: AcquireOptions): Promise<LockLease | null> {
+  async tryAcquire(key: LockKeys, options?: OptionsInput): Promise<LockLease | null> {
     const checked = checkOptions(this.#defaults, options, false);
     return this.#acquire(this.#lockedBy(key, checked), checked);
   }
@@ -75,7 +76,7 @@ export class Locks {
    *
    * @throws LockBusyError if someone else holds the lock
    */
-  async acquire(key: string | readonly string[], options?: AcquireOptions): Promise<LockLease> {
+  async acquire(key: LockKeys, options?: OptionsInput): Promise<LockLease> {
     const checked = checkOptions(this.#defaults, options, false);
     return this.#need(this.#lockedBy(key, checked), checked);
   }
@@ -87,12 +88,9 @@ export class Locks {
    * @throws the error of your work, if it throws; LockBusyError if someone else holds the lock; LeaseLostError if the lock was lost
    *   before the work ended, with the work's `result`
    */
-  withLock<T>(key: string | readonly string[], work: Work<T>): Promise<T>;
-  withLock<T>(key: string | readonly string[], options: AcquireOptions, work: Work<T>): Promise<T>;
-  async withLock<T>(
-    key: string | readonly string[],
-    ...rest: [Work<T>] | [AcquireOptions, Work<T>]
-  ): Promise<T> {
+  withLock<T>(key: LockKeys, work: Work<T>): Promise<T>;
+  withLock<T>(key: LockKeys, options: OptionsInput, work: Work<T>): Promise<T>;
+  async withLock<T>(key: LockKeys, ...rest: [Work<T>] | [OptionsInput, Work<T>]): Promise<T> {
     const [options, work] = rest.length === 1 ? [undefined, rest[0]] : rest;
     checkWork(work);
     const checked = checkOptions(this.#defaults, options, true);
@@ -115,11 +113,7 @@ export class Locks {
    * @returns the lease, or null if the lock has expired or someone else holds it
    * @throws LockUnavailableError if Redis refused or did not answer
    */
-  async resume(
-    key: string | readonly string[],
-    token: string,
-    options?: AcquireOptions,
-  ): Promise<LockLease | null> {
+  async resume(key: LockKeys, token: string, options?: OptionsInput): Promise<LockLease | null> {
     const { clock } = this.#redis;
     const checked = checkOptions(this.#defaults, options, false);
     const { ttlMs, renew, maxHoldMs } = checked;
@@ -176,7 +170,7 @@ export class Locks {
     subscriberOf(this.#redis).closeWhenIdle(0);
   }
 
-  #lockedBy(key: string | readonly string[], options: CheckedOptions): Locked {
+  #lockedBy(key: LockKeys, options: CheckedOptions): Locked {
     return lockedBy(this.#redis, checkKeys(key), options);
   }
 
@@ -286,7 +280,7 @@ export class Locks {
  * @param defaults options for all calls; a single call can override them
  * @throws TypeError for any other client; the message says what to pass
  */
-export function createLocks(client: RedisClient, defaults: AcquireOptions = {}): Locks {
+export function createLocks(client: RedisClient, defaults: OptionsInput = {}): Locks {
   const redis = adapterOf(client);
   // A TTL may also be given per call alone.
   checkOptions({ ttlMs: 1_000 }, defaults, false);

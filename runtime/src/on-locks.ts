@@ -56,6 +56,6 @@ export function runBeside(
 /** The fence is minted while the lock is held: who hears of it too late does not use it. */
 async function runApart(held: Held, script: Script, args: readonly string[]): Promise<unknown> {
   const answer = await run(held.redis, script, held.locks, args);
-  const isNumbered = held.hashes.length > 0 && script !== RELEASE && Number(answer) > 0;
+  const isNumbered = held.hashes.length > 0 && script.text !== RELEASE.text && Number(answer) > 0;
   return isNumbered ? run(held.redis, NUMBER, held.hashes, []) : answer;
 }

@@ -193,6 +193,12 @@ for i = 1, count do
 end
 return fence`);
 
+/** Sets the TTL, even a shorter one. Replies as RENEW does. */
+export const SET_TTL = script(`${LOOK}
+if answer ~= 1 then return answer end
+for i = 1, count do redis.call('pexpire', KEYS[i], ARGV[2]) end
+return 1`);
+
 /** A new fence for a lock that is held, where one script may not have both keys. KEYS: the hash. */
 export const NUMBER = script(`${mint('0')}
 return fence`);
@@ -239,7 +245,8 @@ export function run(
 ): Promise<unknown> {
   if (redis.isClosed()) return Promise.reject(new ClientClosed(redis.library));
   if ('nodes' in redis) return askMost(redis, (node) => run(node, script, keys, args));
-  if (script.sha === null) return redis.eval(script.text, keys, args).catch(throwWithoutCommand);
+  if (script.sha === null || !redis.evalSha)
+    return Promise.resolve(redis.eval(script.text, keys, args)).catch(throwWithoutCommand);
   return redis.evalSha(script.sha, keys, args).catch((error: unknown) => {
     if (!(error instanceof Error && NOT_LOADED.test(error.message))) return throwWithoutCommand(error);
     return redis.eval(script.text, keys, args).catch(throwWithoutCommand);

@@ -27,7 +27,7 @@ describe('wrong TTLs', () => {
     [1000.5, /ttlMs .*got 1000.5/],
     [Number.NaN, /ttlMs .*got NaN/],
     [Infinity, /ttlMs .*got Infinity/],
-    ['8000', /ttlMs .*got "8000"/],
+    ['8s', /ttlMs .*got "8s"/],
     [null, /ttlMs .*got null/],
   ])('%s', async (ttlMs, message) => {
     await expect(tryAcquireLease(redis, 'key', { ttlMs: anything(ttlMs) })).rejects.toThrow(message);
@@ -45,26 +45,29 @@ describe('wrong TTLs', () => {
 describe('wrong keys and tokens', () => {
   test.each<[unknown, RegExp]>([
     ['', /key must not be empty/],
-    [undefined, /key must be a string, got undefined/],
-    [7, /key must be a string, got 7/],
-    [[7], /key must be a string, got (?:7|an array)/],
+    [undefined, /key must be a string, .*got undefined/],
+    [Number.NaN, /key must be a string, .*got NaN/],
+    [Buffer.from([0xff]), /key must be .*a UTF-8 buffer/],
+    [[null], /key must be a string, .*got (?:null|an array)/],
   ])('key %s', async (key, message) => {
     await expect(tryAcquireLease(redis, anything(key), { ttlMs: 1_000 })).rejects.toThrow(message);
     await expect(releaseLease(redis, anything(key), 'token')).rejects.toThrow(message);
   });
 
   test('a token is never shown', async () => {
-    await expect(releaseLease(redis, 'key', anything(12345))).rejects.toThrow(
-      'token must be a string, got number',
+    await expect(releaseLease(redis, 'key', anything(['secret']))).rejects.toThrow(
+      /token must be a string, .*got object$/,
     );
-    await expect(releaseLease(redis, 'key', '')).rejects.toThrow('token must not be empty');
+    await expect(createLocks(redis).resume('key', '', { ttlMs: 1_000 })).rejects.toThrow(
+      'token must not be empty',
+    );
   });
 
   test('a lease of nobody', async () => {
     await expect(releaseLease(anything({ key: 'a' }))).rejects.toThrow(
       /lease must be one that acquire answered/,
     );
-    await expect(releaseLease(anything(null))).rejects.toThrow(/lease must be .*got null/);
+    await expect(releaseLease(anything(7))).rejects.toThrow(/lease must be .*got 7/);
   });
 });
 

@@ -32,12 +32,14 @@ interface Connection {
   subscribe?(channel: string, hear: (message: string) => void, lost: () => void): Subscription;
   /** Keys must then share a slot, and a channel can be heard on another server than the one that publishes. */
   readonly isCluster?: boolean | undefined;
+  /** The key prefix and the topology are unknown, so no waiting key can be placed in the lock's slot. */
+  readonly isOpaque?: boolean;
 }
 
 /** All that the runtime asks of a client: to run a script. Nothing is defined on the user's object. */
 export interface ClientAdapter extends Connection {
   eval(script: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
-  evalSha(sha: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
+  evalSha?(sha: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
 }
 
 export interface QuorumAdapter extends Connection {
@@ -47,7 +49,7 @@ export interface QuorumAdapter extends Connection {
 /** A client that is none of a library, such as the store in memory, holds its adapter under this name. */
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
-export type Scripting = Pick<ClientAdapter, 'eval' | 'evalSha'>;
+export type Scripting = Required<Pick<ClientAdapter, 'eval' | 'evalSha'>>;
 
 /** Runs scripts on a client that takes whole commands. */
 export function byCommand(send: (command: string, args: string[]) => Promise<unknown>): Scripting {

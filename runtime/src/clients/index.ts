@@ -3,6 +3,7 @@ import { show, wrongType } from '../arguments.js';
 import { quorumOf } from '../quorum.js';
 import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.js';
 import { bun, type BunClient } from './bun.js';
+import { evalOnly, type EvalOnlyClient } from './eval-only.js';
 import { glide, type GlideClient } from './glide.js';
 import { ioredis, type IoredisClient } from './ioredis.js';
 import { nodeRedis, type NodeRedisClient } from './node-redis.js';
@@ -12,7 +13,8 @@ import { upstash, type UpstashClient } from './upstash.js';
 export type RedisClient = SingleClient | readonly SingleClient[];
 
 /** A client of ioredis 5 or 6, iovalkey, node-redis 4, 5 or 6, valkey-glide 2, @upstash/redis 1, or Bun. */
-type SingleClient = IoredisClient | NodeRedisClient | GlideClient | UpstashClient | BunClient | OwnClient;
+type SingleClient =
+  IoredisClient | NodeRedisClient | GlideClient | UpstashClient | BunClient | EvalOnlyClient | OwnClient;
 
 /** A client that brings its adapter, such as the store in memory. */
 interface OwnClient {
@@ -67,8 +69,8 @@ function detect(client: object): ClientAdapter {
     return refuse('a client of redis 3 or older, whose commands answer to callbacks');
   }
   if (has('send', 'getBuffer', 'setnx')) return bun(client as BunClient);
-  if (has('get', 'set') && !has('eval'))
-    return refuse('an object without EVAL (a mock?)', `locks need Lua scripts: ${EXPECTED}`);
+  if (has('eval')) return evalOnly(client as EvalOnlyClient);
+  if (has('set')) return refuse('an object without EVAL (a mock?)', `locks need Lua scripts: ${EXPECTED}`);
   return refuse(show(client));
 }
 

@@ -1,0 +1,90 @@
+/** The functions that fixes call replace client commands, so they accept what the client accepted. */
+import { Redis, type RedisOptions } from 'ioredis';
+import { acquireLease, releaseLease, renewLease, tryAcquireLease } from 'lockproof';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { hear } from '../support/hear.js';
+import { ownRedis } from '../support/redis.js';
+import { collectWarnings } from '../support/warnings.js';
+
+const { server, redis } = await ownRedis();
+const ttlMs = 60_000;
+
+function connect(options: RedisOptions = {}): Redis {
+  const client = new Redis(server.url, options);
+  onTestFinished(() => {
+    client.disconnect();
+  });
+  return client;
+}
+
+test.each([0, 42, Buffer.from('订单')])('%s works as a key and as a token', async (value) => {
+  await redis.set(String(value), value, 'PX', 5_000);
+  expect(await tryAcquireLease(redis, value, { ttlMs: '5000' })).toBeNull();
+  expect(await renewLease(redis, value, value, '60000')).toBe(true);
+  expect(await redis.pttl(String(value))).toBeGreaterThan(5_000);
+  expect(await releaseLease(redis, value, value)).toEqual({ released: true });
+});
+
+test.each([null, undefined, '', false] as const)(
+  'the token %j sends nothing and is no loss',
+  async (token) => {
+    const losses = hear('lost');
+    const client = { eval: vi.fn() };
+    expect(await releaseLease(client, 'job', token, { throws: true })).toMatchObject({ released: false });
+    expect(await renewLease(client, 'job', token, ttlMs)).toBe(false);
+    expect(await releaseLease(null)).toMatchObject({ released: false });
+    expect(client.eval).not.toHaveBeenCalled();
+    expect(losses).toEqual([]);
+  },
+);
+
+test('only an exact renewal by the holder shortens the TTL', async () => {
+  hear('lost');
+  await redis.set('cooldown', 'mine', 'PX', ttlMs);
+  expect(await renewLease(redis, 'cooldown', 'mine', 9_000)).toBe(true);
+  expect(await renewLease(redis, 'cooldown', 'other', 9_000, { exact: true })).toBe(false);
+  expect(await redis.pttl('cooldown')).toBeGreaterThan(9_000);
+  expect(await renewLease(redis, 'cooldown', 'mine', 9_000, { exact: true })).toBe(true);
+  expect(await redis.pttl('cooldown')).toBeLessThanOrEqual(9_000);
+  expect(await renewLease(redis, 'cooldown', 'mine', 0, { exact: true })).toBe(true);
+  expect(await redis.exists('cooldown')).toBe(0);
+});
+
+test('a mock only needs eval', async () => {
+  const client = { eval: vi.fn(() => 1) };
+  const lease = await acquireLease(client, 'job', { ttlMs });
+  expect(await releaseLease(lease)).toEqual({ released: true });
+  await releaseLease(client, 'job', 'mine');
+  expect(client.eval).toHaveBeenLastCalledWith(expect.any(String), 1, 'job', 'mine');
+});
+
+test.each(['token', 'lease', 'method'] as const)(
+  'a release by %s is sent before a QUIT that follows it',
+  async (form) => {
+    const client = connect();
+    const lease = await acquireLease(client, 'quit', { ttlMs });
+    await redis.script('FLUSH');
+    const releasing = {
+      token: () => releaseLease(client, 'quit', lease.token),
+      lease: () => releaseLease(lease),
+      method: () => lease.release(),
+    }[form]();
+    await client.quit();
+    expect(await releasing).toEqual({ released: true });
+  },
+);
+
+test.each(['token', 'lease'])('a refused release by %s warns, or throws on request', async (form) => {
+  const warnings = collectWarnings();
+  await redis.acl('SETUSER', form, 'on', '>secret', '~*', '+@all');
+  const client = connect({ username: form, password: 'secret' });
+  const lease = await acquireLease(client, `refused:${form}`, { ttlMs });
+  await redis.acl('SETUSER', form, '-@scripting');
+  const release = (throws: boolean): Promise<unknown> =>
+    form === 'lease'
+      ? releaseLease(lease, { throws })
+      : releaseLease(client, lease.key, lease.token, { throws });
+  expect(await release(false)).toEqual({ released: false, reason: 'unconfirmed' });
+  expect(warnings).toEqual([expect.stringMatching(/could not release "refused:.*NOPERM/)]);
+  await expect(release(true)).rejects.toMatchObject({ code: 'LOCKPROOF_UNAVAILABLE' });
+});

@@ -1,0 +1,13 @@
+import { onTestFinished, vi } from 'vitest';
+
+/** Collects process warnings until the end of the test. */
+export function collectWarnings(): readonly string[] {
+  const warnings: string[] = [];
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation((warning) => {
+    warnings.push(String(warning));
+  });
+  onTestFinished(() => {
+    spy.mockRestore();
+  });
+  return warnings;
+}
