@@ -29,17 +29,18 @@ await build({
   ...options,
   entryPoints: {
     plugin: 'dist/index.js',
+    gate: 'dist/prefilter-entry.js',
     map: 'dist/map/index.js',
-    go: 'dist/languages/go/ready.js',
-    java: 'dist/languages/java/ready.js',
-    python: 'dist/languages/python/ready.js',
+    go: 'dist/frontends/go/ready.js',
+    java: 'dist/frontends/java/ready.js',
+    python: 'dist/frontends/python/ready.js',
     'over-files': 'dist/over-files/index.js',
     'over-files-worker': 'dist/over-files/worker.js',
   },
 });
 
 // What reads other languages, with tree-sitter.
-await build({ ...options, entryPoints: { languages: 'dist/languages/index.js' } });
+await build({ ...options, entryPoints: { languages: 'dist/frontends/index.js' } });
 
 // The grammars alone: their packages also bring native sources, and scripts that compile them.
 const { resolve } = createRequire(import.meta.url);

@@ -1,15 +1,22 @@
 /** Runs a program against a made-up Redis, with a second request at the worst moment, and says what goes wrong. */
-export type { Comparison, Defect, Finding, Lock, TimeToLive, Verdict } from './findings.js';
-export { judge } from './judge.js';
-export { fileWith, isTakenElsewhere } from './ways/elsewhere.js';
-export { tryRepair, type Trial } from './repairs.js';
-export { compares } from './moments/case.js';
-export { tokenOf, type Token } from './moments/same-value.js';
-export { signsOf, type Signs } from './signs.js';
+export type {
+  ReplyComparison,
+  Defect,
+  Finding,
+  LockOnPath,
+  TimeToLive,
+  AnalysisResult,
+} from './checkers/findings.js';
+export { analyze } from './analyze.js';
+export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
+export { verifyFix, type FixVerification } from './verify/index.js';
+export { comparesToken } from './explore/key-context.js';
+export { tokenOf, type Token } from './checkers/unique-token.js';
+export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { childrenOf } from './syntax.js';
-export { isGenericName } from './words.js';
-export { blameOf, keyPositionAt, placeOf, type Elsewhere, type Host } from './trace.js';
-export { isMadeWithKey, presentName } from './world/libraries/table.js';
-export type { Names } from './world/index.js';
-export type { Wrapper } from './world/wrappers.js';
-export type { Command, Hold } from './world/redis/server.js';
+export { isGenericName } from './knowledge/vocabulary.js';
+export { blameSite, keyPositionAt, localSite, type CrossFileFacts, type Host } from './explore/trace.js';
+export { isConstructedWithKey, replacementMethod } from './knowledge/libraries.js';
+export type { ProjectNames } from './models/index.js';
+export type { Wrapper } from './models/wrappers.js';
+export type { Command, KeyState } from './models/redis/server.js';

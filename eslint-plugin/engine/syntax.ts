@@ -20,7 +20,7 @@ const WRAPPERS: ReadonlySet<string> = new Set([
 ]);
 
 /** The expression itself, without casts and the like. */
-export function bare(node: Node): Node {
+export function unwrapExpression(node: Node): Node {
   let inner = node;
   while (WRAPPERS.has(inner.type)) inner = (inner as unknown as { expression: Node }).expression;
   return inner;
@@ -32,7 +32,7 @@ export const isFunction = (node: Node): node is FunctionNode =>
   node.type === 'ArrowFunctionExpression';
 
 /** The nodes around a node, from the inside out. */
-export function above(node: Node): Node[] {
+export function ancestorsOf(node: Node): Node[] {
   const around: Node[] = [];
   for (let at = node.parent; at; at = at.parent) around.push(at);
   return around;
@@ -92,35 +92,35 @@ export function childrenOf(node: Node): Node[] {
 }
 
 /** The names that a pattern binds. */
-export function namesIn(pattern: Node | null): string[] {
+export function boundNames(pattern: Node | null): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name];
     case 'ObjectPattern':
       return pattern.properties.flatMap((property) =>
-        namesIn(property.type === 'RestElement' ? property.argument : property.value),
+        boundNames(property.type === 'RestElement' ? property.argument : property.value),
       );
     case 'ArrayPattern':
-      return pattern.elements.flatMap(namesIn);
+      return pattern.elements.flatMap(boundNames);
     case 'AssignmentPattern':
-      return namesIn(pattern.left);
+      return boundNames(pattern.left);
     case 'RestElement':
-      return namesIn(pattern.argument);
+      return boundNames(pattern.argument);
     case 'TSParameterProperty':
-      return namesIn(pattern.parameter);
+      return boundNames(pattern.parameter);
     default:
       return [];
   }
 }
 
 /** Does a statement end by a `throw` of its own? */
-export const throws = (statement: Node): boolean =>
+export const endsWithThrow = (statement: Node): boolean =>
   statement.type === 'BlockStatement'
     ? statement.body.at(-1)?.type === 'ThrowStatement'
     : statement.type === 'ThrowStatement';
 
 /** Does the way through this statement end here: by return, throw, continue or break? */
-export function leaves(statement: Statement | null): boolean {
+export function exitsBlock(statement: Statement | null): boolean {
   if (!statement) return false;
   switch (statement.type) {
     case 'ReturnStatement':
@@ -129,11 +129,11 @@ export function leaves(statement: Statement | null): boolean {
     case 'BreakStatement':
       return true;
     case 'BlockStatement':
-      return leaves(statement.body.at(-1) ?? null);
+      return exitsBlock(statement.body.at(-1) ?? null);
     case 'IfStatement':
-      return leaves(statement.consequent) && leaves(statement.alternate);
+      return exitsBlock(statement.consequent) && exitsBlock(statement.alternate);
     case 'ExpressionStatement':
-      return throwsByName(bare(statement.expression));
+      return throwsByName(unwrapExpression(statement.expression));
     default:
       return false;
   }
@@ -149,7 +149,7 @@ function throwsByName(node: Node): boolean {
 }
 
 /** The code whose errors come to a `catch`, or to a function that handles those of a promise; null for any other node. */
-export function guardedBy(handler: Node): Node | null {
+export function protectedBlockOf(handler: Node): Node | null {
   if (handler.type === 'CatchClause') return handler.parent.block;
   const call = handler.parent;
   const isHandler = call?.type === 'CallExpression' && rejectionHandlerOf(call) === handler;
@@ -173,15 +173,17 @@ export function isWithin(root: Node, node: Node): boolean {
 
 /** The name of the function or method that is called. */
 export function calledName({ callee }: TSESTree.CallExpression): string {
-  const called = bare(callee);
+  const called = unwrapExpression(callee);
   // `lock.Acquire` of another Go package is one name.
   if (called.type === 'Identifier') return called.name.slice(called.name.lastIndexOf('.') + 1);
-  return called.type === 'MemberExpression' ? keyOf({ key: called.property, computed: called.computed }) : '';
+  return called.type === 'MemberExpression'
+    ? propertyName({ key: called.property, computed: called.computed })
+    : '';
 }
 
 /** The name of the object whose method is called. */
 export function receiverName({ callee }: TSESTree.CallExpression): string {
-  const object = callee.type === 'MemberExpression' ? bare(callee.object) : null;
+  const object = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : null;
   return object ? lastName(object) : '';
 }
 
@@ -189,10 +191,12 @@ export function receiverName({ callee }: TSESTree.CallExpression): string {
 export function lastName(node: Node): string {
   if (node.type === 'Identifier') return node.name;
   if (node.type === 'CallExpression') return calledName(node);
-  return node.type === 'MemberExpression' ? keyOf({ key: node.property, computed: node.computed }) : '';
+  return node.type === 'MemberExpression'
+    ? propertyName({ key: node.property, computed: node.computed })
+    : '';
 }
 
-export const keyOf = ({ key, computed }: { key: Node; computed: boolean }): string =>
+export const propertyName = ({ key, computed }: { key: Node; computed: boolean }): string =>
   key.type === 'Identifier' && !computed
     ? key.name
     : key.type === 'PrivateIdentifier'
@@ -202,17 +206,17 @@ export const keyOf = ({ key, computed }: { key: Node; computed: boolean }): stri
         : '';
 
 /** The name that a function gets from where it stands. */
-export function nameGiven(node: Node, child: Node): string | null {
+export function inferredName(node: Node, child: Node): string | null {
   switch (node.type) {
     case 'VariableDeclarator':
       return node.id.type === 'Identifier' ? node.id.name : null;
     case 'MethodDefinition':
     case 'PropertyDefinition':
     case 'Property':
-      return node.value === child ? keyOf(node) : null;
+      return node.value === child ? propertyName(node) : null;
     case 'AssignmentExpression':
       return node.left.type === 'MemberExpression'
-        ? keyOf({ key: node.left.property, computed: node.left.computed })
+        ? propertyName({ key: node.left.property, computed: node.left.computed })
         : node.left.type === 'Identifier'
           ? node.left.name
           : null;

@@ -4,7 +4,7 @@ import type { Finding as Defect } from 'lockproof-engine';
 import { byHand, type Reason } from './fixes/by-hand.js';
 import { offerOf, type Offer } from './fixes/offer.js';
 import { SUGGESTIONS, type Repair } from './fixes/repair.js';
-import type { Language } from './languages/traits.js';
+import type { Language } from './frontends/traits.js';
 import type { Lock, Locks } from './locks/index.js';
 import type { FileFacts } from './syntax/file.js';
 import { readSettings, type LockproofSettings } from './settings.js';

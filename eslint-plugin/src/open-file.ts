@@ -2,13 +2,13 @@
 import type { Rule } from 'eslint';
 import type { Host } from 'lockproof-engine';
 import { parseAll, reparse } from './fixes/reparse.js';
-import { testerOf, type Tester } from './fixes/trial.js';
+import { testerOf, type FixVerifier } from './fixes/trial.js';
 import { findLocks, type Locks } from './locks/index.js';
 import { takersOf } from './locks/takers.js';
-import { namesIn, textMatters } from './gate.js';
+import { namesIn, mayContainLock } from './prefilter.js';
 import { lazy } from './once.js';
 import { elsewhereFor, isTestFile, readSettings, type LockproofSettings } from './settings.js';
-import { JAVASCRIPT, type Language, type Traits } from './languages/traits.js';
+import { JAVASCRIPT, type Language, type Traits } from './frontends/traits.js';
 import { majorsFor } from './project/index.js';
 import { moduleReader } from './project/modules.js';
 import { parserOf } from './project/parser.js';
@@ -25,7 +25,7 @@ export interface OpenFile {
   facts: () => FileFacts;
   locks: () => Locks;
   /** Runs the file as a repair would leave it; null where the linter shows no parser, as oxlint does. */
-  tester: () => Tester | null;
+  tester: () => FixVerifier | null;
 }
 
 interface Decision {
@@ -46,7 +46,7 @@ export function openFile(context: Rule.RuleContext): OpenFile | null {
   const matters =
     // Other languages (JSON, CSS) come without scopes.
     (sourceCode.scopeManager as unknown) &&
-    textMatters(sourceCode.text, namesIn(settings)) &&
+    mayContainLock(sourceCode.text, namesIn(settings)) &&
     (settings.tests || !isTestFile(filename, context.cwd));
   const file = matters ? readerOf(sourceCode as unknown as SourceCode, settings, context) : null;
   last = { sourceCode, given, filename, file };
@@ -71,7 +71,7 @@ function hostOf(
     path: context.filename,
     resolve: reader ? moduleReader(reader.parser, reader.parse) : () => null,
     names: settings,
-    elsewhere: elsewhereFor(context.filename, settings),
+    crossFile: elsewhereFor(context.filename, settings),
     throws: traitsOf(context.sourceCode).throws,
     majors: traitsOf(context.sourceCode).language ? {} : majorsFor(context.filename),
   };
@@ -83,7 +83,7 @@ function judgeFile(facts: FileFacts, alone: Host, settings: LockproofSettings): 
   const isTold = alone.path in settings.elsewhere;
   const taken = settings.imports && !isTold ? takersOf(locks, facts.sourceCode, alone) : null;
   if (!taken?.size) return { locks, host: alone };
-  const host = { ...alone, elsewhere: { taken, released: new Map() } };
+  const host = { ...alone, crossFile: { taken, released: new Map() } };
   return { locks: findLocks(facts, host), host };
 }
 

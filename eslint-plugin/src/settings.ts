@@ -1,5 +1,5 @@
 /** `settings.lockproof`: what all rules need to know of a project. */
-import type { Elsewhere } from 'lockproof-engine';
+import type { CrossFileFacts } from 'lockproof-engine';
 import type { Text } from './text.js';
 import { readWrappers, type Wrapper } from './wrappers.js';
 
@@ -21,7 +21,7 @@ export interface LockproofSettings {
   /** Look at test files, too. */
   tests: boolean;
   /** By file, what others do with its locks: from an editor, or from `lockproof check`, which see the whole project. */
-  elsewhere: Readonly<Record<string, Record<keyof Elsewhere, Readonly<Record<string, string>>>>>;
+  elsewhere: Readonly<Record<string, Record<keyof CrossFileFacts, Readonly<Record<string, string>>>>>;
 }
 
 const strings = (value: unknown): string[] =>
@@ -46,7 +46,7 @@ function readOwn(given: Readonly<Record<string, unknown>>): LockproofSettings {
   };
 }
 
-export const elsewhereFor = (filename: string, { elsewhere }: LockproofSettings): Elsewhere => {
+export const elsewhereFor = (filename: string, { elsewhere }: LockproofSettings): CrossFileFacts => {
   const { taken, released } = elsewhere[filename] ?? { taken: {}, released: {} };
   return { taken: new Map(Object.entries(taken)), released: new Map(Object.entries(released)) };
 };

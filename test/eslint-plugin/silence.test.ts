@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { textMatters } from '../../eslint-plugin/dist/gate.js';
+import { mayContainLock } from '../../eslint-plugin/dist/prefilter.js';
 import { root } from './lint.js';
 import { plugin } from './plugin.js';
 
@@ -65,7 +65,7 @@ test.each(installed)('%s', (folder) => {
   for (const path of scripts(folder)) {
     const text = readFileSync(path, 'utf8');
     // The gate is what every rule asks first; a file that it closes on can have no report.
-    if (!textMatters(text)) continue;
+    if (!mayContainLock(text)) continue;
     for (const sourceType of ['module', 'commonjs'] as const) {
       const config: Linter.Config = {
         ...plugin.configs.strict,

@@ -2,7 +2,7 @@
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { describe, expect, test } from 'vitest';
-import { START } from '../engine/moments/judged.js';
+import { START } from '../engine/checkers/analyzed.js';
 import { plugin } from './plugin.js';
 
 const SURROUNDINGS: Readonly<Record<string, (lines: string) => string>> = {

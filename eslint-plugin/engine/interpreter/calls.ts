@@ -1,23 +1,23 @@
 /** Calling: functions of the program run, all others are the world's. */
-import { isWithin, keyOf, type FunctionNode, type Node } from '../syntax.js';
-import { callAside } from './aside.js';
+import { isWithin, propertyName, type FunctionNode, type Node } from '../syntax.js';
+import { callWithinBudget } from './call-budget.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { builtInMethod } from './built-in/index.js';
 import { gatherAll } from './built-in/promises.js';
-import { dependencyOf, instantiate, packageAskedFor } from './classes.js';
+import { dependencyOf, instantiate, packageOfType } from './classes.js';
 import { evaluate } from './expressions.js';
 import { hoistedIn } from './facts.js';
 import { raise, type Flow } from './flow.js';
 import { generatorObject } from './generators.js';
 import { propertyOf } from './members.js';
-import { bind, tells } from './patterns.js';
+import { bind, isInformativeDefault } from './patterns.js';
 import { finish, pending, reject, rejected, resolve, start, whenReady } from './promises.js';
-import type { OuterCall, Run } from './run.js';
+import type { ExternalCall, Run } from './run.js';
 import { Activation, Scope } from './scope.js';
 import { runBlock } from './statements.js';
 import {
-  contents,
+  fingerprint,
   isUndefined,
   listOf,
   NULL,
@@ -29,8 +29,8 @@ import {
 } from './values.js';
 
 /** A function that calls itself more often than this, for reasons that are guessed, brings something unknown. */
-const MOST_SELF_CALLS = 4;
-const DEEPEST = 60;
+const MAX_SELF_CALLS = 4;
+const MAX_CALL_DEPTH = 60;
 
 export interface CallOptions {
   /** Called by somebody whom we don't see: what is not handed in is unknown, not missing. */
@@ -52,7 +52,7 @@ export function callFunction(
   const args = bound ? [...bound.args, ...handed] : handed;
   // Overloads and abstract methods have no body.
   if (!(node.body as Node | null) || isTooDeep(caller, fn))
-    return unknown(caller.name(site), 'result', { from: args, name: nameOf(fn) });
+    return unknown(caller.idAt(site), 'result', { from: args, name: nameOf(fn) });
   // Whoever calls from outside may call it as a method.
   const given =
     bound?.self ?? (fromOutside && isUndefined(self) ? unknown('this', 'field', { name: 'this' }) : self);
@@ -61,19 +61,19 @@ export function callFunction(
   activation.args = args;
   const flow = bodyOf(fn, args, new Scope(fn.scope, activation), fromOutside);
   // Frameworks run generators as if `yield` were `await`; so does whoever calls one that we don't see.
-  if (node.generator && !fromOutside) return generatorObject(run, flow, activation.path, node.async);
-  if (node.async || node.generator) return start(run, flow, activation.path, activation);
+  if (node.generator && !fromOutside) return generatorObject(run, flow, activation.callPath, node.async);
+  if (node.async || node.generator) return start(run, flow, activation.callPath, activation);
   return (activation.result = finish(run, flow));
 }
 
 function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside: boolean): Flow {
   const { params, body } = fn.node;
-  const { path } = scope.activation;
+  const { callPath } = scope.activation;
   if (fn.node.type !== 'ArrowFunctionExpression' && hoistedIn(body).has('arguments'))
-    scope.declare('arguments', listOf(`arguments:${path}`, args));
+    scope.declare('arguments', listOf(`arguments:${callPath}`, args));
   for (const [index, param] of params.entries()) {
     let value =
-      param.type === 'RestElement' ? listOf(`rest:${path}`, args.slice(index), fromOutside) : args[index];
+      param.type === 'RestElement' ? listOf(`rest:${callPath}`, args.slice(index), fromOutside) : args[index];
     if (!value && fromOutside && !(yield* hasDefault(param, scope)))
       value = dependencyOf(param, scope) ?? parameter(param, index === 0 && params.length > 1, scope);
     value ??= UNDEFINED;
@@ -90,7 +90,9 @@ function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside
 /** Does the function say what a parameter usually is? `ttlMs = 0` and `options = {}` only say that it may be missing. */
 function* hasDefault(param: Node, scope: Scope): Flow<boolean> {
   const pattern = param.type === 'TSParameterProperty' ? param.parameter : param;
-  return pattern.type === 'AssignmentPattern' && tells(yield* evaluate(pattern.right, scope), scope);
+  return (
+    pattern.type === 'AssignmentPattern' && isInformativeDefault(yield* evaluate(pattern.right, scope), scope)
+  );
 }
 
 /** What a caller hands in whom we don't see. It is named as the parameter is: two functions that call it `orderId` mean the same. */
@@ -99,28 +101,28 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const node = declared.type === 'AssignmentPattern' ? declared.left : declared;
   const name = node.type === 'Identifier' ? node.name : '';
   // Node's callbacks get the error first, then the result; the usual call has none, a way to a missed call may.
-  if (isFirstOfMany && ERROR.test(name) && !scope.run.course.goal) return NULL;
+  if (isFirstOfMany && ERROR.test(name) && !scope.run.steering.goal) return NULL;
   const { run, activation } = scope;
   // Callbacks of settings, `(value) => value.trim()`, have nothing to do with each other.
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
   // A service gets its dependencies once, a request brings its own.
   const origin = run.loading ? 'field' : 'parameter';
-  return unknown(isOwn ? activation.name(node) : name || 'options', origin, {
+  return unknown(isOwn ? activation.idAt(node) : name || 'options', origin, {
     name,
-    module: packageAskedFor(pattern, scope),
+    module: packageOfType(pattern, scope),
   });
 }
 
 function isTooDeep(caller: Activation, fn: Function): boolean {
-  if (caller.depth > DEEPEST) return true;
+  if (caller.depth > MAX_CALL_DEPTH) return true;
   let same = 0;
-  let guesses = caller.run.choices.length;
+  let guesses = caller.run.branches.length;
   for (let at: Activation | null = caller; at; at = at.caller) {
-    if (at.fn !== fn.node || at.guesses === guesses) continue;
-    guesses = at.guesses;
+    if (at.fn !== fn.node || at.branchCount === guesses) continue;
+    guesses = at.branchCount;
     same++;
   }
-  return same >= MOST_SELF_CALLS;
+  return same >= MAX_SELF_CALLS;
 }
 
 const nameOf = ({ node }: Function): string =>
@@ -138,16 +140,24 @@ export function callValue(
   switch (callee.kind) {
     case 'function': {
       const pass = (): Value =>
-        callOuter({ scope, site, callee: outside(callee), self, name: nameOf(callee), args, isNew: false });
-      if (!scope.run.world.follows(callee)) return pass();
+        callExternal({
+          scope,
+          site,
+          callee: asExternal(callee),
+          self,
+          name: nameOf(callee),
+          args,
+          isNew: false,
+        });
+      if (!scope.run.externals.shouldEnter(callee)) return pass();
       const call = (): Value =>
         callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
-      return callAside(callee, args, { site, scope }, call, pass);
+      return callWithinBudget(callee, args, { site, scope }, call, pass);
     }
     case 'native':
       return callee.call(args, site, self ?? UNDEFINED, scope);
     default:
-      return callOuter({
+      return callExternal({
         scope,
         site,
         callee,
@@ -160,7 +170,7 @@ export function callValue(
 }
 
 /** A function that isn't worth running, as if its file were not there. */
-const outside = (fn: Function): Value =>
+const asExternal = (fn: Function): Value =>
   unknown(fn.id, 'import', { name: nameOf(fn), path: [fn.scope.activation.module.path, nameOf(fn)] });
 
 /** Calls a method by its name. */
@@ -172,7 +182,7 @@ export function callMethod(
   scope: Scope,
 ): Value {
   const { run } = scope;
-  const known = run.known(self);
+  const known = run.refine(self);
   const builtIn = builtInMethod(known, name);
   // Texts, lists and the like have no other methods; all else may have its own.
   const own = builtIn && isBuiltIn(known) ? undefined : propertyOf(self, name, scope);
@@ -180,7 +190,7 @@ export function callMethod(
   if (own && isCallable(own)) return callValue(own, self, args, site, scope);
   const made = builtIn?.(known, args, { site, scope });
   if (made) return made;
-  return callOuter({ scope, site, callee: own ?? UNDEFINED, self, name, args, isNew: false });
+  return callExternal({ scope, site, callee: own ?? UNDEFINED, self, name, args, isNew: false });
 }
 
 /** `this.put = promisify(client.set)`: it is still the method of the client, under whatever name it is kept. */
@@ -204,7 +214,7 @@ export function construct(callee: Value, args: readonly Value[], site: Node, sco
   if (callee.kind === 'native') return callee.call(args, site, UNDEFINED, scope);
   if (callee.kind === 'function') {
     const made = plainObject(
-      `new:${scope.activation.name(site)}`,
+      `new:${scope.activation.idAt(site)}`,
       [],
       propertyOf(callee, 'prototype', scope),
     );
@@ -212,30 +222,30 @@ export function construct(callee: Value, args: readonly Value[], site: Node, sco
     return result.kind === 'object' ? result : made;
   }
   const name = callee.kind === 'unknown' ? callee.name : '';
-  return callOuter({ scope, site, callee, self: null, name, args, isNew: true });
+  return callExternal({ scope, site, callee, self: null, name, args, isNew: true });
 }
 
 /**
  * Somebody else's function. Where the world doesn't know it, it may call the functions that it is given, once, and then
  * usually answers what they did: `retry(() => …)`, `withTimeout(…)`, `pool.use(…)`.
  */
-function callOuter(call: OuterCall): Value {
+function callExternal(call: ExternalCall): Value {
   const { scope, site, args, callee, isNew } = call;
   const { run } = scope;
   if (callee.kind === 'constant' && (!call.self || !isBuiltIn(call.self) || lacks(call.self, call.name)))
     raise(typeError(`${call.name || 'it'} is not a function`, scope));
-  const known = callGlobal(call) ?? run.world.call(call);
+  const known = callGlobal(call) ?? run.externals.call(call);
   if (known) return known;
   const wrapped = wrappedCallback(call);
   if (wrapped) return wrapped;
   const name = callee.kind === 'unknown' && callee.path.length > 0 ? callee.path.join('.') : call.name;
   // Work that was handed in is the same work wherever it is called.
   const work = callee.kind === 'unknown' && callee.origin === 'parameter' ? callee.id : site.range[0];
-  run.observe({
+  run.record({
     kind: 'call',
     site,
     name: isNew ? `new ${name}` : name,
-    id: `${work}(${args.map((arg) => contents(arg)).join()})`,
+    id: `${work}(${args.map((arg) => fingerprint(arg)).join()})`,
     scope,
     values: args,
     self: call.self,
@@ -254,10 +264,10 @@ function callOuter(call: OuterCall): Value {
   );
   if (fails)
     return rejected(
-      scope.activation.name(site),
+      scope.activation.idAt(site),
       unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }),
     );
-  const result = unknown(scope.activation.name(site), 'result', {
+  const result = unknown(scope.activation.idAt(site), 'result', {
     name: call.name,
     path: isNew && callee.kind === 'unknown' ? [...callee.path, 'new'] : [],
     module: callee.kind === 'unknown' ? callee.module : null,
@@ -272,7 +282,7 @@ function callOuter(call: OuterCall): Value {
 }
 
 /** `client.del(key, traced((error, reply) => …))`: what wraps a callback hands it on. */
-function wrappedCallback({ site, args }: OuterCall): Value | undefined {
+function wrappedCallback({ site, args }: ExternalCall): Value | undefined {
   const last = args.at(-1);
   const isLast = site.parent?.type === 'CallExpression' && site.parent.arguments.at(-1) === site;
   return isLast && last?.kind === 'function' && getsError(last.node) ? last : undefined;
@@ -280,10 +290,10 @@ function wrappedCallback({ site, args }: OuterCall): Value | undefined {
 
 const isChained = ({ parent }: Node): boolean =>
   parent?.type === 'MemberExpression' &&
-  /^(?:then|catch|finally)$/.test(keyOf({ key: parent.property, computed: parent.computed }));
+  /^(?:then|catch|finally)$/.test(propertyName({ key: parent.property, computed: parent.computed }));
 
 /** `withTimeout(promise)`, `promiseAll([first, second])` */
-function promiseIn({ args, site, scope }: OuterCall): Value | undefined {
+function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {
   for (const arg of args) {
     if (arg.kind === 'promise') return arg;
     if (arg.kind === 'list' && arg.items.length > 0 && arg.items.every(({ kind }) => kind === 'promise'))
@@ -293,9 +303,9 @@ function promiseIn({ args, site, scope }: OuterCall): Value | undefined {
 }
 
 /** The same answer, or something unknown where it has none. */
-function orElse({ scope, site }: OuterCall, answer: Value, result: Value): Value {
+function orElse({ scope, site }: ExternalCall, answer: Value, result: Value): Value {
   const { run } = scope;
-  const promise = pending(scope.activation.name(site));
+  const promise = pending(scope.activation.idAt(site));
   whenReady(run, answer, (state, value) => {
     if (state === 'rejected') reject(run, promise, value);
     else resolve(run, promise, isUndefined(value) ? result : value);
@@ -317,22 +327,22 @@ export function functionsIn(args: readonly Value[], fails = false): Function[] {
     .filter((arg) => mayHoldFunctions(arg))
     .flatMap((arg) => {
       if (arg.kind === 'function') return fails || !isErrorHandler(arg.node) ? [arg] : [];
-      if (arg.kind !== 'object' || arg.model) return [];
+      if (arg.kind !== 'object' || arg.proto) return [];
       return [...arg.properties].flatMap(([name, value]) =>
-        value.kind === 'function' && (fails || !HEARS_ERRORS.test(name)) ? [value] : [],
+        value.kind === 'function' && (fails || !ERROR_HANDLER_NAME.test(name)) ? [value] : [],
       );
     });
 }
 
 /** `series([take, work, release])`, `serve({ routes: { pay } })`: functions further inside run if one of them is being watched. */
-function deeperIn(arg: Value, site: Node, { world }: Run): Function[] {
-  const parts = arg.kind === 'object' && !arg.model ? [...arg.properties.values()] : [arg];
+function deeperIn(arg: Value, site: Node, { externals }: Run): Function[] {
+  const parts = arg.kind === 'object' && !arg.proto ? [...arg.properties.values()] : [arg];
   const inside = parts.flatMap((part) =>
     part.kind === 'list' ? functionsIn(part.items) : part.kind === 'object' ? functionsIn([part]) : [],
   );
   // What is only handed on, such as a service among options, was written elsewhere.
   const written = inside.filter(({ node }) => isWithin(site, node));
-  return written.some((fn) => world.concerns(fn)) ? written : [];
+  return written.some((fn) => externals.reachesLock(fn)) ? written : [];
 }
 
 /** `(error, request, response, next) => …`, as Express asks for it: a usual request does without. */
@@ -342,4 +352,4 @@ const getsError = ({ params: [first] }: FunctionNode): boolean =>
   first?.type === 'Identifier' && ERROR.test(first.name);
 
 const ERROR = /^_?err(?:or)?$/i;
-const HEARS_ERRORS = /^(?:on)?_?(?:catch|error|fail(?:ure|ed)?|reject(?:ed)?)$/i;
+const ERROR_HANDLER_NAME = /^(?:on)?_?(?:catch|error|fail(?:ure|ed)?|reject(?:ed)?)$/i;

@@ -2,17 +2,17 @@
 import type { ClassNode, Node, TSESTree } from '../syntax.js';
 import { callFunction, construct } from './calls.js';
 import { evaluate } from './expressions.js';
-import { changes, implementersIn, propertiesIn, writtenIn } from './facts.js';
+import { mayHaveChanged, implementersIn, propertiesIn, writtenIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { nameOfKey } from './keys.js';
 import { propertyOf, SERVICE } from './members.js';
 import type { Module } from './module.js';
-import { read } from './patterns.js';
+import { readVariable } from './patterns.js';
 import { finish } from './promises.js';
 import { Activation, Scope } from './scope.js';
 import { functionValue, runBlock } from './statements.js';
 import {
-  missing,
+  isNullish,
   NULL,
   plainObject,
   UNDEFINED,
@@ -31,7 +31,7 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
   const parent = node.superClass ? yield* evaluate(node.superClass, outer) : null;
   const above = parent && parent !== NULL ? propertyOf(parent, 'prototype', outer) : null;
   const scope = new Scope(outer, outer.activation);
-  const id = `class:${outer.activation.name(node)}`;
+  const id = `class:${outer.activation.idAt(node)}`;
   const made: Class = {
     kind: 'class',
     id,
@@ -51,7 +51,7 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
     const name = yield* nameOf(member, inside);
     const fn = functionOf(member, member.static ? inside : scope);
     const holder = member.static ? made.statics : made.prototype.properties;
-    if (fn) define(holder, name, fn, member.kind);
+    if (fn) defineMember(holder, name, fn, member.kind);
   }
   // `static readonly settings = Settings.load()` may call a method that stands below it.
   for (const member of node.body.body) {
@@ -64,7 +64,7 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
 }
 
 /** Puts a method, a getter or a setter among properties. */
-export function define(
+export function defineMember(
   holder: Map<string, Value>,
   name: string,
   fn: Function,
@@ -102,7 +102,7 @@ const scopeFor = ({ scope, node }: Class, self: Value, caller: Activation): Scop
     new Activation(caller.run, scope.activation.module, self, null, caller, node, caller.background),
   );
 
-interface Making {
+interface Construction {
   readonly made: Instance;
   readonly site: Node;
   readonly caller: Activation;
@@ -117,13 +117,13 @@ export function instantiate(
   caller: Activation,
   service?: string,
 ): Instance {
-  const made = plainObject(service ?? `new:${caller.name(site)}`, [], owner.prototype);
+  const made = plainObject(service ?? `new:${caller.idAt(site)}`, [], owner.prototype);
   // Frameworks, decorators and other requests may set what this code doesn't.
   made.open = service !== undefined || caller.run.loading || isDecorated(owner.node);
   caller.run.whileStarting(caller.run.loading, () => {
     initialise(owner, args, { made, site, caller, fromOutside: service !== undefined });
   });
-  if (caller.run.loading) age(made, owner.scope.activation.module);
+  if (caller.run.loading) widenFields(made, owner.scope.activation.module);
   return made;
 }
 
@@ -140,7 +140,7 @@ export const constructorOf = ({ body }: ClassNode): TSESTree.MethodDefinition | 
   );
 
 /** Runs the fields and the constructor of a class, and of those above it, on an object. */
-function initialise(owner: Class, args: readonly Value[], making: Making): void {
+function initialise(owner: Class, args: readonly Value[], making: Construction): void {
   const { made, site, caller, fromOutside } = making;
   const { parent } = owner;
   const constructor = constructorOf(owner.node);
@@ -163,7 +163,7 @@ function initialise(owner: Class, args: readonly Value[], making: Making): void 
   callFunction(fn, made, args, site, caller, { fromOutside });
 }
 
-function setFields(owner: Class, { made, caller }: Making): void {
+function setFields(owner: Class, { made, caller }: Construction): void {
   const scope = scopeFor(owner, made, caller);
   for (const member of owner.node.body.body) {
     if (member.type !== 'PropertyDefinition' || member.static || member.declare) continue;
@@ -188,7 +188,7 @@ function* setField(
   const isWritten = writtenIn(scope.activation.module.program).has(`.${name.replace(/^#/, '')}`);
   // `class Api { redis: RedisApi }` gets it from another file; a class has got its own, `static client = null`, before this request.
   const isFilled = member.static
-    ? !member.value || (isWritten && missing(first) === true)
+    ? !member.value || (isWritten && isNullish(first) === true)
     : !member.value && !isWritten;
   const value = isFilled ? unknown(`${made.id}.${name}`, 'field', { name, from: [made] }) : first;
   fields.set(name, value);
@@ -196,19 +196,19 @@ function* setField(
 }
 
 /** What is there for all requests was made long ago: its fields may have changed by now, and so may its maps and sets. */
-export function age(made: Instance, module: Module): void {
-  ageAll(made.properties, made.id, module, '.', [made]);
-  for (const value of made.properties.values()) if (value.kind === 'function') ageNames(value);
+export function widenFields(made: Instance, module: Module): void {
+  widenAll(made.properties, made.id, module, '.', [made]);
+  for (const value of made.properties.values()) if (value.kind === 'function') widenClosure(value);
 }
 
 /** The same for the names around a function that somebody got long ago: `const { acquire, release } = createLock()`. */
-export function ageNames({ scope }: Function): void {
+export function widenClosure({ scope }: Function): void {
   const { module } = scope.activation;
   for (let at: Scope | null = scope; at && at !== module.scope; at = at.parent)
-    ageAll(at.names, `${module.tag}${at.activation.path}`, module);
+    widenAll(at.names, `${module.tag}${at.activation.callPath}`, module);
 }
 
-function ageAll(
+function widenAll(
   values: Map<string, Value>,
   id: string,
   module: Module,
@@ -218,16 +218,16 @@ function ageAll(
   for (const [name, value] of values) {
     if (value.kind === 'collection') value.open = true;
     const written = dot + name.replace(/^#/, '');
-    if (value.kind === 'constant' && changes(module.program, written, value.value))
+    if (value.kind === 'constant' && mayHaveChanged(module.program, written, value.value))
       values.set(
         name,
-        unknown(`${id}.${name}`, 'state', { name, from: [...module.madeFor(written), ...from] }),
+        unknown(`${id}.${name}`, 'state', { name, from: [...module.factoryResultsFor(written), ...from] }),
       );
   }
 }
 
 /** `const state = {}` gets `state.client` from a function that ran before this request. */
-export function fillLater(made: Instance, name: string, module: Module): void {
+export function addAssignedProperties(made: Instance, name: string, module: Module): void {
   for (const property of propertiesIn(module.program).get(name) ?? []) {
     if (property === '*') made.open = true;
     else if (!made.properties.has(property))
@@ -235,7 +235,7 @@ export function fillLater(made: Instance, name: string, module: Module): void {
         property,
         unknown(`${made.id}.${property}`, 'state', {
           name: property,
-          from: [...module.madeFor(`.${property}`), made],
+          from: [...module.factoryResultsFor(`.${property}`), made],
         }),
       );
   }
@@ -249,12 +249,12 @@ export function fillLater(made: Instance, name: string, module: Module): void {
  */
 export function dependencyOf(declared: Node, scope: Scope): Value | null {
   const owner = typeOf(declared, scope);
-  if (owner?.kind !== 'class' || !scope.run.world.serves(owner)) return null;
+  if (owner?.kind !== 'class' || !scope.run.externals.shouldInstantiate(owner)) return null;
   return serviceOf(owner, scope.activation);
 }
 
 /** The package that the type of a parameter comes from: `locks: Locks`. */
-export function packageAskedFor(declared: Node, scope: Scope): string | null {
+export function packageOfType(declared: Node, scope: Scope): string | null {
   const type = typeOf(declared, scope);
   return type?.kind === 'unknown' ? type.module : null;
 }
@@ -265,9 +265,9 @@ function typeOf(declared: Node, scope: Scope): Value | null {
   const type = typeAnnotation?.typeAnnotation;
   if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return null;
   const { name } = type.typeName;
-  if (scope.home(name)) return read(name, scope);
+  if (scope.declaringScope(name)) return readVariable(name, scope);
   const implementer = implementersIn(scope.activation.module.program).get(name);
-  return implementer && scope.home(implementer) ? read(implementer, scope) : null;
+  return implementer && scope.declaringScope(implementer) ? readVariable(implementer, scope) : null;
 }
 
 /** The one object of a class, or of a function with a prototype, that serves all requests. */
@@ -278,7 +278,7 @@ export function serviceOf(owner: Class | Function, caller: Activation): Value {
   if (known) return known;
   // Two services may need each other.
   run.services.set(id, unknown(id, 'field', { name: 'id' in owner.node ? (owner.node.id?.name ?? '') : '' }));
-  const made = run.onceForAll(() =>
+  const made = run.whileLoading(() =>
     owner.kind === 'class' ? instantiate(owner, [], owner.node, caller, id) : setUp(owner, caller, id),
   );
   run.services.set(id, made);
@@ -290,6 +290,6 @@ function setUp(owner: Function, caller: Activation, id: string): Instance {
   const made = plainObject(id, [], propertyOf(owner, 'prototype', owner.scope));
   made.open = true;
   callFunction(owner, made, [], owner.node, caller, { fromOutside: true });
-  age(made, owner.scope.activation.module);
+  widenFields(made, owner.scope.activation.module);
   return made;
 }

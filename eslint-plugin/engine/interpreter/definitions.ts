@@ -1,9 +1,9 @@
 /** What brings a name and a value of its own: classes, enums and namespaces. */
-import { namesIn, type Node, type TSESTree } from '../syntax.js';
+import { boundNames, type Node, type TSESTree } from '../syntax.js';
 import { defineClass, keyName } from './classes.js';
 import { evaluate } from './expressions.js';
 import type { Flow } from './flow.js';
-import { read } from './patterns.js';
+import { readVariable } from './patterns.js';
 import type { Scope } from './scope.js';
 import { runBlock } from './statements.js';
 import { constant, plainObject, type Value } from './values.js';
@@ -24,7 +24,7 @@ export function* define(node: Definition, scope: Scope): Flow {
 
 /** As TypeScript does: numbers also lead back to their names, and members know those before them. */
 function* defineEnum(node: TSESTree.TSEnumDeclaration, outer: Scope): Flow {
-  const made = plainObject(`enum:${outer.activation.name(node)}`);
+  const made = plainObject(`enum:${outer.activation.idAt(node)}`);
   const scope = outer.inner();
   let next: Value = constant(0);
   for (const { id, initializer } of node.body.members) {
@@ -40,19 +40,20 @@ function* defineEnum(node: TSESTree.TSEnumDeclaration, outer: Scope): Flow {
 }
 
 function* defineNamespace(node: TSESTree.TSModuleDeclaration, outer: Scope): Flow {
-  const made = plainObject(`namespace:${outer.activation.name(node)}`);
+  const made = plainObject(`namespace:${outer.activation.idAt(node)}`);
   // `declare namespace` has no code.
   if (node.body?.type !== 'TSModuleBlock') return made;
   const scope = outer.inner();
   yield* runBlock(node.body.body, scope);
   for (const statement of node.body.body)
     if (statement.type === 'ExportNamedDeclaration' && statement.declaration)
-      for (const name of declaredBy(statement.declaration)) made.properties.set(name, read(name, scope));
+      for (const name of declaredBy(statement.declaration))
+        made.properties.set(name, readVariable(name, scope));
   return made;
 }
 
 /** The names that a declaration brings. */
 export function declaredBy(node: Node): string[] {
-  if (node.type === 'VariableDeclaration') return node.declarations.flatMap(({ id }) => namesIn(id));
-  return 'id' in node && typeof node.id === 'object' ? namesIn(node.id) : [];
+  if (node.type === 'VariableDeclaration') return node.declarations.flatMap(({ id }) => boundNames(id));
+  return 'id' in node && typeof node.id === 'object' ? boundNames(node.id) : [];
 }

@@ -1,22 +1,22 @@
 /** Expressions: one function for each kind of node. */
-import { bare, type Node, type TSESTree } from '../syntax.js';
-import { PATTERN } from './built-in/host.js';
+import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
-import { define, defineClass, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
+import { defineMember, defineClass, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
 import { finished, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import { eachItem } from './iteration.js';
 import { nameOfKey } from './keys.js';
-import { entriesOf, lookUp, propertyOf } from './members.js';
-import { asNumber, asText, binary, unary } from './operators.js';
-import { bind, read, referTo } from './patterns.js';
+import { ownEntries, lookUp, propertyOf } from './members.js';
+import { asNumber, asString, binary, unary } from './operators.js';
+import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
 import {
   constant,
   listOf,
-  missing,
-  text,
+  isNullish,
+  concat,
   TRUE,
   UNDEFINED,
   unknown,
@@ -32,7 +32,7 @@ type Evaluators = {
 export function evaluate(node: Node, scope: Scope): Flow {
   scope.run.step();
   const evaluator = EVALUATORS[node.type] as ((node: Node, scope: Scope) => Flow) | undefined;
-  return evaluator?.(node, scope) ?? finished(unknown(scope.activation.name(node), 'computed'));
+  return evaluator?.(node, scope) ?? finished(unknown(scope.activation.idAt(node), 'computed'));
 }
 
 /** A cast and the like: the expression itself. */
@@ -52,16 +52,16 @@ const EVALUATORS: Evaluators = {
     finished(
       'regex' in node
         ? plainObject(
-            `pattern:${scope.activation.name(node)}`,
+            `pattern:${scope.activation.idAt(node)}`,
             [
               ['source', constant(node.regex.pattern)],
               ['flags', constant(node.regex.flags)],
             ],
-            PATTERN,
+            REGEXP_PROTOTYPE,
           )
         : constant(node.value as never),
     ),
-  Identifier: ({ name }, scope) => finished(read(name, scope)),
+  Identifier: ({ name }, scope) => finished(readVariable(name, scope)),
   ThisExpression: (_, scope) => finished(scope.activation.self),
   FunctionExpression(node, outer) {
     if (!node.id) return finished(functionValue(node, outer));
@@ -81,14 +81,14 @@ const EVALUATORS: Evaluators = {
     for (const [index, quasi] of quasis.entries()) {
       parts.push(constant(quasi.value.cooked));
       const expression = expressions[index];
-      if (expression) parts.push(asText(yield* evaluate(expression, scope), scope));
+      if (expression) parts.push(asString(yield* evaluate(expression, scope), scope));
     }
-    return text(parts);
+    return concat(parts);
   },
 
   *TaggedTemplateExpression({ tag, quasi: { quasis, expressions } }, scope) {
     const texts = quasis.map(({ value }) => constant(value.cooked));
-    const args: Value[] = [listOf(`template:${scope.activation.name(tag)}`, texts)];
+    const args: Value[] = [listOf(`template:${scope.activation.idAt(tag)}`, texts)];
     if (tag.type === 'MemberExpression') {
       const { object, name } = yield* member(tag, scope);
       args.push(...(yield* evaluateAll(expressions, scope)).items);
@@ -100,16 +100,16 @@ const EVALUATORS: Evaluators = {
 
   *ArrayExpression(node, scope) {
     const { items, open } = yield* evaluateAll(node.elements, scope);
-    return listOf(`list:${scope.activation.name(node)}`, items, open);
+    return listOf(`list:${scope.activation.idAt(node)}`, items, open);
   },
 
   *ObjectExpression(node, scope) {
-    const made = plainObject(`object:${scope.activation.name(node)}`);
+    const made = plainObject(`object:${scope.activation.idAt(node)}`);
     for (const property of node.properties) {
       if (property.type === 'SpreadElement') {
-        const from = scope.run.known(yield* evaluate(property.argument, scope));
+        const from = scope.run.refine(yield* evaluate(property.argument, scope));
         if (from.kind === 'object')
-          for (const [, value, name] of entriesOf(from, scope)) made.properties.set(name, value);
+          for (const [, value, name] of ownEntries(from, scope)) made.properties.set(name, value);
         if (from.kind === 'unknown') made.spread ??= from;
         made.open ||= from.kind === 'unknown' || (from.kind === 'object' && from.open);
         continue;
@@ -118,7 +118,7 @@ const EVALUATORS: Evaluators = {
         ? nameOfKey(yield* evaluate(property.key, scope))
         : keyName(property.key);
       const value = yield* evaluate(property.value, scope);
-      if (value.kind === 'function') define(made.properties, name, value, property.kind);
+      if (value.kind === 'function') defineMember(made.properties, name, value, property.kind);
       else made.properties.set(name, value);
     }
     return made;
@@ -135,15 +135,21 @@ const EVALUATORS: Evaluators = {
     if (node.object.type !== 'Super') return propertyOf(object, name, scope);
     const self = scope.activation.self;
     return self.kind === 'object'
-      ? lookUp(read(PARENT, scope), self, name, scope)
+      ? lookUp(readVariable(PARENT, scope), self, name, scope)
       : propertyOf(object, name, scope);
   },
 
   *CallExpression(node, scope) {
-    const callee = bare(node.callee);
+    const callee = unwrapExpression(node.callee);
     const { run } = scope;
     if (callee.type === 'Super')
-      return callValue(read(PARENT_CONSTRUCTOR, scope), null, yield* argumentsOf(node, scope), node, scope);
+      return callValue(
+        readVariable(PARENT_CONSTRUCTOR, scope),
+        null,
+        yield* argumentsOf(node, scope),
+        node,
+        scope,
+      );
     if (callee.type !== 'MemberExpression') {
       const fn = yield* evaluate(callee, scope);
       if (fn === CUT || (node.optional && run.isMissing(fn))) return CUT;
@@ -197,7 +203,7 @@ const EVALUATORS: Evaluators = {
 
   *UpdateExpression(node, scope) {
     const target = yield* referTo(node.argument, scope);
-    const before = asNumber(scope.run.known(target.read()), scope);
+    const before = asNumber(scope.run.refine(target.read()), scope);
     const after = binary(node.operator === '++' ? '+' : '-', before, constant(1), node, scope);
     target.write(after);
     return node.prefix ? after : before;
@@ -223,12 +229,13 @@ const EVALUATORS: Evaluators = {
 
   *ConditionalExpression({ test, consequent, alternate }, scope) {
     const { run } = scope;
-    const { world } = run;
+    const { externals } = run;
     const value = yield* evaluate(test, scope);
     // `isBuild ? null : createClient()`, `value === undefined ? 10 : value`: who asks for something usually gets it.
     const isOther = (): boolean =>
       (isNothing(consequent) && !isNothing(alternate)) ||
-      (!world.wants(consequent, scope) && (asksForNothing(value) || world.wants(alternate, scope)));
+      (!externals.prefersBranch(consequent, scope) &&
+        (asksForNothing(value) || externals.prefersBranch(alternate, scope)));
     const holds = run.truthOf(value) ?? run.decide(value, !isOther(), test);
     return yield* evaluate(holds ? consequent : alternate, scope);
   },
@@ -252,7 +259,7 @@ const EVALUATORS: Evaluators = {
 
   *ImportExpression({ source }, scope) {
     const path = yield* evaluate(source, scope);
-    if (path.kind !== 'constant') return unknown(scope.activation.name(source), 'import');
+    if (path.kind !== 'constant') return unknown(scope.activation.idAt(source), 'import');
     return scope.activation.module.import(String(path.value), '*');
   },
 
@@ -270,12 +277,12 @@ const isDefaultText = (value: Value, other: Node): boolean =>
 /** `value === undefined` */
 const asksForNothing = (value: Value): boolean =>
   value.kind === 'unknown' &&
-  value.means?.kind === 'same' &&
-  [value.means.left, value.means.right].some((side) => missing(side));
+  value.predicate?.kind === 'same' &&
+  [value.predicate.left, value.predicate.right].some((side) => isNullish(side));
 
 /** `null`, `undefined as never`, `{ reader: undefined }` */
 function isNothing(node: Node): boolean {
-  const inner = bare(node);
+  const inner = unwrapExpression(node);
   return (
     (inner.type === 'Literal' && inner.value === null) ||
     (inner.type === 'Identifier' && inner.name === 'undefined') ||
@@ -309,7 +316,7 @@ export function* member(
   { object: of, property, computed, optional }: TSESTree.MemberExpression,
   scope: Scope,
 ): Flow<{ object: Value; name: string }> {
-  const object = of.type === 'Super' ? read(PARENT, scope) : yield* evaluate(of, scope);
+  const object = of.type === 'Super' ? readVariable(PARENT, scope) : yield* evaluate(of, scope);
   if (object === CUT || (optional && scope.run.isMissing(object))) return { object: CUT, name: '' };
   return { object, name: computed ? nameOfKey(yield* evaluate(property, scope)) : keyName(property) };
 }
@@ -326,7 +333,7 @@ function* evaluateAll(
       items.push(node ? yield* evaluate(node, scope) : UNDEFINED);
       continue;
     }
-    const from = scope.run.known(yield* evaluate(node.argument, scope));
+    const from = scope.run.refine(yield* evaluate(node.argument, scope));
     for (const item of eachItem(from, node, scope, 1)) items.push(item);
     open ||= from.kind === 'unknown' || ((from.kind === 'list' || from.kind === 'collection') && from.open);
   }

@@ -1,5 +1,13 @@
 /** What a piece of the tree says about itself. Worked out once for all runs. */
-import { bare, childrenOf, isFunction, namesIn, throws, type Node, type TSESTree } from '../syntax.js';
+import {
+  unwrapExpression,
+  childrenOf,
+  isFunction,
+  boundNames,
+  endsWithThrow,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
 
 function once<Result>(work: (node: Node) => Result): (node: Node) => Result {
   const known = new WeakMap<Node, Result>();
@@ -21,7 +29,7 @@ export const hoistedIn = once((body) => {
   walk(body, (node) => {
     if (node.type === 'Identifier' && node.name === 'arguments') names.add(node.name);
     if (node.type === 'VariableDeclaration' && node.kind === 'var')
-      for (const { id } of node.declarations) for (const name of namesIn(id)) names.add(name);
+      for (const { id } of node.declarations) for (const name of boundNames(id)) names.add(name);
     // An arrow function has the `arguments` of the function around it.
     if (node.type === 'ArrowFunctionExpression' && hoistedIn(node.body).has('arguments'))
       names.add('arguments');
@@ -31,7 +39,7 @@ export const hoistedIn = once((body) => {
 });
 
 /** Does it wait for anything, apart from the functions inside? */
-export const waitsIn = once((inside) => {
+export const containsAwait = once((inside) => {
   let waits = false;
   walk(inside, (node) => {
     waits ||= node.type === 'AwaitExpression' || node.type === 'YieldExpression';
@@ -41,7 +49,7 @@ export const waitsIn = once((inside) => {
 });
 
 /** All names that are mentioned. */
-export const wordsIn = once((inside) => {
+export const identifiersIn = once((inside) => {
   const names = new Set<string>(inside.type === 'Identifier' ? [inside.name] : []);
   walk(inside, (node) => {
     if (node.type === 'Identifier') names.add(node.name);
@@ -51,19 +59,19 @@ export const wordsIn = once((inside) => {
 });
 
 /** The names that inner functions tell their callers of: `() => lost`, `check() { if (lost) throw … }`. */
-export const toldIn = once((fn) => {
+export const exposedNamesIn = once((fn) => {
   const names = new Set<string>();
   const note = (node: Node): boolean => {
     const told =
       node.type === 'ReturnStatement'
         ? node.argument
-        : node.type === 'IfStatement' && throws(node.consequent)
+        : node.type === 'IfStatement' && endsWithThrow(node.consequent)
           ? node.test
           : node.type === 'ArrowFunctionExpression' && node.expression
             ? node.body
             : null;
     if (told && /^(?:Identifier|Unary|Logical|Binary)/.test(told.type))
-      for (const name of wordsIn(told)) names.add(name);
+      for (const name of identifiersIn(told)) names.add(name);
     return true;
   };
   walk(fn, (node) => {
@@ -96,8 +104,8 @@ const propertyIn = ({ computed, property }: TSESTree.MemberExpression): string =
 
 /** A variable, or a property with a dot before its name. */
 function namesOf(target: Node): string[] {
-  const place = bare(target);
-  return place.type === 'MemberExpression' ? [`.${propertyIn(place)}`] : namesIn(place);
+  const place = unwrapExpression(target);
+  return place.type === 'MemberExpression' ? [`.${propertyIn(place)}`] : boundNames(place);
 }
 
 /** The names of what is written to; those of properties start with a dot. */
@@ -117,30 +125,30 @@ const statesIn = once((inside) => {
  * May something hold another value by now than the one that it was made with? What starts as null, 0 or a switch may, if it is written to
  * anywhere; a text that is there from the start may be a setting, unless it is a state.
  */
-export const changes = (program: Node, name: string, first: unknown): boolean =>
+export const mayHaveChanged = (program: Node, name: string, first: unknown): boolean =>
   first && first !== true ? statesIn(program).get(name) === true : writtenIn(program).has(name);
 
 /** What makes the values that are written, by name: `this.client = await createClient().connect()` tells `.client`: `createClient`. */
-export const makersIn = once((inside) => {
+export const factoriesIn = once((inside) => {
   const makers = new Map<string, string>();
   for (const { target, value } of writesIn(inside)) {
     const [name] = namesOf(target);
-    const maker = value && makerOf(value);
+    const maker = value && factoryOf(value);
     if (name && maker) makers.set(name, maker);
   }
   return makers;
 });
 
-function makerOf(value: Node): string | null {
-  const node = bare(value);
+function factoryOf(value: Node): string | null {
+  const node = unwrapExpression(value);
   switch (node.type) {
     case 'AwaitExpression':
-      return makerOf(node.argument);
+      return factoryOf(node.argument);
     case 'NewExpression':
     case 'CallExpression':
-      return node.callee.type === 'Identifier' ? node.callee.name : makerOf(node.callee);
+      return node.callee.type === 'Identifier' ? node.callee.name : factoryOf(node.callee);
     case 'MemberExpression':
-      return makerOf(node.object);
+      return factoryOf(node.object);
     default:
       return null;
   }
@@ -150,7 +158,7 @@ function makerOf(value: Node): string | null {
 export const propertiesIn = once((inside) => {
   const properties = new Map<string, Set<string>>();
   for (const { target } of writesIn(inside)) {
-    const place = bare(target);
+    const place = unwrapExpression(target);
     if (place.type !== 'MemberExpression' || place.object.type !== 'Identifier') continue;
     const { name } = place.object;
     properties.set(name, (properties.get(name) ?? new Set()).add(propertyIn(place)));

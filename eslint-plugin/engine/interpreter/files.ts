@@ -11,7 +11,7 @@ interface File {
 export type Resolve = (from: string, source: string) => File | null;
 
 /** Values that stay as they are, whatever is done with them. */
-const LASTING: ReadonlySet<Value['kind']> = new Set(['constant', 'text', 'unknown']);
+const LASTING: ReadonlySet<Value['kind']> = new Set(['constant', 'template', 'unknown']);
 
 export class Files {
   private readonly found = new Map<string, File | null>();

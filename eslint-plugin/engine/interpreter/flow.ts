@@ -35,7 +35,7 @@ export function rethrow(error: unknown): never {
 export class Stopped extends Error {}
 
 /** Somebody stopped asking a generator: it ends where it is, and `finally` still runs. */
-export class Ended extends Error {}
+export class GeneratorClosed extends Error {}
 
 /** A flow that has nothing to wait for. */
 class Finished<Result> {

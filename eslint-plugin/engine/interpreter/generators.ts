@@ -1,5 +1,5 @@
 /** Generator functions: an object that runs the body piece by piece. */
-import { Ended, Stopped, Thrown, Yielded, type Flow } from './flow.js';
+import { GeneratorClosed, Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { iteratorResult } from './iteration.js';
 import { ASYNC_ITERATOR, ITERATOR } from './keys.js';
 import { start } from './promises.js';
@@ -52,7 +52,7 @@ export function generatorObject(run: Run, flow: Flow, id: string, isAsync: boole
   const made = plainObject(`generator:${id}`, [
     method('next', (given) => () => flow.next(given)),
     method('throw', (given) => () => flow.throw(new Thrown(given))),
-    method('return', (given) => () => untilEnded(() => flow.throw(new Ended()), given)),
+    method('return', (given) => () => untilEnded(() => flow.throw(new GeneratorClosed()), given)),
   ]);
   made.properties.set(isAsync ? ASYNC_ITERATOR : ITERATOR, {
     kind: 'native',
@@ -74,7 +74,7 @@ function untilEnded(resume: Resume, value: Value = UNDEFINED): Step {
   try {
     return resume();
   } catch (error) {
-    if (!(error instanceof Ended)) throw error;
+    if (!(error instanceof GeneratorClosed)) throw error;
     return { done: true, value };
   }
 }

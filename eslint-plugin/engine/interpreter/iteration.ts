@@ -23,7 +23,7 @@ export function* eachItem(
     case 'list':
       for (const item of value.items) yield item;
       return;
-    case 'answer':
+    case 'reply':
       // `const [error, reply] = await to(redis.set(…))`
       yield* [NULL, value];
       return;
@@ -41,7 +41,7 @@ export function* eachItem(
           yield propertyOf(value, String(index), scope);
         return;
       }
-      if (!value.open && value.model === null) raise(typeError('object is not iterable', scope));
+      if (!value.open && value.proto === null) raise(typeError('object is not iterable', scope));
       break;
     case 'constant':
       if (typeof value.value !== 'string')

@@ -1,26 +1,26 @@
 /** Loops: up to their bound, then on behind them. */
 import type { Node, TSESTree } from '../syntax.js';
 import { evaluate } from './expressions.js';
-import { waitsIn, wordsIn, writtenIn } from './facts.js';
+import { containsAwait, identifiersIn, writtenIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { eachAwaited, eachItem, ITEMS_OF_MANY } from './iteration.js';
-import { entriesOf } from './members.js';
-import { bind, read } from './patterns.js';
+import { ownEntries } from './members.js';
+import { bind, readVariable } from './patterns.js';
 import { pending } from './promises.js';
-import type { Observation } from './run.js';
+import type { TraceEvent } from './run.js';
 import type { Scope } from './scope.js';
-import { execute, type End } from './statements.js';
+import { executeStatement, type Completion } from './statements.js';
 import { constant, unknown, type Value } from './values.js';
 
 /** Rounds of a loop whose end can't be known, of one that counts its tries of something outside, and of one that only counts. */
-const MOST_OPEN_ROUNDS = 3;
-const MOST_TRIES = 10;
-const MOST_COUNTED_ROUNDS = 100;
+const MAX_OPEN_ROUNDS = 3;
+const MAX_TRIES = 10;
+const MAX_COUNTED_ROUNDS = 100;
 
 type Loop = TSESTree.WhileStatement | TSESTree.DoWhileStatement | TSESTree.ForStatement;
 
 /** How a round ended, for the loop: `next` goes on with it. */
-function afterRound(end: End, labels: readonly string[]): End | 'next' {
+function afterRound(end: Completion, labels: readonly string[]): Completion | 'next' {
   if (!end || end.kind === 'return') return end ?? 'next';
   if (end.label && !labels.includes(end.label)) return end;
   return end.kind === 'continue' ? 'next' : null;
@@ -30,17 +30,19 @@ function afterRound(end: End, labels: readonly string[]): End | 'next' {
  * Runs a loop up to its bound. Then the program goes on behind it, as if the condition had failed; one without a condition
  * goes on for ever, and nothing behind it runs.
  */
-export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow<End> {
+export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow<Completion> {
   let scope = outer.inner();
   const { run, activation } = scope;
   const test = node.test && !isAlways(node.test) ? node.test : null;
   if (node.type === 'ForStatement' && node.init)
-    yield* node.init.type === 'VariableDeclaration' ? execute(node.init, scope) : evaluate(node.init, scope);
+    yield* node.init.type === 'VariableDeclaration'
+      ? executeStatement(node.init, scope)
+      : evaluate(node.init, scope);
   const usual = test && isAboutItems(test) ? ITEMS_OF_MANY : 1;
-  const { hurries } = activation;
-  const { changes } = run;
-  const { length: seen } = run.seen;
-  const { length: guessed } = run.choices;
+  const { prefersExit } = activation;
+  const { widenings } = run;
+  const { length: seen } = run.events;
+  const { length: guessed } = run.branches;
   let open = false;
   let last = new Map<string, Value>();
   try {
@@ -49,34 +51,35 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
       if (test && !(node.type === 'DoWhileStatement' && round === 1)) {
         const value = yield* evaluate(test, scope);
         open ||= run.truthOf(value) === null;
-        const counted = run.seen.length > seen ? MOST_TRIES : MOST_COUNTED_ROUNDS;
-        if (round > (open ? MOST_OPEN_ROUNDS : counted)) {
+        const counted = run.events.length > seen ? MAX_TRIES : MAX_COUNTED_ROUNDS;
+        if (round > (open ? MAX_OPEN_ROUNDS : counted)) {
           // Nothing moves but the world outside: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
-          const isBound = open || run.choices.length > guessed || !(waitsIn(node) || asks(run.seen, seen));
-          if (!isBound && run.seen.length > seen && isStill(test, last, scope)) yield pending('for ever');
+          const isBound =
+            open || run.branches.length > guessed || !(containsAwait(node) || asks(run.events, seen));
+          if (!isBound && run.events.length > seen && isStill(test, last, scope)) yield pending('for ever');
           forget(last, scope);
-          for (const change of run.changes ?? []) change();
+          for (const change of run.widenings ?? []) change();
           return null;
         }
         if (!run.decide(value, round <= usual, test)) return null;
       } else if (!test) {
         // Whatever it waits for must come from outside.
-        open ||= run.seen.length > seen || run.choices.length > guessed;
-        if (round > (open ? MOST_OPEN_ROUNDS : MOST_COUNTED_ROUNDS)) yield pending('for ever');
+        open ||= run.events.length > seen || run.branches.length > guessed;
+        if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) yield pending('for ever');
       }
-      activation.hurries = open && round === MOST_OPEN_ROUNDS;
-      run.changes = [];
+      activation.prefersExit = open && round === MAX_OPEN_ROUNDS;
+      run.widenings = [];
       last = valuesIn(node, scope);
-      const end = afterRound(yield* execute(node.body, scope), labels);
+      const end = afterRound(yield* executeStatement(node.body, scope), labels);
       if (end !== 'next') return end;
       if (node.type !== 'ForStatement') continue;
       scope = nextRound(scope, outer);
       if (node.update) yield* evaluate(node.update, scope);
     }
   } finally {
-    activation.hurries = hurries;
-    changes?.push(...(run.changes ?? []));
-    run.changes = changes;
+    activation.prefersExit = prefersExit;
+    widenings?.push(...(run.widenings ?? []));
+    run.widenings = widenings;
   }
 }
 
@@ -89,24 +92,30 @@ function nextRound(before: Scope, outer: Scope): Scope {
 
 /** What the names that a loop assigns hold now. */
 const valuesIn = (node: Loop, scope: Scope): Map<string, Value> =>
-  new Map([...writtenIn(node)].flatMap((name) => (scope.home(name) ? [[name, read(name, scope)]] : [])));
+  new Map(
+    [...writtenIn(node)].flatMap((name) =>
+      scope.declaringScope(name) ? [[name, readVariable(name, scope)]] : [],
+    ),
+  );
 
 /** Was Redis asked? Some languages wait without a word for it. */
-const asks = (seen: readonly Observation[], from: number): boolean =>
-  seen.slice(from).some(({ kind }) => kind === 'command');
+const asks = (events: readonly TraceEvent[], from: number): boolean =>
+  events.slice(from).some(({ kind }) => kind === 'command');
 
 /** Would another round find the same, if the world outside stays as it is? */
 function isStill(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {
-  const asked = wordsIn(test);
-  return [...last].every(([name, before]) => !asked.has(name) || read(name, scope).id === before.id);
+  const asked = identifiersIn(test);
+  return [...last].every(([name, before]) => !asked.has(name) || readVariable(name, scope).id === before.id);
 }
 
 /** After a loop that was cut short: what still changed in its last round could be anything by now. */
 function forget(last: ReadonlyMap<string, Value>, scope: Scope): void {
   for (const [name, before] of last) {
-    const now = read(name, scope);
+    const now = readVariable(name, scope);
     if (now.id !== before.id)
-      scope.home(name)?.declare(name, unknown(`later ${now.id}`, 'computed', { name, from: [now] }));
+      scope
+        .declaringScope(name)
+        ?.declare(name, unknown(`later ${now.id}`, 'computed', { name, from: [now] }));
   }
 }
 
@@ -127,25 +136,29 @@ function* round(
   { left, body }: TSESTree.ForOfStatement | TSESTree.ForInStatement,
   item: Value,
   outer: Scope,
-): Flow<End> {
+): Flow<Completion> {
   const scope = outer.inner();
   if (left.type === 'VariableDeclaration') {
     const [{ id }] = left.declarations;
     yield* bind(id, item, scope, left.kind === 'var' ? 'assign' : 'declare');
   } else yield* bind(left, item, scope, 'assign');
-  return yield* execute(body, scope);
+  return yield* executeStatement(body, scope);
 }
 
-export function* forOf(node: TSESTree.ForOfStatement, scope: Scope, labels: readonly string[]): Flow<End> {
-  const value = scope.run.known(yield* evaluate(node.right, scope));
-  const take = function* (item: Value): Flow<End | 'next'> {
+export function* forOf(
+  node: TSESTree.ForOfStatement,
+  scope: Scope,
+  labels: readonly string[],
+): Flow<Completion> {
+  const value = scope.run.refine(yield* evaluate(node.right, scope));
+  const take = function* (item: Value): Flow<Completion | 'next'> {
     return afterRound(yield* round(node, item, scope), labels);
   };
   if (node.await) return yield* eachAwaited(value, node.right, scope, take);
   const { run } = scope;
-  const { changes } = run;
+  const { widenings } = run;
   const own: (() => void)[] = [];
-  run.changes = own;
+  run.widenings = own;
   try {
     for (const item of eachItem(value, node.right, scope)) {
       const end = yield* take(item);
@@ -154,8 +167,8 @@ export function* forOf(node: TSESTree.ForOfStatement, scope: Scope, labels: read
     if (!isCounted(value)) for (const change of own) change();
     return null;
   } finally {
-    changes?.push(...own);
-    run.changes = changes;
+    widenings?.push(...own);
+    run.widenings = widenings;
   }
 }
 
@@ -163,8 +176,12 @@ export function* forOf(node: TSESTree.ForOfStatement, scope: Scope, labels: read
 const isCounted = (value: Value): boolean =>
   value.kind === 'list' || value.kind === 'collection' ? !value.open : value.kind !== 'unknown';
 
-export function* forIn(node: TSESTree.ForInStatement, scope: Scope, labels: readonly string[]): Flow<End> {
-  const value = scope.run.known(yield* evaluate(node.right, scope));
+export function* forIn(
+  node: TSESTree.ForInStatement,
+  scope: Scope,
+  labels: readonly string[],
+): Flow<Completion> {
+  const value = scope.run.refine(yield* evaluate(node.right, scope));
   for (const name of namesOf(value, scope)) {
     const end = afterRound(yield* round(node, name, scope), labels);
     if (end !== 'next') return end;
@@ -174,7 +191,7 @@ export function* forIn(node: TSESTree.ForInStatement, scope: Scope, labels: read
 
 function namesOf(value: Value, scope: Scope): Value[] {
   if (value.kind === 'constant') return [];
-  if (value.kind === 'object' && !value.open) return entriesOf(value, scope).map(([key]) => key);
+  if (value.kind === 'object' && !value.open) return ownEntries(value, scope).map(([key]) => key);
   if (value.kind === 'list' && !value.open) return value.items.map((_, index) => constant(String(index)));
   return [unknown(`key of ${value.id}`, 'member', { from: [value] })];
 }

@@ -5,12 +5,12 @@ import { propertyOfGlobal } from './built-in/globals.js';
 import { builtInProperty } from './built-in/index.js';
 import { typeError } from './built-in/errors.js';
 import { raise } from './flow.js';
-import { callLater } from './later.js';
+import { callLater } from './background.js';
 import { inOrder, keyOfName, mayHold } from './keys.js';
 import { Run } from './run.js';
 import type { Scope } from './scope.js';
 import {
-  contents,
+  fingerprint,
   constant,
   plainObject,
   UNDEFINED,
@@ -27,21 +27,21 @@ import {
 /** What reading `name` of a value brings. */
 export function propertyOf(of: Value, name: string, scope: Scope): Value {
   const { run } = scope;
-  const value = run.known(of);
+  const value = run.refine(of);
   switch (value.kind) {
     case 'object':
     case 'class':
     case 'function':
       return lookUp(value, value, name, scope);
     case 'unknown':
-      return givenTo(value, name, run) ?? memberOf(value, name, scope);
+      return expandoOf(value, name, run) ?? memberOf(value, name, scope);
     case 'constant':
       if (value.value === null || value.value === undefined)
         raise(typeError(`Cannot read properties of ${value.value} (reading '${name}')`, scope));
       break;
     default:
   }
-  const known = givenTo(value, name, run) ?? builtInProperty(value, name, scope);
+  const known = expandoOf(value, name, run) ?? builtInProperty(value, name, scope);
   if (known) return known;
   // What a function of others answers may be more than the promise of its callback: `router.get(path, handler).post(…)`.
   if (value.kind === 'promise') return unknown(`${value.id}.${name}`, 'member', { name });
@@ -52,8 +52,8 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
 }
 
 /** Most runs give nothing, and looking for a long name takes its time. */
-const givenTo = ({ id }: Value, name: string, { given }: Run): Value | undefined =>
-  given.size > 0 ? given.get(`${id}.${name}`) : undefined;
+const expandoOf = ({ id }: Value, name: string, { expandos }: Run): Value | undefined =>
+  expandos.size > 0 ? expandos.get(`${id}.${name}`) : undefined;
 
 /** Names of the object that holds all global names. */
 const GLOBAL = new Set(['globalThis', 'global', 'window', 'self']);
@@ -61,10 +61,10 @@ const GLOBAL = new Set(['globalThis', 'global', 'window', 'self']);
 function memberOf(value: Unknown, name: string, scope: Scope): Value {
   // `require('redlock').default`
   if (name === 'default' && value.origin === 'import') return value;
-  const special = scope.run.world.member(value, name, scope) ?? propertyOfGlobal(value, name, scope);
+  const special = scope.run.externals.member(value, name, scope) ?? propertyOfGlobal(value, name, scope);
   if (special) return special;
   if (value.origin === 'global' && GLOBAL.has(value.name))
-    return scope.run.given.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
+    return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
   // `ids[0]` is what a loop through `ids` begins with.
   return unknown(/^\d+$/.test(name) ? `${value.id}[${name}]` : `${value.id}.${name}`, 'member', {
     name,
@@ -79,18 +79,18 @@ type Holder = Instance | Class | Function;
 const propertiesOf = (holder: Holder): Map<string, Value> =>
   holder.kind === 'class' ? holder.statics : holder.properties;
 
-const above = (holder: Holder): Value | null =>
-  holder.kind === 'object' ? holder.model : holder.kind === 'class' ? holder.parent : null;
+const parentOf = (holder: Holder): Value | null =>
+  holder.kind === 'object' ? holder.proto : holder.kind === 'class' ? holder.parent : null;
 
 /** Finds a property on an object, or on what that inherits from. */
 export function lookUp(start: Value | null, self: Holder, name: string, scope: Scope): Value {
-  for (let at = start; at; at = above(at)) {
+  for (let at = start; at; at = parentOf(at)) {
     if (at.kind !== 'object' && at.kind !== 'class' && at.kind !== 'function')
       // Somebody else's class: what it has is its own, or was put there by it.
       return self.kind === 'object' && at.kind === 'unknown'
         ? unknown(`${self.id}.${name}`, 'field', { name, from: [self, at] })
         : propertyOf(at, name, scope);
-    const own = propertiesOf(at).get(name) ?? natural(at, name);
+    const own = propertiesOf(at).get(name) ?? intrinsicProperty(at, name);
     if (own?.kind === 'accessor')
       return own.get ? callValue(own.get, self, [], scope.activation.here, scope) : UNDEFINED;
     if (own) return own;
@@ -103,7 +103,7 @@ export function lookUp(start: Value | null, self: Holder, name: string, scope: S
 }
 
 /** What functions and classes have without anybody putting it there. */
-function natural(of: Holder, name: string): Value | undefined {
+function intrinsicProperty(of: Holder, name: string): Value | undefined {
   if (of.kind === 'object') return undefined;
   if (name === 'prototype') {
     if (of.kind === 'class') return of.prototype;
@@ -116,12 +116,12 @@ function natural(of: Holder, name: string): Value | undefined {
   return undefined;
 }
 
-const MOST_ITEMS = 1_000;
+const MAX_ITEMS = 1_000;
 
 /** Writes a property. What outlives the request can be seen by others. */
 export function setProperty(of: Value, name: string, value: Value, site: Node, scope: Scope): void {
   const { run, activation } = scope;
-  const target = run.known(of);
+  const target = run.refine(of);
   switch (target.kind) {
     case 'object':
     case 'class':
@@ -136,35 +136,35 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
       const before = properties.get(name);
       properties.set(name, value);
       if (before?.id !== value.id)
-        run.changes?.push(() => {
+        run.widenings?.push(() => {
           properties.set(name, unknown(`later ${target.id}.${name}`, 'computed', { name }));
         });
       break;
     }
     case 'list':
       if (/^(?:\d+|length)$/.test(name)) setItem(target, name, value);
-      else run.given.set(`${target.id}.${name}`, value);
-      run.changes?.push(() => (target.open = true));
+      else run.expandos.set(`${target.id}.${name}`, value);
+      run.widenings?.push(() => (target.open = true));
       break;
     case 'constant':
       if (target.value === null || target.value === undefined)
         raise(typeError(`Cannot set properties of ${target.value} (setting '${name}')`, scope));
       return;
     default:
-      run.given.set(`${target.id}.${name}`, value);
+      run.expandos.set(`${target.id}.${name}`, value);
       // `response.json = (body) => …`
-      if (!run.loading && value.kind === 'function' && run.world.concerns(value))
+      if (!run.loading && value.kind === 'function' && run.externals.reachesLock(value))
         callLater(value, site, scope);
   }
   // What a timer notes on an object that was handed out, others can read at any time.
   const isTold =
-    activation.background && run.seen.some(({ kind, values }) => kind !== 'log' && values.includes(target));
+    activation.background && run.events.some(({ kind, values }) => kind !== 'log' && values.includes(target));
   if (!run.loading && (outlives(target) || isTold))
-    run.observe({
+    run.record({
       kind: 'write',
       site,
       name,
-      id: `${target.id}.${name}=${contents(value)}`,
+      id: `${target.id}.${name}=${fingerprint(value)}`,
       scope,
       values: [value],
       self: null,
@@ -175,7 +175,7 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
 function setItem(list: List, name: string, value: Value): void {
   const { items } = list;
   const index = name === 'length' ? (value.kind === 'constant' ? Number(value.value) : NaN) : Number(name);
-  if (!(index >= 0 && index <= MOST_ITEMS)) {
+  if (!(index >= 0 && index <= MAX_ITEMS)) {
     list.open = true;
     return;
   }
@@ -185,7 +185,7 @@ function setItem(list: List, name: string, value: Value): void {
 }
 
 function accessorOf(start: Holder, name: string): Accessor | null {
-  for (let at: Value | null = start; at; at = above(at)) {
+  for (let at: Value | null = start; at; at = parentOf(at)) {
     if (at.kind !== 'object' && at.kind !== 'class' && at.kind !== 'function') return null;
     const own = propertiesOf(at).get(name);
     if (own) return own.kind === 'accessor' ? own : null;
@@ -202,7 +202,7 @@ const outlives = (value: Value): boolean =>
 export const SERVICE = 'service:';
 
 /** What `Object.entries` and `{ ...object }` bring. */
-export const entriesOf = (object: Instance, scope: Scope): [key: Value, value: Value, name: string][] =>
+export const ownEntries = (object: Instance, scope: Scope): [key: Value, value: Value, name: string][] =>
   inOrder(object.properties.keys()).map((name) => [
     keyOfName(name),
     lookUp(object, object, name, scope),

@@ -1,19 +1,26 @@
 /**
  * A file of the program. Its top-level names are worked out when somebody first reads them: a run costs what it uses.
  */
-import { bare, isFunction, namesIn, type Node, type Program, type TSESTree } from '../syntax.js';
-import { age, fillLater, keyName } from './classes.js';
+import {
+  unwrapExpression,
+  isFunction,
+  boundNames,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../syntax.js';
+import { widenFields, addAssignedProperties, keyName } from './classes.js';
 import { declaredBy, define } from './definitions.js';
 import { exportOf, hasOnlyDefault } from './exports.js';
 import { evaluate } from './expressions.js';
-import { changes, makersIn, wordsIn, writtenIn } from './facts.js';
+import { mayHaveChanged, factoriesIn, identifiersIn, writtenIn } from './facts.js';
 import type { Files } from './files.js';
 import type { Flow } from './flow.js';
 import { bind } from './patterns.js';
 import { finish } from './promises.js';
 import type { Run } from './run.js';
 import { Activation, Scope } from './scope.js';
-import { functionValue, runAlone } from './statements.js';
+import { functionValue, runStatement } from './statements.js';
 import { hasFresh, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
@@ -46,14 +53,14 @@ export class Module {
     const make = this.pending.get(name);
     if (make) {
       this.pending.delete(name);
-      this.run.onceForAll(make);
+      this.run.whileLoading(make);
     }
     return this.scope.names.get(name) ?? UNDEFINED;
   }
 
   /** What others put into a variable, or into a property (`.client`), before this request: something that an import made. */
-  madeFor(name: string): Value[] {
-    const maker = makersIn(this.program).get(name);
+  factoryResultsFor(name: string): Value[] {
+    const maker = factoriesIn(this.program).get(name);
     const value = maker && this.scope.names.has(maker) ? this.read(maker) : null;
     return value?.kind === 'unknown' ? [value] : [];
   }
@@ -84,7 +91,7 @@ export class Module {
   evaluate(node: Node): Value {
     let value = this.evaluated.get(node);
     if (!value) {
-      value = this.run.onceForAll(() => finish(this.run, evaluate(node, this.scope)));
+      value = this.run.whileLoading(() => finish(this.run, evaluate(node, this.scope)));
       this.evaluated.set(node, value);
     }
     return value;
@@ -100,9 +107,9 @@ export class Module {
       module: source,
     });
     const file = files.find(this.path, source);
-    if (!file || !run.world.reads(file.program, name)) return outside;
+    if (!file || !run.externals.shouldLoad(file.program, name)) return outside;
     const load = (): Value | null => this.open(source)?.exported(name) ?? null;
-    return files.onceForAllRuns(`${file.path}#${name}`, () => run.unseen(load)) ?? outside;
+    return files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load)) ?? outside;
   }
 
   /** @param site `require(…)` and `require(…).default` ask for different things */
@@ -119,7 +126,7 @@ export class Module {
     return file && (run.modules.get(file.path) ?? new Module(run, file.path, file.program, files));
   }
 
-  private later(names: readonly string[], make: () => Flow): void {
+  private declareLazily(names: readonly string[], make: () => Flow): void {
     for (const name of names) {
       this.scope.declare(name);
       this.pending.set(name, () => {
@@ -150,11 +157,11 @@ export class Module {
       case 'ClassDeclaration':
       case 'TSEnumDeclaration':
       case 'TSModuleDeclaration':
-        this.later(declaredBy(statement), () => define(statement, scope));
+        this.declareLazily(declaredBy(statement), () => define(statement, scope));
         break;
       case 'VariableDeclaration':
         for (const declarator of statement.declarations)
-          this.later(namesIn(declarator.id), () => this.initialise(declarator));
+          this.declareLazily(boundNames(declarator.id), () => this.initialise(declarator));
         break;
       case 'ImportDeclaration':
         for (const specifier of statement.specifiers) this.importAs(statement, specifier);
@@ -163,7 +170,7 @@ export class Module {
         if (statement.moduleReference.type === 'TSExternalModuleReference') {
           const source = String((statement.moduleReference.expression as TSESTree.Literal).value);
           const { name } = statement.id;
-          this.later([name], () => this.set(name, this.import(source, 'default')));
+          this.declareLazily([name], () => this.set(name, this.import(source, 'default')));
         }
         break;
       default:
@@ -183,7 +190,7 @@ export class Module {
       make?.();
       if (this.evaluated.has(statement)) return;
       this.evaluated.set(statement, UNDEFINED);
-      finish(this.run, runAlone(statement, this.scope));
+      finish(this.run, runStatement(statement, this.scope));
     });
   }
 
@@ -195,7 +202,7 @@ export class Module {
         : specifier.type === 'ImportDefaultSpecifier'
           ? 'default'
           : '*';
-    this.later([name], () => {
+    this.declareLazily([name], () => {
       const value = this.import(source.value, wanted);
       // `uuid` of `import uuid from 'uuid'` is a better name than `default`.
       return this.set(
@@ -215,16 +222,16 @@ export class Module {
     const { program, scope, tag } = this;
     const value = init ? yield* evaluate(init, scope) : UNDEFINED;
     if (value.kind === 'object') {
-      if (id.type === 'Identifier') fillLater(value, id.name, this);
-      age(value, this);
+      if (id.type === 'Identifier') addAssignedProperties(value, id.name, this);
+      widenFields(value, this);
     }
     if (value.kind === 'collection') value.open = true;
     const now =
       id.type === 'Identifier' &&
       (value.kind === 'constant'
-        ? changes(program, id.name, value.value)
+        ? mayHaveChanged(program, id.name, value.value)
         : isMade(value) && writtenIn(program).has(id.name))
-        ? unknown(`${tag}${id.name}`, 'state', { name: id.name, from: this.madeFor(id.name) })
+        ? unknown(`${tag}${id.name}`, 'state', { name: id.name, from: this.factoryResultsFor(id.name) })
         : value;
     return yield* bind(id, now, scope, 'declare');
   }
@@ -241,13 +248,14 @@ const CHANGES_ITSELF = new Set(['add', 'push', 'set', 'unshift']);
 function addedTo(statement: Node): readonly string[] {
   switch (statement.type) {
     case 'ExpressionStatement': {
-      const expression = bare(statement.expression);
+      const expression = unwrapExpression(statement.expression);
       if (expression.type === 'AssignmentExpression') return rootsOf(expression);
       if (expression.type !== 'CallExpression') return [];
-      const callee = bare(expression.callee);
+      const callee = unwrapExpression(expression.callee);
       // A function that is called where it is written is how files kept their names to themselves: `(function () { … }).call(this)`.
-      const called = callee.type === 'MemberExpression' ? bare(callee.object) : callee;
-      if (isFunction(called)) return ['module', 'exports'].filter((word) => wordsIn(expression).has(word));
+      const called = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : callee;
+      if (isFunction(called))
+        return ['module', 'exports'].filter((word) => identifiersIn(expression).has(word));
       const name = callee.type === 'MemberExpression' ? keyName(callee.property) : '';
       const [first] = expression.arguments;
       if (CHANGES_FIRST.has(name) && first) return rootsOf(first);
@@ -265,7 +273,7 @@ function addedTo(statement: Node): readonly string[] {
 
 /** The first name of `a.b.c`; of `a.b = c.d = …`, each. */
 function rootsOf(node: Node): string[] {
-  const target = bare(node);
+  const target = unwrapExpression(node);
   if (target.type === 'AssignmentExpression')
     return [...rootsOf(target.left), ...(target.right.type === target.type ? rootsOf(target.right) : [])];
   if (target.type === 'MemberExpression') return rootsOf(target.object);

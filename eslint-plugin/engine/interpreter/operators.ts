@@ -9,12 +9,12 @@ import type { Scope } from './scope.js';
 import {
   bool,
   constant,
-  leaves,
-  text,
+  leavesOf,
+  concat,
   TRUE,
   UNDEFINED,
   unknown,
-  type Answer,
+  type Reply,
   type Constant,
   type Fresh,
   type Primitive,
@@ -46,16 +46,16 @@ const EQUALITY = new Set(['===', '==', '!==', '!=']);
 
 export function binary(operator: string, left: Value, right: Value, site: Node, scope: Scope): Value {
   const { run } = scope;
-  const [a, b] = [run.known(left), run.known(right)];
+  const [a, b] = [run.refine(left), run.refine(right)];
   if (EQUALITY.has(operator)) {
-    if (a.kind === 'answer' || b.kind === 'answer') run.comparisons.push([a, b]);
+    if (a.kind === 'reply' || b.kind === 'reply') run.comparisons.push([a, b]);
     const loose = operator.length === 2;
     const same = loose ? equalLoosely(a, b, scope) : equal(a, b);
     const negated = operator.startsWith('!');
     if (same !== null) return bool(same !== negated);
     const condition = unknown(`${a.id}${loose ? '==' : '==='}${b.id}`, 'computed', {
       from: [a, b],
-      means: { kind: 'same', left: a, right: b },
+      predicate: { kind: 'same', left: a, right: b },
     });
     return negated ? not(condition) : condition;
   }
@@ -66,11 +66,12 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   const [x, y] = [asConstant(a, scope), asConstant(b, scope)];
   const compute = ON_CONSTANTS[operator];
   // `round % 50 === 0` comes true some time, though not in the few rounds of a run.
-  if (operator === '%' && run.course.goal) return known(null, a, operator, b);
+  if (operator === '%' && run.steering.goal) return known(null, a, operator, b);
   if (x && y && compute) return calculate(compute, x, y, scope);
   if (operator === '<=') return not(binary('<', b, a, site, scope));
   if (operator === '>=') return not(binary('<', a, b, site, scope));
-  if (operator === '+' && (isText(a) || isText(b))) return text([asText(a, scope), asText(b, scope)]);
+  if (operator === '+' && (isString(a) || isString(b)))
+    return concat([asString(a, scope), asString(b, scope)]);
   return known(operator === '<' ? isBefore(a, b) : null, a, operator, b);
 }
 
@@ -91,7 +92,7 @@ const known = (answer: boolean | null, a: Value, operator: string, b: Value): Va
 function calculate(compute: Compute, left: Constant, right: Constant, scope: Scope): Value {
   try {
     const made = compute(left.value as never, right.value as never);
-    return typeof made === 'string' ? text([constant(made)]) : constant(made);
+    return typeof made === 'string' ? concat([constant(made)]) : constant(made);
   } catch (error) {
     return raise(typeError((error as Error).message, scope));
   }
@@ -107,16 +108,16 @@ const GLOBAL_CLASS: Partial<Record<Value['kind'], string>> = {
 
 /** Is it made by this class, or by one below it? */
 function isInstance(value: Value, type: Value, scope: Scope): boolean | null {
-  if (value.kind === 'constant' || value.kind === 'answer' || value.kind === 'text') return false;
+  if (value.kind === 'constant' || value.kind === 'reply' || value.kind === 'template') return false;
   const own = value.kind === 'collection' ? value.type : GLOBAL_CLASS[value.kind];
   if (own) return type.kind === 'unknown' ? type.name === own || type.name === 'Object' : false;
   if (value.kind !== 'object') return null;
   if (type.kind === 'unknown' && type.path.join() === 'Object') return true;
   const wanted = propertyOf(type, 'prototype', scope);
-  let at = value.model;
+  let at = value.proto;
   while (at?.kind === 'object') {
     if (at.id === wanted.id) return true;
-    at = at.model;
+    at = at.proto;
   }
   return at === null ? false : at.id === wanted.id || null;
 }
@@ -124,17 +125,17 @@ function isInstance(value: Value, type: Value, scope: Scope): boolean | null {
 function hasName(key: Value, of: Value, scope: Scope): boolean | null {
   const name = nameOfKey(key);
   if (of.kind === 'list' && !of.open) return name in of.items;
-  for (let at: Value | null = of; at; at = at.model) {
+  for (let at: Value | null = of; at; at = at.proto) {
     if (at.kind !== 'object') return null;
     if (at.properties.has(name)) return true;
     if (at.open) return null;
   }
-  return scope.run.known(key).kind === 'constant' ? false : null;
+  return scope.run.refine(key).kind === 'constant' ? false : null;
 }
 
 /** As JavaScript spells a value when it needs a text. */
-export function asText(value: Value, scope: Scope, depth = 10): Value {
-  const is = scope.run.known(value);
+export function asString(value: Value, scope: Scope, depth = 10): Value {
+  const is = scope.run.refine(value);
   if (depth === 0) return unknown(`text of ${is.id}`, 'computed', { from: [is] });
   switch (is.kind) {
     case 'constant':
@@ -142,9 +143,9 @@ export function asText(value: Value, scope: Scope, depth = 10): Value {
     case 'list': {
       if (is.open) break;
       const items = is.items.map((item) =>
-        scope.run.isMissing(item) === true ? constant('') : asText(item, scope, depth - 1),
+        scope.run.isMissing(item) === true ? constant('') : asString(item, scope, depth - 1),
       );
-      return text(items.flatMap((item, index) => (index > 0 ? [constant(','), item] : [item])));
+      return concat(items.flatMap((item, index) => (index > 0 ? [constant(','), item] : [item])));
     }
     case 'object': {
       const method = propertyOf(is, 'toString', scope);
@@ -160,8 +161,8 @@ export function asText(value: Value, scope: Scope, depth = 10): Value {
   return is;
 }
 
-const isText = (value: Value): boolean =>
-  value.kind === 'text' ||
+const isString = (value: Value): boolean =>
+  value.kind === 'template' ||
   (value.kind === 'constant' && typeof value.value === 'string') ||
   (value.kind === 'fresh' && value.source === 'unique');
 
@@ -172,11 +173,11 @@ function asConstant(value: Value, scope: Scope): Constant | null {
     const own = value.kind === 'object' ? value.properties.get('valueOf') : undefined;
     const made = own && callValue(own, value, [], scope.activation.here, scope);
     if (made?.kind === 'constant') return made;
-    const spelled = asText(value, scope);
+    const spelled = asString(value, scope);
     return spelled.kind === 'constant' ? spelled : null;
   }
-  if (value.kind !== 'answer') return null;
-  const numbers = new Set(value.spellings.map(Number));
+  if (value.kind !== 'reply') return null;
+  const numbers = new Set(value.variants.map(Number));
   const [only] = numbers;
   return numbers.size === 1 && only !== undefined && !Number.isNaN(only) ? constant(only) : null;
 }
@@ -192,15 +193,17 @@ function equalLoosely(a: Value, b: Value, scope: Scope): boolean | null {
 /** Are two values the same? Null where that can't be told. */
 export function equal(a: Value, b: Value, loose = false): boolean | null {
   if (a.kind === 'constant' && b.kind === 'constant') return sameConstant(a.value, b.value, loose);
-  if (a.kind === 'answer') return matches(a, b, loose);
-  if (b.kind === 'answer') return matches(b, a, loose);
+  if (a.kind === 'reply') return matches(a, b, loose);
+  if (b.kind === 'reply') return matches(b, a, loose);
   if (a.id === b.id) return true;
-  if (isForeign(a) !== isForeign(b)) return false;
+  if (isFromCompetitor(a) !== isFromCompetitor(b)) return false;
   // Only what B stored is B's, and only a unique value is like no other.
   if (a.kind === 'fresh' && b.kind === 'fresh') return sameFresh(a, b);
   if (a.kind === 'unknown' || b.kind === 'unknown')
-    return isForeign(a) || isForeign(b) ? false : unspelled(a).id === unspelled(b).id || null;
-  if (a.kind === 'text' || b.kind === 'text') return sameText(a, b);
+    return isFromCompetitor(a) || isFromCompetitor(b)
+      ? false
+      : withoutConversions(a).id === withoutConversions(b).id || null;
+  if (a.kind === 'template' || b.kind === 'template') return sameText(a, b);
   return false;
 }
 
@@ -209,40 +212,40 @@ function sameConstant(a: Primitive, b: Primitive, loose: boolean): boolean {
 }
 
 /** Whatever its client calls it: the answer is equal to each of its spellings. */
-function matches({ spellings }: Answer, other: Value, loose: boolean): boolean | null {
-  if (other.kind === 'answer') return spellings.some((spelling) => other.spellings.includes(spelling));
+function matches({ variants }: Reply, other: Value, loose: boolean): boolean | null {
+  if (other.kind === 'reply') return variants.some((spelling) => other.variants.includes(spelling));
   if (other.kind !== 'constant') return other.kind === 'unknown' ? null : false;
-  return spellings.some((spelling) => sameConstant(spelling, other.value, loose));
+  return variants.some((spelling) => sameConstant(spelling, other.value, loose));
 }
 
-const SPELLINGS = new Set(['JSON.parse', 'Number', 'parseFloat', 'parseInt', 'String', 'toString']);
+const CONVERSIONS = new Set(['JSON.parse', 'Number', 'parseFloat', 'parseInt', 'String', 'toString']);
 
 /** Whoever makes a text of a number, or a number of a text, means the same: an id that comes back from Redis is the one that went there. */
-const unspelled = (value: Value): Value =>
-  value.kind === 'unknown' && value.origin === 'computed' && SPELLINGS.has(value.name) && value.from[0]
-    ? unspelled(value.from[0])
+const withoutConversions = (value: Value): Value =>
+  value.kind === 'unknown' && value.origin === 'computed' && CONVERSIONS.has(value.name) && value.from[0]
+    ? withoutConversions(value.from[0])
     : value;
 
 const sameFresh = (a: Fresh, b: Fresh): boolean | null =>
   a.source === 'unique' || b.source === 'unique' || a.by !== b.by ? false : null;
 
 /** What another request made and only Redis can tell. */
-const isForeign = (value: Value): boolean => {
+const isFromCompetitor = (value: Value): boolean => {
   switch (value.kind) {
     case 'fresh':
       return value.by === 'B';
-    case 'text':
-      return value.parts.some(isForeign);
+    case 'template':
+      return value.parts.some(isFromCompetitor);
     case 'unknown':
-      if (value.name === 'JSON.stringify') return value.from.flatMap(leaves).some(isForeign);
-      return (value.origin === 'computed' || value.origin === 'member') && value.from.some(isForeign);
+      if (value.name === 'JSON.stringify') return value.from.flatMap(leavesOf).some(isFromCompetitor);
+      return (value.origin === 'computed' || value.origin === 'member') && value.from.some(isFromCompetitor);
     default:
       return false;
   }
 };
 
 function sameText(a: Value, b: Value): boolean | null {
-  const [x, y] = [a, b].map((value) => (value.kind === 'text' ? value.parts : [value]));
+  const [x, y] = [a, b].map((value) => (value.kind === 'template' ? value.parts : [value]));
   if (!x || !y) return null;
   const made = (parts: readonly Value[]): string[] =>
     parts.filter((part) => part.kind === 'fresh' && part.source === 'unique').map((part) => part.id);
@@ -257,10 +260,10 @@ function sameText(a: Value, b: Value): boolean | null {
 const isOpen = (part: Value): boolean => part.kind === 'unknown';
 
 export const not = (value: Value): Value =>
-  unknown(`!${value.id}`, 'computed', { from: [value], means: { kind: 'not', of: value } });
+  unknown(`!${value.id}`, 'computed', { from: [value], predicate: { kind: 'not', of: value } });
 
 export function unary(operator: TSESTree.UnaryExpression['operator'], value: Value, scope: Scope): Value {
-  const is = scope.run.known(value);
+  const is = scope.run.refine(value);
   switch (operator) {
     case '!': {
       const truth = scope.run.truthOf(value);
@@ -292,14 +295,14 @@ function typeOf(value: Value): Value {
   switch (value.kind) {
     case 'constant':
       return constant(typeof value.value);
-    case 'text':
+    case 'template':
       return constant('string');
     case 'function':
     case 'native':
     case 'class':
       return constant('function');
     case 'unknown':
-    case 'answer':
+    case 'reply':
     case 'fresh':
       return unknown(`typeof ${value.id}`, 'computed', { from: [value] });
     default:

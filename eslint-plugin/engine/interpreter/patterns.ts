@@ -1,16 +1,16 @@
 /** Putting values into names, properties and patterns of them. */
-import { bare, namesIn, type Node, type TSESTree } from '../syntax.js';
+import { unwrapExpression, boundNames, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { evaluate, member } from './expressions.js';
-import { toldIn } from './facts.js';
+import { exposedNamesIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { eachItem } from './iteration.js';
 import { nameOfKey } from './keys.js';
-import { entriesOf, propertyOf, setProperty } from './members.js';
+import { ownEntries, propertyOf, setProperty } from './members.js';
 import type { Scope } from './scope.js';
 import {
   constant,
-  contents,
+  fingerprint,
   isUndefined,
   listOf,
   plainObject,
@@ -21,7 +21,7 @@ import {
 
 /** @param how `declare` makes the names in this scope; `assign` writes to those that exist */
 export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' | 'assign'): Flow {
-  const target = bare(pattern);
+  const target = unwrapExpression(pattern);
   switch (target.type) {
     case 'Identifier':
       if (how === 'declare') scope.declare(target.name, value);
@@ -32,7 +32,12 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
       break;
     case 'AssignmentPattern': {
       const standard = isUndefined(value) || isOption(value) ? yield* evaluate(target.right, scope) : value;
-      yield* bind(target.left, isUndefined(value) || tells(standard, scope) ? standard : value, scope, how);
+      yield* bind(
+        target.left,
+        isUndefined(value) || isInformativeDefault(standard, scope) ? standard : value,
+        scope,
+        how,
+      );
       break;
     }
     case 'ObjectPattern': {
@@ -59,7 +64,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
     case 'TSParameterProperty': {
       yield* bind(target.parameter, value, scope, 'declare');
       const { parameter } = target;
-      for (const name of namesIn(parameter))
+      for (const name of boundNames(parameter))
         setProperty(scope.activation.self, name, scope.names.get(name) ?? UNDEFINED, target, scope);
       break;
     }
@@ -78,9 +83,9 @@ function isOption(value: Value): boolean {
  * A token or a length of time says more than that there may be one; an empty list or a switch that is off does not. On the way to
  * a call that was missed, no constant does: `mode = 'fast'` may be what hid it.
  */
-export const tells = (standard: Value, { run }: Scope): boolean =>
+export const isInformativeDefault = (standard: Value, { run }: Scope): boolean =>
   standard.kind === 'constant'
-    ? !run.course.goal && typeof standard.value !== 'boolean' && Boolean(standard.value)
+    ? !run.steering.goal && typeof standard.value !== 'boolean' && Boolean(standard.value)
     : !['list', 'object', 'collection'].includes(standard.kind);
 
 /** `const [token, error] = newToken()`: what is made on the spot comes first. */
@@ -112,7 +117,7 @@ function* bindItems(
   for (const element of elements) {
     if (element?.type === 'RestElement') {
       const isOpen = value.kind === 'list' && value.open;
-      const rest = listOf(`rest:${scope.activation.name(element)}`, items, isOpen);
+      const rest = listOf(`rest:${scope.activation.idAt(element)}`, items, isOpen);
       yield* bind(element.argument, rest, scope, how);
       return;
     }
@@ -124,9 +129,9 @@ function* bindItems(
 
 function without(value: Value, taken: ReadonlySet<string>, site: Node, scope: Scope): Value {
   if (value.kind !== 'object') return value;
-  const left = entriesOf(value, scope).filter(([, , name]) => !taken.has(name));
+  const left = ownEntries(value, scope).filter(([, , name]) => !taken.has(name));
   const rest = plainObject(
-    `rest:${scope.activation.name(site)}`,
+    `rest:${scope.activation.idAt(site)}`,
     left.map(([, item, name]) => [name, item]),
   );
   rest.open = value.open;
@@ -140,7 +145,7 @@ export interface Reference {
 }
 
 export function* referTo(node: Node, scope: Scope): Flow<Reference> {
-  const target = bare(node);
+  const target = unwrapExpression(node);
   if (target.type === 'MemberExpression') {
     const { object, name } = yield* member(target, scope);
     const of = target.object.type === 'Super' ? scope.activation.self : object;
@@ -154,7 +159,7 @@ export function* referTo(node: Node, scope: Scope): Flow<Reference> {
   }
   const name = target.type === 'Identifier' ? target.name : '';
   return {
-    read: () => read(name, scope),
+    read: () => readVariable(name, scope),
     write: (value) => {
       assignName(name, value, target, scope);
       return value;
@@ -164,19 +169,20 @@ export function* referTo(node: Node, scope: Scope): Flow<Reference> {
 
 /** Writes a name that exists, else a global one. What the module holds outlives the request. */
 function assignName(name: string, value: Value, site: Node, scope: Scope): void {
-  const home = scope.home(name);
+  const home = scope.declaringScope(name);
   const { run } = scope;
   if (home?.parent === null) home.activation.module.write(name, value);
   else if (home) home.declare(name, value);
-  else run.given.set(`global.${name}`, value);
+  else run.expandos.set(`global.${name}`, value);
   // What a timer notes, others can ask for at any time.
-  const isTold = scope.activation.background && home?.activation.fn && toldIn(home.activation.fn).has(name);
+  const isTold =
+    scope.activation.background && home?.activation.fn && exposedNamesIn(home.activation.fn).has(name);
   if (!run.loading && (!home?.parent || isTold))
-    run.observe({
+    run.record({
       kind: 'write',
       site,
       name,
-      id: `${name}=${contents(value)}`,
+      id: `${name}=${fingerprint(value)}`,
       scope,
       values: [value],
       self: null,
@@ -190,10 +196,10 @@ const CONSTANTS: Readonly<Record<string, Value>> = {
 };
 
 /** The value of a name. */
-export function read(name: string, scope: Scope): Value {
-  const home = scope.home(name);
+export function readVariable(name: string, scope: Scope): Value {
+  const home = scope.declaringScope(name);
   if (home)
     return home.parent === null ? home.activation.module.read(name) : (home.names.get(name) ?? UNDEFINED);
   if (Object.hasOwn(CONSTANTS, name)) return CONSTANTS[name] ?? UNDEFINED;
-  return scope.run.given.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
+  return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
 }

@@ -47,7 +47,7 @@ export function resolve(run: Run, promise: Promised, value: Value): void {
     });
   };
   // JavaScript asks another promise one turn later.
-  if (value.kind === 'promise') run.time.next(follow);
+  if (value.kind === 'promise') run.scheduler.enqueue(follow);
   else follow();
 }
 
@@ -55,7 +55,7 @@ function settle(run: Run, promise: Promised, state: 'fulfilled' | 'rejected', va
   if (promise.state !== 'pending' || following.has(promise)) return;
   promise.state = state;
   promise.value = value;
-  for (const go of promise.waiting.splice(0)) run.time.next(go);
+  for (const go of promise.waiting.splice(0)) run.scheduler.enqueue(go);
 }
 
 /** Calls back when a value is there: later, even if it is there already. */
@@ -69,9 +69,9 @@ export function whenReady(
       go('fulfilled', value);
     };
     // What a service began when it was made goes on by itself, and the request only sees it if it waits for that.
-    if (takesTime(value) && run.starting) run.time.afterAll(happen);
-    else if (takesTime(value)) run.time.afterWork(happen);
-    else run.time.next(happen);
+    if (takesTime(value) && run.starting) run.scheduler.whenIdle(happen);
+    else if (takesTime(value)) run.scheduler.afterWork(happen);
+    else run.scheduler.enqueue(happen);
     return;
   }
   const goOn = (): void => {
@@ -80,7 +80,7 @@ export function whenReady(
     if (value.state !== 'pending') go(value.state, value.value);
   };
   if (value.state === 'pending') value.waiting.push(goOn);
-  else run.time.next(goOn);
+  else run.scheduler.enqueue(goOn);
 }
 
 /** What a flow waits for. Frameworks that run generators wait for what these yield, also for other generators. */
@@ -123,7 +123,7 @@ export function finish(run: Run, flow: Flow): Value {
       const promise = awaited(run, step.value);
       if (promise.kind !== 'promise') step = flow.next(promise);
       else {
-        run.time.pass(() => promise.state !== 'pending');
+        run.scheduler.runUntil(() => promise.state !== 'pending');
         if (promise.state === 'pending') throw new Stopped('waits for ever');
         step =
           promise.state === 'rejected' ? flow.throw(new Thrown(promise.value)) : flow.next(promise.value);

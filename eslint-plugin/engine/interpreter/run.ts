@@ -1,14 +1,14 @@
 /** One run of a program: which way it took where that could not be known, and what was seen of it from outside. */
 import type { Node, Program } from '../syntax.js';
-import type { Aside } from './aside.js';
+import type { CallCost } from './call-budget.js';
 import { raise, Stopped } from './flow.js';
 import type { Module } from './module.js';
 import type { Scope } from './scope.js';
-import { Time } from './time.js';
+import { Scheduler } from './scheduler.js';
 import {
   bool,
-  leaves,
-  missing,
+  leavesOf,
+  isNullish,
   truth,
   unknown,
   type Class,
@@ -18,7 +18,7 @@ import {
 } from './values.js';
 
 /** A call of something that the program did not write. */
-export interface OuterCall {
+export interface ExternalCall {
   readonly scope: Scope;
   readonly site: Node;
   /** What is called; for a method, the unknown that reading it brings. */
@@ -34,23 +34,23 @@ export interface OuterCall {
 }
 
 /** All that is not the program: Redis, libraries, the platform. */
-export interface World {
+export interface Externals {
   /** The answer to a call; undefined for what this world doesn't know. */
-  call: (call: OuterCall) => Value | undefined;
+  call: (call: ExternalCall) => Value | undefined;
   /** A property of something from outside; undefined for what has no special meaning. */
   member: (of: Unknown, name: string, scope: Scope) => Value | undefined;
   /** Does this function lead to what is being watched? Its timers then fire while work goes on. */
-  concerns: (fn: Function) => boolean;
+  reachesLock: (fn: Function) => boolean;
   /** Is a function worth running? One that isn't is like somebody else's. */
-  follows: (fn: Function) => boolean;
+  shouldEnter: (fn: Function) => boolean;
   /** Can a long run do without a function, once that took its time? */
-  spares: (fn: Function) => boolean;
+  canSkip: (fn: Function) => boolean;
   /** Is another file worth running for what it exports under this name? */
-  reads: (program: Program, name: string) => boolean;
+  shouldLoad: (program: Program, name: string) => boolean;
   /** Is a class worth making, where one is asked for? */
-  serves: (owner: Class) => boolean;
+  shouldInstantiate: (owner: Class) => boolean;
   /** Where a condition can't be known: does the way through `node` lead to what is being watched, and what comes after it not? */
-  wants: (node: Node, scope: Scope) => boolean;
+  prefersBranch: (node: Node, scope: Scope) => boolean;
 }
 
 /**
@@ -61,7 +61,7 @@ export interface World {
  * - `write`: something changes that outlives the request
  * - `return`, `throw`: how the request ended
  */
-export interface Observation {
+export interface TraceEvent {
   readonly kind: 'call' | 'log' | 'command' | 'write' | 'return' | 'throw';
   readonly site: Node;
   /** The name of what was called or written. */
@@ -76,12 +76,12 @@ export interface Observation {
 }
 
 /** A condition that could not be known, and the way that was taken. */
-export interface Choice {
+export interface Branch {
   readonly id: string;
   readonly condition: Value;
   readonly value: boolean;
   /** How much had been seen by then. */
-  readonly seen: number;
+  readonly eventIndex: number;
   /** The expression or statement that asked. */
   readonly site: Node | null;
   /** Was it settled when a module was loaded, and not by a request? */
@@ -89,44 +89,44 @@ export interface Choice {
 }
 
 /** What is settled before a run begins. */
-export interface Course {
+export interface Steering {
   /** The ways to take at conditions that can't be known, by their ids; elsewhere the usual one. */
-  readonly ways?: ReadonlyMap<string, boolean>;
+  readonly branchOverrides?: ReadonlyMap<string, boolean>;
   /** A call to get to: the function that holds it goes straight there. */
   readonly goal?: Node;
   /** A statement before which the run is given up. */
   readonly until?: Node | undefined;
   /** The number of the call of somebody else's function that throws, from 1. */
-  readonly fails?: number;
+  readonly failingCall?: number;
 }
 
-const MOST_STEPS = 4_000;
+const MAX_STEPS = 4_000;
 /** For what still runs when the work has been cut short: the `catch` and `finally` around it. */
 const STEPS_TO_LEAVE = 500;
 const TOO_LONG = 'too many steps';
 const CUT_SHORT = unknown('error of long work', 'member', { name: 'Error' });
 
 /** What a function makes of something that B stored is there, as that is; null for what says nothing of it. */
-function isThere(value: Value): boolean | null {
+function truthFromCompetitor(value: Value): boolean | null {
   if (value.kind !== 'unknown') return null;
-  const { means, origin, name, from } = value;
+  const { predicate, origin, name, from } = value;
   const isParsed = name === 'JSON.parse';
-  if (means?.kind === 'not' && !isParsed) {
-    const inner = isThere(means.of);
+  if (predicate?.kind === 'not' && !isParsed) {
+    const inner = truthFromCompetitor(predicate.of);
     return inner === null ? null : !inner;
   }
   if (origin !== 'result' && !isParsed) return null;
   const isTheirs = (part: Value): boolean =>
-    leaves(part).some((leaf) => leaf.kind === 'fresh' && leaf.by === 'B');
+    leavesOf(part).some((leaf) => leaf.kind === 'fresh' && leaf.by === 'B');
   return from.some(isTheirs) || null;
 }
 
 export class Run {
-  readonly time = new Time();
-  readonly seen: Observation[] = [];
-  readonly choices: Choice[] = [];
+  readonly scheduler = new Scheduler();
+  readonly events: TraceEvent[] = [];
+  readonly branches: Branch[] = [];
   /** Properties that the program gave to things from outside. */
-  readonly given = new Map<string, Value>();
+  readonly expandos = new Map<string, Value>();
   /** The one object of a class that serves all requests. */
   readonly services = new Map<string, Value>();
   /** The files that were loaded, by their paths. */
@@ -138,13 +138,13 @@ export class Run {
   /** Is the constructor of a service running? */
   starting = false;
   /** In the last round of a loop whose end isn't known: what makes each of its changes unknown. */
-  changes: (() => void)[] | null = null;
+  widenings: (() => void)[] | null = null;
   /** Replies that clients spell differently, and what they were compared with. */
   readonly comparisons: (readonly [Value, Value])[] = [];
   /** The places that started timers which nobody stopped. */
-  readonly running: Set<Node> = new Set<Node>();
+  readonly activeIntervals: Set<Node> = new Set<Node>();
   /** The functions that have nothing to do with Redis. */
-  readonly aside: Map<Node, Aside> = new Map<Node, Aside>();
+  readonly callCosts: Map<Node, CallCost> = new Map<Node, CallCost>();
   /** Why it did not end by itself. */
   stopped: string | null = null;
   /** How many nodes were evaluated. */
@@ -155,36 +155,36 @@ export class Run {
   private readonly truths = new Map<string, boolean>();
   private readonly equals = new Map<string, Value>();
 
-  readonly world: World;
-  readonly course: Course;
+  readonly externals: Externals;
+  readonly steering: Steering;
   private calls = 0;
 
-  constructor(world: World, course: Course = {}) {
-    this.world = world;
-    this.course = course;
+  constructor(externals: Externals, steering: Steering = {}) {
+    this.externals = externals;
+    this.steering = steering;
   }
 
   /** To be asked once for each call of somebody else's function. */
   callFails(): boolean {
-    return ++this.calls === this.course.fails;
+    return ++this.calls === this.steering.failingCall;
   }
 
   /** Work that takes too long ends as if it had failed, which any work may do: what gives a lock back then still runs. */
   step(): void {
-    if (this.hiddenSteps > MOST_STEPS) throw new Stopped(TOO_LONG);
-    if (++this.steps <= MOST_STEPS) return;
-    if (this.steps > MOST_STEPS + STEPS_TO_LEAVE) throw new Stopped(TOO_LONG);
+    if (this.hiddenSteps > MAX_STEPS) throw new Stopped(TOO_LONG);
+    if (++this.steps <= MAX_STEPS) return;
+    if (this.steps > MAX_STEPS + STEPS_TO_LEAVE) throw new Stopped(TOO_LONG);
     if (this.stopped) return;
     this.stopped = TOO_LONG;
     raise(CUT_SHORT);
   }
 
-  observe(observation: Observation): void {
-    this.seen.push(observation);
+  record(event: TraceEvent): void {
+    this.events.push(event);
   }
 
   /** What an unknown turned out to be on this way, else the value itself. */
-  known(value: Value): Value {
+  refine(value: Value): Value {
     return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
   }
 
@@ -192,25 +192,32 @@ export class Run {
   decide(value: Value, usual: boolean, site: Node | null = null): boolean {
     const settled = this.truthOf(value);
     if (settled !== null) return settled;
-    const taken = this.course.ways?.get(value.id) ?? isThere(value) ?? usual;
-    const { loading, seen } = this;
-    this.choices.push({ id: value.id, condition: value, value: taken, seen: seen.length, site, loading });
+    const taken = this.steering.branchOverrides?.get(value.id) ?? truthFromCompetitor(value) ?? usual;
+    const { loading, events } = this;
+    this.branches.push({
+      id: value.id,
+      condition: value,
+      value: taken,
+      eventIndex: events.length,
+      site,
+      loading,
+    });
     this.learn(value, taken);
     return taken;
   }
 
   /** What is known already; null where it is open. */
   truthOf(value: Value): boolean | null {
-    const known = truth(this.known(value));
+    const known = truth(this.refine(value));
     if (known !== null) return known;
     const remembered = this.truths.get(value.id);
-    if (remembered !== undefined || value.kind !== 'unknown' || !value.means) return remembered ?? null;
-    const { means } = value;
-    if (means.kind === 'not') {
-      const inner = this.truthOf(means.of);
+    if (remembered !== undefined || value.kind !== 'unknown' || !value.predicate) return remembered ?? null;
+    const { predicate } = value;
+    if (predicate.kind === 'not') {
+      const inner = this.truthOf(predicate.of);
       return inner === null ? null : !inner;
     }
-    const [left, right] = [this.known(means.left), this.known(means.right)];
+    const [left, right] = [this.refine(predicate.left), this.refine(predicate.right)];
     if (left.id === right.id) return true;
     if (left.kind === 'constant' && right.kind === 'constant') return false;
     const [a, b] = [this.isMissing(left), this.isMissing(right)];
@@ -224,19 +231,21 @@ export class Run {
 
   /** Is it null or undefined? */
   isMissing(value: Value): boolean | null {
-    const known = missing(this.known(value));
+    const known = isNullish(this.refine(value));
     return known ?? (this.truths.get(value.id) === true ? false : null);
   }
 
   private learn(value: Value, holds: boolean): void {
     this.truths.set(value.id, holds);
-    if (value.kind !== 'unknown' || !value.means) return;
-    const { means } = value;
-    if (means.kind === 'not') {
-      if (this.truthOf(means.of) === null) this.learn(means.of, !holds);
+    if (value.kind !== 'unknown' || !value.predicate) return;
+    const { predicate } = value;
+    if (predicate.kind === 'not') {
+      if (this.truthOf(predicate.of) === null) this.learn(predicate.of, !holds);
     } else if (holds) {
       const [open, told] =
-        means.left.kind === 'unknown' ? [means.left, means.right] : [means.right, means.left];
+        predicate.left.kind === 'unknown'
+          ? [predicate.left, predicate.right]
+          : [predicate.right, predicate.left];
       if (open.kind === 'unknown') this.equals.set(open.id, told);
     }
   }
@@ -247,7 +256,7 @@ export class Run {
   }
 
   /** Runs `make` as part of loading: what it makes is there once for all requests. */
-  onceForAll<T>(make: () => T): T {
+  whileLoading<T>(make: () => T): T {
     const before = this.loading;
     this.loading = true;
     try {
@@ -269,19 +278,19 @@ export class Run {
   }
 
   /** Loads something that other runs may have from this one: nobody sees what happens meanwhile. */
-  unseen<T>(load: () => T): T {
-    const { calls, steps, seen, choices, hidden } = this;
+  untraced<T>(load: () => T): T {
+    const { calls, steps, events, branches, hidden } = this;
     this.hidden = true;
-    const [sights, guesses] = [seen.length, choices.length];
+    const [sights, guesses] = [events.length, branches.length];
     try {
-      return this.onceForAll(load);
+      return this.whileLoading(load);
     } finally {
       this.hidden = hidden;
       this.calls = calls;
       this.hiddenSteps += this.steps - steps;
       this.steps = steps;
-      seen.length = sights;
-      choices.length = guesses;
+      events.length = sights;
+      branches.length = guesses;
     }
   }
 }

@@ -7,7 +7,7 @@ import { UNDEFINED, type Value } from './values.js';
 /** One call of a function, or the body of a module. */
 export class Activation {
   /** The way here: the places of the calls that led to this one. The same in two runs that came the same way. */
-  readonly path: string;
+  readonly callPath: string;
   readonly depth: number;
   /** Most calls make nothing that needs a name. */
   private visits: Map<Node, number> | null = null;
@@ -18,9 +18,9 @@ export class Activation {
   /** The last `return` or `throw` that ran in it; null where it went on to its end. */
   exit: Node | null = null;
   /** In the last round of a loop that may never end: conditions that lead out are taken. */
-  hurries = false;
+  prefersExit = false;
   /** How many conditions had been guessed when it began. */
-  readonly guesses: number;
+  readonly branchCount: number;
 
   readonly run: Run;
   readonly module: Module;
@@ -47,8 +47,8 @@ export class Activation {
     this.caller = caller;
     this.site = site;
     this.background = background;
-    this.path = caller && site ? `${caller.path}>${caller.place(site)}` : module.tag;
-    this.guesses = run.choices.length;
+    this.callPath = caller && site ? `${caller.callPath}>${caller.visitId(site)}` : module.tag;
+    this.branchCount = run.branches.length;
     this.depth = caller ? caller.depth + 1 : 0;
   }
 
@@ -58,7 +58,7 @@ export class Activation {
   }
 
   /** A name for what is made at this node now. The second time in the same call it is another name. */
-  place(node: Node): string {
+  visitId(node: Node): string {
     this.visits ??= new Map();
     const visit = (this.visits.get(node) ?? 0) + 1;
     this.visits.set(node, visit);
@@ -66,8 +66,8 @@ export class Activation {
   }
 
   /** The same with the way here, for values that other calls of this function don't share. */
-  name(node: Node): string {
-    return `${this.path}@${this.place(node)}`;
+  idAt(node: Node): string {
+    return `${this.callPath}@${this.visitId(node)}`;
   }
 }
 
@@ -86,7 +86,7 @@ export class Scope {
     return this.activation.run;
   }
 
-  home(name: string): Scope | null {
+  declaringScope(name: string): Scope | null {
     if (this.names.has(name)) return this;
     let at = this.parent;
     while (at && !at.names.has(name)) at = at.parent;

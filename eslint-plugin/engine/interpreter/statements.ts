@@ -3,9 +3,9 @@ import {
   calledName,
   isFunction,
   isWithin,
-  leaves,
-  namesIn,
-  throws,
+  exitsBlock,
+  boundNames,
+  endsWithThrow,
   type FunctionNode,
   type Node,
   type TSESTree,
@@ -14,18 +14,18 @@ import { typeError } from './built-in/errors.js';
 import { callMethod } from './calls.js';
 import { declaredBy, define, type Definition } from './definitions.js';
 import { evaluate } from './expressions.js';
-import { wordsIn } from './facts.js';
-import { Ended, finished, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
+import { identifiersIn } from './facts.js';
+import { GeneratorClosed, finished, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
 import { has } from './iteration.js';
 import { ASYNC_DISPOSE, DISPOSE } from './keys.js';
 import { forIn, forOf, loop } from './loops.js';
 import { binary } from './operators.js';
-import { bind, read } from './patterns.js';
+import { bind, readVariable } from './patterns.js';
 import type { Scope } from './scope.js';
 import { UNDEFINED, type Function, type Value } from './values.js';
 
 /** How a statement ended the way through; null when the next one runs. */
-export type End =
+export type Completion =
   | { readonly kind: 'return'; readonly value: Value }
   | { readonly kind: 'break' | 'continue'; readonly label: string | null }
   | null;
@@ -35,38 +35,41 @@ type Runners = {
     node: Extract<Node, { type: Type }>,
     scope: Scope,
     labels: readonly string[],
-  ) => Flow<End>;
+  ) => Flow<Completion>;
 };
 
 const NO_LABELS: readonly string[] = [];
 
 /** @param labels those that stand before this statement */
-export function execute(node: Node, scope: Scope, labels = NO_LABELS): Flow<End> {
+export function executeStatement(node: Node, scope: Scope, labels = NO_LABELS): Flow<Completion> {
   scope.run.step();
-  if (node === scope.run.course.until) throw new Stopped('past the goal');
+  if (node === scope.run.steering.until) throw new Stopped('past the goal');
   const runner = RUNNERS[node.type] as
-    ((node: Node, scope: Scope, labels: readonly string[]) => Flow<End>) | undefined;
+    ((node: Node, scope: Scope, labels: readonly string[]) => Flow<Completion>) | undefined;
   return runner?.(node, scope, labels) ?? finished(null);
 }
 
 /** A statement that stands by itself: nobody waits for what it returns. */
-export function* runAlone(node: Node, scope: Scope): Flow {
-  yield* execute(node, scope);
+export function* runStatement(node: Node, scope: Scope): Flow {
+  yield* executeStatement(node, scope);
   return UNDEFINED;
 }
 
-const saysNo = (statement: Node | undefined): boolean =>
+const returnsFalsy = (statement: Node | undefined): boolean =>
   statement?.type === 'ReturnStatement' &&
   (!statement.argument ||
     (statement.argument.type === 'Literal' && !statement.argument.value) ||
     (statement.argument.type === 'Identifier' && statement.argument.name === 'undefined'));
 
 /** `if (found) return found;` before `return null` or a last `throw`: who asks for something usually gets it. */
-function isAnswer(node: TSESTree.IfStatement): boolean {
+function returnsResult(node: TSESTree.IfStatement): boolean {
   const { parent, consequent } = node;
   const [last] = consequent.type === 'BlockStatement' ? consequent.body.slice(-1) : [consequent];
-  if (parent.type !== 'BlockStatement' || last?.type !== 'ReturnStatement' || saysNo(last)) return false;
-  return saysNo(parent.body[parent.body.indexOf(node) + 1]) || parent.body.at(-1)?.type === 'ThrowStatement';
+  if (parent.type !== 'BlockStatement' || last?.type !== 'ReturnStatement' || returnsFalsy(last))
+    return false;
+  return (
+    returnsFalsy(parent.body[parent.body.indexOf(node) + 1]) || parent.body.at(-1)?.type === 'ThrowStatement'
+  );
 }
 
 /** `if (fits(desk)) { found = desk; break; }` in a loop through all desks: who looks for one usually finds it. */
@@ -113,7 +116,7 @@ function leadsTo(
 ): boolean {
   const holds = (node: Node | null): boolean => !!node && node.range[0] <= start && end <= node.range[1];
   if (start < range[1]) return holds(consequent);
-  return !leaves(consequent) && leaves(alternate);
+  return !exitsBlock(consequent) && exitsBlock(alternate);
 }
 
 /** `try { JSON.parse(stored) … } catch { if (stored === token) … }`: the way to a goal there is a text that does not parse. */
@@ -121,31 +124,36 @@ function failsForGoal({ block, handler }: TSESTree.TryStatement, goal: Node | un
   const [first] = block.body;
   if (!goal || !first || !handler) return false;
   return (
-    wordsIn(first).has('parse') &&
+    identifiersIn(first).has('parse') &&
     handler.body.body.some((one) => one.type === 'IfStatement' && isWithin(one, goal))
   );
 }
 
 /** Does it end in `continue`? */
-const goesOn = (consequent: Node): boolean =>
+const endsWithContinue = (consequent: Node): boolean =>
   (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
 
 /** Guards let the usual request pass; in the last round of a loop they are the way out. */
-function isUsual(node: TSESTree.IfStatement, scope: Scope): boolean {
+function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean {
   const { consequent, alternate } = node;
-  const { world, course } = scope.run;
-  if (course.goal && isAhead(course.goal, node, scope)) return leadsTo(course.goal, node);
-  if (scope.activation.hurries && leaves(consequent)) return !goesOn(consequent);
+  const { externals, steering } = scope.run;
+  if (steering.goal && isAhead(steering.goal, node, scope)) return leadsTo(steering.goal, node);
+  if (scope.activation.prefersExit && exitsBlock(consequent)) return !endsWithContinue(consequent);
   // `if (client) return client; else throw …`
-  if (isAnswer(node) || isFound(node) || (alternate && throws(alternate) && !throws(consequent))) return true;
+  if (
+    returnsResult(node) ||
+    isFound(node) ||
+    (alternate && endsWithThrow(alternate) && !endsWithThrow(consequent))
+  )
+    return true;
   if (!alternate && onlyWarns(consequent)) return false;
-  if (world.wants(consequent, scope)) return true;
-  return !leaves(consequent) && !(alternate && world.wants(alternate, scope));
+  if (externals.prefersBranch(consequent, scope)) return true;
+  return !exitsBlock(consequent) && !(alternate && externals.prefersBranch(alternate, scope));
 }
 
-function* runBody(body: readonly Node[], scope: Scope): Flow<End> {
+function* runBody(body: readonly Node[], scope: Scope): Flow<Completion> {
   for (const statement of body) {
-    const end = yield* execute(statement, scope);
+    const end = yield* executeStatement(statement, scope);
     if (end) return end;
   }
   return null;
@@ -176,7 +184,7 @@ const RUNNERS: Runners = {
 
   /** Within a namespace. */
   ExportNamedDeclaration: ({ declaration }, scope) =>
-    declaration ? execute(declaration, scope) : finished(null),
+    declaration ? executeStatement(declaration, scope) : finished(null),
 
   *ReturnStatement(node, scope) {
     const value = node.argument ? yield* evaluate(node.argument, scope) : UNDEFINED;
@@ -195,18 +203,18 @@ const RUNNERS: Runners = {
   *IfStatement(node, scope) {
     const { test, consequent, alternate } = node;
     const value = yield* evaluate(test, scope);
-    const holds = scope.run.truthOf(value) ?? scope.run.decide(value, isUsual(node, scope), node);
-    if (holds) return yield* execute(consequent, scope);
-    return alternate ? yield* execute(alternate, scope) : null;
+    const holds = scope.run.truthOf(value) ?? scope.run.decide(value, defaultBranch(node, scope), node);
+    if (holds) return yield* executeStatement(consequent, scope);
+    return alternate ? yield* executeStatement(alternate, scope) : null;
   },
 
   *TryStatement(node, scope) {
     const { block, handler, finalizer } = node;
-    let end: End = null;
+    let end: Completion = null;
     let error: unknown = null;
     try {
-      if (failsForGoal(node, scope.run.course.goal)) raise(typeError('it is no JSON', scope));
-      end = yield* execute(block, scope);
+      if (failsForGoal(node, scope.run.steering.goal)) raise(typeError('it is no JSON', scope));
+      end = yield* executeStatement(block, scope);
     } catch (thrown) {
       error = thrown;
     }
@@ -219,8 +227,8 @@ const RUNNERS: Runners = {
         error = thrown;
       }
     }
-    if (finalizer && (!error || error instanceof Thrown || error instanceof Ended)) {
-      const last = yield* execute(finalizer, scope);
+    if (finalizer && (!error || error instanceof Thrown || error instanceof GeneratorClosed)) {
+      const last = yield* executeStatement(finalizer, scope);
       if (last) return last;
     }
     if (error) rethrow(error);
@@ -234,7 +242,7 @@ const RUNNERS: Runners = {
       cases.flatMap(({ consequent }) => consequent),
       inner,
     );
-    const { goal } = scope.run.course;
+    const { goal } = scope.run.steering;
     const wanted = cases.findIndex((one) => goal && isWithin(one, goal));
     let start = -1;
     for (const [index, { test }] of cases.entries()) {
@@ -254,7 +262,7 @@ const RUNNERS: Runners = {
   },
 
   *LabeledStatement({ label: { name }, body }, scope, labels) {
-    const end = yield* execute(body, scope, [...labels, name]);
+    const end = yield* executeStatement(body, scope, [...labels, name]);
     return end?.kind === 'break' && end.label === name ? null : end;
   },
 
@@ -273,37 +281,37 @@ const RUNNERS: Runners = {
   ForInStatement: forIn,
 };
 
-function* definition(node: Definition, scope: Scope): Flow<End> {
+function* definition(node: Definition, scope: Scope): Flow<Completion> {
   yield* define(node, scope);
   return null;
 }
 
-function* handle({ param, body }: TSESTree.CatchClause, error: Value, scope: Scope): Flow<End> {
+function* handle({ param, body }: TSESTree.CatchClause, error: Value, scope: Scope): Flow<Completion> {
   if (param) yield* bind(param, error, scope, 'declare');
-  return yield* execute(body, scope);
+  return yield* executeStatement(body, scope);
 }
 
 /** Runs statements with names of their own, and closes what `using` opened. */
-export function runBlock(body: readonly Node[], scope: Scope): Flow<End> {
+export function runBlock(body: readonly Node[], scope: Scope): Flow<Completion> {
   declareAll(body, scope);
   const opened = body.some((node) => node.type === 'VariableDeclaration' && node.kind.endsWith('using'));
   return opened ? runAndClose(body, scope) : runBody(body, scope);
 }
 
 /** Whatever happens inside, what was opened is closed: the last one first. */
-function* runAndClose(body: readonly Node[], scope: Scope): Flow<End> {
+function* runAndClose(body: readonly Node[], scope: Scope): Flow<Completion> {
   const opened: (() => Flow)[] = [];
-  let end: End = null;
+  let end: Completion = null;
   let error: unknown = null;
   try {
     for (const statement of body) {
-      end = yield* execute(statement, scope);
+      end = yield* executeStatement(statement, scope);
       if (end) break;
       if (statement.type !== 'VariableDeclaration') continue;
       const closes = { using: DISPOSE, 'await using': ASYNC_DISPOSE }[statement.kind as string];
       if (!closes) continue;
-      for (const name of statement.declarations.flatMap(({ id }) => namesIn(id)))
-        opened.unshift(() => close(read(name, scope), closes, statement, scope));
+      for (const name of statement.declarations.flatMap(({ id }) => boundNames(id)))
+        opened.unshift(() => close(readVariable(name, scope), closes, statement, scope));
     }
   } catch (thrown) {
     error = thrown;
@@ -332,7 +340,7 @@ function declareAll(body: readonly Node[], scope: Scope): void {
 
 export const functionValue = (node: FunctionNode, scope: Scope): Function => ({
   kind: 'function',
-  id: `function:${scope.activation.name(node)}`,
+  id: `function:${scope.activation.idAt(node)}`,
   node,
   scope,
   properties: new Map(),

@@ -32,38 +32,38 @@ export interface Unknown {
   /** What it was made from. */
   readonly from: readonly Value[];
   /** What holds when it is true, for the result of a comparison. */
-  readonly means?: Meaning | undefined;
+  readonly predicate?: Predicate | undefined;
 }
 
 /** `left` and `right` are the same, or `of` is falsy. */
-type Meaning =
+type Predicate =
   | { readonly kind: 'same'; readonly left: Value; readonly right: Value }
   | { readonly kind: 'not'; readonly of: Value };
 
 /** What kind of thing was made on the spot. Only `unique` is like no other in any process. */
-export type Source = 'unique' | 'random' | 'clock' | 'counter' | 'pid' | 'host';
+export type FreshSource = 'unique' | 'random' | 'clock' | 'counter' | 'pid' | 'host';
 
 export interface Fresh {
   readonly kind: 'fresh';
   readonly id: string;
-  readonly source: Source;
+  readonly source: FreshSource;
   /** Once, when the module was loaded or its object made, or anew in each request. */
-  readonly made: 'once' | 'each time';
+  readonly created: 'once' | 'perRequest';
   readonly by: Request;
 }
 
 /** A text of which some parts are unknown. */
-interface Text {
-  readonly kind: 'text';
+interface Template {
+  readonly kind: 'template';
   readonly id: string;
   readonly parts: readonly Value[];
 }
 
 /** An answer that clients spell differently: one of a few constants, all of which mean the same. */
-export interface Answer {
-  readonly kind: 'answer';
+export interface Reply {
+  readonly kind: 'reply';
   readonly id: string;
-  readonly spellings: readonly Primitive[];
+  readonly variants: readonly Primitive[];
   /** Did what was asked for happen? */
   readonly success: boolean;
 }
@@ -73,7 +73,7 @@ export interface Instance {
   readonly id: string;
   readonly properties: Map<string, Value>;
   /** What it inherits from: the `prototype` of a class or function. */
-  model: Value | null;
+  proto: Value | null;
   /** Properties that were not seen may exist: they came from something unknown. */
   open: boolean;
   /** That unknown, for `{ ...order }`. */
@@ -146,8 +146,8 @@ export type Value =
   | Constant
   | Unknown
   | Fresh
-  | Text
-  | Answer
+  | Template
+  | Reply
   | Instance
   | Accessor
   | List
@@ -157,24 +157,24 @@ export type Value =
   | Class
   | Promised;
 
-const LONGEST_ID = 240;
-const MOST_PARTS = 64;
+const MAX_ID_LENGTH = 240;
+const MAX_PARTS = 64;
 /** A known text that is longer becomes an unknown one. */
-export const LONGEST_TEXT = 10_000;
+export const MAX_STRING_LENGTH = 10_000;
 
 /** An id of bounded length: of a long one, its start and a number made of the rest (FNV-1a). */
-export function bounded(id: string): string {
-  if (id.length <= LONGEST_ID) return id;
+export function boundedId(id: string): string {
+  if (id.length <= MAX_ID_LENGTH) return id;
   let hash = 0x811c9dc5;
   for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
-  return `${id.slice(0, LONGEST_ID / 2)}…${(hash >>> 0).toString(36)}`;
+  return `${id.slice(0, MAX_ID_LENGTH / 2)}…${(hash >>> 0).toString(36)}`;
 }
 
 export const constant = (value: Primitive): Constant => ({
   kind: 'constant',
   id:
     typeof value === 'string'
-      ? bounded(`"${value}"`)
+      ? boundedId(`"${value}"`)
       : typeof value === 'bigint'
         ? `${value}n`
         : String(value),
@@ -195,27 +195,32 @@ export const unknown = (
   more: Partial<Omit<Unknown, 'kind' | 'id' | 'origin'>> = {},
 ): Unknown => ({
   kind: 'unknown',
-  id: bounded(`‹${id}›`),
+  id: boundedId(`‹${id}›`),
   origin,
   name: more.name ?? '',
   path: more.path ?? NONE,
   module: more.module ?? null,
   from: more.from ?? NONE,
-  means: more.means,
+  predicate: more.predicate,
 });
 
-export const fresh = (source: Source, place: string, made: Fresh['made'], by: Request = 'A'): Fresh => ({
+export const fresh = (
+  source: FreshSource,
+  place: string,
+  created: Fresh['created'],
+  by: Request = 'A',
+): Fresh => ({
   kind: 'fresh',
   id: `#${by}:${source}:${place}`,
   source,
-  made,
+  created,
   by,
 });
 
-export const answer = (success: boolean, spellings: readonly Primitive[]): Answer => ({
-  kind: 'answer',
-  id: `${success ? 'yes' : 'no'}(${spellings.join('|')})`,
-  spellings,
+export const clientReply = (success: boolean, variants: readonly Primitive[]): Reply => ({
+  kind: 'reply',
+  id: `${success ? 'yes' : 'no'}(${variants.join('|')})`,
+  variants,
   success,
 });
 
@@ -224,8 +229,8 @@ export const isUndefined = (value: Value): boolean => value.kind === 'constant' 
 export const plainObject = (
   id: string,
   properties: Iterable<readonly [string, Value]> = [],
-  model: Value | null = null,
-): Instance => ({ kind: 'object', id, properties: new Map(properties), model, open: false });
+  proto: Value | null = null,
+): Instance => ({ kind: 'object', id, properties: new Map(properties), proto, open: false });
 
 export const listOf = (id: string, items: Iterable<Value>, open = false): List => ({
   kind: 'list',
@@ -235,10 +240,10 @@ export const listOf = (id: string, items: Iterable<Value>, open = false): List =
 });
 
 /** Joins parts to one text; constants next to each other become one. */
-export function text(parts: readonly Value[]): Value {
+export function concat(parts: readonly Value[]): Value {
   const joined: Value[] = [];
   for (const value of parts)
-    for (const part of value.kind === 'text' ? value.parts : [value]) {
+    for (const part of value.kind === 'template' ? value.parts : [value]) {
       const last = joined.at(-1);
       const spelled = spellingOf(part);
       if (spelled === null) joined.push(part);
@@ -248,20 +253,20 @@ export function text(parts: readonly Value[]): Value {
   const [only] = joined;
   if (!only) return constant('');
   if (joined.length === 1 && only.kind === 'constant')
-    return String(only.value).length > LONGEST_TEXT ? unknown(only.id, 'computed') : only;
+    return String(only.value).length > MAX_STRING_LENGTH ? unknown(only.id, 'computed') : only;
   const id = joined.map((part) => part.id).join('+');
-  if (joined.length > MOST_PARTS) return unknown(id, 'computed', { from: joined.slice(0, MOST_PARTS) });
-  return { kind: 'text', id: bounded(`(${id})`), parts: joined };
+  if (joined.length > MAX_PARTS) return unknown(id, 'computed', { from: joined.slice(0, MAX_PARTS) });
+  return { kind: 'template', id: boundedId(`(${id})`), parts: joined };
 }
 
 /** Where all is text, as in Redis, `${token}` is `token`. */
-export const only = (value: Value): Value =>
-  value.kind === 'text' && value.parts.length === 1 ? (value.parts[0] ?? value) : value;
+export const unwrapTemplate = (value: Value): Value =>
+  value.kind === 'template' && value.parts.length === 1 ? (value.parts[0] ?? value) : value;
 
 const spellingOf = (value: Value): string | null => (value.kind === 'constant' ? String(value.value) : null);
 
 /** What decides what a value is: the parts of a text, what a computed value was made from. */
-export function leaves(value: Value): Value[] {
+export function leavesOf(value: Value): Value[] {
   const found: Value[] = [];
   const gather = (whole: Value, depth: number): void => {
     const parts = partsOf(whole);
@@ -274,7 +279,7 @@ export function leaves(value: Value): Value[] {
 
 function partsOf(value: Value): Iterable<Value> | null {
   switch (value.kind) {
-    case 'text':
+    case 'template':
       return value.parts;
     case 'list':
       return value.items;
@@ -290,18 +295,18 @@ function partsOf(value: Value): Iterable<Value> | null {
 }
 
 /** Is there something in it that was made on the spot? */
-export const hasFresh = (value: Value): boolean => leaves(value).some(({ kind }) => kind === 'fresh');
+export const hasFresh = (value: Value): boolean => leavesOf(value).some(({ kind }) => kind === 'fresh');
 
 /** Is it truthy? Null where that can't be told. */
 export function truth(value: Value): boolean | null {
   switch (value.kind) {
     case 'constant':
       return Boolean(value.value);
-    case 'answer': {
-      const [first, ...others] = value.spellings.map(Boolean);
+    case 'reply': {
+      const [first, ...others] = value.variants.map(Boolean);
       return first !== undefined && others.every((other) => other === first) ? first : null;
     }
-    case 'text':
+    case 'template':
       return value.parts.some(
         (part) => part.kind === 'fresh' || (part.kind === 'constant' && part.value !== ''),
       )
@@ -315,12 +320,12 @@ export function truth(value: Value): boolean | null {
 }
 
 /** Is it null or undefined? Null where that can't be told. */
-export function missing(value: Value): boolean | null {
+export function isNullish(value: Value): boolean | null {
   switch (value.kind) {
     case 'constant':
       return value.value === null || value.value === undefined;
-    case 'answer':
-      return value.spellings.every((spelling) => spelling === null || spelling === undefined);
+    case 'reply':
+      return value.variants.every((spelling) => spelling === null || spelling === undefined);
     case 'unknown':
       return null;
     default:
@@ -329,15 +334,15 @@ export function missing(value: Value): boolean | null {
 }
 
 /** What a value looks like from outside, with its contents: for comparing what two runs hand to somebody else. */
-export function contents(value: Value, depth = 3): string {
+export function fingerprint(value: Value, depth = 3): string {
   if (depth === 0) return '…';
   switch (value.kind) {
     case 'object': {
-      const items = [...value.properties].map(([name, item]) => `${name}:${contents(item, depth - 1)}`);
-      return bounded(`{${items.join()}}`);
+      const items = [...value.properties].map(([name, item]) => `${name}:${fingerprint(item, depth - 1)}`);
+      return boundedId(`{${items.join()}}`);
     }
     case 'list':
-      return bounded(`[${value.items.map((item) => contents(item, depth - 1)).join()}]`);
+      return boundedId(`[${value.items.map((item) => fingerprint(item, depth - 1)).join()}]`);
     case 'promise':
       // Whoever gets it can't know yet what it will bring.
       return '~';
@@ -347,15 +352,15 @@ export function contents(value: Value, depth = 3): string {
 }
 
 /** Was a value made from another one? */
-export function comesFrom(value: Value, source: Value, depth = 8): boolean {
+export function derivesFrom(value: Value, source: Value, depth = 8): boolean {
   if (value.id === source.id) return true;
   if (depth === 0) return false;
   const inside = (parts: Iterable<Value>): boolean =>
-    [...parts].some((part) => comesFrom(part, source, depth - 1));
+    [...parts].some((part) => derivesFrom(part, source, depth - 1));
   switch (value.kind) {
     case 'unknown':
       return inside(value.from);
-    case 'text':
+    case 'template':
       return inside(value.parts);
     case 'object':
       return inside(value.properties.values());

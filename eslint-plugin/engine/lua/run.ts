@@ -1,5 +1,5 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
-import { constant, only, unknown, type Value } from '../interpreter/values.js';
+import { constant, unwrapTemplate, unknown, type Value } from '../interpreter/values.js';
 import { rangeOf, type lua } from './ast.js';
 import { LuaError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';
@@ -59,7 +59,7 @@ interface Source {
 function sourceOf(script: Value): Source | null {
   const holes = new Map<string, Value>();
   if (script.kind === 'constant') return { text: String(script.value), holes };
-  if (script.kind !== 'text') return null;
+  if (script.kind !== 'template') return null;
   const parts = script.parts.map((part) => {
     if (part.kind === 'constant') return String(part.value);
     const name = `__js_${holes.size}__`;
@@ -71,7 +71,7 @@ function sourceOf(script: Value): Source | null {
 
 /** Clients send texts. */
 const asArgument = (value: Value): Value =>
-  value.kind === 'constant' ? constant(String(value.value ?? '')) : only(value);
+  value.kind === 'constant' ? constant(String(value.value ?? '')) : unwrapTemplate(value);
 
 const places = new WeakMap<lua.Chunk, readonly number[]>();
 

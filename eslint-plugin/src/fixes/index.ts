@@ -1,5 +1,5 @@
 /** The one entry point for fixes: rules describe a finding, and the fixer is chosen here. */
-import { presentName, type Finding } from 'lockproof-engine';
+import { replacementMethod, type Finding } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
 import { unguardedEffects } from '../locks/scripts.js';
 import type { OpenFile } from '../open-file.js';
@@ -135,7 +135,7 @@ function fixFromTrace({ file, filename, messageId, node, finding: given }: FixRe
     case 'missingMethod': {
       const { callee } = act.call;
       const method = callee.type === 'MemberExpression' ? callee.property : callee;
-      const present = presentName(finding.hold.taken.library ?? '', sourceCode.getText(method));
+      const present = replacementMethod(finding.keyState.acquire.library ?? '', sourceCode.getText(method));
       return present ? [rename(method, present)] : [];
     }
     case 'outdatedLock':
@@ -149,7 +149,7 @@ function fixFromTrace({ file, filename, messageId, node, finding: given }: FixRe
     case 'endlessRenewal':
       return [stopRenewal(sourceCode, act.call, lock.releases)];
     case 'deafLoop':
-      return [askInLoops(sourceCode, act.call, finding.hold.taken.library)];
+      return [askInLoops(sourceCode, act.call, finding.keyState.acquire.library)];
     case 'uncheckedAcquire':
       return [throwWhenBusy(sourceCode, act), 'whenBusy'];
     case 'setWithoutNx':

@@ -4,7 +4,7 @@ import type { Finding } from 'lockproof-engine';
 import type { LockproofSettings } from '../settings.js';
 import type { Reason } from './by-hand.js';
 import { collide, SUGGESTIONS, toFix, type Repair } from './repair.js';
-import type { Tester } from './trial.js';
+import type { FixVerifier } from './trial.js';
 
 export interface Wanted {
   /** What the engine found; null for what needs no run. */
@@ -12,7 +12,7 @@ export interface Wanted {
   /** The best one first; a reason for what can't be repaired. */
   readonly repairs: Iterable<Repair | Reason | null>;
   /** Null where the linter shows no parser, as oxlint does. */
-  readonly tester: Tester | null;
+  readonly tester: FixVerifier | null;
 }
 
 export interface Offer {
@@ -45,12 +45,12 @@ export function offerOf(
     if (keeping && !mayFix && !repair.isPlain) continue;
     const trial = finding && tester?.(repair.edits);
     // No trial: the edits overlap, or what they leave does not parse.
-    if (finding && tester && !trial?.ends(finding)) {
+    if (finding && tester && !trial?.removesFinding(finding)) {
       usual = 'wholeLock';
       continue;
     }
     if (repair.isPlain) plain = repair;
-    else if (finding && !trial?.keeps(finding)) best ??= repair;
+    else if (finding && !trial?.preservesBehaviour(finding)) best ??= repair;
     else if (mayFix) fix = repair;
     else keeping ??= repair;
   }

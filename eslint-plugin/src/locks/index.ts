@@ -1,24 +1,24 @@
 /** What the engine found in a file, as places in its text: what messages name and repairs change. */
 import {
-  blameOf,
-  compares,
-  fileWith,
-  isMadeWithKey,
-  isTakenElsewhere,
-  judge,
+  blameSite,
+  comparesToken,
+  fileWithPattern,
+  isConstructedWithKey,
+  isAcquiredElsewhere,
+  analyze,
   keyPositionAt,
-  placeOf,
-  signsOf,
+  localSite,
+  keyNamesOf,
   tokenOf,
   type Command,
   type Defect,
   type Finding,
-  type Hold,
+  type KeyState,
   type Host,
-  type Signs,
+  type KeyNames,
   type TimeToLive,
   type Token,
-  type Verdict,
+  type AnalysisResult,
 } from 'lockproof-engine';
 import type { FileFacts } from '../syntax/file.js';
 import type { RedisCommand } from '../syntax/commands.js';
@@ -30,7 +30,7 @@ import { clientOfType, libraryBehind, moduleOf, onlyLibrary } from '../project/c
 import type { CallExpression, Node, Program } from '../types.js';
 
 /** One call that does something to a lock. */
-export interface Act extends Signs {
+export interface Act extends KeyNames {
   readonly call: CallExpression;
   /** How it is written; null for a lock library and for a function of another file, which send the command themselves. */
   readonly command: RedisCommand | null;
@@ -88,7 +88,7 @@ interface Halves {
 }
 
 export interface Locks {
-  readonly verdict: Verdict;
+  readonly verdict: AnalysisResult;
   readonly halves: Halves;
   readonly locks: readonly Lock[];
   /** Of some kinds, in the order of the text. */
@@ -110,8 +110,8 @@ interface Found extends Pick<Lock, 'acquire' | 'token' | 'ttl' | 'elsewhere'> {
 
 export function findLocks(file: FileFacts, host: Host): Locks {
   const program = file.sourceCode.ast as Program;
-  const verdict = judge(program, host);
-  const commands = verdict.ways.flatMap(({ commands }) => commands);
+  const analysis = analyze(program, host);
+  const commands = analysis.traces.flatMap(({ commands }) => commands);
   const acts = new Map<Node, Written>();
 
   const libraries = new Map<string, Library | null>();
@@ -125,14 +125,14 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   };
   const actAt = (site: Node): Written => {
     let act = acts.get(site);
-    if (!act) acts.set(site, (act = read(file, site, verdict.ways, commands, { libraryFrom, host })));
+    if (!act) acts.set(site, (act = read(file, site, analysis.traces, commands, { libraryFrom, host })));
     return act;
   };
   // One call may send several commands; the first tells what it is about.
-  const actOf = (command: Command, place = placeOf(command)): Act => {
+  const actOf = (command: Command, place = localSite(command)): Act => {
     const act = actAt(place);
-    if (act.names.length === 0) Object.assign(act, signsOf(command));
-    act.compares ||= compares(command);
+    if (act.names.length === 0) Object.assign(act, keyNamesOf(command));
+    act.compares ||= comparesToken(command);
     act.isSentElsewhere = command.site !== act.call;
     act.client ??= command.client;
     return act;
@@ -140,19 +140,19 @@ export function findLocks(file: FileFacts, host: Host): Locks {
 
   // One entry for each place that takes a lock; for what is taken elsewhere, for the first place that acts on it.
   const found = new Map<Node, Found>();
-  const { taken, released } = host.elsewhere ?? {};
-  const startOf = (hold: Hold, done: readonly { readonly command: Command }[]): Node =>
-    isTakenElsewhere(hold) ? (done[0]?.command.site ?? program) : placeOf(hold.taken);
-  const lockOf = new Map<Hold, Node>();
-  for (const { hold, acts: done, ttl, renewed } of verdict.locks) {
-    const start = startOf(hold, done);
-    lockOf.set(hold, start);
+  const { taken, released } = host.crossFile ?? {};
+  const startOf = (keyState: KeyState, done: readonly { readonly command: Command }[]): Node =>
+    isAcquiredElsewhere(keyState) ? (done[0]?.command.site ?? program) : localSite(keyState.acquire);
+  const lockOf = new Map<KeyState, Node>();
+  for (const { keyState, uses: done, ttl, renewed } of analysis.locks) {
+    const start = startOf(keyState, done);
+    lockOf.set(keyState, start);
     const lock = found.get(start) ?? {
-      acquire: isTakenElsewhere(hold) ? null : actOf(hold.taken),
-      token: tokenOf(hold),
+      acquire: isAcquiredElsewhere(keyState) ? null : actOf(keyState.acquire),
+      token: tokenOf(keyState),
       ttl,
       isRenewed: false,
-      elsewhere: fileWith(isTakenElsewhere(hold) ? taken : released, hold.pattern),
+      elsewhere: fileWithPattern(isAcquiredElsewhere(keyState) ? taken : released, keyState.pattern),
       releases: new Set(),
       renewals: new Set(),
       reads: new Set(),
@@ -160,18 +160,19 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     found.set(start, lock);
     lock.isRenewed ||= renewed;
     for (const { command, effect } of done) {
-      if (hold.expiry === command) continue;
+      if (keyState.expiry === command) continue;
       const act = actOf(command);
-      if (effect.deed === 'deletes' || effect.deed === 'misses') lock.releases.add(act);
-      else if (effect.deed === 'extends') lock.renewals.add(act);
-      else if (effect.deed === 'reads' && !effect.range) lock.reads.add(act);
+      if (effect.kind === 'delete' || effect.kind === 'miss') lock.releases.add(act);
+      else if (effect.kind === 'extend') lock.renewals.add(act);
+      else if (effect.kind === 'read' && !effect.range) lock.reads.add(act);
     }
   }
   // Some releases run only once something has failed.
-  for (const { defect, site, hold, alone, raced } of verdict.findings) {
-    const sent = defect === 'blindDelete' ? [alone, raced].flatMap((trace) => trace?.commands ?? []) : [];
-    const command = sent.find((one) => placeOf(one) === site);
-    if (command) found.get(lockOf.get(hold) ?? program)?.releases.add(actOf(command));
+  for (const { defect, site, keyState, baselineTrace, faultTrace } of analysis.findings) {
+    const sent =
+      defect === 'blindDelete' ? [baselineTrace, faultTrace].flatMap((trace) => trace?.commands ?? []) : [];
+    const command = sent.find((one) => localSite(one) === site);
+    if (command) found.get(lockOf.get(keyState) ?? program)?.releases.add(actOf(command));
   }
   const locks = new Map<Node, Lock>(
     [...found].map(([start, { releases, renewals, reads, ...lock }]) => [
@@ -179,29 +180,29 @@ export function findLocks(file: FileFacts, host: Host): Locks {
       { ...lock, releases: inOrder(releases), renewals: inOrder(renewals), reads: inOrder(reads) },
     ]),
   );
-  const told = verdict.findings.flatMap((finding): Told[] => {
-    const lock = locks.get(lockOf.get(finding.hold) ?? program);
+  const told = analysis.findings.flatMap((finding): Told[] => {
+    const lock = locks.get(lockOf.get(finding.keyState) ?? program);
     if (!lock) return [];
-    const { defect, site, hold, other } = finding;
+    const { defect, site, keyState, related } = finding;
     return [
       {
         defect,
         act: actAt(site),
         lock,
-        other: other && actOf(other),
-        otherAt: other && blameOf(other, hold.key),
+        other: related && actOf(related),
+        otherAt: related && blameSite(related, keyState.key),
         finding,
       },
     ];
   });
   return {
-    verdict,
+    verdict: analysis,
     halves: {
-      taken: verdict.halves.taken.map(({ hold, ttl }) => ({
-        act: actOf(hold.taken, blameOf(hold.taken, hold.key)),
+      taken: analysis.summary.acquiredOnly.map(({ keyState, ttl }) => ({
+        act: actOf(keyState.acquire, blameSite(keyState.acquire, keyState.key)),
         ttl,
       })),
-      ended: verdict.halves.ended.map((command) => actOf(command)),
+      ended: analysis.summary.deletedOnly.map((command) => actOf(command)),
     },
     locks: [...locks.values()],
     told: <D extends Defect>(...defects: readonly D[]) =>
@@ -249,7 +250,7 @@ const inOrder = (acts: ReadonlySet<Act>): Act[] =>
 function read(
   { sourceCode, commandOf }: FileFacts,
   site: Node,
-  ways: Verdict['ways'],
+  traces: AnalysisResult['traces'],
   sent: readonly Command[],
   { libraryFrom, host }: { libraryFrom: (module: string) => Library | null; host: Host },
 ): Written {
@@ -261,12 +262,12 @@ function read(
       : undefined;
   const args = site.type === 'CallExpression' ? site.arguments : [];
   const isKeyless =
-    args.length === 0 || sent.some((each) => each.site === site && isMadeWithKey(each.library));
+    args.length === 0 || sent.some((each) => each.site === site && isConstructedWithKey(each.library));
   const keyNode = isKeyless
     ? null
     : (command?.keys[0] ??
       keyInCallback(args) ??
-      namedIn(args[keyIndex(command) ?? keyPositionAt(site, ways)]));
+      namedIn(args[keyIndex(command) ?? keyPositionAt(site, traces)]));
   // `mutex.unlock()` names no key: the lock is called as its object is.
   const holder = isKeyless && site.type === 'CallExpression' ? receiverOf(site) : null;
   const text = sourceCode.getText(unwrap(keyNode ?? holder ?? site)).replaceAll(/\s+/g, ' ');

@@ -1,5 +1,5 @@
 /** From a finding to its race: the runs of the engine, cut down to the steps that matter. */
-import { placeOf, type Command, type Defect, type Finding } from 'lockproof-engine';
+import { localSite, type Command, type Defect, type Finding } from 'lockproof-engine';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
 import { placeOf as surroundings } from '../syntax/place.js';
 import type { Node } from '../types.js';
@@ -37,12 +37,12 @@ const ALIKE: ReadonlySet<Defect> = new Set(['businessValue', 'fixedValue', 'shar
 
 /** Null where nothing can be drawn. */
 export function raceOf(finding: Finding, lock: Lock): LockRace | null {
-  const { defect, hold } = finding;
+  const { defect, keyState } = finding;
   const deed = defect === 'unguardedScript' ? deedInScript(finding) : HARM[defect];
   if (!deed) return null;
   const steps = stepsTo(deed, finding);
   const { key, ttlMs } = outlineOf(lock);
-  return steps && { key, ttlMs, steps, cost: costOf(deed, hold.expiry !== null) };
+  return steps && { key, ttlMs, steps, cost: costOf(deed, keyState.expiry !== null) };
 }
 
 function costOf(deed: RaceDeed, runsOut: boolean): RaceCost {
@@ -53,27 +53,29 @@ function costOf(deed: RaceDeed, runsOut: boolean): RaceCost {
   return 'bothWork';
 }
 
-const deedInScript = ({ raced, range }: Finding): RaceDeed =>
-  raced?.commands.some(({ effects }) =>
-    effects.some((effect) => effect.range?.[0] === range?.[0] && effect.deed === 'extends'),
+const deedInScript = ({ faultTrace, range }: Finding): RaceDeed =>
+  faultTrace?.commands.some(({ effects }) =>
+    effects.some((effect) => effect.range?.[0] === range?.[0] && effect.kind === 'extend'),
   )
     ? 'extends'
     : 'deletes';
 
 function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   if (deed === 'dies' || deed === 'leaves' || deed === 'throws') return leftBehind(deed, finding);
-  return finding.raced?.plan.rival?.when === 'first' ? refused(deed, finding) : outlived(deed, finding);
+  return finding.faultTrace?.plan.interleaving?.when === 'alreadyHeld'
+    ? refused(deed, finding)
+    : outlived(deed, finding);
 }
 
 /** A never gives the lock back, and B asks for it in vain. */
 function leftBehind(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceStep[] | null {
-  const { hold } = finding;
+  const { keyState } = finding;
   const place = endOf(deed, finding);
   if (!place) return null;
   return [
-    sent('A', deed === 'dies' || !hold.expiry ? 'takesForever' : 'takes', hold.taken, 'A'),
+    sent('A', deed === 'dies' || !keyState.expiry ? 'takesForever' : 'takes', keyState.acquire, 'A'),
     { ...at(place), who: 'A', deed, holder: 'A', isHarm: true },
-    sent('B', 'isRefused', hold.taken, 'A'),
+    sent('B', 'isRefused', keyState.acquire, 'A'),
   ];
 }
 
@@ -81,16 +83,16 @@ function leftBehind(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceS
 function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | null {
   if (deed === 'leaves') return finding.site;
   if (deed === 'throws') return failureIn(finding);
-  const next = finding.other ?? releaseOf(finding);
+  const next = finding.related ?? releaseOf(finding);
   return next && siteOf(next);
 }
 
 /** B has the lock, and A acts as if it had it. */
 function refused(deed: RaceDeed, finding: Finding): RaceStep[] {
-  const { hold, raced } = finding;
-  const asking = raced?.commands[hold.taken.number] ?? hold.taken;
+  const { keyState, faultTrace } = finding;
+  const asking = faultTrace?.commands[keyState.acquire.number] ?? keyState.acquire;
   return [
-    sent('B', 'takes', hold.taken, 'B'),
+    sent('B', 'takes', keyState.acquire, 'B'),
     ...(deed === 'ignoresRefusal' ? [] : [sent('A', 'isRefused', asking, 'B')]),
     harmful(deed, finding, deed === 'ignoresRefusal' ? asking : commandAt(finding)),
   ];
@@ -98,26 +100,26 @@ function refused(deed: RaceDeed, finding: Finding): RaceStep[] {
 
 /** The lock runs out while A works, B takes it, and A acts as if it still had it. */
 function outlived(deed: RaceDeed, finding: Finding): RaceStep[] | null {
-  const { defect, hold, raced, other } = finding;
+  const { defect, keyState, faultTrace, related } = finding;
   const isAlike = ALIKE.has(defect);
   const harm = isAlike ? releaseOf(finding) : commandAt(finding);
   if (!harm && deed !== 'writes') return null;
-  const strike = raced?.plan.rival?.at ?? harm?.number ?? Infinity;
-  const look = other === hold.taken ? null : other;
-  const isEarly = !!look && look.number < strike;
+  const strike = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
+  const read = related === keyState.acquire ? null : related;
+  const isEarly = !!read && read.number < strike;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';
   return [
-    sent('A', 'takes', hold.taken, 'A'),
-    ...(look && isEarly ? [sent('A', 'reads', look, 'A')] : []),
+    sent('A', 'takes', keyState.acquire, 'A'),
+    ...(read && isEarly ? [sent('A', 'reads', read, 'A')] : []),
     {
-      ...at(workBetween(finding, isEarly ? look : hold.taken, strike)),
+      ...at(workBetween(finding, isEarly ? read : keyState.acquire, strike)),
       who: 'A',
       deed: 'outlives',
       holder: null,
       isHarm: false,
     },
-    sent('B', isAlike ? 'takesAlike' : 'takes', hold.taken, 'B'),
-    ...(look && !isEarly ? [sent('A', late, look, 'B')] : []),
+    sent('B', isAlike ? 'takesAlike' : 'takes', keyState.acquire, 'B'),
+    ...(read && !isEarly ? [sent('A', late, read, 'B')] : []),
     harmful(deed, finding, harm),
   ];
 }
@@ -137,14 +139,16 @@ function harmful(deed: RaceDeed, finding: Finding, command: Command | null): Rac
 }
 
 /** The command of the run with B that the finding speaks of: its site is the call itself, or one that leads to it. */
-function commandAt({ site, raced, alone }: Finding): Command | null {
-  const { commands, plan } = raced ?? alone;
+function commandAt({ site, faultTrace, baselineTrace }: Finding): Command | null {
+  const { commands, plan } = faultTrace ?? baselineTrace;
   const isThere = (command: Command): boolean => {
     if (command.site === site) return true;
     for (let call = command.activation; call.caller; call = call.caller) if (call.site === site) return true;
     return false;
   };
-  return commands.find((command) => command.number >= (plan.rival?.at ?? 0) && isThere(command)) ?? null;
+  return (
+    commands.find((command) => command.number >= (plan.interleaving?.at ?? 0) && isThere(command)) ?? null
+  );
 }
 
 /** Where A gives the lock back when nobody is in its way. */
@@ -153,32 +157,35 @@ export function releaseIn(finding: Finding): Node | null {
   return release && siteOf(release);
 }
 
-const releaseOf = ({ alone, hold }: Finding): Command | null =>
-  alone.commands.find(({ effects }) =>
-    effects.some((effect) => effect.hold === hold && effect.deed === 'deletes'),
+const releaseOf = ({ baselineTrace, keyState }: Finding): Command | null =>
+  baselineTrace.commands.find(({ effects }) =>
+    effects.some((effect) => effect.keyState === keyState && effect.kind === 'delete'),
   ) ?? null;
 
 /** What A waits for while its lock runs out: its last call before B strikes. */
-function workBetween({ alone, site: late }: Finding, last: Command, strike: number): Node | null {
-  const { seen, commands } = alone;
-  const end = commands[strike]?.seen ?? seen.findIndex(({ site }) => site === late);
-  const work = seen.slice(last.seen + 1, end).filter((observation) => {
-    const { kind, site, scope } = observation;
+function workBetween({ baselineTrace, site: late }: Finding, last: Command, strike: number): Node | null {
+  const { events, commands } = baselineTrace;
+  const end = commands[strike]?.eventIndex ?? events.findIndex(({ site }) => site === late);
+  const work = events.slice(last.eventIndex + 1, end).filter((event) => {
+    const { kind, site, scope } = event;
     const isAwaited = kind === 'call' && site.parent?.type === 'AwaitExpression';
-    return isAwaited && isHere(observation) && !scope.activation.background;
+    return isAwaited && isHere(event) && !scope.activation.background;
   });
   return work.at(-1)?.site ?? null;
 }
 
 /** The call that fails in the second run; null in another file. */
-function failureIn({ raced }: Finding): Node | null {
-  const failed = raced?.seen.filter(({ kind }) => kind === 'call')[(raced.plan.fails ?? 0) - 1];
+function failureIn({ faultTrace }: Finding): Node | null {
+  const failed = faultTrace?.events.filter(({ kind }) => kind === 'call')[
+    (faultTrace.plan.failingCall ?? 0) - 1
+  ];
   return failed && isHere(failed) ? failed.site : null;
 }
 
-const isHere = ({ scope }: Finding['alone']['seen'][number]): boolean => scope.activation.module.tag === '';
+const isHere = ({ scope }: Finding['baselineTrace']['events'][number]): boolean =>
+  scope.activation.module.tag === '';
 
-const siteOf = (command: Command): Node | null => (command.number < 0 ? null : placeOf(command));
+const siteOf = (command: Command): Node | null => (command.number < 0 ? null : localSite(command));
 
 const sent = (
   who: RaceStep['who'],
@@ -202,7 +209,7 @@ const at = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => 
 /** A library words its commands itself. */
 function exchange({ name, reply, library, number }: Command): RaceStep['redis'] {
   const answer =
-    reply?.kind === 'answer' ? reply.spellings[0] : reply?.kind === 'constant' ? reply.value : undefined;
+    reply?.kind === 'reply' ? reply.variants[0] : reply?.kind === 'constant' ? reply.value : undefined;
   if (library !== null || number < 0 || answer === undefined) return null;
   return { command: name.toUpperCase(), reply: answer === null ? 'nil' : String(answer) };
 }

@@ -1,5 +1,5 @@
 /** Lock scripts of this file that act on a key without comparing its owner. */
-import { isForcedName, hasLockWord } from 'lockproof-engine/words';
+import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { lockFindings, type Effect } from 'lockproof-engine/lua';
 import type { RedisCommand } from '../syntax/commands.js';
 import type { FileFacts } from '../syntax/file.js';

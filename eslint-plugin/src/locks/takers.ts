@@ -1,6 +1,6 @@
 /** A file deletes a key that is called a lock, and does not take it. Does another file? */
-import { judge, signsOf, type Host } from 'lockproof-engine';
-import { hasLockWord, isMarkerWord } from 'lockproof-engine/words';
+import { analyze, keyNamesOf, type Host } from 'lockproof-engine';
+import { hasLockWord, isMarkerWord } from 'lockproof-engine/vocabulary';
 import { endsLock } from '../map/own-locks.js';
 import { filesNear } from '../project/nearby.js';
 import { resolve } from '../syntax/values.js';
@@ -27,8 +27,10 @@ export function takersOf({ halves }: Locks, sourceCode: SourceCode, host: Host):
       .slice(0, MOST_FILES)
       .flatMap(({ source }) => host.resolve(host.path, source) ?? [])
       .find(({ path, program }) => {
-        const { locks, halves: theirs } = judge(program, { ...host, path });
-        return [...locks, ...theirs.taken].some(({ hold }) => signsOf(hold.taken).pattern === pattern);
+        const { locks, summary: theirs } = analyze(program, { ...host, path });
+        return [...locks, ...theirs.acquiredOnly].some(
+          ({ keyState }) => keyNamesOf(keyState.acquire).pattern === pattern,
+        );
       });
     if (taker) takers.set(pattern, taker.path);
   }

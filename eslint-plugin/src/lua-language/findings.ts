@@ -1,6 +1,12 @@
 /** What a `.lua` file does to locks without asking who holds them. */
 import { judgeScript, lockFindings, type Effect } from 'lockproof-engine/lua';
-import { hasLockWord, isAcquireName, isForcedName, isReleaseName, isRenewName } from 'lockproof-engine/words';
+import {
+  hasLockWord,
+  isAcquireName,
+  isForcedName,
+  isReleaseName,
+  isRenewName,
+} from 'lockproof-engine/vocabulary';
 
 /** The name of the file and of its folder (`locks/release.lua`) tell what the script is for. */
 export function findingsInFile(text: string, filename: string): Effect[] {

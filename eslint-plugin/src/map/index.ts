@@ -1,5 +1,5 @@
 /** The locks of a whole project: which acquires, releases and renewals of all its files are about the same key. */
-import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/words';
+import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { addTo } from '../groups.js';
 import type { ActGroup, FileLocks, LockAct } from './file-locks.js';
 

@@ -1,5 +1,5 @@
 /** The locks of one file as plain data, which can be put together with that of other files. */
-import { isForcedName, isRemovalName } from 'lockproof-engine/words';
+import { isForcedName, isRemovalName } from 'lockproof-engine/vocabulary';
 import type { Act, Locks } from '../locks/index.js';
 import type { Range } from '../types.js';
 import type { ActGroup, FileLocks, LockAct } from './file-locks.js';

@@ -1,5 +1,5 @@
 /** The files of the same package that may have to do with locks, whether or not anybody imports them. */
-import { textMatters } from '../gate.js';
+import { mayContainLock } from '../prefilter.js';
 import { isTestFile } from '../settings.js';
 import { changedAt, foldersAbove, join, namesIn, readText } from './files.js';
 
@@ -40,7 +40,7 @@ function* search(from: string): Generator<Nearby> {
       if (opened.has(path) || isTestFile(source, '')) continue;
       if (opened.add(path).size > MOST_OPENED) return;
       const text = language.test(path) ? readText(path) : null;
-      if (text && textMatters(text)) yield { source, text };
+      if (text && mayContainLock(text)) yield { source, text };
       for (const name of text === null ? namesIn(path) : [])
         if (language.test(name) || !NO_SOURCES.test(name))
           waiting.push({ path: join(path, name), source: `${source}/${name}` });

@@ -1,4 +1,4 @@
-import { presentName } from 'lockproof-engine';
+import { replacementMethod } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
 import { inArray, keepNewLock, keysAsFor, rename, respell } from '../fixes/dialect.js';
 import { lineOf, quote } from '../messages.js';
@@ -49,10 +49,10 @@ export default defineRule<
   check({ sourceCode, filename, file, locks, report }) {
     for (const { act, lock, finding } of locks.told('missingMethod')) {
       const { callee } = act.call;
-      const library = finding.hold.taken.library ?? '';
+      const library = finding.keyState.acquire.library ?? '';
       const method = callee.type === 'MemberExpression' ? callee.property : callee;
       const missing = sourceCode.getText(method);
-      const present = presentName(library, missing);
+      const present = replacementMethod(library, missing);
       if (!present) continue;
       report({
         node: act.call,
@@ -69,7 +69,7 @@ export default defineRule<
         lock,
         messageId: 'outdatedLock',
         data: {
-          library: finding.hold.taken.library ?? '',
+          library: finding.keyState.acquire.library ?? '',
           key: quote((lock.acquire ?? act).key),
           line: lineOf(extension),
         },

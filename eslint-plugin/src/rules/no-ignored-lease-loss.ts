@@ -78,7 +78,7 @@ export default defineRule<MessageId>({
         }
     if (options.checkLoops !== true) return;
     for (const { act, lock, finding } of locks.told('deafLoop')) {
-      const repairs = () => [askInLoops(sourceCode, act.call, finding.hold.taken.library)];
+      const repairs = () => [askInLoops(sourceCode, act.call, finding.keyState.acquire.library)];
       const data = { line: lineOf(act.call) };
       report({ node: act.call, lock, messageId: 'deafLoop', data, finding, repairs });
     }

@@ -1,4 +1,4 @@
-import type { Comparison } from 'lockproof-engine';
+import type { ReplyComparison } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
 import { addNx } from '../fixes/dialect.js';
 import { throwWhenBusy } from '../fixes/statement.js';
@@ -73,19 +73,19 @@ const harmOf = ({ call }: Act): Text => ({
 
 /** Why a test of the reply is the same with and without the lock. */
 function reasonOf(
-  { answers, with: compared }: Comparison,
+  { replies, with: compared }: ReplyComparison,
   spelled: Readonly<Record<string, string>> = {},
 ): Text {
-  const shown = (value: Comparison['answers'][number]): string =>
-    (answers.includes(value) || typeof value !== 'string' ? spelled[String(value)] : undefined) ??
+  const shown = (value: ReplyComparison['replies'][number]): string =>
+    (replies.includes(value) || typeof value !== 'string' ? spelled[String(value)] : undefined) ??
     (typeof value === 'string' ? `'${value}'` : String(value));
-  const [never] = compared.filter((value) => !answers.includes(value));
+  const [never] = compared.filter((value) => !replies.includes(value));
   if (compared.length === 0)
     return {
       en: 'redis 3 and older answer true to every call without a callback',
       zh: 'redis 3 及更早版本在没有回调时，每次调用都返回 true',
     };
-  const told = answers.map(shown);
+  const told = replies.map(shown);
   if (never === undefined)
     return {
       en: `it accepts ${told.join(' and ')} alike`,

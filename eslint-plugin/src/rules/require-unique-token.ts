@@ -4,7 +4,7 @@ import { releaseIn } from '../locks/race.js';
 import { describeAcquire, lineOf, quote } from '../messages.js';
 import { unwrap } from '../syntax/ast.js';
 import { resolve } from '../syntax/values.js';
-import { tokenOf, type Hold, type Token } from 'lockproof-engine';
+import { tokenOf, type KeyState, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../text.js';
 
 type MessageId = (typeof DEFECTS)[number];
@@ -20,7 +20,7 @@ const SOURCE: Texts<NonNullable<Token['weak']>> = {
 };
 
 /** What a script or a counter stores stands in no argument. */
-const valueInScript = (value: Hold['value']): string | Text =>
+const valueInScript = (value: KeyState['value']): string | Text =>
   value.kind === 'constant' ? quote(String(value.value) || "''") : { en: 'The token', zh: '令牌' };
 
 export default defineRule<MessageId>({
@@ -55,7 +55,7 @@ export default defineRule<MessageId>({
       const made = value && resolve(sourceCode, value);
       const release = releaseIn(finding);
       // On another way, the lock may store something else.
-      const { weak } = tokenOf(finding.hold);
+      const { weak } = tokenOf(finding.keyState);
       report({
         node: act.call,
         lock,
@@ -66,7 +66,7 @@ export default defineRule<MessageId>({
             lock,
             lock.releases.find(({ call }) => call === release),
           ),
-          value: value ? quote(sourceCode.getText(unwrap(value))) : valueInScript(finding.hold.value),
+          value: value ? quote(sourceCode.getText(unwrap(value))) : valueInScript(finding.keyState.value),
           source: weak ? SOURCE[weak] : '',
           made: made ? lineOf(made) : '',
         },

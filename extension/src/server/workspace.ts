@@ -1,5 +1,5 @@
 /** What the editor's window says about a document: where it lies, which settings it has, whether it needs a lint at all. */
-import { namesIn, textMatters } from 'eslint-plugin-lockproof/gate';
+import { namesIn, mayContainLock } from 'eslint-plugin-lockproof/gate';
 import { DIALECTS, OTHER_LANGUAGES } from '../protocol/languages.js';
 import type { Settings } from '../protocol/settings.js';
 import { placeOf, type Folder, type Place } from './folders.js';
@@ -38,7 +38,7 @@ export async function decide(workspace: Workspace, { uri, languageId, text }: Te
     return { kind: 'skip', reason: texts.switchedOff };
   if (text.length > settings.maxFileSizeKb * 1024)
     return { kind: 'skip', reason: texts.tooLarge(settings.maxFileSizeKb) };
-  if (!textMatters(text, namesOf(settings))) return { kind: 'clean' };
+  if (!mayContainLock(text, namesOf(settings))) return { kind: 'clean' };
   const eslint = settings.useEslintConfig ? await workspace.eslintLevelsOf(place) : null;
   if (eslint && Object.keys(eslint.rules).length === 0)
     return { kind: 'skip', reason: texts.ignoredByEslint };

@@ -6,15 +6,19 @@ import { Stopped, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/
 import { propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
 import { Files } from '../../../eslint-plugin/engine/dist/interpreter/files.js';
 import { Module } from '../../../eslint-plugin/engine/dist/interpreter/module.js';
-import { Run, type OuterCall, type World } from '../../../eslint-plugin/engine/dist/interpreter/run.js';
-import { contents, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
+import {
+  Run,
+  type ExternalCall,
+  type Externals,
+} from '../../../eslint-plugin/engine/dist/interpreter/run.js';
+import { fingerprint, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { linkParents } from '../parents.js';
 
 interface Options {
   /** The ways to take at conditions that can't be known. */
   readonly ways?: ReadonlyMap<string, boolean>;
   /** Answers to calls, by name; the others are unknown. */
-  readonly answers?: Readonly<Record<string, (call: OuterCall) => Value>>;
+  readonly answers?: Readonly<Record<string, (call: ExternalCall) => Value>>;
 }
 
 export interface Program {
@@ -31,24 +35,24 @@ export interface Program {
 /** @param code the text of a file, or of several by their paths; the first one is entered */
 export function load(
   code: string | Readonly<Record<string, string>>,
-  { ways, answers = {} }: Options = {},
+  { ways: branchOverrides, answers = {} }: Options = {},
 ): Program {
   const files = Object.entries(typeof code === 'string' ? { main: code } : code).map(([path, text]) => ({
     path,
     program: linkParents(parse(text, { range: true, ecmaFeatures: { jsx: text.includes('</') } })),
   }));
-  const world: World = {
+  const externals: Externals = {
     call: (call) =>
       timers(call) ?? (Object.hasOwn(answers, call.name) ? answers[call.name]?.(call) : undefined),
     member: () => undefined,
-    concerns: () => true,
-    follows: () => true,
-    spares: () => false,
-    reads: () => true,
-    serves: () => true,
-    wants: () => false,
+    reachesLock: () => true,
+    shouldEnter: () => true,
+    canSkip: () => false,
+    shouldLoad: () => true,
+    shouldInstantiate: () => true,
+    prefersBranch: () => false,
   };
-  const run = new Run(world, { ...(ways && { ways }) });
+  const run = new Run(externals, { ...(branchOverrides && { branchOverrides }) });
   const find = (_from: string, source: string) => files.find(({ path }) => source === `./${path}`) ?? null;
   const [main] = files;
   if (!main) throw new Error('no file');
@@ -57,7 +61,7 @@ export function load(
     run,
     call: (name) => ending(run, () => enter(module, name)),
     seen: () =>
-      run.seen.map(({ name, id }) =>
+      run.events.map(({ name, id }) =>
         id.includes('(') ? `${name}${id.slice(id.indexOf('('))}` : `${name} written`,
       ),
   };
@@ -75,23 +79,23 @@ function enter(module: Module, path: string): Value {
 function ending(run: Run, start: () => Value): string {
   try {
     const value = start();
-    run.time.pass();
-    if (value.kind !== 'promise') return contents(value);
+    run.scheduler.runUntil();
+    if (value.kind !== 'promise') return fingerprint(value);
     if (value.state === 'pending') return 'waits';
-    return `${value.state === 'rejected' ? 'throws ' : ''}${contents(value.value)}`;
+    return `${value.state === 'rejected' ? 'throws ' : ''}${fingerprint(value.value)}`;
   } catch (error) {
-    if (error instanceof Thrown) return `throws ${contents(error.value)}`;
+    if (error instanceof Thrown) return `throws ${fingerprint(error.value)}`;
     if (error instanceof Stopped) return `stopped: ${error.message}`;
     throw error;
   }
 }
 
-function timers({ name, args: [fn = UNDEFINED, ms], site, scope }: OuterCall): Value | undefined {
+function timers({ name, args: [fn = UNDEFINED, ms], site, scope }: ExternalCall): Value | undefined {
   if (name !== 'setTimeout' && name !== 'setInterval') return undefined;
   const length = ms?.kind === 'constant' ? Number(ms.value) : null;
-  const { world, time } = scope.run;
-  const matters = fn.kind === 'function' && world.concerns(fn);
-  time.timer(length, name === 'setInterval', matters, () => {
+  const { externals, scheduler } = scope.run;
+  const matters = fn.kind === 'function' && externals.reachesLock(fn);
+  scheduler.timer(length, name === 'setInterval', matters, () => {
     callValue(fn, null, [], site, scope, { background: true });
   });
   return UNDEFINED;

@@ -4,14 +4,18 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { callValue } from '../../../eslint-plugin/engine/dist/interpreter/calls.js';
 import { Stopped, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
-import { entriesOf, propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
+import { ownEntries, propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
 import { Files } from '../../../eslint-plugin/engine/dist/interpreter/files.js';
 import { Module } from '../../../eslint-plugin/engine/dist/interpreter/module.js';
 import { whenReady } from '../../../eslint-plugin/engine/dist/interpreter/promises.js';
-import { Run, type OuterCall, type World } from '../../../eslint-plugin/engine/dist/interpreter/run.js';
+import {
+  Run,
+  type ExternalCall,
+  type Externals,
+} from '../../../eslint-plugin/engine/dist/interpreter/run.js';
 import type { Scope } from '../../../eslint-plugin/engine/dist/interpreter/scope.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import type { Timer } from '../../../eslint-plugin/engine/dist/interpreter/time.js';
+import type { Timer } from '../../../eslint-plugin/engine/dist/interpreter/scheduler.js';
 import { constant, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { linkParents } from '../parents.js';
 
@@ -56,7 +60,7 @@ export function interpret(program: Program): Outcome | null {
       if (!(error instanceof Thrown)) throw error;
       tell('"throws"', error.value);
     }
-    run.time.pass();
+    run.scheduler.runUntil();
   } catch (error) {
     if (!(error instanceof Stopped)) throw error;
     seen.push(UNKNOWN);
@@ -66,7 +70,7 @@ export function interpret(program: Program): Outcome | null {
 }
 
 /** The world of these programs: a log and timers. */
-class LogAndTimers implements World {
+class LogAndTimers implements Externals {
   private readonly timers = new Map<string, Timer>();
   private readonly seen: string[];
 
@@ -74,7 +78,7 @@ class LogAndTimers implements World {
     this.seen = seen;
   }
 
-  call({ name, args, scope, site }: OuterCall): Value | undefined {
+  call({ name, args, scope, site }: ExternalCall): Value | undefined {
     const [first = UNDEFINED, ms] = args;
     switch (name) {
       case 'log':
@@ -83,7 +87,7 @@ class LogAndTimers implements World {
       case 'setTimeout':
       case 'setInterval': {
         const length = ms?.kind === 'constant' ? Math.max(Number(ms.value), 1) : 1;
-        const timer = scope.run.time.timer(length, name === 'setInterval', false, () => {
+        const timer = scope.run.scheduler.timer(length, name === 'setInterval', false, () => {
           callValue(first, null, [], site, scope, { background: true });
         });
         const id = constant(this.timers.size + 1);
@@ -103,27 +107,27 @@ class LogAndTimers implements World {
     return undefined;
   }
 
-  concerns(): boolean {
+  reachesLock(): boolean {
     return false;
   }
 
-  follows(): boolean {
+  shouldEnter(): boolean {
     return true;
   }
 
-  spares(): boolean {
+  canSkip(): boolean {
     return false;
   }
 
-  reads(): boolean {
+  shouldLoad(): boolean {
     return true;
   }
 
-  serves(): boolean {
+  shouldInstantiate(): boolean {
     return true;
   }
 
-  wants(): boolean {
+  prefersBranch(): boolean {
     return false;
   }
 }
@@ -152,7 +156,7 @@ function show(value: Value, scope: Scope, depth = 5): string {
     }
     case 'object': {
       if (value.open) return UNKNOWN;
-      const entries = entriesOf(value, scope);
+      const entries = ownEntries(value, scope);
       const spelled = (hidden: readonly string[]): string =>
         entries
           .filter(([, , name]) => !hidden.includes(name))

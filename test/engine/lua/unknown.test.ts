@@ -2,16 +2,16 @@
 import { describe, expect, it } from 'vitest';
 import {
   constant,
-  contents,
+  fingerprint,
   fresh,
-  text,
+  concat,
   unknown,
   type Value,
 } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { runScript } from '../../../eslint-plugin/engine/dist/lua/run.js';
 
-const key = text([constant('lock:'), unknown('id', 'parameter')]);
-const token = fresh('unique', 'token', 'each time');
+const key = concat([constant('lock:'), unknown('id', 'parameter')]);
+const token = fresh('unique', 'token', 'perRequest');
 const ttl = unknown('ttl', 'parameter');
 
 /** What a script sends, with the conditions that it asked about, and what it answers. */
@@ -31,7 +31,7 @@ function run(
       return usual;
     },
   });
-  return { sent, asked, reply: reply && contents(reply) };
+  return { sent, asked, reply: reply && fingerprint(reply) };
 }
 
 const NAMES = new Map([
@@ -59,7 +59,7 @@ describe('what JavaScript fills in', () => {
       [constant(`return redis.call('DEL', 'lock:`), unknown('id', 'parameter'), constant(`')`)],
     ],
   ])('%s', (_, command, parts) => {
-    expect(run(text(parts)).sent).toEqual([command]);
+    expect(run(concat(parts)).sent).toEqual([command]);
   });
 });
 

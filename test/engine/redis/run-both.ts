@@ -1,12 +1,12 @@
 /** Runs the same commands on a real Redis and on the simulated one, each through a client in a small program. */
 import { parse } from '@typescript-eslint/parser';
 import type { Redis } from 'ioredis';
-import { entriesOf } from '../../../eslint-plugin/engine/dist/ways/entries.js';
+import { findEntries } from '../../../eslint-plugin/engine/dist/explore/entries.js';
 import type { Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { surveyOf } from '../../../eslint-plugin/engine/dist/survey/index.js';
+import { prescan } from '../../../eslint-plugin/engine/dist/explore/prescan/index.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import { open, perform, sourceOf } from '../../../eslint-plugin/engine/dist/trace.js';
-import { NO_NAMES } from '../../../eslint-plugin/engine/dist/world/index.js';
+import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/trace.js';
+import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
 import { linkParents } from '../parents.js';
 
 /** A command with its arguments, or several that run as one. */
@@ -53,11 +53,11 @@ export async function runForReal(program: string, redis: Redis): Promise<readonl
 
 export function simulate(program: string): Value {
   const ast = linkParents(parse(program, { range: true, loc: true }) as Program);
-  const source = sourceOf(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES }, Infinity);
-  const [entry] = entriesOf(open(source, { steps: [] }).module, surveyOf(ast).leading);
+  const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES }, Infinity);
+  const [entry] = findEntries(startRun(context, { steps: [] }).module, prescan(ast).lockFunctions);
   if (!entry) throw new Error('the program leads to no Redis');
-  const { stages, stopped } = perform(source, { steps: [{ entry }] });
-  const [stage] = stages;
+  const { stepResults, stopped } = execute(context, { steps: [{ entry }] });
+  const [stage] = stepResults;
   if (!stage) throw new Error(stopped ?? 'it did not end');
   return stage.result;
 }
@@ -71,8 +71,8 @@ function told(value: Value, real: unknown): unknown {
   switch (value.kind) {
     case 'constant':
       return value.value;
-    case 'answer':
-      return value.spellings.includes(real as never) ? real : value.spellings;
+    case 'reply':
+      return value.variants.includes(real as never) ? real : value.variants;
     case 'list':
       return value.items.map((item, index) => told(item, Array.isArray(real) ? real[index] : undefined));
     default:

@@ -1,26 +1,26 @@
 /** Methods of Map, Set and their weak kin. */
 import { callValue } from '../calls.js';
-import { bool, contents, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
+import { bool, fingerprint, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
 import type { Method, Methods } from './index.js';
 
 /** What changes in a loop whose end isn't known may have changed more often. */
 const changing =
   (change: Method<Collection>): Method<Collection> =>
-  (self, args, place) => {
-    const { scope, site } = place;
-    scope.run.changes?.push(() => (self.open = true));
+  (self, args, callSite) => {
+    const { scope, site } = callSite;
+    scope.run.widenings?.push(() => (self.open = true));
     // One that was there before the request is there for others, too.
     if (self.open && !scope.run.loading)
-      scope.run.observe({
+      scope.run.record({
         kind: 'write',
         site,
         name: '',
-        id: `${self.id}@${site.range[0]}(${args.map((arg) => contents(arg)).join()})`,
+        id: `${self.id}@${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`,
         scope,
         values: args,
         self: null,
       });
-    return change(self, args, place);
+    return change(self, args, callSite);
   };
 
 /** What can't be found may have been put in when nobody looked. */

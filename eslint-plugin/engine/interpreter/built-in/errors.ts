@@ -1,6 +1,6 @@
 /** `Error` and its kin. */
 import type { Scope } from '../scope.js';
-import { constant, plainObject, text, unknown, type Instance, type Value } from '../values.js';
+import { constant, plainObject, concat, unknown, type Instance, type Value } from '../values.js';
 import { propertyOf } from '../members.js';
 
 /** What each of them extends. */
@@ -20,10 +20,10 @@ export const isError = (name: string): boolean => Object.hasOwn(PARENTS, name);
 /** `TypeError.prototype` and so on; each run has its own, as programs may change it. */
 export function errorPrototype(name: string, scope: Scope): Instance | undefined {
   if (!isError(name)) return undefined;
-  const { given } = scope.run;
+  const { expandos } = scope.run;
   const constructor = unknown(name, 'global', { name, path: [name] });
   const id = `${constructor.id}.prototype`;
-  const known = given.get(id);
+  const known = expandos.get(id);
   if (known?.kind === 'object') return known;
   const parent = PARENTS[name];
   const made = plainObject(
@@ -39,7 +39,7 @@ export function errorPrototype(name: string, scope: Scope): Instance | undefined
     ],
     parent ? errorPrototype(parent, scope) : null,
   );
-  given.set(id, made);
+  expandos.set(id, made);
   return made;
 }
 
@@ -47,7 +47,7 @@ export function errorPrototype(name: string, scope: Scope): Instance | undefined
 function spelled(error: Value, scope: Scope): Value {
   const message = propertyOf(error, 'message', scope);
   const name = propertyOf(error, 'name', scope);
-  return message.id === '""' ? name : text([name, constant(': '), message]);
+  return message.id === '""' ? name : concat([name, constant(': '), message]);
 }
 
 export function makeError(
@@ -58,7 +58,7 @@ export function makeError(
 ): Instance {
   const made = plainObject(`error:${id}`, [], errorPrototype(name, scope));
   if (message && !(message.kind === 'constant' && message.value === undefined))
-    made.properties.set('message', text([constant(''), message]));
+    made.properties.set('message', concat([constant(''), message]));
   if (options?.kind === 'object' && options.properties.has('cause'))
     made.properties.set('cause', propertyOf(options, 'cause', scope));
   return made;
@@ -66,4 +66,4 @@ export function makeError(
 
 /** What the language itself throws. */
 export const typeError = (message: string, scope: Scope): Instance =>
-  makeError('TypeError', [constant(message)], `${scope.activation.path}:${message}`, scope);
+  makeError('TypeError', [constant(message)], `${scope.activation.callPath}:${message}`, scope);

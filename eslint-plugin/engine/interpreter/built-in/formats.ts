@@ -1,7 +1,7 @@
 /** Texts with places for values: `util.format('lock:%s', id)`, and what other languages have for it. */
-import { asText } from '../operators.js';
-import { constant, text, type Value } from '../values.js';
-import type { Place } from './index.js';
+import { asString } from '../operators.js';
+import { constant, concat, type Value } from '../values.js';
+import type { CallSite } from './index.js';
 
 /** `%s`, `%08d`, `%(name)s` */
 const BEHIND_PERCENT = /%(?:\(\w+\))?[-+# 0]*\d*(?:\.\d+)?[a-zA-Z]/;
@@ -10,11 +10,11 @@ const IN_BRACES = /\{[^{}]*\}/;
 
 const formatBy =
   (place: RegExp) =>
-  ([format = constant(''), ...values]: readonly Value[], { scope }: Place): Value => {
-    const given = values.map((value) => asText(value, scope));
+  ([format = constant(''), ...values]: readonly Value[], { scope }: CallSite): Value => {
+    const given = values.map((value) => asString(value, scope));
     const last = given.at(-1) ?? constant('');
-    const whole = asText(format, scope);
-    const parts = (whole.kind === 'text' ? whole.parts : [whole]).flatMap((part) => {
+    const whole = asString(format, scope);
+    const parts = (whole.kind === 'template' ? whole.parts : [whole]).flatMap((part) => {
       if (part.kind !== 'constant') return [part];
       const [first = '', ...others] = String(part.value).split(place);
       // One value may fill several places: `'%(shop)s:%(id)s' % order`.
@@ -22,7 +22,7 @@ const formatBy =
       return [constant(first), ...filled];
     });
     // Of a format that can't be read, two texts still differ where their values do.
-    return text([...parts, ...given.flatMap((value) => [constant(':'), value])]);
+    return concat([...parts, ...given.flatMap((value) => [constant(':'), value])]);
   };
 
 /** By the names that the readers of other languages call them by. */

@@ -2,21 +2,21 @@
 import { callMethod, callValue } from '../calls.js';
 import { itemsOf } from '../iteration.js';
 import { UNDEFINED, type Unknown, type Value } from '../values.js';
-import type { Methods, Place } from './index.js';
+import type { Methods, CallSite } from './index.js';
 
-const itemsIn = (args: Value | undefined, { site, scope }: Place): readonly Value[] =>
+const itemsIn = (args: Value | undefined, { site, scope }: CallSite): readonly Value[] =>
   args && args.kind !== 'constant' ? itemsOf(args, site, scope) : [];
 
 export const FUNCTION: Methods<Value> = {
   call: (fn, [self = UNDEFINED, ...args], { site, scope }) => callValue(fn, self, args, site, scope),
-  apply: (fn, [self = UNDEFINED, args], place) =>
-    callValue(fn, self, itemsIn(args, place), place.site, place.scope),
+  apply: (fn, [self = UNDEFINED, args], callSite) =>
+    callValue(fn, self, itemsIn(args, callSite), callSite.site, callSite.scope),
   bind: (fn, [self = UNDEFINED, ...first], { site, scope }) =>
     fn.kind === 'function'
       ? { ...fn, bound: { self: fn.bound?.self ?? self, args: [...(fn.bound?.args ?? []), ...first] } }
       : {
           kind: 'native',
-          id: `bound:${scope.activation.name(site)}`,
+          id: `bound:${scope.activation.idAt(site)}`,
           call: (args, at) => callValue(fn, self, [...first, ...args], at, scope),
         },
 };
@@ -24,6 +24,6 @@ export const FUNCTION: Methods<Value> = {
 /** `Array.prototype.slice.call(arguments)`: a method of all values of a kind, on this one. */
 export const BORROWED: Methods<Unknown> = {
   call: ({ name }, [self = UNDEFINED, ...args], { site, scope }) => callMethod(self, name, args, site, scope),
-  apply: ({ name }, [self = UNDEFINED, args], place) =>
-    callMethod(self, name, itemsIn(args, place), place.site, place.scope),
+  apply: ({ name }, [self = UNDEFINED, args], callSite) =>
+    callMethod(self, name, itemsIn(args, callSite), callSite.site, callSite.scope),
 };

@@ -1,14 +1,14 @@
 /** The global functions and constructors of the language, by their names. */
 import { itemsOf } from '../iteration.js';
-import { entriesOf, propertyOf, setProperty } from '../members.js';
-import { asText, not } from '../operators.js';
-import type { OuterCall } from '../run.js';
+import { ownEntries, propertyOf, setProperty } from '../members.js';
+import { asString, not } from '../operators.js';
+import type { ExternalCall } from '../run.js';
 import type { Scope } from '../scope.js';
 import {
   bool,
-  bounded,
+  boundedId,
   constant,
-  contents,
+  fingerprint,
   listOf,
   NULL,
   plainObject,
@@ -25,62 +25,62 @@ import { callHost } from './host.js';
 import { LIST } from './lists.js';
 import { hasOwn } from './objects.js';
 import { makePromise, PROMISE_STATICS } from './promises.js';
-import type { Place } from './index.js';
+import type { CallSite } from './index.js';
 
 /** Undefined where the answer can't be known. */
-type Global = (args: readonly Value[], place: Place) => Value | undefined;
+type Global = (args: readonly Value[], place: CallSite) => Value | undefined;
 
-const newList = ({ site, scope }: Place, items: Iterable<Value>, open = false): List =>
-  listOf(`list:${scope.activation.name(site)}`, items, open);
+const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
+  listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
 /** Lists that are made by their length are no longer than this; what stands in them stands for more. */
-const MOST_GAPS = 100;
+const MAX_GAPS = 100;
 
-const gaps = (length: number, place: Place): List =>
+const gaps = (length: number, callSite: CallSite): List =>
   newList(
-    place,
-    Array.from({ length: Math.min(length, MOST_GAPS) }, () => UNDEFINED),
-    !(length <= MOST_GAPS),
+    callSite,
+    Array.from({ length: Math.min(length, MAX_GAPS) }, () => UNDEFINED),
+    !(length <= MAX_GAPS),
   );
 
-const newArray: Global = (args, place) => {
+const newArray: Global = (args, callSite) => {
   const [length] = args;
   return args.length === 1 && length?.kind === 'constant' && typeof length.value === 'number'
-    ? gaps(length.value, place)
-    : newList(place, args);
+    ? gaps(length.value, callSite)
+    : newList(callSite, args);
 };
 
-const arrayFrom: Global = ([of = UNDEFINED, map], place) => {
+const arrayFrom: Global = ([of = UNDEFINED, map], callSite) => {
   const length = of.kind === 'object' ? of.properties.get('length') : undefined;
   const listFrom = (): List => {
-    if (length?.kind === 'constant') return gaps(Number(length.value), place);
+    if (length?.kind === 'constant') return gaps(Number(length.value), callSite);
     return length
-      ? newList(place, [UNDEFINED], true)
-      : newList(place, itemsOf(of, place.site, place.scope), of.kind === 'unknown');
+      ? newList(callSite, [UNDEFINED], true)
+      : newList(callSite, itemsOf(of, callSite.site, callSite.scope), of.kind === 'unknown');
   };
   const list = listFrom();
-  return map ? LIST.map?.(list, [map], place) : list;
+  return map ? LIST.map?.(list, [map], callSite) : list;
 };
 
 const onEntries =
-  (take: (key: Value, value: Value, place: Place) => Value): Global =>
-  ([of = UNDEFINED], place) => {
+  (take: (key: Value, value: Value, callSite: CallSite) => Value): Global =>
+  ([of = UNDEFINED], callSite) => {
     if (of.kind === 'list' && !of.open)
       return newList(
-        place,
-        of.items.map((item, index) => take(constant(String(index)), item, place)),
+        callSite,
+        of.items.map((item, index) => take(constant(String(index)), item, callSite)),
       );
     if (of.kind !== 'object' || of.open) return undefined;
     return newList(
-      place,
-      entriesOf(of, place.scope).map(([key, value]) => take(key, value, place)),
+      callSite,
+      ownEntries(of, callSite.scope).map(([key, value]) => take(key, value, callSite)),
     );
   };
 
 const assign: Global = ([target = UNDEFINED, ...sources], { site, scope }) => {
   for (const source of sources) {
     if (source.kind === 'object')
-      for (const [, value, name] of entriesOf(source, scope)) setProperty(target, name, value, site, scope);
+      for (const [, value, name] of ownEntries(source, scope)) setProperty(target, name, value, site, scope);
     if (target.kind === 'object')
       target.open ||= source.kind === 'unknown' || (source.kind === 'object' && source.open);
   }
@@ -89,7 +89,7 @@ const assign: Global = ([target = UNDEFINED, ...sources], { site, scope }) => {
 
 /** `util.inherits(Child, Parent)` and `Object.setPrototypeOf(Child.prototype, Parent.prototype)` */
 const inherit = (child: Value, parent: Value): Value => {
-  if (child.kind === 'object') child.model = parent.kind === 'constant' ? null : parent;
+  if (child.kind === 'object') child.proto = parent.kind === 'constant' ? null : parent;
   return child;
 };
 
@@ -110,11 +110,15 @@ const defineProperty: Global = ([target = UNDEFINED, name, how], { site, scope }
   return target;
 };
 
-function collection(type: Collection['type'], [from]: readonly Value[], { site, scope }: Place): Collection {
+function collection(
+  type: Collection['type'],
+  [from]: readonly Value[],
+  { site, scope }: CallSite,
+): Collection {
   const items = from && from.kind !== 'constant' ? itemsOf(from, site, scope) : [];
   return {
     kind: 'collection',
-    id: `collection:${scope.activation.name(site)}`,
+    id: `collection:${scope.activation.idAt(site)}`,
     type,
     entries: new Map(
       items.map((item) => {
@@ -126,20 +130,20 @@ function collection(type: Collection['type'], [from]: readonly Value[], { site, 
   };
 }
 
-const newMap: Global = (args, place) => collection('Map', args, place);
-const newSet: Global = (args, place) => collection('Set', args, place);
+const newMap: Global = (args, callSite) => collection('Map', args, callSite);
+const newSet: Global = (args, callSite) => collection('Set', args, callSite);
 
 /** An answer that clients spell differently stays one where its spellings differ. */
 const convert =
   (how: (value: never) => string | number | boolean): Global =>
   ([value], { scope }) => {
-    const known = value && scope.run.known(value);
-    if (known?.kind !== 'answer') return undefined;
-    const [first, ...others] = new Set(known.spellings.map((spelling) => how(spelling as never)));
+    const known = value && scope.run.refine(value);
+    if (known?.kind !== 'reply') return undefined;
+    const [first, ...others] = new Set(known.variants.map((spelling) => how(spelling as never)));
     return others.length === 0 ? constant(first) : known;
   };
 
-const toText: Global = ([value = constant('')], { scope }) => asText(value, scope);
+const toText: Global = ([value = constant('')], { scope }) => asString(value, scope);
 const toNumber = convert(Number);
 
 /** For languages in which what is empty is false. Others may have filled it unseen. */
@@ -150,7 +154,7 @@ const truthOf: Global = ([value = UNDEFINED]) => {
 };
 
 /** For clients that leave an option out where its value is null. */
-const option: Global = (words, place) => newList(place, words[1]?.id === NULL.id ? [] : words);
+const option: Global = (words, callSite) => newList(callSite, words[1]?.id === NULL.id ? [] : words);
 
 const CALLS: Readonly<Record<string, Global>> = {
   ...FORMATS,
@@ -164,20 +168,20 @@ const CALLS: Readonly<Record<string, Global>> = {
   Array: newArray,
   'new Array': newArray,
   'Array.from': arrayFrom,
-  'Array.of': (args, place) => newList(place, args),
+  'Array.of': (args, callSite) => newList(callSite, args),
   'Array.isArray': ([of = UNDEFINED]) => (of.kind === 'unknown' ? undefined : bool(of.kind === 'list')),
   String: toText,
   Number: toNumber,
   Boolean: ([value = UNDEFINED], { scope }) => scope.run.asBoolean(value),
   'Object.assign': assign,
   'Object.create': ([model = NULL], { site, scope }) =>
-    inherit(plainObject(`object:${scope.activation.name(site)}`), model),
+    inherit(plainObject(`object:${scope.activation.idAt(site)}`), model),
   'Object.defineProperty': defineProperty,
-  'Object.entries': onEntries((key, value, place) => newList(place, [key, value])),
+  'Object.entries': onEntries((key, value, callSite) => newList(callSite, [key, value])),
   'Object.freeze': ([of = UNDEFINED]) => of,
-  'Object.getPrototypeOf': ([of = UNDEFINED]) => (of.kind === 'object' ? (of.model ?? undefined) : undefined),
-  'Object.hasOwn': ([of = UNDEFINED, name = UNDEFINED], place) =>
-    of.kind === 'object' ? hasOwn(of, [name], place) : undefined,
+  'Object.getPrototypeOf': ([of = UNDEFINED]) => (of.kind === 'object' ? (of.proto ?? undefined) : undefined),
+  'Object.hasOwn': ([of = UNDEFINED, name = UNDEFINED], callSite) =>
+    of.kind === 'object' ? hasOwn(of, [name], callSite) : undefined,
   'Object.keys': onEntries((key) => key),
   'Object.seal': ([of = UNDEFINED]) => of,
   'Object.setPrototypeOf': ([of = UNDEFINED, model = NULL]) => inherit(of, model),
@@ -186,10 +190,10 @@ const CALLS: Readonly<Record<string, Global>> = {
     if (of.kind !== 'unknown') return undefined;
     if (of.name === 'JSON.stringify') return of.from[0];
     // There is something in a text if there is a text.
-    return unknown(bounded(`JSON.parse(${contents(of, 5)})`), 'computed', {
+    return unknown(boundedId(`JSON.parse(${fingerprint(of, 5)})`), 'computed', {
       name: 'JSON.parse',
       from: [of],
-      means: { kind: 'not', of: not(of) },
+      predicate: { kind: 'not', of: not(of) },
     });
   },
 };
@@ -236,7 +240,14 @@ export function propertyOfGlobal(of: Unknown, name: string, scope: Scope): Value
 }
 
 /** Calls what the language itself brings; undefined for all else. */
-export function callGlobal({ callee, args, site, scope, isNew, name: called }: OuterCall): Value | undefined {
+export function callGlobal({
+  callee,
+  args,
+  site,
+  scope,
+  isNew,
+  name: called,
+}: ExternalCall): Value | undefined {
   if (callee.kind !== 'unknown') return undefined;
   const place = { site, scope };
   if (called === 'inherits' && args.length === 2) {
@@ -252,7 +263,7 @@ export function callGlobal({ callee, args, site, scope, isNew, name: called }: O
   if (path === 'require' && args[0]?.kind === 'constant')
     return scope.activation.module.require(String(args[0].value), site);
   const name = isNew ? `new ${path}` : path;
-  if (isError(path)) return makeError(path, args, scope.activation.name(site), scope);
+  if (isError(path)) return makeError(path, args, scope.activation.idAt(site), scope);
   if (path.startsWith('Promise.')) return PROMISE_STATICS[path.slice(8)]?.(args, place);
   // The time is the world's.
   if (name === 'new Date' && args.length === 0) return undefined;
@@ -262,7 +273,7 @@ export function callGlobal({ callee, args, site, scope, isNew, name: called }: O
   if (real === undefined && !Object.hasOwn(CALLS, name)) return undefined;
   const answer = typeof real === 'function' && callHost(real as () => unknown, null, args, place);
   if (answer) return answer;
-  return unknown(bounded(`${name}(${args.map((arg) => contents(arg, 5)).join()})`), 'computed', {
+  return unknown(boundedId(`${name}(${args.map((arg) => fingerprint(arg, 5)).join()})`), 'computed', {
     name,
     from: args,
   });

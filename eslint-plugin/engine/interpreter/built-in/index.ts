@@ -8,9 +8,9 @@ import { BORROWED, FUNCTION } from './functions.js';
 import { LIST, LIST_OF_ANYTHING } from './lists.js';
 import { OBJECT } from './objects.js';
 import { PROMISE } from './promises.js';
-import { textMethod } from './texts.js';
+import { stringMethod } from './strings.js';
 
-export interface Place {
+export interface CallSite {
   readonly site: Node;
   readonly scope: Scope;
 }
@@ -19,7 +19,7 @@ export interface Place {
 export type Method<Self extends Value = Value> = (
   self: Self,
   args: readonly Value[],
-  place: Place,
+  place: CallSite,
 ) => Value | undefined;
 
 export type Methods<Self extends Value> = Readonly<Record<string, Method<Self>>>;
@@ -50,14 +50,14 @@ function methodsOf(self: Value): Methods<never> | undefined {
 
 export function builtInMethod(self: Value, name: string): Method | undefined {
   const own = methodsOf(self) as Methods<Value> | undefined;
-  return own && Object.hasOwn(own, name) ? own[name] : textMethod(self, name);
+  return own && Object.hasOwn(own, name) ? own[name] : stringMethod(self, name);
 }
 
 /** Many helpers bring an answer in a pair: `[error, reply]`, `{ error, data }`. */
 const ERROR_OF_PAIR = /^(?:0|err|error|reason)$/;
 
 export function builtInProperty(self: Value, name: string, scope: Scope): Value | undefined {
-  if (self.kind === 'answer') return ERROR_OF_PAIR.test(name) ? NULL : self;
+  if (self.kind === 'reply') return ERROR_OF_PAIR.test(name) ? NULL : self;
   if (self.kind === 'list') {
     if (/^\d+$/.test(name)) return self.open ? self.items[0] : self.items[Number(name)];
     // `clients[hash(key) % clients.length]`
@@ -82,7 +82,7 @@ export function builtInProperty(self: Value, name: string, scope: Scope): Value 
       id: `${self.kind}.${name}`,
       call: (args, site, of) =>
         method(of, args, { site, scope }) ??
-        unknown(scope.activation.name(site), 'computed', { name, from: [of, ...args] }),
+        unknown(scope.activation.idAt(site), 'computed', { name, from: [of, ...args] }),
     }
   );
 }

@@ -1,29 +1,29 @@
 /** Methods of arrays. */
 import { callValue } from '../calls.js';
 import { itemsOf } from '../iteration.js';
-import { asText, equal } from '../operators.js';
+import { asString, equal } from '../operators.js';
 import {
   bool,
   constant,
   FALSE,
   isUndefined,
   listOf,
-  text,
+  concat,
   TRUE,
   UNDEFINED,
   type List,
   type Value,
 } from '../values.js';
-import type { Method, Methods, Place } from './index.js';
+import type { Method, Methods, CallSite } from './index.js';
 
-const newList = ({ site, scope }: Place, items: Iterable<Value>, open = false): List =>
-  listOf(`list:${scope.activation.name(site)}`, items, open);
+const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
+  listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
 /** Calls a function for each item, until `stop` says so. */
 function visit(
   self: List,
   fn: Value,
-  { site, scope }: Place,
+  { site, scope }: CallSite,
   stop: (answer: Value, item: Value, index: number) => boolean = () => false,
   fromEnd = false,
 ): void {
@@ -35,28 +35,28 @@ function visit(
   }
 }
 
-const holds = (answer: Value, { scope, site }: Place): boolean => scope.run.decide(answer, true, site);
+const holds = (answer: Value, { scope, site }: CallSite): boolean => scope.run.decide(answer, true, site);
 
 const find =
   (found: (item: Value, index: number) => Value, none: Value, fromEnd = false): Method<List> =>
-  (self, [fn = UNDEFINED], place) => {
+  (self, [fn = UNDEFINED], callSite) => {
     let result = none;
     const look = (answer: Value, item: Value, index: number): boolean => {
-      const stops = holds(answer, place);
+      const stops = holds(answer, callSite);
       if (stops) result = found(item, index);
       return stops;
     };
-    visit(self, fn, place, look, fromEnd);
+    visit(self, fn, callSite, look, fromEnd);
     return result;
   };
 
 /** `some` ends at an item that holds, `every` at one that does not. Else all hangs on the first answer that isn't known. */
 const quantifier =
   (end: boolean): Method<List> =>
-  (self, [fn = UNDEFINED], place) => {
+  (self, [fn = UNDEFINED], callSite) => {
     let result: Value = bool(!end);
-    visit(self, fn, place, (answer) => {
-      const known = place.scope.run.truthOf(answer);
+    visit(self, fn, callSite, (answer) => {
+      const known = callSite.scope.run.truthOf(answer);
       if (known === end) result = bool(end);
       else if (known === null && result.kind === 'constant') result = answer;
       return known === end;
@@ -73,9 +73,9 @@ function numbersIn(args: readonly Value[]): (number | undefined)[] | null {
 /** Changes the list itself; after a loop whose end isn't known, nobody can say how often. */
 const changing =
   (change: Method<List>): Method<List> =>
-  (self, args, place) => {
-    place.scope.run.changes?.push(() => (self.open = true));
-    return change(self, args, place);
+  (self, args, callSite) => {
+    callSite.scope.run.widenings?.push(() => (self.open = true));
+    return change(self, args, callSite);
   };
 
 function flat(items: readonly Value[], depth: number): Value[] {
@@ -83,13 +83,13 @@ function flat(items: readonly Value[], depth: number): Value[] {
 }
 
 /** As JavaScript sorts: by a function, else as texts, with undefined at the end. */
-function sorted({ items }: List, by: Value | undefined, { site, scope }: Place): Value[] {
+function sorted({ items }: List, by: Value | undefined, { site, scope }: CallSite): Value[] {
   const order = (a: Value, b: Value): number => {
     if (by && !isUndefined(by)) {
       const answer = callValue(by, null, [a, b], site, scope);
       return answer.kind === 'constant' ? Number(answer.value) || 0 : 0;
     }
-    const [x, y] = [asText(a, scope), asText(b, scope)];
+    const [x, y] = [asString(a, scope), asString(b, scope)];
     if (x.kind !== 'constant' || y.kind !== 'constant') return 0;
     return x.id === y.id ? 0 : String(x.value) < String(y.value) ? -1 : 1;
   };
@@ -121,11 +121,11 @@ const take =
   ({ items, open }) =>
     (open ? items[0] : items[from]()) ?? UNDEFINED;
 
-const splice: Method<List> = (self, args, place) => {
+const splice: Method<List> = (self, args, callSite) => {
   const numbers = numbersIn(args.slice(0, 2));
   if (self.open || !numbers) return undefined;
   const [start = 0, count = args.length > 1 ? 0 : Infinity] = numbers;
-  return newList(place, self.items.splice(start, count, ...args.slice(2)));
+  return newList(callSite, self.items.splice(start, count, ...args.slice(2)));
 };
 
 const replaceAll = (self: List, items: readonly Value[]): List => {
@@ -133,21 +133,21 @@ const replaceAll = (self: List, items: readonly Value[]): List => {
   return self;
 };
 
-const spell: Method<List> = (self, _, { scope }) => asText(self, scope);
+const spell: Method<List> = (self, _, { scope }) => asString(self, scope);
 
 export const LIST: Methods<List> = {
   at: ({ items, open }, [index]) =>
     open || index?.kind !== 'constant' ? items[0] : (items.at(Number(index.value)) ?? UNDEFINED),
-  concat: (self, args, place) =>
+  concat: (self, args, callSite) =>
     newList(
-      place,
+      callSite,
       [...self.items, ...flat(args, 1)],
       self.open || args.some((arg) => arg.kind === 'unknown' || (arg.kind === 'list' && arg.open)),
     ),
-  entries: (self, _, place) =>
+  entries: (self, _, callSite) =>
     newList(
-      place,
-      self.items.map((item, index) => newList(place, [constant(index), item])),
+      callSite,
+      self.items.map((item, index) => newList(callSite, [constant(index), item])),
       self.open,
     ),
   every: quantifier(false),
@@ -157,31 +157,31 @@ export const LIST: Methods<List> = {
     self.items.splice(start ?? 0, filled.length, ...filled);
     return self;
   }),
-  filter: (self, [fn = UNDEFINED], place) => {
+  filter: (self, [fn = UNDEFINED], callSite) => {
     const kept: Value[] = [];
-    visit(self, fn, place, (answer, item) => {
-      if (holds(answer, place)) kept.push(item);
+    visit(self, fn, callSite, (answer, item) => {
+      if (holds(answer, callSite)) kept.push(item);
       return false;
     });
     // Where none of the known ones is kept, none of their like is.
-    return newList(place, kept, self.open && (kept.length > 0 || self.items.length === 0));
+    return newList(callSite, kept, self.open && (kept.length > 0 || self.items.length === 0));
   },
   find: find((item) => item, UNDEFINED),
   findIndex: find((_, index) => constant(index), constant(-1)),
   findLast: find((item) => item, UNDEFINED, true),
   findLastIndex: find((_, index) => constant(index), constant(-1), true),
-  flat: (self, [depth = constant(1)], place) =>
-    newList(place, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
-  flatMap: (self, [fn = UNDEFINED], place) => {
+  flat: (self, [depth = constant(1)], callSite) =>
+    newList(callSite, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
+  flatMap: (self, [fn = UNDEFINED], callSite) => {
     const made: Value[] = [];
-    visit(self, fn, place, (answer) => {
+    visit(self, fn, callSite, (answer) => {
       made.push(...flat([answer], 1));
       return false;
     });
-    return newList(place, made, self.open);
+    return newList(callSite, made, self.open);
   },
-  forEach: (self, [fn = UNDEFINED], place) => {
-    visit(self, fn, place);
+  forEach: (self, [fn = UNDEFINED], callSite) => {
+    visit(self, fn, callSite);
     return UNDEFINED;
   },
   includes: (self, [wanted = UNDEFINED]) => {
@@ -193,26 +193,26 @@ export const LIST: Methods<List> = {
   join: ({ items, open }, [separator = constant(',')], { scope }) =>
     open
       ? undefined
-      : text(
+      : concat(
           items.flatMap((item, index) => {
-            const spelled = scope.run.isMissing(item) === true ? constant('') : asText(item, scope);
+            const spelled = scope.run.isMissing(item) === true ? constant('') : asString(item, scope);
             return index > 0 ? [separator, spelled] : [spelled];
           }),
         ),
-  keys: (self, _, place) =>
+  keys: (self, _, callSite) =>
     newList(
-      place,
+      callSite,
       self.items.map((_item, index) => constant(index)),
       self.open,
     ),
   lastIndexOf: search(true),
-  map: (self, [fn = UNDEFINED], place) => {
+  map: (self, [fn = UNDEFINED], callSite) => {
     const made: Value[] = [];
-    visit(self, fn, place, (answer) => {
+    visit(self, fn, callSite, (answer) => {
       made.push(answer);
       return false;
     });
-    return newList(place, made, self.open);
+    return newList(callSite, made, self.open);
   },
   pop: changing(take('pop')),
   push: changing(({ items, open }, args) => {
@@ -226,30 +226,34 @@ export const LIST: Methods<List> = {
     return self;
   }),
   shift: changing(take('shift')),
-  slice: (self, args, place) => {
+  slice: (self, args, callSite) => {
     const numbers = numbersIn(args);
-    return self.open || !numbers ? self : newList(place, self.items.slice(...numbers));
+    return self.open || !numbers ? self : newList(callSite, self.items.slice(...numbers));
   },
   some: quantifier(true),
-  sort: (self, [by], place) => replaceAll(self, sorted(self, by, place)),
+  sort: (self, [by], callSite) => replaceAll(self, sorted(self, by, callSite)),
   splice: changing(splice),
-  toReversed: (self, _, place) => newList(place, [...self.items].reverse(), self.open),
-  toSorted: (self, [by], place) => newList(place, sorted(self, by, place), self.open),
+  toReversed: (self, _, callSite) => newList(callSite, [...self.items].reverse(), self.open),
+  toSorted: (self, [by], callSite) => newList(callSite, sorted(self, by, callSite), self.open),
   toString: spell,
   unshift: changing(({ items }, args) => constant(items.unshift(...args))),
   values: (self) => self,
-  with: (self, [index = UNDEFINED, value = UNDEFINED], place) => {
+  with: (self, [index = UNDEFINED, value = UNDEFINED], callSite) => {
     if (self.open || index.kind !== 'constant') return undefined;
-    return newList(place, self.items.with(Number(index.value), value));
+    return newList(callSite, self.items.with(Number(index.value), value));
   },
 };
 
 /** `rows.map(…)` on something unknown: one row stands for all. */
 const onAny =
   (name: string): Method =>
-  (self, args, place) =>
+  (self, args, callSite) =>
     args[0]?.kind === 'function'
-      ? LIST[name]?.(listOf(`items of ${self.id}`, itemsOf(self, place.site, place.scope), true), args, place)
+      ? LIST[name]?.(
+          listOf(`items of ${self.id}`, itemsOf(self, callSite.site, callSite.scope), true),
+          args,
+          callSite,
+        )
       : undefined;
 
 export const LIST_OF_ANYTHING: Methods<Value> = Object.fromEntries(

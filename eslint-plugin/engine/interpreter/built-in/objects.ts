@@ -1,18 +1,18 @@
 /** Methods of all objects, and those of regular expressions. */
-import { asText } from '../operators.js';
+import { asString } from '../operators.js';
 import { bool, constant, UNDEFINED, type Instance } from '../values.js';
-import { callHost, patternOf } from './host.js';
+import { callHost, toRegExp } from './host.js';
 import type { Method, Methods } from './index.js';
 
 /** A pattern with the flag `g` goes on where it stopped the last time. */
 const search =
   (name: 'exec' | 'test'): Method<Instance> =>
-  (self, [text = UNDEFINED], place) => {
-    const pattern = patternOf(self);
+  (self, [text = UNDEFINED], callSite) => {
+    const pattern = toRegExp(self);
     if (!pattern) return undefined;
     const last = self.properties.get('lastIndex');
     pattern.lastIndex = last?.kind === 'constant' ? Number(last.value) : 0;
-    const found = callHost((subject: string) => pattern[name](subject), null, [text], place);
+    const found = callHost((subject: string) => pattern[name](subject), null, [text], callSite);
     self.properties.set('lastIndex', constant(pattern.lastIndex));
     return found;
   };
@@ -22,7 +22,7 @@ export const hasOwn: Method<Instance> = (self, [name]) => {
   return self.properties.has(String(name.value)) ? bool(true) : self.open ? undefined : bool(false);
 };
 
-const spell: Method<Instance> = (self, _, { scope }) => asText(self, scope);
+const spell: Method<Instance> = (self, _, { scope }) => asString(self, scope);
 const same: Method<Instance> = (self) => self;
 
 export const OBJECT: Methods<Instance> = {

@@ -5,17 +5,17 @@ import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../pro
 
 import { constant, plainObject, UNDEFINED, unknown, type Promised, type Value } from '../values.js';
 import { makeError } from './errors.js';
-import type { Method, Methods, Place } from './index.js';
+import type { Method, Methods, CallSite } from './index.js';
 
 /** Goes on after a value is there: with `then`, with `otherwise` after an error. What neither handles is passed on. */
 function chain(
   value: Value,
   then: Value | undefined,
   otherwise: Value | undefined,
-  { site, scope }: Place,
+  { site, scope }: CallSite,
 ): Promised {
   const { run } = scope;
-  const next = pending(scope.activation.name(site));
+  const next = pending(scope.activation.idAt(site));
   whenReady(run, value, (state, result) => {
     const handler = state === 'fulfilled' ? then : otherwise;
     if (!handler || handler.kind === 'constant') {
@@ -33,34 +33,34 @@ function chain(
   return next;
 }
 
-const after: Method = (self, [fn = UNDEFINED], place) => {
-  const { site, scope } = place;
+const after: Method = (self, [fn = UNDEFINED], callSite) => {
+  const { site, scope } = callSite;
   const call = (then: (value: Value) => Value): Value => ({
     kind: 'native',
     id: 'finally',
     call: ([value = UNDEFINED]) => {
       const done = callValue(fn, null, [], site, scope);
-      return chain(done, { kind: 'native', id: 'pass on', call: () => then(value) }, undefined, place);
+      return chain(done, { kind: 'native', id: 'pass on', call: () => then(value) }, undefined, callSite);
     },
   });
   return chain(
     self,
     call((value) => value),
     call((value) => rejected('finally', value)),
-    place,
+    callSite,
   );
 };
 
 export const PROMISE: Methods<Value> = {
-  then: (self, [then, otherwise], place) => chain(self, then, otherwise, place),
-  catch: (self, [otherwise], place) => chain(self, undefined, otherwise, place),
+  then: (self, [then, otherwise], callSite) => chain(self, then, otherwise, callSite),
+  catch: (self, [otherwise], callSite) => chain(self, undefined, otherwise, callSite),
   finally: after,
 };
 
 /** Collects what several promises bring; `take` decides when that is enough. */
 function gather(
   args: readonly Value[],
-  place: Place,
+  callSite: CallSite,
   take: (
     results: Map<number, Value>,
     all: number,
@@ -71,54 +71,56 @@ function gather(
   ) => void,
 ): Value {
   const [list = UNDEFINED] = args;
-  const next = pending(place.scope.activation.name(place.site));
+  const next = pending(callSite.scope.activation.idAt(callSite.site));
   if (list.kind !== 'list') return list;
   const results = new Map<number, Value>();
-  if (list.items.length === 0) resolve(place.scope.run, next, list);
+  if (list.items.length === 0) resolve(callSite.scope.run, next, list);
   for (const [index, item] of list.items.entries())
-    whenReady(place.scope.run, item, (state, value) => {
+    whenReady(callSite.scope.run, item, (state, value) => {
       take(results, list.items.length, next, state, index, value);
     });
   return next;
 }
 
-const inOrder = (results: ReadonlyMap<number, Value>, { site, scope }: Place): Value => ({
+const inOrder = (results: ReadonlyMap<number, Value>, { site, scope }: CallSite): Value => ({
   kind: 'list',
-  id: `all:${scope.activation.name(site)}`,
+  id: `all:${scope.activation.idAt(site)}`,
   items: [...results].sort(([a], [b]) => a - b).map(([, value]) => value),
   open: false,
 });
 
 /** By the name of the static method. */
 /** `Promise.all(list)` */
-export const gatherAll = (list: Value, place: Place): Value =>
-  gather([list], place, (results, all, next, state, index, value) => {
-    if (state === 'rejected') reject(place.scope.run, next, value);
-    else if (results.set(index, value).size === all) resolve(place.scope.run, next, inOrder(results, place));
+export const gatherAll = (list: Value, callSite: CallSite): Value =>
+  gather([list], callSite, (results, all, next, state, index, value) => {
+    if (state === 'rejected') reject(callSite.scope.run, next, value);
+    else if (results.set(index, value).size === all)
+      resolve(callSite.scope.run, next, inOrder(results, callSite));
   });
 
-export const PROMISE_STATICS: Readonly<Record<string, (args: readonly Value[], place: Place) => Value>> = {
-  resolve: ([value = UNDEFINED], { site, scope }) => fulfilled(scope.activation.name(site), value),
-  reject: ([reason = UNDEFINED], { site, scope }) => rejected(scope.activation.name(site), reason),
-  all: ([list = UNDEFINED], place) => gatherAll(list, place),
-  allSettled: (args, place) =>
-    gather(args, place, (results, all, next, state, index, value) => {
-      const told = plainObject(`settled:${place.scope.activation.name(place.site)}`, [
+export const PROMISE_STATICS: Readonly<Record<string, (args: readonly Value[], place: CallSite) => Value>> = {
+  resolve: ([value = UNDEFINED], { site, scope }) => fulfilled(scope.activation.idAt(site), value),
+  reject: ([reason = UNDEFINED], { site, scope }) => rejected(scope.activation.idAt(site), reason),
+  all: ([list = UNDEFINED], callSite) => gatherAll(list, callSite),
+  allSettled: (args, callSite) =>
+    gather(args, callSite, (results, all, next, state, index, value) => {
+      const told = plainObject(`settled:${callSite.scope.activation.idAt(callSite.site)}`, [
         ['status', constant(state)],
         [state === 'rejected' ? 'reason' : 'value', value],
       ]);
-      if (results.set(index, told).size === all) resolve(place.scope.run, next, inOrder(results, place));
+      if (results.set(index, told).size === all)
+        resolve(callSite.scope.run, next, inOrder(results, callSite));
     }),
-  race: (args, place) =>
-    gather(args, place, (_results, _all, next, state, _index, value) => {
-      if (state === 'rejected') reject(place.scope.run, next, value);
-      else resolve(place.scope.run, next, value);
+  race: (args, callSite) =>
+    gather(args, callSite, (_results, _all, next, state, _index, value) => {
+      if (state === 'rejected') reject(callSite.scope.run, next, value);
+      else resolve(callSite.scope.run, next, value);
     }),
-  any: (args, place) =>
-    gather(args, place, (results, all, next, state, index, value) => {
-      if (state === 'fulfilled') resolve(place.scope.run, next, value);
+  any: (args, callSite) =>
+    gather(args, callSite, (results, all, next, state, index, value) => {
+      if (state === 'fulfilled') resolve(callSite.scope.run, next, value);
       else if (results.set(index, value).size === all) {
-        const { site, scope } = place;
+        const { site, scope } = callSite;
         const error = makeError('AggregateError', [constant('All promises were rejected')], next.id, scope);
         error.properties.set('errors', inOrder(results, { site, scope }));
         reject(scope.run, next, error);
@@ -127,9 +129,9 @@ export const PROMISE_STATICS: Readonly<Record<string, (args: readonly Value[], p
 };
 
 /** `new Promise((resolve, reject) => …)` */
-export function makePromise([executor = UNDEFINED]: readonly Value[], { site, scope }: Place): Value {
+export function makePromise([executor = UNDEFINED]: readonly Value[], { site, scope }: CallSite): Value {
   const { run } = scope;
-  const promise = pending(scope.activation.name(site));
+  const promise = pending(scope.activation.idAt(site));
   const native = (id: string, settle: typeof resolve): Value => ({
     kind: 'native',
     id,
@@ -146,7 +148,7 @@ export function makePromise([executor = UNDEFINED]: readonly Value[], { site, sc
   }
   // Somebody whom we don't see may have got `resolve`: `waiting.set(id, resolve)`.
   if (executor.kind === 'function' && executor.node.params.length > 0)
-    run.time.afterAll(() => {
+    run.scheduler.whenIdle(() => {
       if (promise.waiting.length > 0) resolve(run, promise, unknown(`answer:${promise.id}`, 'result'));
     });
   return promise;

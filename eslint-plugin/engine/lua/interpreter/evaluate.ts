@@ -1,5 +1,5 @@
 /** Expressions: one function for each kind of node. */
-import { bool, constant, only, text, unknown } from '../../interpreter/values.js';
+import { bool, constant, unwrapTemplate, concat, unknown } from '../../interpreter/values.js';
 import { callArguments, isCall, stringValue, type Call, type lua } from '../ast.js';
 import { callValue, makeRoutine } from './calls.js';
 import { binary, unary } from './operators.js';
@@ -70,7 +70,7 @@ const HOLES = /(__js_\d+__)/;
 /** A text with what JavaScript fills in. */
 const filledIn = (written: string, { script }: Scope): Lua =>
   HOLES.test(written)
-    ? only(text(written.split(HOLES).map((part) => script.holes.get(part) ?? constant(part))))
+    ? unwrapTemplate(concat(written.split(HOLES).map((part) => script.holes.get(part) ?? constant(part))))
     : constant(written);
 
 /** What JavaScript fills in as code: a name that is made of nothing else. */

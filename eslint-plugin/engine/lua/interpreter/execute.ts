@@ -18,8 +18,8 @@ type Runners = {
 };
 
 /** Rounds of a loop whose end can't be known, and of any other. */
-const MOST_OPEN_ROUNDS = 3;
-const MOST_ROUNDS = 100;
+const MAX_OPEN_ROUNDS = 3;
+const MAX_ROUNDS = 100;
 /** Items that stand for all of an unknown list: the second one shows what the first one changed. */
 export const ITEMS_OF_MANY = 2;
 
@@ -188,8 +188,8 @@ function loop(
   try {
     for (let count = 1; ; count++) {
       const open = !ends && script.guesses > guesses;
-      if (count > (open ? MOST_OPEN_ROUNDS : MOST_ROUNDS)) break;
-      frame.hurries = open && count === MOST_OPEN_ROUNDS;
+      if (count > (open ? MAX_OPEN_ROUNDS : MAX_ROUNDS)) break;
+      frame.hurries = open && count === MAX_OPEN_ROUNDS;
       const end = round(count);
       if (end) return end === 'break' ? null : end;
     }

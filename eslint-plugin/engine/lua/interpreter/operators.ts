@@ -1,6 +1,6 @@
 /** Operators, on known and unknown values. */
 import { equal, not } from '../../interpreter/operators.js';
-import { bool, constant, text, type Value } from '../../interpreter/values.js';
+import { bool, constant, concat, type Value } from '../../interpreter/values.js';
 import { raise } from './errors.js';
 import { condition, isMissing, truthOf, type Script } from './script.js';
 import { asNumber, asText, derived, isNil, itemsOf, typeName, type Lua } from './values.js';
@@ -61,7 +61,7 @@ function negated(value: Lua, script: Script): Value {
 function concatenated(left: Lua, right: Lua): Value {
   const [a, b] = [asText(left), asText(right)];
   if (!a || !b) raise(`attempt to concatenate a ${typeName(a ? right : left) ?? ''} value`);
-  return text([a, b]);
+  return concat([a, b]);
 }
 
 function ordered(operator: string, left: Lua, right: Lua): Value {

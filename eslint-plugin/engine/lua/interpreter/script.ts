@@ -26,7 +26,7 @@ export interface Site {
   readonly node: object;
 }
 
-const MOST_STEPS = 20_000;
+const MAX_STEPS = 20_000;
 const DEEPEST = 200;
 const CONDITION = 'condition';
 
@@ -53,7 +53,7 @@ export class Script {
   }
 
   step(): void {
-    if (++this.steps > MOST_STEPS) throw new TooLong();
+    if (++this.steps > MAX_STEPS) throw new TooLong();
   }
 
   /** Runs what may contain more of its kind: a block, an expression, a call. */
@@ -79,8 +79,8 @@ export class Script {
     if (this.given.has(value.id)) return true;
     if (value.kind === 'unknown') return null;
     if (value.kind === 'constant') return value.value !== null && value.value !== false;
-    if (value.kind !== 'answer') return true;
-    const [first, ...others] = value.spellings.map((spelling) => spelling !== null && spelling !== false);
+    if (value.kind !== 'reply') return true;
+    const [first, ...others] = value.variants.map((spelling) => spelling !== null && spelling !== false);
     return first !== undefined && others.every((other) => other === first) ? first : null;
   }
 
@@ -94,7 +94,7 @@ export class Script {
 
 /** The condition that a value counts as true: the text '' and the number 0 do. */
 export function truthOf(value: Value): Value {
-  if (value.kind === 'unknown' && (value.means ?? value.name === CONDITION)) return value;
+  if (value.kind === 'unknown' && (value.predicate ?? value.name === CONDITION)) return value;
   return not(isMissing(value));
 }
 

@@ -68,7 +68,8 @@ export function read(of: Lua, key: Lua): Lua {
   return mayBeThere && !isNil(key) ? member(of, key) : NIL;
 }
 
-const isOpen = (key: Lua): boolean => key.kind === 'unknown' || key.kind === 'text' || key.kind === 'fresh';
+const isOpen = (key: Lua): boolean =>
+  key.kind === 'unknown' || key.kind === 'template' || key.kind === 'fresh';
 
 const member = (of: Lua, key: Lua): Value => {
   const name = key.kind === 'constant' ? String(key.value) : key.id;
@@ -92,7 +93,7 @@ export function typeName(value: Lua): string | null {
       return 'table';
     case 'routine':
       return 'function';
-    case 'text':
+    case 'template':
       return 'string';
     case 'constant':
       return value.value === null ? 'nil' : typeof value.value;

@@ -69,7 +69,7 @@ const BASIC: Readonly<Record<string, Routine['call']>> = {
 /** `tonumber`: what the caller gives as a number stays the same value. */
 function numberOf(value: Lua, base: number | null): Lua {
   if (value.kind === 'table' || value.kind === 'routine') return NIL;
-  if (value.kind === 'text')
+  if (value.kind === 'template')
     return value.parts.some((part) => part.kind === 'constant' && !/^[-\d.e ]*$/i.test(String(part.value)))
       ? NIL
       : value;

@@ -1,6 +1,6 @@
 /** `cjson` and `cmsgpack`: tables as texts. What one of them wrote, it can read again, on either side. */
 import {
-  contents,
+  fingerprint,
   constant,
   NULL,
   plainObject,
@@ -93,7 +93,7 @@ function encode(value: Lua): Value {
   const plain = toJavaScript(value);
   const text = written(plain);
   if (text !== null) return constant(text);
-  return unknown(`JSON(${contents(plain, 5)})`, 'computed', { name: 'JSON.stringify', from: [plain] });
+  return unknown(`JSON(${fingerprint(plain, 5)})`, 'computed', { name: 'JSON.stringify', from: [plain] });
 }
 
 function decode(value: Lua): Lua {
@@ -134,7 +134,7 @@ export const CMSGPACK = library('cmsgpack', {
   pack: (args) => {
     const plain = args.map(toJavaScript);
     return [
-      unknown(`${PACKED}(${plain.map((item) => contents(item, 5)).join()})`, 'computed', {
+      unknown(`${PACKED}(${plain.map((item) => fingerprint(item, 5)).join()})`, 'computed', {
         name: PACKED,
         from: plain,
       }),

@@ -1,7 +1,7 @@
 /** The table `redis`: commands, and replies on their way in and out. */
 import { Thrown } from '../../../interpreter/flow.js';
 import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
-import { messageOf, refuse } from '../../../world/redis/errors.js';
+import { messageOf, raiseReplyError } from '../../../models/redis/errors.js';
 import { rangeOf } from '../../ast.js';
 import { LuaError, raise } from '../errors.js';
 import type { Site } from '../script.js';
@@ -77,7 +77,7 @@ const contentOf = (error: Lua): Lua =>
 export function refuseWith(error: Lua): never {
   const message = contentOf(error);
   const text = message.kind === 'table' || message.kind === 'routine' ? constant('ERR') : message;
-  return refuse(text);
+  return raiseReplyError(text);
 }
 
 /** What a script gets where it catches an error: the message, where it has one. Throws on what is no error of a script. */

@@ -1,5 +1,5 @@
 /** The table `string`. */
-import { constant, text, type Primitive, type Value } from '../../../interpreter/values.js';
+import { constant, concat, type Primitive, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import type { Site } from '../script.js';
@@ -91,7 +91,7 @@ function substitute(args: readonly Lua[], site: Site): readonly Lua[] {
     parts.push(constant(subject.slice(end, match.index)), replacement(match, by, site));
     end = match.index + match[0].length;
   }
-  return [text([...parts, constant(subject.slice(end))]), constant(count)];
+  return [concat([...parts, constant(subject.slice(end))]), constant(count)];
 }
 
 function replacement(match: RegExpExecArray, by: Lua, site: Site): Value {
@@ -139,7 +139,7 @@ function format(args: readonly Lua[]): Value {
     if (written === null) return derived('string.format', args);
     parts.push(constant(padded(written, flags, Number(width))));
   }
-  return text([...parts, constant(pattern.slice(end))]);
+  return concat([...parts, constant(pattern.slice(end))]);
 }
 
 function formatted(value: Primitive, letter: string, precision: number | null): string | null {

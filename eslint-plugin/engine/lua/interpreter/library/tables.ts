@@ -1,5 +1,5 @@
 /** The table `table`, and the functions that walk over tables. */
-import { constant, text, unknown, type Value } from '../../../interpreter/values.js';
+import { constant, concat, unknown, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import { ITEMS_OF_MANY } from '../execute.js';
@@ -63,7 +63,7 @@ export const TABLE = library('table', {
       .slice(first - 1, last)
       .map((item) => asText(item) ?? raise(`invalid value (${typeName(item) ?? ''}) in table for 'concat'`));
     return [
-      text(parts.flatMap((part, index) => (index > 0 ? [asText(between) ?? constant(''), part] : [part]))),
+      concat(parts.flatMap((part, index) => (index > 0 ? [asText(between) ?? constant(''), part] : [part]))),
     ];
   }),
   sort: onTable('table.sort', (of, [comes], site) => {

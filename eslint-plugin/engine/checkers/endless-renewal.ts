@@ -1,0 +1,29 @@
+/** A timer renews the lock. Does anything stop it, once the lock was given back or lost? */
+import type { Activation } from '../interpreter/scope.js';
+import type { Command } from '../models/redis/server.js';
+import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+
+export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, report }: LockContext): void {
+  const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
+  if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))
+    return;
+  for (const use of uses) {
+    const { command } = use;
+    const timer = hasEffect(use, 'extend') && timerAround(command, keyState.acquire);
+    if (!timer) continue;
+    // One that stops when it hears of the loss also stops after the release.
+    const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
+    if (lost.run.activeIntervals.has(timer))
+      report({ defect: 'endlessRenewal', site: timer, related: release, faultTrace: lost });
+  }
+}
+
+/** The call that started the timer in which a renewal runs; not one that takes the lock as well. */
+function timerAround(renewal: Command, acquire: Command): Activation['site'] {
+  const shared = new Set(callStack(acquire).map(({ site }) => site));
+  const { activeIntervals } = renewal.activation.run;
+  return (
+    callStack(renewal).find(({ site }) => site && activeIntervals.has(site) && !shared.has(site))?.site ??
+    null
+  );
+}

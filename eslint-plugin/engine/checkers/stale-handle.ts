@@ -1,0 +1,11 @@
+/** An extension may bring a new lock. Whoever throws that away can't extend the old one again, and works on when it has run out. */
+import { hasEffect, type LockContext } from '../explore/key-context.js';
+
+export function checkStaleHandle({ uses, report }: LockContext): void {
+  for (const use of uses) {
+    if (!hasEffect(use, 'staleHandle')) continue;
+    const { site, number } = use.command;
+    const before = uses.findLast(({ command }) => command.number < number);
+    report({ defect: 'outdatedLock', site, related: before?.command ?? null });
+  }
+}

@@ -1,0 +1,30 @@
+/** How long a lock is held at most, where the text says it as a number. */
+import type { TimeToLive } from './findings.js';
+import type { Trace } from '../explore/trace.js';
+import type { KeyState } from '../models/redis/server.js';
+import type { LockContext } from '../explore/key-context.js';
+import { expressionOf } from '../explore/expressions.js';
+
+const MS: Readonly<Record<string, number>> = { EX: 1000, PX: 1 };
+
+export function timeToLive({ events }: Trace, { expiry, ttl }: KeyState): TimeToLive | null {
+  const factor = ttl && MS[ttl.unit];
+  const sent = expiry && events[expiry.eventIndex];
+  if (!sent || !factor || ttl.value.kind !== 'constant') return null;
+  const amount = Number(ttl.value.value);
+  if (!(amount > 0)) return null;
+  return { site: expressionOf(ttl.value, sent) ?? sent.site, unit: ttl.unit, amount, ms: amount * factor };
+}
+
+/** No work is done in less, and no request waits for longer. */
+const SHORTEST_MS = 100;
+const LONGEST_S = 10_000;
+
+/** 30 given to PX is gone at once; 30000 given to EX stays for hours. */
+export function checkTtlUnit({ baselineTrace, keyState, report }: LockContext): void {
+  const ttl = timeToLive(baselineTrace, keyState);
+  if (!ttl) return;
+  const { site, unit, amount } = ttl;
+  const isSlip = unit === 'PX' ? amount < SHORTEST_MS : amount >= LONGEST_S && amount % 1000 === 0;
+  if (isSlip) report({ defect: 'wrongUnit', site, related: keyState.expiry });
+}

@@ -1,0 +1,17 @@
+/** B has the lock, and A writes late. Does the database let it? */
+import { isUnconditionalUpdate } from '../models/databases.js';
+import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+
+export function checkUnguardedWrite({ baselineTrace, keyState, uses, report }: LockContext): void {
+  const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
+  if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))
+    return;
+  for (const { kind, site, name, values, self } of baselineTrace.events.slice(
+    keyState.acquire.eventIndex,
+    release.eventIndex,
+  )) {
+    const method = name.split('.').at(-1) ?? '';
+    if (kind === 'call' && isUnconditionalUpdate({ name: method, args: values, self }))
+      report({ defect: 'unguardedWrite', site, related: keyState.acquire });
+  }
+}

@@ -1,0 +1,47 @@
+/** Where the text of a program names a value that a run brought. */
+import { evaluate } from '../interpreter/expressions.js';
+import { Stopped, Thrown } from '../interpreter/flow.js';
+import { finish } from '../interpreter/promises.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import type { Scope } from '../interpreter/scope.js';
+import type { Value } from '../interpreter/values.js';
+import { childrenOf, isFunction, type Node } from '../syntax.js';
+
+/** The expression by which a call is given a value; null where it comes another way. */
+export function expressionOf(value: Value, { site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Node | null {
+  const find = (node: Node): Node | null => {
+    if (isFunction(node)) return null;
+    if (isPlain(node) && valueOf(node, scope)?.id === value.id) return node;
+    if (node.type === 'Property') return find(node.value);
+    if (node.type === 'MemberExpression' && !node.computed) return find(node.object);
+    for (const child of childrenOf(node)) {
+      const found = find(child);
+      if (found) return found;
+    }
+    return null;
+  };
+  return find(site);
+}
+
+const PLAIN: ReadonlySet<string> = new Set([
+  'BinaryExpression',
+  'Identifier',
+  'Literal',
+  'MemberExpression',
+  'ThisExpression',
+  'TSAsExpression',
+  'TSNonNullExpression',
+  'UnaryExpression',
+]);
+
+/** Can it be worked out once more, without doing anything? */
+const isPlain = (node: Node): boolean => PLAIN.has(node.type) && [...childrenOf(node)].every(isPlain);
+
+function valueOf(node: Node, scope: Scope): Value | null {
+  try {
+    return finish(scope.run, evaluate(node, scope));
+  } catch (error) {
+    if (error instanceof Thrown || error instanceof Stopped) return null;
+    throw error;
+  }
+}

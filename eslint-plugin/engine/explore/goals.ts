@@ -1,0 +1,82 @@
+/** Ways to the calls that no usual way has got to, and no turned one. */
+import { lastCallCaughtBy } from '../checkers/release-after-failure.js';
+import { prescan } from './prescan/index.js';
+import { receivesLockKey } from './prescan/named-keys.js';
+import { isFunction, isWithin, type Node } from '../syntax.js';
+import { execute, localSite, type Plan, type AnalysisContext, type Trace } from './trace.js';
+import { unreachedBy, type Path } from './path.js';
+
+/** Calls of one entry that are tried. One that names a lock counts only if no way gets there. */
+const MAX_TRIES = 3;
+/** Conditions that are turned for one call. */
+const MAX_DETOURS = 6;
+
+export function* pathsToUnreached(known: readonly Path[], context: AnalysisContext): Generator<Path> {
+  const { acquireCalls, releaseCalls } = prescan(context.program);
+  let missed = unreachedBy(known, [...acquireCalls, ...releaseCalls]);
+  for (const { entry, trace } of known.filter(({ trace: { plan } }) => !plan.branchOverrides)) {
+    const takes = trace.commands.some(({ effects }) => effects.some(({ kind }) => kind === 'acquire'));
+    // Whoever takes a lock may give it back in several places.
+    const inside = missed.filter((call) => isWithin(entry.node, call));
+    const named = acquireCalls.some((call) => isWithin(entry.node, call)) ? inside.filter(namesLock) : [];
+    let tries = 0;
+    for (const goal of new Set([
+      ...named,
+      ...inside.filter((call) => takes || acquireCalls.includes(call)),
+    ])) {
+      if (context.budget.steps < 0 || tries >= MAX_TRIES) break;
+      if (!missed.includes(goal)) continue;
+      // A branch that deletes a key without having taken it is for others: `if (mode === 'reset') …`.
+      const counts = (trace: Trace | null): Trace | null =>
+        trace && (acquireCalls.includes(goal) || releasesAt(trace, goal)) ? trace : null;
+      const found = counts(failTo(goal, trace, context)) ?? counts(steerTo(goal, trace.plan, context));
+      if (!found || !named.includes(goal)) tries++;
+      if (!found) continue;
+      missed = unreachedBy([{ trace: found }], missed);
+      yield { entry, trace: found };
+    }
+  }
+}
+
+const namesLock = (call: Node): boolean => call.type === 'CallExpression' && receivesLockKey(call, new Set());
+
+/** A way to a call behind several conditions: the straight one, or else with one of its last conditions turned. */
+function steerTo(goal: Node, usual: Plan, context: AnalysisContext): Trace | null {
+  for (const { plan, commands } of triesFor(goal, usual, context))
+    if (commands.some((command) => localSite(command) === goal))
+      return execute(context, { ...plan, until: undefined });
+  return null;
+}
+
+function* triesFor(goal: Node, usual: Plan, context: AnalysisContext): Generator<Trace> {
+  const straight = execute(context, { ...usual, goal, until: statementAfter(goal) });
+  yield straight;
+  const failing = failTo(goal, straight, context);
+  if (failing) yield failing;
+  const branches = straight.run.branches.filter(({ loading }) => !loading);
+  for (const { id, value } of branches.slice(-MAX_DETOURS).reverse())
+    if (context.budget.steps > 0)
+      yield execute(context, { ...straight.plan, branchOverrides: new Map([[id, !value]]) });
+}
+
+/** What follows the outermost `if` around a call in its function: a run that gets there has made the call, or missed it. */
+function statementAfter(call: Node): Node | undefined {
+  let next: Node | undefined;
+  for (let node = call; node.parent && !isFunction(node); node = node.parent)
+    if (node.type === 'IfStatement' && node.parent.type === 'BlockStatement')
+      next = node.parent.body[node.parent.body.indexOf(node) + 1] ?? next;
+  return next;
+}
+
+const releasesAt = ({ commands }: Trace, call: Node): boolean =>
+  commands.some((command) => localSite(command) === call && command.effects.some(({ keyState }) => keyState));
+
+/** A way to a call in a `catch`, where nothing else gives the lock back: the work that holds it fails. */
+function failTo(goal: Node, trace: Trace, context: AnalysisContext): Trace | null {
+  const clause = prescan(context.program).catches.find((each) => isWithin(each, goal));
+  const left =
+    trace.server.keyStates.find(({ holder }) => holder === 'A') ??
+    (trace.plan.goal && trace.server.acquired[0]);
+  const failingCall = clause && left ? lastCallCaughtBy(clause, trace, [left.acquire]) : null;
+  return failingCall === null ? null : execute(context, { ...trace.plan, failingCall });
+}

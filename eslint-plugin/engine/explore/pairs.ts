@@ -1,0 +1,198 @@
+/** Two entries in turn: the second one acts on what the first one holds. */
+import type { Value } from '../interpreter/values.js';
+import { comparesToken, creationKind } from './key-context.js';
+import { readsValue } from './control-dependence.js';
+import { mayBeLock } from '../classify/index.js';
+import { isCalledLockKey } from '../classify/names.js';
+import { isToken } from '../classify/stored-value.js';
+import { prescan } from './prescan/index.js';
+import { isWithin, type Node } from '../syntax.js';
+import { execute, type AnalysisContext, type Step, type Trace } from './trace.js';
+import {
+  hasLockWord,
+  isAcquireName,
+  isReleaseName,
+  isRenewName,
+  isStartAndEnd,
+} from '../knowledge/vocabulary.js';
+import { mayAlias, patternOf, isSpecificPattern } from '../models/redis/keys.js';
+import type { Effect, KeyState } from '../models/redis/server.js';
+import { forwardsCommand, lastSegment, unreachedBy, type Path } from './path.js';
+
+const MAX_PAIRS = 24;
+
+export function* explorePairs(context: AnalysisContext, single: readonly Path[]): Generator<Trace> {
+  const { acquireCalls, releaseCalls } = prescan(context.program);
+  const missed = new Set(unreachedBy(single, [...acquireCalls, ...releaseCalls]));
+  for (const { trace, partner } of likeliestFirst(single, acquireCalls).slice(0, MAX_PAIRS)) {
+    if (context.budget.steps < 0) return;
+    const branchOverrides = new Map([
+      ...(trace.plan.branchOverrides ?? []),
+      ...(partner.trace.plan.branchOverrides ?? []),
+    ]);
+    const isolated = [trace, partner.trace].some(({ plan }) => plan.isolated);
+    const plan = { ...trace.plan, steps: [...trace.plan.steps, partner.step], branchOverrides, isolated };
+    const pair = execute(context, plan);
+    yield pair;
+    // Some calls are made only where the key is held already: its owner comes again.
+    for (const goal of unreachedBy([{ trace: pair }], [...missed])) {
+      if (!('entry' in partner.step && isWithin(partner.step.entry.node, goal))) continue;
+      missed.delete(goal);
+      if (context.budget.steps > 0) yield execute(context, { ...plan, goal });
+    }
+  }
+}
+
+interface Pair {
+  readonly trace: Trace;
+  readonly partner: Partner;
+  /** How many signs of a lock the two have. */
+  readonly signs: number;
+}
+
+/** A service with fifty methods has more pairs than can be run, and most of them are about its cache. */
+function likeliestFirst(single: readonly Path[], direct: readonly Node[]): Pair[] {
+  const pairs = new Map<string, Pair>();
+  for (const path of single) {
+    const { trace } = path;
+    const left = trace.server.keyStates.filter(
+      (keyState) => keyState.holder === 'A' && mayBeLock(trace, keyState),
+    );
+    // What does not come to its end will not do so in a pair, either.
+    if (left.length === 0 || trace.stopped !== null || forwardsCommand(path, direct)) continue;
+    const name = nameOf(path);
+    const held = left.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
+    const isTaken = left.some(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
+    const remembers = trace.events.some(({ kind }) => kind === 'write');
+    for (const partner of partnersOf(path, single)) {
+      const id = `${name} ${partner.id} ${held}`;
+      if (pairs.has(id)) continue;
+      const effects = partner.trace.commands.flatMap((command) => command.effects);
+      const follows = comesAfter(name, partner.name);
+      // What an object keeps of its locks shows only when it has one.
+      const keeps =
+        (partner.shares || follows) && effects.every(({ key }) => follows && remembers && isKept(key));
+      if (
+        !keeps &&
+        !left.some((keyState) => meets(keyState, name, partner) && !isForOtherKeys(keyState, effects, single))
+      )
+        continue;
+      const ends = effects.some(
+        ({ kind, key }) => kind === 'miss' && left.some(({ pattern }) => pattern === patternOf(key)),
+      );
+      pairs.set(id, { trace, partner, signs: [isTaken, follows, ends].filter(Boolean).length });
+    }
+  }
+  return [...pairs.values()].sort((a, b) => b.signs - a.signs);
+}
+
+/** `this.held.key`: it comes from what an earlier call has left. */
+const isKept = (key: Value): boolean =>
+  key.kind === 'unknown' && (key.origin === 'state' || (key.origin === 'member' && key.from.some(isKept)));
+
+/** Something that may be called next, and what it does by itself. */
+interface Partner {
+  readonly id: string;
+  readonly name: string;
+  readonly step: Step;
+  readonly trace: Trace;
+  /** Does it work on the same object, or on what the same call made? */
+  readonly shares: boolean;
+}
+
+function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] {
+  const made = trace.plan.steps.slice(0, -1);
+  const sent = new Set<Node>();
+  return single.flatMap((path): Partner[] => {
+    const { steps, branchOverrides } = path.trace.plan;
+    const last = steps.at(-1);
+    // `release(key, token)` may do something else without a token.
+    const isNew = path.trace.commands.some(({ site }) => !sent.has(site));
+    for (const { site } of path.trace.commands) sent.add(site);
+    if ((branchOverrides && !isNew) || !last) return [];
+    const name = nameOf(path);
+    const partner = {
+      id: `${name}@${path.entry.node.range[0]}${[...(branchOverrides?.keys() ?? [])].join()}`,
+      name,
+      trace: path.trace,
+    };
+    if (steps.length === 1) {
+      const shares = entry.owner !== '' && entry.owner === path.entry.owner;
+      return [{ ...partner, step: { entry: path.entry }, shares }];
+    }
+    // `const { acquire, release } = createLock(key)`
+    const isBeside = steps.length === made.length + 1 && made.every((step, index) => step === steps[index]);
+    return isBeside && 'returned' in last
+      ? [{ ...partner, step: { ...last, by: made.length - 1 }, shares: true }]
+      : [];
+  });
+}
+
+const nameOf = ({ entry, trace }: Path): string =>
+  [entry.name, ...trace.plan.steps.flatMap((step) => ('returned' in step ? [step.returned ?? ''] : []))].join(
+    '.',
+  );
+
+/** `tryLock(key)` may get any key. But where this file shows which ones it gets, a function that names others is no partner. */
+function isForOtherKeys(
+  { pattern, acquire }: KeyState,
+  effects: readonly Effect[],
+  single: readonly Path[],
+): boolean {
+  const theirs = effects.map(({ key }) => patternOf(key));
+  if (isSpecificPattern(pattern) || !theirs.every(isSpecificPattern)) return false;
+  const given = single
+    .flatMap(({ trace }) => trace.server.acquired)
+    .filter((keyState) => keyState.acquire.site === acquire.site && isSpecificPattern(keyState.pattern));
+  return (
+    given.length > 0 && !given.some((keyState) => theirs.some((other) => mayAlias(keyState.pattern, other)))
+  );
+}
+
+/** Could the second one act on what the first one holds? */
+function meets(keyState: KeyState, taking: string, { name, trace }: Partner): boolean {
+  if (checksOwnerOf(keyState, trace)) return true;
+  return trace.commands.some((command) =>
+    command.effects.some(({ key, kind }) => {
+      if (kind === 'acquire' && taking !== name) return false;
+      const pattern = patternOf(key);
+      if (!mayAlias(keyState.pattern, pattern)) return false;
+      const [a, b] = [lastSegment(taking), lastSegment(name)];
+      // A key that is handed in whole goes with a named one only if that one is named like a lock, or both functions are.
+      const speaks = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
+      if (isSpecificPattern(keyState.pattern) !== isSpecificPattern(pattern) && !speaks) return false;
+      if (keyState.pattern === pattern && isSpecificPattern(pattern)) return true;
+      // `del(job.data.lockKey)`; a script that deletes what the caller owns
+      const isRelease =
+        kind === 'miss' &&
+        (comparesToken(command)
+          ? isToken(keyState.value)
+          : isCalledLockKey(command) && hasLockWord(keyState.pattern));
+      return (
+        comesAfter(taking, name) ||
+        (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))
+      );
+    }),
+  );
+}
+
+/** One stores an owner for a time, under any key that it is given; the other does nothing but check an owner and act. That needs no names. */
+function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
+  if (creationKind(keyState) !== 'acquire' || !keyState.expiry || keyState.value.kind === 'constant')
+    return false;
+  const effects = commands.flatMap((command) => command.effects);
+  // A script may be handed the key whole, as `handle.key`.
+  const patterns = [keyState.pattern, ...(commands.every(comparesToken) ? ['*'] : [])];
+  return (
+    effects.every(({ key }) => patterns.includes(patternOf(key))) &&
+    effects.some(({ kind }) => kind === 'miss') &&
+    commands.some((command) => comparesToken(command) || readsValue(command))
+  );
+}
+
+/** `acquire`, then `release` or `renew` */
+const comesAfter = (taking: string, name: string): boolean =>
+  isStartAndEnd(lastSegment(taking), lastSegment(name)) ||
+  (isAcquireName(lastSegment(taking)) &&
+    !/(?:session|cache|token)$/i.test(name) &&
+    (isReleaseName(lastSegment(name)) || isRenewName(lastSegment(name))));

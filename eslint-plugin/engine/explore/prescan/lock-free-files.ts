@@ -1,0 +1,66 @@
+/** Files that send commands to Redis, and of which the text alone shows that they hold no lock. */
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  functionName,
+  isFunction,
+  propertyName,
+  type Node,
+} from '../../syntax.js';
+import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
+import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
+import { isRawMethod, namesCommand, canonicalName } from '../../models/redis/arguments.js';
+import type { Prescan } from './index.js';
+import { firstWord, isBareRelease, LIBRARY_RELEASES, LIBRARY_ACQUIRES } from './roles.js';
+
+/**
+ * Is it a client in other clothes, whose every method sends the command that it is named after, or the one that it is given? What
+ * its keys are for is decided by whoever calls it.
+ */
+export const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
+  scripts.size === 0 && acquireCalls.length > 0 && [...acquireCalls, ...releaseCalls].every(isPassedOn);
+
+function isPassedOn(call: Node): boolean {
+  if (call.type !== 'CallExpression') return false;
+  const name = calledName(call);
+  const word = firstWord(call);
+  const isNamed = word !== null && namesCommand(word, name);
+  const sent = canonicalName(isNamed ? word : name);
+  const around = nameAround(call);
+  if ((isRawMethod(name) && !isNamed) || sent.startsWith('eval'))
+    return /command|eval|exec|script/i.test(around);
+  const isLocking = LIBRARY_ACQUIRES.has(name) || LIBRARY_RELEASES.has(name) || isWrapperAcquireName(name);
+  return isBareRelease(name, call) || (!isLocking && canonicalName(around) === sent);
+}
+
+const nameAround = (call: Node): string =>
+  ancestorsOf(call).filter(isFunction).map(functionName).find(Boolean) ?? '';
+
+/** Does it only write keys and delete them, where nobody asks whether a key is free and nothing is called a lock? */
+export const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Prescan): boolean =>
+  scripts.size + keyedCalls.length === 0 &&
+  acquireCalls.length > 0 &&
+  acquireCalls.every(isPlainWrite) &&
+  releaseCalls.every((call) => sends(call, /^(?:del|unlink|p?expire)$/));
+
+const isPlainWrite = (call: Node): boolean =>
+  sends(call, /^(?:set|p?setex)$/) && call.parent?.parent?.type === 'ExpressionStatement';
+
+/** Is it one of some commands, in a function that reads no key and has no word of locking? */
+function sends(call: Node, commands: RegExp): boolean {
+  const fn = ancestorsOf(call).findLast(isFunction);
+  if (!fn || call.type !== 'CallExpression' || !commands.test(canonicalName(calledName(call)))) return false;
+  return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !mayAskForLock(fn);
+}
+
+function mayAskForLock(node: Node): boolean {
+  const word =
+    node.type === 'TemplateElement' ? node.value.raw : propertyName({ key: node, computed: false });
+  return (
+    /^(?:nx|get|exists|has)$/i.test(word) ||
+    hasLockWord(word) ||
+    isBusyWord(word) ||
+    childrenOf(node).some(mayAskForLock)
+  );
+}

@@ -1,0 +1,47 @@
+/** Calls that are handed the key of a lock. Whatever they are called, a house's own client may stand behind them. */
+import { unwrapExpression, propertyName, type Node, type TSESTree } from '../../syntax.js';
+import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.js';
+
+const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
+
+/** `lock:order:`; not a sentence, and not a word by itself. */
+const isKeyText = (text: string): boolean => /^\S*[:_-]\S*$/.test(text) && suggestsLock(text);
+
+/** @param known the variables that hold such a key */
+export function isNamedKey(expression: Node, known: ReadonlySet<string>): boolean {
+  const node = unwrapExpression(expression);
+  switch (node.type) {
+    case 'Literal':
+      return typeof node.value === 'string' && isKeyText(node.value);
+    case 'TemplateLiteral':
+      return (
+        isKeyText(node.quasis.map(({ value }) => value.raw).join('')) ||
+        node.expressions
+          .slice(0, 1)
+          .some((part) => node.quasis[0]?.value.raw === '' && isNamedKey(part, known))
+      );
+    case 'BinaryExpression':
+      return isNamedKey(node.left, known) || isNamedKey(node.right, known);
+    case 'CallExpression':
+      return isNamedKey(node.callee, known);
+    case 'ObjectExpression':
+      return node.properties.some(
+        (one) => one.type === 'Property' && propertyName(one) === 'key' && isNamedKey(one.value, known),
+      );
+    default: {
+      const path = pathOf(node);
+      return known.has(path) || (/key|prefix/i.test(path) && suggestsLock(path));
+    }
+  }
+}
+
+/** `Keys.order.lock` */
+function pathOf(node: Node): string {
+  if (node.type === 'MemberExpression') return `${pathOf(node.object)}.${pathOf(node.property)}`;
+  return node.type === 'Identifier' ? node.name : '';
+}
+
+export const receivesLockKey = (
+  { arguments: [first] }: TSESTree.CallExpression,
+  known: ReadonlySet<string>,
+): boolean => !!first && isNamedKey(first, known);

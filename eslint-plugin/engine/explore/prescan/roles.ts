@@ -1,0 +1,187 @@
+/** What a call could do to a lock, told from its text alone. */
+import { identifiersIn } from '../../interpreter/facts.js';
+import {
+  unwrapExpression,
+  calledName,
+  propertyName,
+  lastName,
+  inferredName,
+  receiverName,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../../syntax.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
+import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
+import { LIBRARIES } from '../../knowledge/libraries.js';
+import { delegatedMethod, isRawMethod, namesCommand, canonicalName } from '../../models/redis/arguments.js';
+import type { Wrapper } from '../../models/wrappers.js';
+import { receivesLockKey } from './named-keys.js';
+
+const ACTS = new Set([
+  ...['set', 'setnx', 'setex', 'psetex', 'getset', 'getdel', 'del', 'unlink', 'delex', 'delifeq', 'cad'],
+  ...['expire', 'pexpire', 'expireat', 'pexpireat', 'persist', 'eval', 'evalsha', 'incr', 'exists'],
+]);
+
+export const LIBRARY_RELEASES = new Set(
+  LIBRARIES.flatMap((library) => [...library.releases, ...library.extends, ...library.forces]),
+);
+export const LIBRARY_ACQUIRES = new Set(LIBRARIES.flatMap(({ acquires }) => Object.keys(acquires)));
+
+export const rolesOf = (wrappers: readonly Wrapper[]): CallRoles =>
+  new Map(
+    wrappers.map(({ kind, name }) => [name.split('.').at(-1), kind === 'acquire' ? 'acquire' : 'release']),
+  );
+
+export type CallRoles = ReadonlyMap<string | undefined, CallRole>;
+
+export const isBareRelease = (name: string, call: Node): boolean =>
+  LIBRARY_RELEASES.has(name) && call.type === 'CallExpression' && call.arguments.length < 2;
+
+/** What a call could do, by its name and the shape of its arguments. */
+export type CallRole = 'acquire' | 'release' | 'receivesKey' | null;
+
+/** What a file has named so far: its own commands, and the variables that hold the key of a lock. */
+interface Named {
+  readonly program: Program;
+  readonly own: CallRoles;
+  readonly keys: ReadonlySet<string>;
+}
+
+export function roleOf(call: TSESTree.CallExpression, name: string, { program, own, keys }: Named): CallRole {
+  if (name === '') return null;
+  if (name === 'fetch') return roleOfFetch(call, program);
+  return (
+    roleOfCommand(call, name, own) ?? (!isLogging(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
+  );
+}
+
+function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRoles): CallRole {
+  const named = own.get(name);
+  if (named) return named;
+  // `promisify(client.del)`, `client.del.bind(client)`
+  if (name === 'promisify' || name === 'bind') return roleOfMethod(call);
+  const handed = delegatedMethod(call);
+  if (handed !== null) return roleOfName(handed);
+  if (sendsDataCommand(call)) return null;
+  const { length } = call.arguments;
+  if (LIBRARY_ACQUIRES.has(name) || isWrapperAcquireName(name)) return 'acquire';
+  if (LIBRARY_RELEASES.has(name)) return 'release';
+  if (length === 0) return null;
+  const plain = canonicalName(name);
+  const [first] = call.arguments;
+  const word = firstWord(call);
+  if (word && namesCommand(isRawMethod(name) ? word.toUpperCase() : word, name))
+    return /^(?:get|del|unlink|p?expire)$/i.test(word) ? 'release' : 'acquire';
+  // `put(key, value, 'NX')`: SET under another name
+  const words = call.arguments.map((arg) => (arg.type === 'Literal' ? arg.value : null));
+  if (words.includes('NX', 2) && !words.includes('SET') && !/add|expire/i.test(name)) return 'acquire';
+  // `listener.call(this, error)` calls a function; a command has its name first.
+  if (name === 'call' && first?.type !== 'SpreadElement' && first?.type !== 'Literal') return null;
+  if (isRawMethod(name)) return plain !== 'send' && plain !== 'command' ? 'acquire' : null;
+  // Helpers of another file: `delKey(client, key)`, `cacheSetNx(key, value, ttl)`, `cacheDel(key)`.
+  if (/^(?:del|p?expire)(?:key|async)$/.test(plain) || /[a-z]Del$/.test(name)) return 'release';
+  if (/setnx$/i.test(name)) return 'acquire';
+  if (/^(?:add|put|putIfAbsent)$/.test(name) && length > 2 && (name.length > 3 || isNamedLikeRedis(call)))
+    return 'receivesKey';
+  if (!ACTS.has(plain)) return null;
+  switch (plain) {
+    case 'set':
+      // `map.set(key, value)` is everywhere; an option makes it a command.
+      return length > 2 || first?.type === 'ArrayExpression' || first?.type === 'SpreadElement'
+        ? 'acquire'
+        : null;
+    case 'del':
+      return /^(?:delete|remove)$/.test(name) && !isNamedLikeRedis(call) ? null : 'release';
+    case 'setnx':
+    case 'setex':
+    case 'psetex':
+    case 'getset':
+    case 'incr':
+    case 'eval':
+    case 'evalsha':
+      return 'acquire';
+    default:
+      return 'release';
+  }
+}
+
+/** A Redis that speaks HTTP gets its commands in the address or in the body. */
+function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, program: Program): CallRole {
+  const path = url?.type === 'TemplateLiteral' ? url.quasis.map(({ value }) => value.raw).join('') : '';
+  if (/^\/(?:set|setnx)\//i.test(path) || (path === '/' && url?.type === 'TemplateLiteral')) return 'acquire';
+  if (/^\/(?:del|unlink|p?expire)\//i.test(path)) return 'release';
+  const body =
+    options?.type === 'ObjectExpression'
+      ? options.properties.find(
+          (property) => property.type === 'Property' && propertyName(property) === 'body',
+        )
+      : undefined;
+  const made = body?.type === 'Property' && body.value.type === 'CallExpression' ? body.value : null;
+  // `JSON.stringify(['SET', key, value])`; what others get is an object.
+  const sent = made && calledName(made) === 'stringify' ? made.arguments[0]?.type : null;
+  if (path === '' && (sent === 'ArrayExpression' || sent === 'Identifier')) return 'acquire';
+  return !body && url?.type === 'Identifier' && knowsRest(program) ? 'acquire' : null;
+}
+
+/** Does a file know the address of a Redis that speaks HTTP? */
+const knowsRest = (program: Program): boolean =>
+  [...identifiersIn(program)].some((name) => /upstash|kv_rest/i.test(name));
+
+function roleOfMethod({ callee, arguments: [given] }: TSESTree.CallExpression): CallRole {
+  const method = [given, callee.type === 'MemberExpression' ? callee.object : null]
+    .map((node) => node && unwrapExpression(node))
+    .find((node) => node?.type === 'MemberExpression');
+  if (method?.type !== 'MemberExpression') return null;
+  return roleOfName(lastName(method));
+}
+
+function roleOfName(method: string): CallRole {
+  const name = canonicalName(method);
+  if (name === 'set' || name === 'setnx' || name === 'eval') return 'acquire';
+  return ACTS.has(name) ? 'release' : null;
+}
+
+/** Commands that a file calls by a name of its own. */
+export function renamedIn({ body }: Program): CallRoles {
+  const declarators = body.flatMap((statement) => {
+    const declared = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+    return declared?.type === 'VariableDeclaration' ? declared.declarations : [];
+  });
+  return new Map(declarators.flatMap(renamedBy));
+}
+
+/** `const setnxAsync = promisify(client.setnx).bind(client)` */
+export function renamedBy(
+  node: TSESTree.VariableDeclarator | TSESTree.AssignmentExpression,
+): [string, CallRole][] {
+  const given = node.type === 'VariableDeclarator' ? node.init : node.right;
+  const name = given && inferredName(node, given);
+  let made = given && unwrapExpression(given);
+  // What is bound may be made by another call.
+  while (
+    made?.type === 'CallExpression' &&
+    made.callee.type === 'MemberExpression' &&
+    unwrapExpression(made.callee.object).type === 'CallExpression'
+  )
+    made = unwrapExpression(made.callee.object);
+  if (!name || made?.type !== 'CallExpression') return [];
+  return /^(?:promisify|bind)$/.test(calledName(made)) ? [[name, roleOfMethod(made)]] : [];
+}
+
+/** Half of all objects have a `get` and a `delete`. */
+export const isNamedLikeRedis = (call: TSESTree.CallExpression): boolean => isClientName(receiverName(call));
+
+const isLogging = (name: string): boolean => /^(?:require|log|info|warn|error|debug|emit|on)$/.test(name);
+
+/** `this.send(['HSET', key, field])`: it names a command, and none that locks are made of. */
+export function sendsDataCommand(call: TSESTree.CallExpression): boolean {
+  const word = firstWord(call) ?? '';
+  return /^[A-Z]{3,}$/.test(word) && !ACTS.has(word.toLowerCase());
+}
+
+/** `send('SET', …)`, `send(['SET', …])` */
+export function firstWord({ arguments: [first] }: TSESTree.CallExpression): string | null {
+  const word = first?.type === 'ArrayExpression' ? first.elements[0] : first;
+  return word?.type === 'Literal' && typeof word.value === 'string' ? word.value : null;
+}

@@ -1,0 +1,83 @@
+/** How database libraries spell an update, and where it says which rows it changes. Data, and the few words of SQL that matter. */
+import type { Value } from '../interpreter/values.js';
+
+/** A call, as a database library gets it. */
+export interface DatabaseCall {
+  readonly name: string;
+  readonly args: readonly Value[];
+  /** What it is a method of: for a chain of calls, what the one before brought. */
+  readonly self: Value | null;
+}
+
+const optionOf = (value: Value | undefined, name: string): Value | undefined =>
+  value?.kind === 'object' ? value.properties.get(name) : undefined;
+
+/** `update({ where, data })` of Prisma, `update(values, { where })` of Sequelize, `update(condition, values)` of TypeORM. */
+const conditionOfUpdate = ({ args: [first, second], self }: DatabaseCall): Value | undefined =>
+  optionOf(first, 'where') ?? optionOf(second, 'where') ?? (second ? first : conditionBefore(self));
+
+/** `where({ id }).update(values)` of Knex. */
+const conditionBefore = (self: Value | null): Value | undefined =>
+  self?.kind === 'unknown' && self.name === 'where' ? self.from[1] : undefined;
+
+/** `update(table).set(values).where(condition)` of Drizzle and Kysely. */
+const conditionAfterSet = ({ args: [condition], self }: DatabaseCall): Value | undefined =>
+  self?.kind === 'unknown' && self.name === 'set' ? condition : undefined;
+
+const first = ({ args }: DatabaseCall): Value | undefined => args[0];
+
+/** By the name of the method: what says which rows it changes. */
+const UPDATES: Readonly<Record<string, (call: DatabaseCall) => Value | undefined>> = {
+  update: conditionOfUpdate,
+  updateMany: conditionOfUpdate,
+  where: conditionAfterSet,
+  // MongoDB and Mongoose
+  updateOne: first,
+  replaceOne: first,
+  findOneAndUpdate: first,
+  findByIdAndUpdate: first,
+};
+
+const ID = /^_?id$|Id$|_id$/;
+
+/** Does a condition name the row, and nothing that another request could have changed? */
+function namesRowAlone(condition: Value): boolean {
+  if (condition.kind === 'object') {
+    const [name, another] = condition.properties.keys();
+    return !condition.open && name !== undefined && another === undefined && ID.test(name);
+  }
+  // `eq(stock.id, id)`, and an id by itself.
+  return condition.kind === 'unknown' && (condition.name === 'eq' || ID.test(condition.name));
+}
+
+/** Is it an update that changes its row whatever that holds by now? */
+export function isUnconditionalUpdate(call: DatabaseCall): boolean {
+  const sql = sqlIn(call.args[0]);
+  if (sql !== null && isBareSql(sql)) return true;
+  const condition = Object.hasOwn(UPDATES, call.name) ? UPDATES[call.name]?.(call) : undefined;
+  return condition !== undefined && namesRowAlone(condition);
+}
+
+/** The text of a query, with `?` for what is filled in. */
+function sqlIn(query: Value | undefined): string | null {
+  switch (query?.kind) {
+    case 'constant':
+      return typeof query.value === 'string' ? query.value : null;
+    case 'template':
+      return query.parts.map((part) => (part.kind === 'constant' ? String(part.value) : '?')).join('');
+    case 'list':
+      // The texts around the values of a template.
+      return query.items.map((item) => (item.kind === 'constant' ? String(item.value) : '?')).join('?');
+    case 'object':
+      return sqlIn(query.properties.get('text') ?? query.properties.get('sql'));
+    default:
+      return null;
+  }
+}
+
+/** An UPDATE whose WHERE compares one column for equality and nothing else. */
+function isBareSql(sql: string): boolean {
+  if (!/^\s*update\s+\S[\s\S]*?\sset\s/i.test(sql)) return false;
+  const where = /\bwhere\b([\s\S]*?)(?:\breturning\b[\s\S]*)?;?\s*$/i.exec(sql)?.[1];
+  return where === undefined || !/\band\b|\bor\b|[<>]|\bversion\b|\bfence\b|\bin\b|\bexists\b/i.test(where);
+}

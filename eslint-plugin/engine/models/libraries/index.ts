@@ -1,0 +1,246 @@
+/** Calls of lock libraries, on the same made-up Redis. */
+import { callValue } from '../../interpreter/calls.js';
+import { Thrown } from '../../interpreter/flow.js';
+import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../interpreter/promises.js';
+import type { ExternalCall } from '../../interpreter/run.js';
+import {
+  bool,
+  constant,
+  fresh,
+  NULL,
+  concat,
+  TRUE,
+  UNDEFINED,
+  unknown,
+  type Unknown,
+  type Value,
+} from '../../interpreter/values.js';
+import { calleePath } from '../platform.js';
+import { executeCommand } from '../redis/commands.js';
+import type { KeyState, Server } from '../redis/server.js';
+import { beginCommand } from '../redis/begin.js';
+import { UNREACHABLE } from '../redis/errors.js';
+import {
+  operationResult,
+  fail,
+  Lease,
+  optionOf,
+  invokeCallback,
+  notifyLoss,
+  outageResult,
+  type LeaseOperation,
+} from './lease.js';
+import {
+  LIBRARIES,
+  type LockLibrary,
+  type AcquireMethod,
+  type ArgumentLocation,
+} from '../../knowledge/libraries.js';
+
+const METHODS: ReadonlySet<string> = new Set(
+  LIBRARIES.flatMap((library) => [
+    ...Object.keys({ ...library.acquires, ...library.queries }),
+    ...library.releases,
+    ...library.extends,
+    ...library.forces,
+  ]),
+);
+
+export class Libraries {
+  /** By the id of what stands for the lock: the object that came with it, or the one that took it. */
+  readonly leases = new Map<string, Lease>();
+  /** The keys that objects asked for in vain, by the ids of these. */
+  private readonly refused = new Map<string, Value>();
+  private readonly server: Server;
+  private readonly majors: Readonly<Record<string, number>>;
+
+  /** @param majors the installed major versions, by package */
+  constructor(server: Server, majors: Readonly<Record<string, number>>) {
+    this.server = server;
+    this.majors = majors;
+  }
+
+  /** Undefined for what is no call of a lock library. */
+  call(call: ExternalCall): Value | undefined {
+    const { callee, name, isNew, self, scope, site, args } = call;
+    if (callee.kind !== 'unknown' || (self && !METHODS.has(name))) return undefined;
+    const library = libraryOf(callee, self);
+    if (!library) return undefined;
+    if (isNew || (library.factories.test(name) && !self))
+      return {
+        ...unknown(scope.activation.idAt(site), 'member', { name: library.name, from: args }),
+        module: callee.module,
+      };
+    const method = library.acquires[name];
+    const callback = args.at(-1);
+    if (method && method.returns !== 'callbackResult' && callback?.kind === 'function')
+      return invokeCallback(
+        callback,
+        this.acquire(library, method, { ...call, args: args.slice(0, -1) }),
+        call,
+      );
+    if (method) return this.acquire(library, method, call);
+    const asked = library.queries[name];
+    if (asked) return bool(this.isHeld(library, asked, call));
+    if (library.forces.includes(name)) return this.force(library, call);
+    const deed = library.releases.includes(name)
+      ? 'delete'
+      : library.extends.includes(name)
+        ? 'extend'
+        : null;
+    if (!deed) return undefined;
+    const lease =
+      [args[0], self].map((of) => of && this.leases.get(of.id)).find(Boolean) ??
+      (library.isThreadOwned ? this.leaseAt(this.server.find(keyOf(library, call))) : undefined);
+    if (lease) return lease.perform(deed, call);
+    const key = self && this.refused.get(self.id);
+    if (key && deed === 'delete') return this.releaseNothing(library, key, call);
+    return library.clientFirst && args.length > 2 ? this.byToken(library, deed, call) : undefined;
+  }
+
+  /** A property of the signal that tells of a lost lock; undefined for anything else. */
+  member(of: Unknown, name: string): Value | undefined {
+    for (const lease of this.leases.values()) if (lease.signal.id === of.id) return lease.readSignal(name);
+    return undefined;
+  }
+
+  private acquire(library: LockLibrary, method: AcquireMethod, call: ExternalCall): Value {
+    const { server } = this;
+    const { scope, site, args, self } = call;
+    const key = keyOf(library, call);
+    const command = beginCommand(server, library, { ...call, args: [key, ...args] });
+    if (server.isDown(command)) return rejected(scope.activation.idAt(site), UNREACHABLE);
+    const token = fresh('unique', scope.activation.idAt(site), 'perRequest');
+    const held = server.findContended(command, key, token);
+    const own = library.isThreadOwned ? this.leaseAt(held) : undefined;
+    if (own) {
+      own.reenter();
+      return fulfilled(scope.activation.idAt(site), TRUE);
+    }
+    if (held) {
+      server.recordEffect(command, 'refused', key, server.find(key), null);
+      if (self) this.refused.set(self.id, key);
+      return fail(method.refused, call);
+    }
+    const keyState = server.put(command, key, token);
+    const ttl = read(library.ttl, library, call);
+    if (ttl || library.expires) server.expire(keyState, command, ttl ? { unit: 'PX', value: ttl } : null);
+    keyState.renews = isRenewed(library, method, call);
+    server.recordEffect(command, 'acquire', key, keyState, null);
+    const major = library.packages.test(self?.kind === 'unknown' ? (self.module ?? '') : '')
+      ? this.majors[library.name]
+      : undefined;
+    const lease = new Lease(server, library, keyState, call, major);
+    const stands = method.returns === 'success' && self ? self : lease.handle;
+    this.leases.set(stands.id, lease);
+    if (method.returns === 'callbackResult') return this.section(lease, call);
+    return fulfilled(scope.activation.idAt(site), method.returns === 'success' ? TRUE : lease.handle);
+  }
+
+  /** The lease that A has. */
+  private leaseAt(held: KeyState | null): Lease | undefined {
+    return [...this.leases.values()].find((lease) => lease.isOf(held));
+  }
+
+  private isHeld(library: LockLibrary, by: 'own' | 'any', call: ExternalCall): boolean {
+    const held = this.server.find(keyOf(library, call));
+    return held !== null && (by === 'any' || held.holder === 'A');
+  }
+
+  /** Deletes the lock, whoever has it. */
+  private force(library: LockLibrary, call: ExternalCall): Value {
+    const key = keyOf(library, call);
+    // No library compares for it.
+    const command = beginCommand(this.server, null, { ...call, args: [key] });
+    const held = this.server.find(key);
+    this.server.recordEffect(command, held ? 'delete' : 'miss', key, held, null);
+    if (held) this.server.remove(held);
+    return fulfilled(call.scope.activation.idAt(call.site), (command.reply = bool(held !== null)));
+  }
+
+  /** A release by whoever was refused. */
+  private releaseNothing(library: LockLibrary, key: Value, call: ExternalCall): Value {
+    const command = beginCommand(this.server, library, { ...call, args: [key] });
+    this.server.recordEffect(command, 'miss', key, this.server.find(key), null);
+    return operationResult(library, 'delete', false, call);
+  }
+
+  /** Runs the work, and gives the lock back when that has ended. */
+  private section(lease: Lease, call: ExternalCall): Value {
+    const { scope, site, args } = call;
+    const { run } = scope;
+    const end = pending(scope.activation.idAt(site));
+    let work: Value;
+    try {
+      work = callValue(args.at(-1) ?? UNDEFINED, null, [lease.forWork], site, scope);
+    } catch (error) {
+      if (!(error instanceof Thrown)) throw error;
+      work = rejected('work', error.value);
+    }
+    whenReady(run, work, (state, value) => {
+      lease.noteListeners();
+      const released = lease.perform('delete', call);
+      if (state === 'rejected') reject(run, end, value);
+      else if (lease.isLost) resolve(run, end, fail('throws', call));
+      else
+        whenReady(run, released, () => {
+          resolve(run, end, value);
+        });
+    });
+    return end;
+  }
+
+  /** `releaseLease(client, key, token)` and `renewLease(client, key, token, ttlMs)`, for code that keeps its own token. */
+  private byToken(library: LockLibrary, kind: LeaseOperation, call: ExternalCall): Value {
+    const [, key = NULL, token = NULL, ttl = NULL] = call.args;
+    const command = beginCommand(this.server, library, { ...call, args: [key, token] });
+    if (this.server.isDown(command)) return outageResult(library, kind, call);
+    const { run } = call.scope;
+    const sending = {
+      server: this.server,
+      command,
+      range: null,
+      decide: (value: Value, usual: boolean) => run.decide(value, usual),
+    };
+    const done =
+      kind === 'delete'
+        ? executeCommand('delifeq', [key, token], sending).id !== '0'
+        : executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), ttl], sending).id ===
+          '"OK"';
+    if (!done) {
+      if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
+    } else command.reply = TRUE;
+    return operationResult(library, kind, done, call);
+  }
+}
+
+function libraryOf(callee: Unknown, self: Value | null): LockLibrary | undefined {
+  const { module } = callee;
+  const library = module === null ? undefined : LIBRARIES.find(({ packages }) => packages.test(module));
+  if (library || self?.kind !== 'unknown') return library;
+  return LIBRARIES.find(({ receiverNames }) => receiverNames?.test(calleePath(self, self.name)));
+}
+
+/** What a call says, or the one that made its object. */
+function read(
+  where: ArgumentLocation,
+  { clientFirst }: LockLibrary,
+  { args, self }: ExternalCall,
+): Value | undefined {
+  const made = self?.kind === 'unknown' ? self.from : [];
+  if ('option' in where) return optionOf(where.option, [...args, ...made]);
+  const found = 'made' in where ? made[where.made] : args[where.argument + (clientFirst && !self ? 1 : 0)];
+  return found?.kind === 'list' ? found.items[0] : found;
+}
+
+function keyOf(library: LockLibrary, call: ExternalCall): Value {
+  const given = read(library.key, library, call) ?? call.self ?? NULL;
+  return library.prefix === '' ? given : concat([constant(library.prefix), given]);
+}
+
+/** Options that can't be read may ask for it. */
+function isRenewed({ renewOption }: LockLibrary, { renews }: AcquireMethod, { args }: ExternalCall): boolean {
+  const told = renewOption === null ? undefined : optionOf(renewOption, args);
+  if (told) return !(told.kind === 'constant' && !told.value);
+  return renews || args.slice(1).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
+}

@@ -1,0 +1,277 @@
+/** A lock that was taken by a library, and the objects that stand for it. */
+import { callValue } from '../../interpreter/calls.js';
+import { raise } from '../../interpreter/flow.js';
+import { ASYNC_DISPOSE } from '../../interpreter/keys.js';
+import { fulfilled, pending, rejected, whenReady } from '../../interpreter/promises.js';
+import type { ExternalCall } from '../../interpreter/run.js';
+import {
+  clientReply,
+  bool,
+  constant,
+  leavesOf,
+  NULL,
+  plainObject,
+  UNDEFINED,
+  unknown,
+  type Instance,
+  type Unknown,
+  type Value,
+} from '../../interpreter/values.js';
+import type { Node } from '../../syntax.js';
+import { beginCommand } from '../redis/begin.js';
+import { UNREACHABLE } from '../redis/errors.js';
+import type { Command, KeyState, Server } from '../redis/server.js';
+import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
+
+export type LeaseOperation = 'delete' | 'extend';
+
+const ZERO = constant(0);
+
+export class Lease {
+  /** What the caller gets. */
+  readonly handle: Instance;
+  /** Tells the work when the lock is lost. */
+  readonly signal: Unknown;
+
+  private readonly server: Server;
+  private readonly library: LockLibrary;
+  private readonly keyState: KeyState;
+  private readonly acquireCall: ExternalCall;
+  private readonly major: number | undefined;
+  private wasRefused = false;
+  /** How often it was taken once more by whoever had it. */
+  private reentries = 0;
+
+  /** @param major the installed version of the library, where that is known */
+  constructor(
+    server: Server,
+    library: LockLibrary,
+    keyState: KeyState,
+    taking: ExternalCall,
+    major: number | undefined,
+  ) {
+    this.server = server;
+    this.library = library;
+    this.keyState = keyState;
+    this.acquireCall = taking;
+    this.major = major;
+    this.signal = unknown(`signal:${this.place}`, 'member', { name: 'signal' });
+    this.handle = this.makeHandle();
+    keyState.onLost = () => {
+      this.abort();
+    };
+  }
+
+  private get place(): string {
+    const { scope, site } = this.acquireCall;
+    return scope.activation.idAt(site);
+  }
+
+  private makeHandle(): Instance {
+    return { ...plainObject(`lock:${this.place}`, this.properties()), open: true };
+  }
+
+  /** Did B take it, or was the library told so? */
+  get isLost(): boolean {
+    return this.wasRefused || this.keyState.holder === 'B';
+  }
+
+  isOf(held: KeyState | null): boolean {
+    return this.keyState === held && held.holder === 'A';
+  }
+
+  /** What the work under the lock is handed. */
+  get forWork(): Value {
+    return this.library.name === 'lockproof' ? this.handle : this.signal;
+  }
+
+  reenter(): void {
+    this.reentries += 1;
+  }
+
+  /** Gives the lock back, or extends it. */
+  perform(kind: LeaseOperation, call: ExternalCall): Value {
+    const callback = call.args.at(-1);
+    const brought = this.send(kind, call);
+    return callback?.kind === 'function' ? invokeCallback(callback, brought, call) : brought;
+  }
+
+  private send(kind: LeaseOperation, call: ExternalCall): Value {
+    const { server, library, keyState } = this;
+    const command = beginCommand(server, library, { ...call, args: [keyState.key] });
+    if (server.isDown(command)) return outageResult(library, kind, call);
+    if (kind === 'delete' && this.reentries > 0) {
+      this.reentries -= 1;
+      return operationResult(library, kind, true, call);
+    }
+    const now = server.find(keyState.key);
+    const isHeld =
+      now === keyState && keyState.holder === 'A' && server.valueSeenBy(command, keyState) === keyState.value;
+    server.recordEffect(command, isHeld ? kind : 'miss', keyState.key, now, null);
+    if (!isHeld) {
+      if (!this.isLost) this.abort();
+      this.wasRefused = true;
+      if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
+      return operationResult(library, kind, false, call);
+    }
+    if (kind === 'delete') server.remove(keyState);
+    command.reply = clientReply(true, [true]);
+    return kind === 'extend' && library.lost === 'throws'
+      ? fulfilled(call.scope.activation.idAt(call.site), (command.reply = this.extended(command, call)))
+      : operationResult(library, kind, true, call);
+  }
+
+  /** The lock that an extension brings. Where it should have failed, the run goes on, and shows what else is wrong. */
+  private extended(command: Command, { self, args }: ExternalCall): Instance {
+    const { server, library, keyState, handle, major } = this;
+    if (major === undefined || !library.replaces.includes(major)) return handle;
+    const used = [args[0], self].find((value) => value?.id === handle.id);
+    if (used?.kind !== 'object') return handle;
+    if (used.properties.get('expiration') === ZERO)
+      server.recordEffect(command, 'staleHandle', keyState.key, keyState, null);
+    used.properties.set('expiration', ZERO);
+    return this.makeHandle();
+  }
+
+  /** Somebody looks at the signal. */
+  readSignal(name: string): Value | undefined {
+    this.keyState.lossChecked = true;
+    if (name === 'aborted') return bool(this.isLost);
+    if (name === 'throwIfAborted') return this.throwIfLost;
+    return undefined;
+  }
+
+  /** Whoever hands the signal on leaves the asking to others. */
+  noteListeners(): void {
+    this.keyState.lossChecked ||= this.hasListeners();
+  }
+
+  /** Whoever was handed the signal hears of the loss. */
+  private abort(): void {
+    if (this.hasListeners()) notifyLoss(this.acquireCall, 'call');
+  }
+
+  /** Was the signal handed on, by itself or within the lock? */
+  private hasListeners(): boolean {
+    return this.acquireCall.scope.run.events.some(
+      ({ kind, values }) =>
+        kind === 'call' && values.some((value) => leavesOf(value).some(({ id }) => id === this.signal.id)),
+    );
+  }
+
+  private get throwIfLost(): Value {
+    return {
+      kind: 'native',
+      id: `throwIfLost of ${this.keyState.symbolicKey}`,
+      call: () => {
+        this.keyState.lossChecked = true;
+        return this.isLost ? raise(errorAt(this.acquireCall.site)) : UNDEFINED;
+      },
+    };
+  }
+
+  private *properties(): Generator<readonly [string, Value]> {
+    const { library, keyState, acquireCall, signal, major } = this;
+    const act = (name: string, kind: LeaseOperation): readonly [string, Value] => [
+      name,
+      {
+        kind: 'native',
+        id: `${name} of ${keyState.symbolicKey}`,
+        call: (args, site, self, scope) =>
+          this.perform(kind, { ...acquireCall, scope, self, site, args, name }),
+      },
+    ];
+    if (library.token) yield [library.token, keyState.value];
+    for (const name of library.releases) yield act(name, 'delete');
+    for (const name of library.extends) yield act(name, 'extend');
+    if (library.name === 'lockproof') {
+      yield ['key', keyState.key];
+      yield ['signal', signal];
+      yield ['throwIfLost', this.throwIfLost];
+      yield act(ASYNC_DISPOSE, 'delete');
+      const held = {
+        kind: 'native',
+        id: 'held',
+        call: () => ((keyState.lossChecked = true), bool(!this.isLost)),
+      } as const;
+      yield ['held', { kind: 'accessor', id: 'held', get: held, set: null }];
+    }
+    for (const name of major === undefined ? [] : (library.missing[major] ?? []))
+      yield [name, this.missing(name)];
+  }
+
+  /** A method that this version doesn't have. */
+  private missing(name: string): Value {
+    const { server, library, keyState, acquireCall } = this;
+    return {
+      kind: 'native',
+      id: `no ${name}`,
+      call: (args, site, self, scope) => {
+        const command = beginCommand(server, library, { ...acquireCall, scope, self, site, args, name });
+        server.recordEffect(command, 'missingMethod', keyState.key, keyState, null);
+        return raise(errorAt(site));
+      },
+    };
+  }
+}
+
+/** A library tells of a lost lock: in a log, or to whoever can act on it. */
+export function notifyLoss({ scope, site }: ExternalCall, kind: 'call' | 'log'): void {
+  scope.run.record({ kind, site, name: 'lost', id: `lost@${site.range[0]}`, scope, values: [], self: null });
+}
+
+/** What a library throws at a place. */
+export const errorAt = (site: Node): Value =>
+  unknown(`LockError@${site.range[0]}`, 'member', { name: 'LockError' });
+
+/** What a release or an extension brings. */
+export function operationResult(
+  library: LockLibrary,
+  kind: LeaseOperation,
+  success: boolean,
+  call: ExternalCall,
+): Value {
+  const id = call.scope.activation.idAt(call.site);
+  if (kind === 'delete' && library.outcome)
+    return fulfilled(id, plainObject(`outcome:${id}`, [[library.outcome, bool(success)]]));
+  return success ? fulfilled(id, clientReply(true, [true])) : fail(library.lost, call);
+}
+
+/** What it brings when nobody answers. */
+export const outageResult = (library: LockLibrary, kind: LeaseOperation, call: ExternalCall): Value =>
+  kind === 'delete' && library.outcome && !throws(library, call)
+    ? operationResult(library, kind, false, call)
+    : rejected(call.scope.activation.idAt(call.site), UNREACHABLE);
+
+const throws = ({ throwOption }: LockLibrary, { args }: ExternalCall): boolean =>
+  throwOption !== null && optionOf(throwOption, args) !== undefined;
+
+/** What an option says, in the first object that has it. */
+export const optionOf = (name: string, args: readonly Value[]): Value | undefined =>
+  args
+    .map((arg) => (arg.kind === 'object' ? arg.properties.get(name) : undefined))
+    .find((value) => value !== undefined);
+
+export function fail(how: Failure, call: ExternalCall): Value {
+  const id = call.scope.activation.idAt(call.site);
+  switch (how) {
+    case 'throws':
+      return rejected(id, errorAt(call.site));
+    case 'null':
+      return fulfilled(id, NULL);
+    case 'false':
+      return fulfilled(id, clientReply(false, [false]));
+    case 'nothing':
+      return fulfilled(id, UNDEFINED);
+    case 'waits':
+      return pending(id);
+  }
+}
+
+/** `redlock.lock(key, ttl, (error, lock) => …)` */
+export function invokeCallback(callback: Value, brought: Value, { scope, site }: ExternalCall): Value {
+  whenReady(scope.run, brought, (state, value) => {
+    callValue(callback, null, state === 'rejected' ? [value, UNDEFINED] : [NULL, value], site, scope);
+  });
+  return UNDEFINED;
+}

@@ -1,0 +1,242 @@
+/** Everything around a program that is neither Redis nor a lock library, told by its names: logs, clocks, ids, timers, events. */
+import { callValue, functionsIn } from '../interpreter/calls.js';
+import { raise } from '../interpreter/flow.js';
+import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
+import type { ExternalCall } from '../interpreter/run.js';
+import type { Timer } from '../interpreter/scheduler.js';
+import { memoizeByName } from '../memoize.js';
+import { isWithin, type Node } from '../syntax.js';
+import {
+  boundedId,
+  fingerprint,
+  fresh,
+  NULL,
+  UNDEFINED,
+  unknown,
+  type Function,
+  type FreshSource,
+  type Unknown,
+  type Value,
+} from '../interpreter/values.js';
+import { packageOf } from './redis/begin.js';
+
+/** Calls that tell people and stop nobody. */
+const LOG =
+  /(?:^|[.#])(?:console|_?log|_?logger|logging|winston|pino|sentry|metrics?|statsd|telemetry|tracer|span|debug|newrelic|prometheus)(?:\.|$)|\.(?:log|info|warn|warning|error|debug|trace|verbose|fatal|captureException|captureMessage|inc|observe|increment|addBreadcrumb|setAttribute)$/i;
+
+/** Makers of values that nobody else has. */
+const UNIQUE =
+  /uuid|ulid|nano_?id|cuid|guid|ksuid|\bxid|randombytes|getrandomvalues|randomfill|objectid|createid|randomstring|random_?(?:hex|token|string|id)|(?:generate|gen|get|new|make|create|next|build)_?\w*(?:token|nonce|uid)\b|flakeid|snowflake/i;
+
+/** What else is made on the spot. */
+const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
+  [
+    /^(?:Date\.now|new Date|performance\.now|process\.hrtime(?:\.bigint)?|Date|microtime|moment|dayjs)$/,
+    'clock',
+  ],
+  [/^(?:Math\.random|(?:node:)?crypto\.randomInt|random)$/, 'random'],
+  [/hostname$/i, 'host'],
+];
+
+/** Functions whose answer depends on what they are given alone, and that change nothing. */
+const PURE =
+  /^(?:(?:node:)?(?:path|util|crypto|url|querystring|buffer|Buffer|lodash|_|ramda|R)\.|Buffer|Intl|Reflect|Symbol|structuredClone$)|(?:^|\.)(?:create(?:Hash|Hmac|Sign|Verify)|update)\.update$|\.(?:digest|join|resolve|format|from|stringify|parse|toString|getTime|toISOString|valueOf|replace|split|slice|hex|base64|unix)$|(?:^|\.)hash\w*$/;
+
+/** `ctx.throw(409)`, `throwBusy()`; not `signal.throwIfAborted()`, nor `throwError` of RxJS. */
+const THROWS = /^throw(?!If|On|Unless|When|Error$)(?:[A-Z]\w*)?$/;
+
+/** They throw where their first argument is falsy. */
+const ASSERTS = /(?:^|[.:-])(?:assert(?:\.ok|\.isTrue)?|invariant)$/i;
+
+const TIMING =
+  /^(?:(?:global|globalThis|window|timers|node:timers)\.)?((?:set|clear)(?:Interval|Timeout|Immediate)|queueMicrotask|process\.nextTick)$/;
+
+const WAITS = /(?:^|\.)_?(?:sleep|delay|wait|pause|backoff|setTimeout)\w*$/i;
+
+/** Registering for something that happens later: `on('close', …)`, `onFinished(response, …)`. */
+const EVENTS = /^(?:on|once|on[A-Z]\w*|addListener|addEventListener|prependListener|addHook|finished)$/;
+
+const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
+
+/** What the names that lead to a function say of it. */
+const meaningOf = memoizeByName((path) => ({
+  timing: TIMING.exec(path)?.[1] ?? null,
+  isLog: LOG.test(path),
+  isPure: PURE.test(path),
+  asserts: ASSERTS.test(path),
+  waits: WAITS.test(path),
+  source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null),
+}));
+
+export class Platform {
+  private readonly timers = new Map<string, Timer>();
+  private readonly armed = new Map<Node, number>();
+  private readonly isLocked: () => boolean;
+  private readonly isRefused: () => boolean;
+
+  /**
+   * @param isLocked does anybody hold a lock?
+   * @param isRefused was the last command turned away from one?
+   */
+  constructor(isLocked: () => boolean, isRefused: () => boolean) {
+    this.isRefused = isRefused;
+    this.isLocked = isLocked;
+  }
+
+  call(call: ExternalCall): Value | undefined {
+    const { scope, site, callee, args, name, isNew, self } = call;
+    // `new Date().toISOString()` still is the time of day.
+    if (self && (self.kind === 'fresh' || self.kind === 'template'))
+      return unknown(
+        boundedId(`${self.id}.${name}(${args.map((arg) => fingerprint(arg)).join()})`),
+        'computed',
+        {
+          name,
+          from: [self, ...args],
+        },
+      );
+    if (callee.kind !== 'unknown' && callee.kind !== 'fresh') return undefined;
+    // `timer.unref()`
+    if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
+    const path = (isNew ? 'new ' : '') + calleePath(callee, name);
+    const { timing, isLog, isPure, asserts, waits, source } = meaningOf(path);
+    const timer = timing && this.timer(call, timing);
+    if (timer) return timer;
+    const { run, activation } = scope;
+    // `tracer.startActiveSpan('pay', work)` runs the work.
+    if (
+      isLog &&
+      !args.some((arg) => arg.kind === 'function' && (arg.node.async || run.externals.reachesLock(arg)))
+    ) {
+      const id = `log@${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`;
+      run.record({ kind: 'log', site, name: path, id, scope, values: args, self: null });
+      // `logger.child({ … })` is a logger, too.
+      return unknown(activation.idAt(site), 'member', { name, path: path.split('.') });
+    }
+    // The process ends, and so do its timers.
+    if (path === 'process.exit' || path === 'process.kill') run.activeIntervals.clear();
+    if (path === 'process.exit') raise(unknown('process.exit', 'global', { name: 'exit' }));
+    const isViolated = (asserts || name === 'throwIf') && args[0] && run.truthOf(args[0]) === !asserts;
+    if (isViolated || THROWS.test(name))
+      raise(unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }));
+    if (/promisify$|callbackify$/.test(path)) return args[0];
+    if (name === 'bind') return call.self ?? undefined;
+    // `new ReadableStream({ start, cancel })`, `new CronJob({ onTick })`
+    const handlers = functionsIn(args).filter(
+      (fn) => args.includes(fn) || (isNew && run.externals.reachesLock(fn) && isWithin(site, fn.node)),
+    );
+    const [receive] = handlers;
+    if (receive && watchesConnection(call, receive)) return self ?? UNDEFINED;
+    // `new Worker('orders', async (job) => …)` runs it for each job.
+    if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
+      for (const fn of handlers)
+        // What another file does on an event, and that has nothing to do with locks, is no work of this one.
+        if (run.externals.shouldEnter(fn)) callLater(fn, site, scope);
+      return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args });
+    }
+    // `process.off('SIGTERM', close)` calls nothing.
+    if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
+    if (source && functionsIn(args).length === 0)
+      return fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest');
+    if (receive && name === 'randomBytes')
+      return callValue(
+        receive,
+        null,
+        [NULL, fresh('unique', activation.idAt(site), 'perRequest')],
+        site,
+        scope,
+      );
+    if (waits && functionsIn(args).length === 0)
+      return unknown(activation.idAt(site), 'result', { name, from: args });
+    if (isPure && functionsIn(args).length === 0) {
+      const from = call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
+      return unknown(boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`), 'computed', {
+        name,
+        from,
+      });
+    }
+    return undefined;
+  }
+
+  private timer({ scope, site, args, self }: ExternalCall, name: string): Value | undefined {
+    const { run, activation } = scope;
+    const [fn, delay] = args;
+    if (name.startsWith('clear')) {
+      if (fn) this.timers.get(fn.id)?.cancel();
+      return UNDEFINED;
+    }
+    if (name === 'queueMicrotask' || name === 'process.nextTick') {
+      if (fn) run.scheduler.enqueue(() => void callValue(fn, null, args.slice(1), site, scope));
+      return UNDEFINED;
+    }
+    if (!fn || fn.kind === 'constant') return undefined;
+    const timer = unknown(`timer:${activation.idAt(site)}`, 'member', { name: 'timer' });
+    const ms = delay?.kind === 'constant' ? Number(delay.value) : delay ? null : 0;
+    const matters = fn.kind === 'function' && run.externals.reachesLock(fn);
+    // A timer that sets itself again does what an interval does; one that the request waits for comes to its end.
+    if (activation.background) {
+      const armed = this.armed.get(site) ?? 0;
+      this.armed.set(site, armed + 1);
+      if (armed >= MAX_ARMED) {
+        if (matters && this.isRefused()) run.scheduler.preventIdle();
+        this.timers.set(timer.id, { cancel: () => undefined });
+        return timer;
+      }
+    }
+    const happen = (): void => {
+      ignoreThrown(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));
+    };
+    // A service keeps up the locks of its requests; whatever else it does from time to time is no part of them.
+    const isDue = run.loading ? this.isLocked : undefined;
+    const { cancel } = run.scheduler.timer(ms, name === 'setInterval', matters, happen, isDue);
+    if (name === 'setInterval') run.activeIntervals.add(site);
+    this.timers.set(timer.id, {
+      cancel: () => {
+        cancel();
+        run.activeIntervals.delete(site);
+      },
+    });
+    return timer;
+  }
+}
+
+/**
+ * `client.on('ready', () => (isUp = true))` runs at once, and `client.on('error', () => (isUp = false))` never: a usual request
+ * finds the connection up.
+ *
+ * @returns whether the handler was one of these
+ */
+function watchesConnection(
+  { name, args: [event], self, site, scope }: ExternalCall,
+  handler: Function,
+): boolean {
+  const { externals, loading } = scope.run;
+  if (!EVENTS.test(name) || event?.kind !== 'constant' || externals.reachesLock(handler)) return false;
+  if (!loading && packageOf(self) === null) return false;
+  const isUp = /^(?:connect|ready)$/.test(String(event.value));
+  if (isUp && externals.shouldEnter(handler))
+    ignoreThrown(() => callValue(handler, null, [], site, scope, BACKGROUND));
+  return isUp || /^(?:error|end|close|reconnecting)$/.test(String(event.value));
+}
+
+/** How often one place may start a timer from within a timer. */
+const MAX_ARMED = 3;
+
+/** `crypto.randomUUID`, `this.logger.warn`: the names that lead to a callee. */
+export function calleePath(callee: Value, name: string): string {
+  if (callee.kind !== 'unknown') return name;
+  if (callee.path.length > 0) return callee.path.join('.');
+  const [of] = callee.origin === 'member' || callee.origin === 'field' ? callee.from : [];
+  return of?.kind === 'unknown' ? `${calleePath(of, of.name)}.${callee.name || name}` : callee.name || name;
+}
+
+/** Properties of the platform that are no plain names. */
+export function platformMember(of: Unknown, name: string): Value | undefined {
+  if (of.path[0] !== 'process') return undefined;
+  const path = [...of.path, name].join('.');
+  if (path === 'process.pid') return fresh('pid', 'pid', 'once');
+  // Each request has another one, but so have those of other processes.
+  if (path === 'process.threadId') return fresh('counter', 'thread', 'perRequest');
+  if (path.startsWith('process.env.')) return unknown(path, 'global', { name, path: [...of.path, name] });
+  return undefined;
+}

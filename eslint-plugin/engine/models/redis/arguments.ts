@@ -1,0 +1,211 @@
+/**
+ * How the clients spell commands. The receiver's name proves little (`cache`, `kv` and `client` may all be Redis), so a call is
+ * told by its method and the shape of its arguments.
+ */
+import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
+import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { memoizeByName } from '../../memoize.js';
+import { lastName, type Node } from '../../syntax.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
+import { isCommand } from './commands.js';
+
+/** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
+const ALIASES: Readonly<Record<string, string>> = {
+  delete: 'del',
+  remove: 'del',
+  invokescript: 'eval',
+  invokescriptwithroute: 'eval',
+  evalshaasync: 'evalsha',
+  fcall: 'eval',
+  eval_ro: 'eval',
+};
+
+/** Methods that take any command: `call('SET', …)`, `sendCommand(['SET', …])`. */
+const RAW = new Set([
+  'call',
+  'callbuffer',
+  'sendcommand',
+  'send_command',
+  'customcommand',
+  'command',
+  'send',
+  'docommand',
+  'executecommand',
+]);
+
+/** `setNxWithTtl(…)`, `setIfAbsent(…)`, `setCachedDataIfNotExists(…)` */
+const IF_MISSING = /^_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)/i;
+
+/** `deleteRedisKey(key)`, `cache.deleteByKey(key)` */
+const DELETES_KEY = /^_?(?:del|delete|remove|invalidate)_?(?:async|by)?_?(?:redis|cache)?_?key$/i;
+
+/** `redisSet(key, …)`, `delCache(key)` */
+const WITH_STORE =
+  /^(?:redis|cache|kv)_?(set|setex|setnx|get|del|delete|exists|p?expire)$|^(del|delete|remove)_?(?:redis|cache)$/;
+
+export const canonicalName = memoizeByName((method) => {
+  if (IF_MISSING.test(method)) return 'setnx';
+  if (DELETES_KEY.test(method)) return 'del';
+  const name = method.replace(/(?:Async|Buffer|Command)$/, '').toLowerCase();
+  const plain = name.replace(WITH_STORE, '$1$2');
+  return (Object.hasOwn(ALIASES, plain) ? ALIASES[plain] : null) ?? plain;
+});
+
+export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
+
+/**
+ * A house's own function for any command is told by Redis's word in capitals, or by its name: `send('SET', key, …)`,
+ * `redis('set', key, …)`.
+ */
+export const namesCommand = (word: unknown, method: string): boolean =>
+  typeof word === 'string' &&
+  /^(?:SET|SETNX|GET|DEL|UNLINK|P?EXPIRE|EVAL(?:SHA)?)$/.test(
+    /^(?:redis|upstash)(?:command)?$/i.test(method) ? word.toUpperCase() : word,
+  );
+
+export interface RawCommand {
+  readonly name: string;
+  readonly args: readonly Value[];
+}
+
+/** `call('SET', key, …)`, `sendCommand(['SET', key, …])`, `send('SET', [key, …])`; null where no command is named. */
+export function readRaw(args: readonly Value[]): RawCommand | null {
+  const words = args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg]));
+  // A cluster is told the key and whether it only reads before the command.
+  const start = words.findIndex(
+    (word) => word.kind === 'constant' && typeof word.value === 'string' && /^[A-Z_]+$/i.test(word.value),
+  );
+  const name = words[start];
+  if (start < 0 || start > 2 || name?.kind !== 'constant') return null;
+  return { name: String(name.value).toLowerCase(), args: words.slice(start + 1) };
+}
+
+/** Arguments as the server gets them: lists are spread, objects of options become words. */
+const flatten = (args: readonly Value[]): Value[] =>
+  args.flatMap((arg) =>
+    arg.kind === 'list' ? flatten(arg.items) : arg.kind === 'object' ? optionWords(arg) : [arg],
+  );
+
+/** Where commands have what they store. */
+export const VALUE_AT: Readonly<Record<string, number>> = {
+  set: 1,
+  setnx: 1,
+  getset: 1,
+  setex: 2,
+  psetex: 2,
+};
+
+/** The same for one command. Some clients store an object as it is: that one holds no options. */
+export const wireArguments = (name: string, args: readonly Value[]): Value[] =>
+  args.flatMap((arg, index) => (index === VALUE_AT[name] && arg.kind === 'object' ? [arg] : flatten([arg])));
+
+/** `set(key, value, { ifNotExists: true })`: no library spells it so, and a house's own client may answer in any way. */
+export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
+  options?.kind === 'object' &&
+  [...options.properties].some(([name, value]) =>
+    (isOff(value) ? /over(?:ride|write)$/i : /(?:notexists?|ifabsent|ifmissing|onlynew)$/i).test(name),
+  );
+
+export const hasNxOption = (args: readonly Value[]): boolean =>
+  flatten(args.slice(2)).some((arg) => arg.kind === 'constant' && /^nx$/i.test(String(arg.value)));
+
+const word = (text: string): Value => constant(text);
+
+const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
+
+/** What an object of options says, in Redis's own words, whichever client it was written for. */
+function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
+  const isOpen =
+    options.open || [...options.properties.keys()].some((name) => keyOfName(name).kind !== 'constant');
+  const hidden = isOpen ? [unknown(`options of ${options.id}`, 'parameter', { name: 'options' })] : [];
+  const words = [...options.properties].flatMap(([name, value]): Value[] => {
+    if (isOff(value)) return [];
+    const option = name.toUpperCase();
+    switch (option) {
+      case 'NX':
+      case 'XX':
+      case 'GET':
+      case 'KEEPTTL':
+        return [word(option)];
+      case 'RETURNOLDVALUE':
+        return [word('GET')];
+      case 'EX':
+      case 'PX':
+      case 'EXAT':
+      case 'PXAT':
+      case 'MATCH':
+        return [word(option), value];
+      case 'CONDITION':
+      case 'CONDITIONALSET':
+        return conditionWords(nameOfKey(value));
+      case 'EXPIRATION':
+      case 'EXPIRY':
+        return expiryWords(value);
+      default:
+        return /^(?:TTL|EXPIR)/.test(option) ? [word(/MS$|MILLI/.test(option) ? 'PX' : 'EX'), value] : [];
+    }
+  });
+  return [...words, ...hidden];
+}
+
+function conditionWords(condition: string): Value[] {
+  if (/^nx$|notexist/i.test(condition)) return [word('NX')];
+  return /^xx$|onlyifexists/i.test(condition) ? [word('XX')] : [];
+}
+
+/** `{ type: 'PX', value: ms }`, `{ type: TimeUnit.Milliseconds, count: ms }` or a number. */
+function expiryWords(value: Value): Value[] {
+  if (value.kind !== 'object') return [word('EX'), value];
+  const type = value.properties.get('type');
+  const amount = value.properties.get('value') ?? value.properties.get('count') ?? word('?');
+  return [word(type && /^"?px|milli/i.test(type.id.replace(/^‹.*\./, '')) ? 'PX' : 'EX'), amount];
+}
+
+export interface ScriptCall {
+  readonly script: Value;
+  readonly keys: readonly Value[];
+  readonly args: readonly Value[];
+}
+
+/** `eval(S, 1, key, token)`, `eval(S, { keys, arguments })`, `eval(S, [key], [token])`. */
+export function readEval([script, second, ...rest]: readonly Value[]): ScriptCall | null {
+  if (!script) return null;
+  if (script.kind === 'list') return readEval([...script.items, ...(second ? [second] : []), ...rest]);
+  if (!second) return { script, keys: [], args: [] };
+  return { script, ...readKeys(second, rest) };
+}
+
+/** @param first the number of keys, the keys, or an object with keys and arguments */
+export function readKeys(first: Value, rest: readonly Value[]): Pick<ScriptCall, 'keys' | 'args'> {
+  const itemsOf = (value: Value | undefined): readonly Value[] =>
+    value?.kind === 'list' ? value.items : value ? [value] : [];
+  if (first.kind === 'object') {
+    const { properties } = first;
+    return {
+      keys: itemsOf(properties.get('keys') ?? properties.get('KEYS')),
+      args: itemsOf(properties.get('arguments') ?? properties.get('args') ?? properties.get('argv')),
+    };
+  }
+  if (first.kind === 'list') return { keys: first.items, args: itemsOf(rest[0]) };
+  const words = rest.flatMap((value) => itemsOf(value));
+  const count = countOf(first);
+  return { keys: words.slice(0, count), args: words.slice(count) };
+}
+
+/** `2`, `keys.length` */
+function countOf(given: Value): number {
+  const [of] = given.kind === 'unknown' ? given.from : [];
+  if (of?.kind === 'list') return of.items.length;
+  return given.kind === 'constant' && !Number.isNaN(Number(given.value)) ? Number(given.value) : 1;
+}
+
+/** `ninvoke(client, 'setnx', key, value)`, `promised(client, client.setnx, key, value)`: the method that a helper is asked to call. */
+export function delegatedMethod(call: Node): string | null {
+  if (call.type !== 'CallExpression' || call.arguments.length < 3) return null;
+  const [client, method] = call.arguments;
+  const name =
+    method?.type === 'Literal'
+      ? String(method.value)
+      : method?.type === 'MemberExpression' && lastName(method);
+  return client && name && isCommand(name) && isClientName(lastName(client)) ? name : null;
+}

@@ -1,0 +1,44 @@
+/** A command sets out: the server hears of it, and so does whoever watches the run. */
+import type { ExternalCall } from '../../interpreter/run.js';
+import type { Value } from '../../interpreter/values.js';
+import { isClientPackage } from './packages.js';
+import type { Command, Server } from './server.js';
+
+/** The package that a client, or what it was made from, was imported from. */
+export function packageOf(client: Value | null | undefined, depth = 5): string | null {
+  // `class Store extends Redis`
+  if (client?.kind === 'object') return packageOf(client.proto, depth - 1);
+  if (client?.kind !== 'unknown' || depth <= 0) return null;
+  return client.module !== null && isClientPackage(client.module)
+    ? client.module
+    : packageOf(client.from[0], depth - 1);
+}
+
+/** @param library the lock library that sends it; null for a client */
+export function beginCommand(
+  server: Server,
+  library: { readonly name: string } | null,
+  { scope, site, name, args, self, isAborted = false }: ExternalCall,
+): Command {
+  const { run, activation } = scope;
+  const command = server.begin({
+    name,
+    site,
+    activation,
+    args,
+    eventIndex: run.events.length,
+    library: library?.name ?? null,
+    client: packageOf(self),
+    isAborted,
+  });
+  run.record({
+    kind: 'command',
+    site,
+    name,
+    id: `${name}@${site.range[0]}`,
+    scope,
+    values: args,
+    self: null,
+  });
+  return command;
+}

@@ -1,0 +1,358 @@
+/** Calls of a Redis client: what they send, and what they bring. */
+import { callValue } from '../../interpreter/calls.js';
+import { raise, Thrown } from '../../interpreter/flow.js';
+import { fulfilled, rejected } from '../../interpreter/promises.js';
+import type { ExternalCall } from '../../interpreter/run.js';
+import {
+  fingerprint,
+  listOf,
+  NULL,
+  TRUE,
+  truth,
+  UNDEFINED,
+  unknown,
+  type Unknown,
+  type Value,
+} from '../../interpreter/values.js';
+import { Scope, type Activation } from '../../interpreter/scope.js';
+import { receiverName, type Node } from '../../syntax.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
+import { calleePath } from '../platform.js';
+import { beginCommand, packageOf } from './begin.js';
+import { executeCommand, isCommand } from './commands.js';
+import { UNREACHABLE } from './errors.js';
+import { returnsSynchronously, batchReply, replyOf, type ClientVersion } from './replies.js';
+import { readRest, responseWith, REST_CLIENT } from './rest.js';
+import { runOnServer, type Scripts } from './scripts.js';
+import type { Command, Server } from './server.js';
+import {
+  delegatedMethod,
+  hasCustomNxOption,
+  isRawMethod,
+  namesCommand,
+  canonicalName,
+  readEval,
+  readKeys,
+  readRaw,
+  hasNxOption,
+  wireArguments,
+} from './arguments.js';
+
+/** Sends one command, and brings its reply. */
+type Send = () => Value;
+
+/** Commands that wait for `exec()`. */
+interface Batch {
+  readonly sendings: Send[];
+  readonly atomic: boolean;
+  /** Python's pipeline sends at once what stands between its WATCH and its MULTI. */
+  isWatching: boolean;
+}
+
+const SOME_TIME = unknown('time to live', 'parameter');
+
+const BATCHES = new Set(['multi', 'pipeline', 'batch']);
+const EXECS = new Set(['exec', 'execaspipeline', 'execatomic', 'exectransaction']);
+
+/** Things with `get`, `set` or `delete` that are no Redis. */
+const NOT_REDIS =
+  /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
+
+/** Methods that other things have as well: for them the receiver must not be known as something else. */
+const COMMON = new Set(['get', 'keys', 'scan', 'set', 'del', 'exists', 'expire', 'persist', 'watch', 'incr']);
+
+export class Clients {
+  private readonly batches = new Map<string, Batch>();
+  /** What has sent a command that only Redis has is a client, whatever it is called. */
+  private readonly proven = new Set<string>();
+  private readonly server: Server;
+  private readonly scripts: Scripts;
+  /** Surely clients, by the names that lead to them. */
+  private readonly named: readonly string[];
+
+  private readonly majors: Readonly<Record<string, number>>;
+
+  /** @param majors the installed major versions, by package */
+  constructor(
+    server: Server,
+    scripts: Scripts,
+    named: readonly string[],
+    majors: Readonly<Record<string, number>>,
+  ) {
+    this.majors = majors;
+    this.named = named;
+    this.server = server;
+    this.scripts = scripts;
+  }
+
+  /** Undefined for what is no call of a Redis client. */
+  call(outer: ExternalCall): Value | undefined {
+    const call = withoutSignal(withoutHelper(outer));
+    const words = readRest(call);
+    if (words) {
+      const send = this.prepare('call', REST_CLIENT, words, { ...call, self: REST_CLIENT });
+      return send && responseWith(send(), call);
+    }
+    const self = call.self ?? receiverOf(call.callee);
+    const { name } = call;
+    if (name === 'defineCommand') this.scripts.define(call.args);
+    const args = [...call.args];
+    const callback = isCallback(args.at(-1)) ? args.pop() : undefined;
+    const batch = self && this.batches.size > 0 ? this.batches.get(self.id) : undefined;
+    if (batch && EXECS.has(canonicalName(name))) return this.exec(batch, callback, call);
+    if (batch?.isWatching && canonicalName(name) === 'multi') {
+      batch.isWatching = false;
+      return UNDEFINED;
+    }
+    if (BATCHES.has(name.toLowerCase()) && self && !callback) return this.open(call, args);
+    const sending =
+      this.twinOf(self, call) ??
+      this.prepare(name, self, args, call) ??
+      (batch && !batch.isWatching && args.length > 0 ? otherCommand(call) : undefined);
+    if (!sending) return undefined;
+    if (batch && canonicalName(name) === 'watch') batch.isWatching = true;
+    if (!self || !batch || batch.isWatching) {
+      const isPlain = call.self !== null && /^set(?:nx)?$/i.test(name);
+      if (!callback && isPlain && returnsSynchronously(this.kindOf(call.self)))
+        return this.sendAtOnce(sending);
+      return deliverReply(sending, callback, call);
+    }
+    batch.sendings.push(() => {
+      const reply = sending();
+      // Go asks each command of a pipeline for its own reply afterwards.
+      call.scope.run.expandos.set(`${self.id}.reply@${call.site.range[0]}`, reply);
+      return reply;
+    });
+    return self;
+  }
+
+  /** The second client of a list is another server, where the same happens as on the first. */
+  private twinOf(self: Value | null, { site }: ExternalCall): Send | undefined {
+    const first = this.server.commands.findLast((command) => command.site === site);
+    return first && self && /\[[1-9]\d*\]›$/.test(self.id) ? () => first.reply ?? UNDEFINED : undefined;
+  }
+
+  private isSure(self: Value | null): boolean {
+    return (
+      self?.kind === 'unknown' &&
+      (this.proven.has(self.id) || this.named.includes(calleePath(self, self.name)))
+    );
+  }
+
+  private sendAtOnce(send: Send): Value {
+    const { length } = this.server.commands;
+    send();
+    const command = this.server.commands[length];
+    if (command) command.reply = TRUE;
+    return TRUE;
+  }
+
+  private kindOf(client: Value | null): ClientVersion {
+    const name = packageOf(client);
+    return { name, major: name === null ? null : (this.majors[name] ?? null) };
+  }
+
+  private open({ scope, site, name, self }: ExternalCall, args: readonly Value[]): Value {
+    const opened = unknown(`${name}:${scope.activation.idAt(site)}`, 'member', {
+      name,
+      from: self ? [self] : [],
+    });
+    const batch: Batch = { sendings: [], atomic: name.toLowerCase() === 'multi', isWatching: false };
+    this.batches.set(opened.id, batch);
+    // `multi([['del', key], …])`
+    for (const item of args[0]?.kind === 'list' ? args[0].items : []) {
+      const [command, ...rest] = item.kind === 'list' ? item.items : [];
+      const call: ExternalCall = {
+        scope,
+        site,
+        callee: opened,
+        self: opened,
+        name: '',
+        args: rest,
+        isNew: false,
+      };
+      if (command?.kind === 'constant')
+        batch.sendings.push(this.prepare(String(command.value), opened, rest, call) ?? (() => NULL));
+    }
+    return opened;
+  }
+
+  private exec({ sendings, atomic }: Batch, callback: Value | undefined, call: ExternalCall): Value {
+    // In a project with one client, a transaction is that client's.
+    const isOnly = 'ioredis' in this.majors && !('redis' in this.majors || '@upstash/redis' in this.majors);
+    const library = packageOf(call.self) ?? (isOnly ? 'ioredis' : null);
+    const sendAll = (): Value =>
+      atomic && !this.server.startTransaction(sendings.length)
+        ? NULL
+        : listOf(
+            `replies:${call.scope.activation.idAt(call.site)}`,
+            sendings.splice(0).map((send) => batchReply(send(), library, call.scope.run)),
+          );
+    return deliverReply(sendAll, callback, call);
+  }
+
+  /** Undefined for what is no command. */
+  private prepare(
+    method: string,
+    self: Value | null,
+    args: readonly Value[],
+    call: ExternalCall,
+  ): Send | undefined {
+    // `cache.has(key)`; in the text alone, any `Set` looks like that.
+    const name = method === 'has' ? 'exists' : canonicalName(method);
+    if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);
+    // Only the first run loads a file, and all runs must number their commands alike.
+    if (call.scope.run.hidden) return undefined;
+    const script = this.scripts.named(method, call.scope);
+    if (script) {
+      const [first = UNDEFINED, ...rest] = args;
+      const keys =
+        script.keys === null
+          ? readKeys(first, rest)
+          : first.kind === 'list'
+            ? readKeys(first, rest)
+            : { keys: args.slice(0, script.keys), args: args.slice(script.keys) };
+      return () => this.run({ script: script.text, ...keys }, call);
+    }
+    if (isRawMethod(method) || (args[0]?.kind === 'constant' && namesCommand(args[0].value, method))) {
+      const raw = readRaw(args);
+      return raw && (isCommand(raw.name) || raw.name.startsWith('eval'))
+        ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
+        : undefined;
+    }
+    if (!isCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
+    if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
+    if (
+      (args.length === 0 && name !== 'unwatch') ||
+      (COMMON.has(name) && !this.isSure(self) && isSomethingElse(self, method, args, call.site))
+    )
+      return undefined;
+    if (name === 'set' && hasCustomNxOption(args))
+      return () => this.dispatch('setnx', [...args.slice(0, 2), SOME_TIME], call);
+    return () => this.dispatch(name, args, call);
+  }
+
+  private dispatch(name: string, args: readonly Value[], call: ExternalCall): Value {
+    if (name.startsWith('eval')) {
+      const read = readEval(args);
+      if (read) return this.run({ ...read, script: this.scripts.textOf(read.script) }, call);
+    }
+    const command = this.begin({ ...call, name, args: wireArguments(name, args) });
+    const { run } = call.scope;
+    const raw = executeCommand(name, command.args, {
+      server: this.server,
+      command,
+      range: null,
+      decide: (value, usual) => run.decide(value, usual),
+    });
+    const [, stored] = command.args;
+    // A token that a function has made is never empty.
+    if (stored?.kind === 'unknown' && stored.origin === 'result') run.assume(stored);
+    // What somebody holds is no empty key.
+    if (command.effects.some(({ kind, keyState }) => kind === 'read' && keyState)) run.assume(raw);
+    return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
+  }
+
+  private begin(call: ExternalCall): Command {
+    const command = beginCommand(this.server, null, call);
+    return this.server.isDown(command) ? raise(UNREACHABLE) : command;
+  }
+
+  private run(
+    { script, keys, args }: { script: Value; keys: readonly Value[]; args: readonly Value[] },
+    call: ExternalCall,
+  ): Value {
+    const command = this.begin({ ...call, name: 'eval', args: [...keys, ...args] });
+    const { run } = call.scope;
+    const raw = runOnServer(
+      { script, keys, args },
+      { server: this.server, command, decide: (value, usual) => run.decide(value, usual) },
+    );
+    return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
+  }
+}
+
+/** `multi().del(key).srem(set, key).exec()`: what says nothing of locks is work, and has its place among the replies. */
+function otherCommand({ scope, site, name, args, self }: ExternalCall): Send {
+  const id = `${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`;
+  scope.run.record({ kind: 'call', site, name, id, scope, values: args, self });
+  const reply = unknown(scope.activation.idAt(site), 'result', { name, from: args });
+  scope.run.assume(reply);
+  const fails = scope.run.callFails();
+  return () => (fails ? raise(UNREACHABLE) : reply);
+}
+
+/** `const send = (...words) => client.call(...words)` passes on any command: it is sent by whoever names it. */
+function sentBy(name: string, call: ExternalCall): ExternalCall {
+  let sender = call;
+  const isName = (value: Value): boolean =>
+    value.kind === 'list'
+      ? value.items.some(isName)
+      : value.kind === 'constant' && String(value.value).toLowerCase() === name;
+  for (let at: Activation = call.scope.activation; at.caller && at.site; at = at.caller)
+    if (at.args.some(isName)) sender = { ...call, site: at.site, scope: new Scope(call.scope, at.caller) };
+  return sender;
+}
+
+/** `promisify(client.set)(key, …)`: the receiver is that of the method. */
+const receiverOf = (callee: Value): Value | null =>
+  callee.kind === 'unknown' && callee.origin === 'member' ? (callee.from[0] ?? null) : null;
+
+function isSomethingElse(self: Value | null, method: string, args: readonly Value[], site: Node): boolean {
+  const [key] = args;
+  if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
+  // `api.get('/orders', handler)`
+  if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
+  // `app.redis.get('orders')` of Egg brings one of several clients.
+  if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
+  if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
+  if (self.module === 'config' || self.module === 'nconf') return true;
+  if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
+  // `c.get('user')` of Hono; others call their client so.
+  if (self.name === 'c' && key.kind === 'constant') return true;
+  // `env.CACHE.delete(key)`: a binding of Cloudflare
+  if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
+  const written = site.type === 'CallExpression' ? receiverName(site) : '';
+  return /^(?:delete|remove|has)$/.test(method) && !isClientName(`${self.id} ${written}`);
+}
+
+const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>
+  path.at(-1) === 'new' && names.test(path.at(-2) ?? '');
+
+/** `ninvoke(client, 'del', key)` is `client.del(key)`. */
+function withoutHelper(call: ExternalCall): ExternalCall {
+  const name = delegatedMethod(call.site);
+  return name === null ? call : { ...call, name, self: call.args[0] ?? null, args: call.args.slice(2) };
+}
+
+/** `client.del(key, signal)`: once that is aborted, nothing is sent. */
+function withoutSignal(call: ExternalCall): ExternalCall {
+  const last = call.args.at(-1);
+  const aborted = last?.kind === 'object' ? last.properties.get('aborted') : undefined;
+  return aborted ? { ...call, args: call.args.slice(0, -1), isAborted: truth(aborted) === true } : call;
+}
+
+const isCallback = (value: Value | undefined): boolean =>
+  value?.kind === 'function' ||
+  (value?.kind === 'unknown' &&
+    (/^(?:cb|callback|done|next|noop|print)$/i.test(value.name) || value.path[0] === 'debug'));
+
+/** A promise, or a call of Node's kind: `(error, reply) => …`. */
+function deliverReply(send: Send, callback: Value | undefined, { scope, site }: ExternalCall): Value {
+  let reply: Value | null = null;
+  let error: Value = NULL;
+  try {
+    reply = send();
+  } catch (thrown) {
+    if (!(thrown instanceof Thrown)) throw thrown;
+    error = thrown.value;
+  }
+  if (!callback) {
+    const id = scope.activation.idAt(site);
+    return reply ? fulfilled(id, reply) : rejected(id, error);
+  }
+  scope.run.scheduler.enqueue(() => {
+    callValue(callback, null, [error, reply ?? UNDEFINED], site, scope);
+  });
+  return UNDEFINED;
+}

@@ -1,0 +1,350 @@
+/** What each Redis command does and answers, by its name. Answers are those of the server; see `replies.ts` for those of clients. */
+import { equal } from '../../interpreter/operators.js';
+import {
+  constant,
+  fresh,
+  hasFresh,
+  NULL,
+  unwrapTemplate,
+  plainObject,
+  concat,
+  unknown,
+  type Value,
+} from '../../interpreter/values.js';
+import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
+import { raiseReplyError } from './errors.js';
+import { patternOf } from './keys.js';
+import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
+
+export interface CommandContext {
+  readonly server: Server;
+  readonly command: Command;
+  readonly range: Effect['range'];
+  readonly decide: (value: Value, usual: boolean) => boolean;
+}
+
+type Handler = (args: readonly Value[], sending: CommandContext) => Value;
+
+const OK = constant('OK');
+const ONE = constant(1);
+const ZERO = constant(0);
+
+/** Redis stores texts. */
+const stored = (value: Value = NULL): Value =>
+  value.kind === 'constant' && typeof value.value !== 'string'
+    ? concat([value, constant('')])
+    : unwrapTemplate(value);
+
+/** What SET is told besides key and value. */
+export interface SetOptions {
+  condition: 'nx' | 'xx' | null;
+  /** IFEQ: only if this is stored. */
+  expected: Value | null;
+  /** The old value is the answer. */
+  get: boolean;
+  /** EX, PX …; null for none. */
+  expiry: Ttl | null;
+}
+
+const UNITS = new Set(['EX', 'PX', 'EXAT', 'PXAT', 'KEEPTTL']);
+
+function readOptions(words: readonly Value[]): SetOptions {
+  const options: SetOptions = { condition: null, expected: null, get: false, expiry: null };
+  const [only] = words;
+  // `cache.set(key, value, 30)`: a house's own client has a unit that it alone knows.
+  if (words.length === 1 && only?.kind === 'constant' && typeof only.value === 'number')
+    return { ...options, expiry: { unit: '', value: only } };
+  for (let index = 0; index < words.length; index++) {
+    const word = words[index];
+    const name = word?.kind === 'constant' ? String(word.value).toUpperCase() : '';
+    if (name === 'NX' || name === 'XX') {
+      if (options.condition) raiseReplyError(constant('ERR syntax error'));
+      options.condition = name === 'NX' ? 'nx' : 'xx';
+    } else if (name === 'GET') options.get = true;
+    else if (name === 'IFEQ') options.expected = words[++index] ?? null;
+    else if (UNITS.has(name))
+      options.expiry = { unit: name, value: name === 'KEEPTTL' ? NULL : (words[++index] ?? NULL) };
+  }
+  return options;
+}
+
+/** Is it this value that the key holds? */
+const holds = (keyState: KeyState, expected: Value, { server, command, decide }: CommandContext): boolean => {
+  const same = equal(server.valueSeenBy(command, keyState), stored(expected));
+  // A token that the caller kept is the one that it was given.
+  return (
+    same ??
+    (keyState.holder === 'A' && decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
+  );
+};
+
+function set(key: Value, value: Value, options: SetOptions, context: CommandContext): Value {
+  const { server, command, range } = context;
+  const keyState = server.findContended(command, key, value);
+  const old = keyState?.value ?? NULL;
+  const refused =
+    options.condition === 'nx'
+      ? keyState !== null
+      : options.condition === 'xx'
+        ? keyState === null
+        : options.expected !== null && (!keyState || !holds(keyState, options.expected, context));
+  if (refused) {
+    server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
+    return options.get ? old : NULL;
+  }
+  if (keyState) {
+    // Whoever stores the same again keeps the key.
+    const isHandedBack = value.kind === 'unknown' && isTokenName(value.name) && hasFresh(keyState.value);
+    const isSame =
+      keyState.holder === 'A' && (isHandedBack || patternOf(keyState.value) === patternOf(value));
+    server.recordEffect(
+      command,
+      options.expected || options.condition === 'xx' || isSame ? 'extend' : 'write',
+      key,
+      keyState,
+      range,
+    );
+    keyState.value = stored(value);
+    keyState.holder = 'A';
+    if (options.expiry?.unit !== 'KEEPTTL') keyState.expires = false;
+    if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(keyState, command, options.expiry);
+  } else {
+    const made = server.put(command, key, stored(value));
+    if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(made, command, options.expiry);
+    server.recordEffect(command, options.condition === 'nx' ? 'acquire' : 'write', key, made, range);
+  }
+  return options.get ? old : OK;
+}
+
+function remove(key: Value, context: CommandContext, expected?: Value): boolean {
+  const { server, command, range } = context;
+  const keyState = server.find(key);
+  if (!keyState || (expected && !holds(keyState, expected, context))) {
+    server.recordEffect(command, 'miss', key, keyState ?? server.releasedAt(key), range);
+    return false;
+  }
+  server.recordEffect(command, 'delete', key, keyState, range);
+  server.remove(keyState);
+  return true;
+}
+
+const removeIf: Handler = ([key = NULL, ...rest], context) => {
+  const expected = rest.at(-1);
+  return remove(key, context, expected) ? ONE : ZERO;
+};
+
+const removeAll: Handler = (keys, context) =>
+  constant(keys.map((key) => remove(key, context)).filter(Boolean).length);
+
+const wordOf = (value: Value | undefined): string =>
+  value?.kind === 'constant' ? String(value.value).toUpperCase() : '';
+
+/** @param unit of the time to live that the command is given */
+const extend =
+  (unit: string): Handler =>
+  ([key = NULL, length = NULL, condition], context) => {
+    const { server, command, range } = context;
+    const keyState = server.find(key);
+    const word = wordOf(condition);
+    if (!keyState || (keyState.expires ? word === 'NX' : word === 'XX' || word === 'GT')) {
+      server.recordEffect(command, 'miss', key, keyState, range);
+      return ZERO;
+    }
+    // A time that is over deletes the key.
+    if (length.kind === 'constant' && Number(length.value) <= 0) return remove(key, context) ? ONE : ZERO;
+    server.recordEffect(command, 'extend', key, keyState, range);
+    const isLonger = keyState.expires && (word === 'GT' || word === 'LT');
+    server.expire(keyState, command, { unit, value: length });
+    return isLonger ? unknown(`extended(${key.id})#${command.number}`, 'result') : ONE;
+  };
+
+const persist: Handler = ([key = NULL], { server, command, range }) => {
+  const keyState = server.find(key);
+  server.recordEffect(command, keyState?.expires ? 'extend' : 'miss', key, keyState, range);
+  if (!keyState?.expires) return ZERO;
+  keyState.expires = false;
+  return ONE;
+};
+
+/** A key that nobody took in this run may still hold something. */
+const found = (key: Value, { command }: CommandContext): Value =>
+  unknown(`stored(${key.id})#${command.number}`, 'result', { name: 'get', from: [key] });
+
+const get: Handler = ([key = NULL], context) => {
+  const { server, command, range } = context;
+  const keyState = server.findContended(command, key, ONE);
+  server.recordEffect(command, 'read', key, keyState, range);
+  if (keyState) return server.valueSeenBy(command, keyState);
+  // On the way to a call that was missed, no lock stands in the way.
+  const { goal } = command.activation.run.steering;
+  const isFree = goal && hasLockWord(patternOf(key));
+  return isFree || wasDeleted(key, server) ? NULL : found(key, context);
+};
+
+const wasDeleted = (key: Value, { commands }: Server): boolean =>
+  commands.some(({ effects }) =>
+    effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
+  );
+
+/** One key that stands for all that a pattern finds. */
+const keysLike = (pattern: Value, { number }: Command): Value => {
+  const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
+  const filled = (part: Value): Value[] =>
+    part.kind === 'constant'
+      ? String(part.value)
+          .split('*')
+          .flatMap((piece, index) => (index > 0 ? [any, constant(piece)] : [constant(piece)]))
+      : [part];
+  const key = concat((pattern.kind === 'template' ? pattern.parts : [pattern]).flatMap(filled));
+  return { kind: 'list', id: `keys#${number}`, items: [key], open: true };
+};
+
+const count: Handler = ([key = NULL], context) => {
+  const { server, command, range } = context;
+  const keyState = server.findContended(command, key, ONE);
+  if (!keyState) {
+    server.recordEffect(command, 'increment', key, server.put(command, key, constant('1')), range);
+    return ONE;
+  }
+  server.recordEffect(command, 'refused', key, keyState, range);
+  if (keyState.value.kind !== 'constant') return constant(2);
+  const next = /^-?\d+$/.test(String(keyState.value.value))
+    ? Number(keyState.value.value) + 1
+    : raiseReplyError(constant('ERR value is not an integer or out of range'));
+  keyState.value = constant(String(next));
+  server.touch(key);
+  return constant(next);
+};
+
+const pairsOf = (args: readonly Value[]): (readonly [key: Value, value: Value])[] =>
+  args.flatMap((key, index) => (index % 2 === 0 ? [[key, args[index + 1] ?? NULL] as const] : []));
+
+const setAll: Handler = (args, context) => {
+  for (const [key, value] of pairsOf(args)) set(key, value, readOptions([]), context);
+  return OK;
+};
+
+const setAllNew: Handler = (args, context) => {
+  const { server, command, range } = context;
+  for (const [key, value] of pairsOf(args)) {
+    const keyState = server.findContended(command, key, value);
+    if (!keyState) continue;
+    server.recordEffect(command, 'refused', key, keyState, range);
+    return ZERO;
+  }
+  for (const [key, value] of pairsOf(args)) set(key, value, { ...readOptions([]), condition: 'nx' }, context);
+  return ONE;
+};
+
+/** TTL and PTTL: -2 for no key, -1 for one that stays for ever. */
+const timeLeft: Handler = ([key = NULL], context) => {
+  const { server, command, range } = context;
+  const keyState = server.find(key);
+  server.recordEffect(command, 'read', key, keyState, range);
+  if (keyState && !keyState.expires) return constant(-1);
+  if (!keyState && wasDeleted(key, server)) return constant(-2);
+  // Some time, as a clock tells it: neither of the two answers above.
+  return keyState
+    ? fresh('clock', `ttl(${key.id})#${command.number}`, 'perRequest')
+    : unknown(`ttl(${key.id})#${command.number}`, 'result', { name: 'ttl', from: [key] });
+};
+
+const withExpiry =
+  (unit: string): Handler =>
+  ([key = NULL, length = NULL, value = NULL], context) =>
+    set(key, value, { ...readOptions([]), expiry: { unit, value: length } }, context);
+
+function exists(key: Value, context: CommandContext): Value {
+  const { server, command, range } = context;
+  const keyState = server.findContended(command, key, ONE);
+  server.recordEffect(command, 'read', key, keyState, range);
+  if (keyState) return ONE;
+  return command.activation.run.steering.goal || wasDeleted(key, server) ? ZERO : found(key, context);
+}
+
+const COMMANDS: Readonly<Record<string, Handler>> = {
+  set: ([key = NULL, value = NULL, ...words], context) => set(key, value, readOptions(words), context),
+  // A house's own client may take a time to live as well, in a unit that it alone knows. node-redis drops it.
+  setnx: ([key = NULL, value = NULL, ttl], context) => {
+    const expiry =
+      ttl && ttl !== NULL && context.command.client !== 'redis' ? { unit: '', value: ttl } : null;
+    return set(key, value, { ...readOptions([]), condition: 'nx', expiry }, context).id === OK.id
+      ? ONE
+      : ZERO;
+  },
+  setex: withExpiry('EX'),
+  psetex: withExpiry('PX'),
+  getset: ([key = NULL, value = NULL], context) =>
+    set(key, value, { ...readOptions([]), get: true }, context),
+  get,
+  getex: ([key = NULL, ...words], context) => {
+    const value = get([key], context);
+    const { expiry } = readOptions(words);
+    if (expiry) extend(expiry.unit)([key, expiry.value], context);
+    return value;
+  },
+  mget: (keys, context) => ({
+    kind: 'list',
+    id: `mget#${context.command.number}`,
+    items: keys.map((key) => get([key], context)),
+    open: false,
+  }),
+  getdel: ([key = NULL], context) => {
+    const value = get([key], context);
+    remove(key, context);
+    return value;
+  },
+  exists: (keys, context) => {
+    const answers = keys.map((key) => exists(key, context));
+    const numbers = answers.map((each) => (each.kind === 'constant' ? Number(each.value) : null));
+    if (numbers.includes(null)) return answers.find(({ kind }) => kind !== 'constant') ?? ZERO;
+    return constant(numbers.reduce<number>((sum, number) => sum + Number(number), 0));
+  },
+  keys: ([pattern = NULL], { command }) => keysLike(pattern, command),
+  scan: ([, ...words], { command }) => {
+    const at = words.findIndex((word) => word.kind === 'constant' && /^match$/i.test(String(word.value)));
+    const found = keysLike(words[at + 1] ?? constant('*'), command);
+    // Some clients answer a pair, others an object.
+    return plainObject(`scan#${command.number}`, [
+      ['0', constant('0')],
+      ['1', found],
+      ['cursor', constant('0')],
+      ['keys', found],
+    ]);
+  },
+  incr: count,
+  del: removeAll,
+  unlink: removeAll,
+  delex: removeIf,
+  delifeq: removeIf,
+  cad: removeIf,
+  expire: extend('EX'),
+  pexpire: extend('PX'),
+  expireat: extend('EXAT'),
+  pexpireat: extend('PXAT'),
+  persist,
+  ttl: timeLeft,
+  pttl: timeLeft,
+  mset: setAll,
+  msetnx: setAllNew,
+  watch: (keys, { server }) => {
+    for (const key of keys) server.watch(key);
+    return OK;
+  },
+  unwatch: (_, { server }) => {
+    server.unwatch();
+    return OK;
+  },
+};
+
+export const isCommand = (name: string): boolean => Object.hasOwn(COMMANDS, name);
+
+/** Runs a command. One that says nothing about locks answers something unknown. */
+export function executeCommand(name: string, args: readonly Value[], context: CommandContext): Value {
+  const handler = COMMANDS[name];
+  if (handler) return handler(args, context);
+  return unknown(`${name}(${args.map(({ id }) => id).join()})#${context.command.number}`, 'result', {
+    name,
+    from: args,
+  });
+}

@@ -1,0 +1,101 @@
+/** The packages that bring a Redis client, and the files of a project that make one for all others. */
+import { unwrapExpression, boundNames, type Node, type Program } from '../../syntax.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import { isLibrary } from '../../knowledge/libraries.js';
+
+const CLIENTS =
+  /^(?:ioredis|iovalkey|redis|@redis\/client|@upstash\/redis|@vercel\/kv|@valkey\/valkey-glide|ioredis-mock|redis-mock|redis-py)$/;
+
+export const isClientPackage = (source: string): boolean => CLIENTS.test(source);
+
+/** A lock library is made of clients, and asked as they are. */
+const isClientSource = (source: string): boolean => isClientPackage(source) || isLibrary(source);
+
+const bindings = new WeakMap<Program, ClientBindings>();
+const stubs = new WeakMap<Program, ReadonlySet<string>>();
+
+interface ClientBindings {
+  /** The names of what makes clients and lock libraries in this file. */
+  readonly imported: ReadonlySet<string>;
+  /** The names of what was made. */
+  readonly created: ReadonlySet<string>;
+}
+
+function clientBindingsIn(program: Program): ClientBindings {
+  let found = bindings.get(program);
+  if (!found) bindings.set(program, (found = findClientBindings(program)));
+  return found;
+}
+
+/** Is an export a client or a lock library that was made in this file, `*` and `default` for all of them? */
+export function exportsClient(program: Program, name: string): boolean {
+  const { created } = clientBindingsIn(program);
+  return name === 'default' || name === '*' ? created.size > 0 : created.has(name);
+}
+
+export const importsClient = (program: Program): boolean => clientBindingsIn(program).imported.size > 0;
+
+/** Is a client made in this part of a program, while another part has a stand-in for it? */
+export const createsClientIn = (program: Program, part: Node): boolean =>
+  [...clientBindingsIn(program).imported].some((name) => identifiersIn(part).has(name));
+
+/** Is an export an object that only answers until a client takes its place: `let redis = { get: async () => null, … }`? */
+export function isClientStub(program: Program, name: string): boolean {
+  let names = stubs.get(program);
+  if (!names) stubs.set(program, (names = new Set(program.body.flatMap(stubsIn))));
+  return name === 'default' || name === '*' ? names.size > 0 : names.has(name);
+}
+
+function stubsIn(statement: Node): string[] {
+  const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+  if (node?.type !== 'VariableDeclaration' || node.kind === 'const') return [];
+  return node.declarations.flatMap(({ id, init }) => {
+    const made = init && unwrapExpression(init);
+    if (made?.type !== 'ObjectExpression') return [];
+    const methods = made.properties.map((property) =>
+      property.type === 'Property' && property.key.type === 'Identifier' ? property.key.name : '',
+    );
+    return ['get', 'set', 'del'].every((method) => methods.includes(method)) ? boundNames(id) : [];
+  });
+}
+
+/** `const redis = new Redis(url)`, where `Redis` comes from one of the packages. */
+function findClientBindings({ body }: Program): ClientBindings {
+  const imported = new Set<string>();
+  const created = new Set<string>();
+  for (const statement of body) {
+    if (statement.type === 'ImportDeclaration' && isClientSource(statement.source.value))
+      for (const { local } of statement.specifiers) imported.add(local.name);
+    const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+    if (node?.type !== 'VariableDeclaration') continue;
+    for (const { id, init } of node.declarations) {
+      const maker = init ? rootNameOf(init) : '';
+      const names = isClientSource(maker) ? imported : created;
+      if (isClientSource(maker) || imported.has(maker)) for (const each of boundNames(id)) names.add(each);
+    }
+  }
+  return { imported, created };
+}
+
+/** The name that a chain of calls begins with, or the package that `require` is asked for. */
+function rootNameOf(node: Node): string {
+  const inner = unwrapExpression(node);
+  switch (inner.type) {
+    case 'Identifier':
+      return inner.name;
+    case 'AwaitExpression':
+      return rootNameOf(inner.argument);
+    case 'MemberExpression':
+      return rootNameOf(inner.object);
+    case 'LogicalExpression':
+      return rootNameOf(inner.right);
+    case 'CallExpression':
+    case 'NewExpression': {
+      const [first] = inner.arguments;
+      const maker = rootNameOf(inner.callee);
+      return maker === 'require' && first?.type === 'Literal' ? String(first.value) : maker;
+    }
+    default:
+      return '';
+  }
+}

@@ -1,0 +1,57 @@
+/** Commands that are sent by `fetch` to a Redis that speaks HTTP (https://upstash.com/docs/redis/features/restapi). */
+import { fulfilled } from '../../interpreter/promises.js';
+import type { ExternalCall } from '../../interpreter/run.js';
+import {
+  constant,
+  leavesOf,
+  plainObject,
+  concat,
+  TRUE,
+  unknown,
+  type Value,
+} from '../../interpreter/values.js';
+
+/** What such a Redis answers as. */
+export const REST_CLIENT = unknown('redis over HTTP', 'import', { module: '@upstash/redis' });
+
+/** The words of the command, as in `['SET', key, value, 'NX']`; null where no Redis is asked. */
+export function readRest({ name, args: [url, options] }: ExternalCall): readonly Value[] | null {
+  if (name !== 'fetch' || !url || !leadsToRedis(url)) return null;
+  const body = options?.kind === 'object' ? options.properties.get('body') : undefined;
+  if (!body) return url.kind === 'template' ? wordsOf(url.parts.slice(1)) : null;
+  const [command] = body.kind === 'unknown' && body.name === 'JSON.stringify' ? body.from : [];
+  return command?.kind === 'list' ? command.items : null;
+}
+
+const leadsToRedis = (url: Value): boolean =>
+  leavesOf(url).some((leaf) => leaf.kind === 'unknown' && /redis|upstash|kv_rest/i.test(leaf.id));
+
+/** `/set/key/value?NX=true&EX=60` */
+function wordsOf(parts: readonly Value[]): Value[] {
+  const words: Value[][] = [[]];
+  for (const part of parts) {
+    const [first, ...others] = part.kind === 'constant' ? String(part.value).split(/[/?&=]/) : [part];
+    for (const [index, piece] of [first, ...others].entries()) {
+      if (index > 0) words.push([]);
+      if (piece) words.at(-1)?.push(typeof piece === 'string' ? constant(piece) : decoded(piece));
+    }
+  }
+  return words.filter((word) => word.length > 0 && word[0]?.id !== '"true"').map(concat);
+}
+
+/** `encodeURIComponent(key)` means `key`. */
+const decoded = (value: Value): Value =>
+  value.kind === 'unknown' && value.name === 'encodeURIComponent' ? (value.from[0] ?? value) : value;
+
+/** A response whose `json()` brings `{ result }`. */
+export function responseWith(reply: Value, { scope, site }: ExternalCall): Value {
+  const id = scope.activation.idAt(site);
+  const body = plainObject(`body:${id}`, [['result', reply]]);
+  const json: Value = { kind: 'native', id: `json:${id}`, call: () => fulfilled(`json:${id}`, body) };
+  const response = plainObject(`response:${id}`, [
+    ['ok', TRUE],
+    ['status', constant(200)],
+    ['json', json],
+  ]);
+  return fulfilled(id, response);
+}

@@ -1,0 +1,108 @@
+/** Lua scripts: where their text comes from, and what they do to the made-up Redis. */
+import type { Scope } from '../../interpreter/scope.js';
+import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { runScript } from '../../lua/run.js';
+import type { Node } from '../../syntax.js';
+import { executeCommand } from './commands.js';
+import type { Command, Server } from './server.js';
+import type { ScriptCall } from './arguments.js';
+
+export interface NamedScript {
+  readonly text: Value;
+  /** How many of the arguments are keys; null where the caller says it. */
+  readonly keys: number | null;
+}
+
+/** Scripts of one run: those that got a name as a command, and those that were loaded. */
+export class Scripts {
+  private readonly loaded = new Map<string, Value>();
+  private readonly defined = new Map<string, Value>();
+  private readonly definitions: ReadonlyMap<string, Node>;
+
+  /** @param definitions what `defineCommand('name', …)` and its kin were given, by name */
+  constructor(definitions: ReadonlyMap<string, Node>) {
+    this.definitions = definitions;
+  }
+
+  /** `defineCommand(name, definition)`, where a run comes by it: then the names around it are known, too. */
+  define([name, definition]: readonly Value[]): void {
+    if (name?.kind === 'constant' && definition) this.defined.set(String(name.value), definition);
+  }
+
+  /** The script behind `client.release(key, token)`. */
+  named(method: string, scope: Scope): NamedScript | null {
+    const node = this.definitions.get(method);
+    const definition = this.defined.get(method) ?? (node && scope.activation.module.evaluate(node));
+    if (!definition) return null;
+    const read = (...names: string[]): Value | undefined =>
+      definition.kind === 'object'
+        ? names.map((name) => definition.properties.get(name)).find(Boolean)
+        : undefined;
+    const text = read('lua', 'SCRIPT', 'script');
+    const keys = read('numberOfKeys', 'NUMBER_OF_KEYS');
+    if (!text) return null;
+    return { text, keys: keys?.kind === 'constant' ? Number(keys.value) : null };
+  }
+
+  /** `script('LOAD', text)` answers a hash that stands for the text. */
+  load(args: readonly Value[]): Value {
+    const text = args.at(-1) ?? constant('');
+    const hash = unknown(`sha(${text.id})`, 'computed', { name: 'sha', from: [text] });
+    this.loaded.set(hash.id, text);
+    return hash;
+  }
+
+  /** The text of what `eval` and `evalsha` are given: a text, its hash, or an object made of it. */
+  textOf(script: Value): Value {
+    const loaded = this.loaded.get(script.id);
+    if (loaded) return loaded;
+    if (script.kind === 'object') {
+      const text =
+        script.properties.get('SCRIPT') ?? script.properties.get('script') ?? script.properties.get('lua');
+      if (text) return text;
+    }
+    // `new Script(text)`, `createHash('sha1').update(text)`
+    const [from] = script.kind === 'unknown' ? script.from.filter(isLua) : [];
+    return from ?? script;
+  }
+}
+
+const isLua = (value: Value): boolean =>
+  value.kind === 'constant'
+    ? typeof value.value === 'string' && value.value.includes('redis.')
+    : value.kind === 'template';
+
+interface Execution {
+  readonly server: Server;
+  readonly command: Command;
+  readonly decide: (value: Value, usual: boolean) => boolean;
+}
+
+export function runOnServer(
+  { script, keys, args }: ScriptCall,
+  { server, command, decide }: Execution,
+): Value {
+  const answer = runScript(script, keys, args, {
+    decide,
+    send: (name, given, range) =>
+      executeCommand(name.toLowerCase(), given, { server, command, range, decide }),
+  });
+  return answer ?? runOpaqueScript(keys, args, { server, command, decide });
+}
+
+/** A script that can't be read and gets one key and a token most likely compares them: with a length of time it extends, else it releases. */
+function runOpaqueScript(
+  [key, another]: readonly Value[],
+  [token, length, more]: readonly Value[],
+  { server, command, decide }: Execution,
+): Value {
+  if (!key || !token || another || more)
+    return unknown(`script#${command.number}`, 'result', { name: 'eval', from: key ? [key] : [] });
+  const sending = { server, command, range: null, decide };
+  if (!length) return executeCommand('delifeq', [key, token], sending);
+  const keyState = server.find(key);
+  return executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), length], sending).id ===
+    '"OK"' && keyState
+    ? constant(1)
+    : constant(0);
+}

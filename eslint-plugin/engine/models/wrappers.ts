@@ -1,0 +1,58 @@
+/** The functions of a house's own lock helper, as the settings name them: where their code can't be read, they do what they are named for. */
+import type { ExternalCall } from '../interpreter/run.js';
+import { clientReply, constant, fresh, NULL, unknown, type Value } from '../interpreter/values.js';
+import { fulfilled } from '../interpreter/promises.js';
+import { beginCommand } from './redis/begin.js';
+import { calleePath } from './platform.js';
+import { executeCommand } from './redis/commands.js';
+import type { Server } from './redis/server.js';
+
+export interface Wrapper {
+  readonly kind: 'acquire' | 'release' | 'renew';
+  /** `tryLock`, or `cache.tryLock` for that receiver alone. */
+  readonly name: string;
+  /** The position of the key among the arguments, from 0. */
+  readonly key: number;
+  /** The position of the token: what an acquire stores, what a release or renewal compares. */
+  readonly token: number;
+}
+
+/** Undefined for what no wrapper is named like. */
+export function callWrapper(
+  server: Server,
+  wrappers: readonly Wrapper[],
+  call: ExternalCall,
+): Value | undefined {
+  const { scope, site, callee, args, name } = call;
+  const wrapper = wrappers.find((one) => one.name.split('.').at(-1) === name);
+  const key = wrapper && args[wrapper.key];
+  if (!wrapper || !key) return undefined;
+  const path = `.${calleePath(callee, name)}`;
+  if (wrapper.name !== name && !path.endsWith(`.${wrapper.name}`)) return undefined;
+  const token = args[wrapper.token];
+  const [sent, ...rest] = commandOf(wrapper, token, scope.activation.idAt(site));
+  const command = beginCommand(server, null, { ...call, name: sent, args: [key, ...rest] });
+  const reply = executeCommand(sent === 'eval' ? 'set' : sent, command.args, {
+    server,
+    command,
+    range: null,
+    decide: (value, usual) => scope.run.decide(value, usual),
+  });
+  const worked = reply !== NULL && reply.id !== '0';
+  command.reply = clientReply(worked, worked ? [true, 'OK'] : [false, null]);
+  return fulfilled(scope.activation.idAt(site), command.reply);
+}
+
+const word = (text: string): Value => constant(text);
+
+/** The name of a command, and what stands behind its key. */
+function commandOf(
+  { kind }: Wrapper,
+  token: Value | undefined,
+  place: string,
+): readonly [string, ...Value[]] {
+  const ttl = [word('PX'), unknown(`ttl:${place}`, 'result')];
+  if (kind === 'acquire') return ['set', token ?? fresh('unique', place, 'perRequest'), word('NX'), ...ttl];
+  if (kind === 'release') return token ? ['delifeq', token] : ['del'];
+  return token ? ['eval', token, word('IFEQ'), token, ...ttl] : ['expire', ...ttl.slice(1)];
+}

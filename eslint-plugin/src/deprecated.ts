@@ -1,0 +1,5 @@
+/** Released names that have been replaced. */
+import { mayContainLock } from './prefilter.js';
+
+/** @deprecated Use `mayContainLock`. */
+export const textMatters = mayContainLock;

@@ -1,0 +1,93 @@
+/** Code that looks wrong and is not. Each false alarm makes a team trust the next report less. */
+import { expectMarked, START } from './analyzed.js';
+
+const LOCKS = `${START}
+    export const acquireLock = (desk, token) => redis.set('lock:' + desk, token, 'EX', 9, 'NX');
+    export const releaseLock = (desk, token) => redis.eval(UNLOCK, 1, 'lock:' + desk, token);`;
+
+expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew'], {
+  'a function that clears a lock, beside its proper release': `${LOCKS}
+    export const clearLock = (desk) => redis.del('lock:' + desk);`,
+  'a function that clears all locks': `${LOCKS}
+    export const clearAllLocks = async () => redis.del(...(await redis.keys('lock:*')));`,
+  'but not one that does so at each start': `${LOCKS}
+    export const start = async () => redis.del(...(await redis.keys('lock:*'))); // ! blindDelete`,
+  'a caller asks for force': `${LOCKS}
+    export async function print(desk, token, force) {
+      if (force) await redis.del('lock:' + desk);
+      return acquireLock(desk, token);
+    }`,
+  'the client checks the value, and a script that it is still there': `${START}
+    export const lock = (desk, owner) => redis.set('lock:' + desk, owner + ':' + randomUUID(), 'EX', 9, 'NX');
+    export async function unlock(desk, owner) {
+      const stored = await redis.get('lock:' + desk);
+      return stored && stored.startsWith(owner) ? redis.eval(UNLOCK, 1, 'lock:' + desk, stored) : 0;
+    }`,
+  'a record that NX keeps from being made twice': `${START}
+    export const createGame = (game) => redis.set('game:' + game.id, JSON.stringify(game), 'EX', 900, 'NX');
+    export async function cancelGame(id) {
+      const game = JSON.parse(await redis.get('game:' + id));
+      if (game.status !== 'waiting') return;
+      await redis.del('game:' + id);
+    }`,
+  'redis-semaphore keeps its lock under another key': `${START}
+    import { Mutex } from 'redis-semaphore';
+    export async function empty(desk) {
+      const mutex = new Mutex(redis, 'desk:' + desk);
+      await mutex.acquire();
+      try { await redis.del('desk:' + desk); } finally { await mutex.release(); }
+    }`,
+});
+
+expectMarked(['releaseWithoutAcquire', 'uncheckedAcquire'], {
+  'the next desk is free': `${LOCKS}
+    export async function print(desks, token, work) {
+      for (const desk of desks) {
+        if (!(await acquireLock(desk, token))) continue;
+        try { return await work(); } finally { await releaseLock(desk, token); }
+      }
+    }`,
+  'two events of one socket are two requests': `${LOCKS}
+    io.on('connection', (socket) => {
+      socket.on('open', async (desk) => socket.emit('opened', await acquireLock(desk, socket.id)));
+      socket.on('close', (desk) => redis.del('lock:' + desk));
+    });`,
+  'somebody else calls the two methods': `${START}
+    export const printer = () => createPrinter({
+      async acquire(desk) { return (await redis.set('lock:' + desk, randomUUID(), 'EX', 9, 'NX')) === 'OK'; },
+      async release(desk) { await redis.del('lock:' + desk); },
+    });`,
+  'a request that finds the key taken does not go on to the release': `${START}
+    export async function lock(desk) {
+      if (await redis.exists('lock:' + desk)) return false;
+      await redis.set('lock:' + desk, randomUUID(), 'EX', 9);
+      return true;
+    }
+    export const unlock = (desk) => redis.del('lock:' + desk);`,
+  'a refused request waits until the lock is handed to it': `${LOCKS}
+    export async function print(desk, token, queue, work) {
+      if (!(await acquireLock(desk, token))) await new Promise((wake) => { queue.next = wake; });
+      try { await work(); } finally { await releaseLock(desk, token); }
+    }`,
+});
+
+expectMarked(['checkThenSet', 'missingExpiry'], {
+  'a look and a SET under another lock': `
+    export const lockDesk = (kv, desk, token) =>
+      kv.withLock('office', async () => {
+        if (await kv.exists('lock:' + desk)) return false;
+        await kv.set('lock:' + desk, token, { ttlSec: 9 });
+        return true;
+      });
+    export const unlockDesk = (kv, desk) => kv.del('lock:' + desk);`,
+});
+
+expectMarked(['droppedRenewal', 'swallowedLoss'], {
+  'the callback of redlock hears of a failed extension': `
+    import Redlock from 'redlock';
+    const redlock = new Redlock([]);
+    export async function lead(stepDown) {
+      const lock = await redlock.lock('leader', 9000);
+      setInterval(() => { lock.extend(9000, (error) => { if (error) stepDown(); }); }, 3000);
+    }`,
+});

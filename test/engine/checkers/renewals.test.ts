@@ -1,0 +1,47 @@
+/** Renewals that go on too long, and work that never asks whether its lock is still there. */
+import { expectMarked, START } from './analyzed.js';
+
+const exported = (beat: string, stop = ''): string => `${START}
+  export async function exportAll(key, load) {
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+    ${beat}
+    try { await load(); } finally { ${stop} await redis.eval(UNLOCK, 1, key, token); }
+  }`;
+
+expectMarked(['endlessRenewal'], {
+  'each export leaves a timer behind that asks Redis for ever': exported(
+    'setInterval(() => redis.eval(EXTEND, 1, key, token, 8000), 2000); // ! endlessRenewal',
+  ),
+  'stopped when the export ends': exported(
+    'const beat = setInterval(() => redis.eval(EXTEND, 1, key, token, 8000), 2000);',
+    'clearInterval(beat);',
+  ),
+  'stopped by the first renewal that finds no lock': exported(`const beat = setInterval(async () => {
+      if ((await redis.eval(EXTEND, 1, key, token, 8000)) !== 1) clearInterval(beat);
+    }, 2000);`),
+});
+
+const imported = (work: string): string => `
+  import { withLock } from 'lockproof';
+  export const importAll = (redis, rows, save) =>
+    withLock(redis, 'import', { ttlMs: 8000 }, ${work}`;
+
+expectMarked(['deafLoop'], {
+  'after a loss, the other rows are written beside the next import': imported(
+    'async () => { // ! deafLoop\n for (const row of rows) await save(row); });',
+  ),
+  'asked before each row': imported(
+    'async (lease) => {\n for (const row of rows) { lease.throwIfLost(); await save(row); } });',
+  ),
+  'each write gets the signal': imported(
+    'async ({ signal }) => {\n for (const row of rows) await save(row, { signal }); });',
+  ),
+  'one write is no loop': imported('async () => { await save(rows); });'),
+  'the signal of redlock': `
+    import Redlock from 'redlock';
+    export const importAll = (redlock: Redlock, rows, save) =>
+      redlock.using(['import'], 8000, async (signal) => {
+        for (const row of rows) { if (signal.aborted) throw signal.error; await save(row); }
+      });`,
+});

@@ -1,0 +1,69 @@
+/** The gate loses nothing: where it closes, no rule has anything to say. */
+import tsParser from '@typescript-eslint/parser';
+import { Linter } from 'eslint';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { mayContainLock } from '../../eslint-plugin/dist/prefilter.js';
+import { plugin } from './plugin.js';
+import { program } from './programs.js';
+
+/** Every text holds the name '', so that the gate is open for all. */
+const OPEN = { lockproof: { clients: [''] } };
+
+function reports(code: string, settings: Linter.Config['settings'] = {}): (string | null)[] {
+  const config = { files: ['**/*.ts'], languageOptions: { parser: tsParser }, settings };
+  const linter = new Linter({ configType: 'flat' });
+  return linter
+    .verify(code, [config, { ...plugin.configs.all, files: ['**/*.ts'] }], { filename: 'file.ts' })
+    .map(({ ruleId }) => ruleId);
+}
+
+const NAMES = ['lock', 'slot', 'block'];
+const LINES = /^.*(?:'NX'|NX:|nx:|setnx|eval).*$/gm;
+
+/** Programs of which most speak neither of locks nor of a SET with NX. */
+const quiet = fc
+  .tuple(program, fc.constantFrom(...NAMES), fc.boolean())
+  .map(([code, name, acquires]) => (acquires ? code : code.replaceAll(LINES, '')).replaceAll(/lock/gi, name));
+
+test('a program that the gate closes on has no report when it is opened', () => {
+  fc.assert(
+    fc.property(quiet, (code) => {
+      fc.pre(!mayContainLock(code));
+      expect(reports(code, OPEN)).toEqual([]);
+    }),
+    { numRuns: process.env.FULL ? 2_000 : 150 },
+  );
+});
+
+test.each([
+  ['prose', '// The cache can expire; then delete the block.\ncache.get(key);'],
+  ['a pool', "const client = await pool.connect();\nclient.query('lock table a');\nclient.release();"],
+  [
+    'a client',
+    'class Client {\n hset(k, v) {\n raw.hset(k, v); }\n incr(k) { raw.incr(k); } del(k) { raw.del(k); } }',
+  ],
+  ['a query builder', "if (user.isLocked) await knex('sessions').del();"],
+  ['a word in a comment', '// A deadlock leaves it running for ever.\nawait redis.del(key);'],
+  ['a script that another file sends', "export const drop = `return redis.call('del', KEYS[1])`;"],
+  ['a cache', 'await redis.del(key);'],
+])('%s does not open it', (_, code) => {
+  expect(mayContainLock(code)).toBe(false);
+});
+
+test.each([
+  "const ok = await redis.set(key, 1, 'NX');",
+  'if ((await redis.incr(key)) > 1) return; await work(); await redis.del(key);',
+  "await redis.set(key, 1, { conditionalSet: 'onlyIfDoesNotExist' });",
+  'const del = promisify(client.del); await del(lockKey);',
+  "await client.sendCommand(['DEL', lockKey]);",
+  "redis.defineCommand('take', { lua: `return redis.call('set', KEYS[1], ARGV[1])` });",
+  "return redis.call('del', KEYS[1]) -- a .lua file",
+  "const { withLock } = require('lockproof');",
+  "if (await acquireLock(key, '1', 300)) await work(); await releaseLock(key, '1');",
+  'if (await cache.has(lockKey)) return; await cache.set(lockKey, 1, 30); await cache.delete(lockKey);',
+  "if (await redis.exists(lockKey)) return; await redis.set(lockKey, 1, 'EX', 30);",
+  "if (await redis.get('sync:running')) return; await redis.set('sync:running', 1); await redis.del('sync:running');",
+])('%s opens it', (code) => {
+  expect(mayContainLock(code)).toBe(true);
+});
