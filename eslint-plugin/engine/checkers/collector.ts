@@ -1,11 +1,12 @@
 /** The locks and the defects that have been found in one file so far. */
-import type { Defect, Finding, LockOnPath, AnalysisResult } from './findings.js';
-import { summarizeFile, describeLock } from './summary.js';
 import { usesOf, type KeyContext, type Report } from '../explore/key-context.js';
-import { findHandWrittenLocks } from './hand-written.js';
-import { isWithin, type Node } from '../syntax.js';
 import { execute, type AnalysisContext, type Trace } from '../explore/trace.js';
+import type { Defect } from '../knowledge/defects.js';
 import type { KeyState } from '../models/redis/server.js';
+import { isWithin, type Node } from '../syntax.js';
+import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
+import { findHandWrittenLocks } from './hand-written.js';
+import { describeLock, summarizeFile } from './summary.js';
 
 /** One report for one mistake: where a place has one of the others too, that one says more. */
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {

@@ -1,33 +1,34 @@
 /** B had the lock first. Does A work all the same, or give back what it never had? */
-import { derivesFrom } from '../interpreter/values.js';
 import { isSameRequest } from '../classify/behaviour.js';
-import { blameSite, localSite, type Trace } from '../explore/trace.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { replySites } from '../explore/reply-flow.js';
+import { contentionPoint, runContended } from '../explore/contended-run.js';
+import { guardsCommand } from '../explore/control-dependence.js';
 import {
-  hasEffect,
-  entryOf,
   damageToCompetitor,
+  entryOf,
+  hasEffect,
   readsKey,
   type KeyUse,
   type LockContext,
 } from '../explore/key-context.js';
-import { errorAt } from '../models/libraries/lease.js';
-import { callerNames } from '../classify/names.js';
+import { callerNames } from '../explore/names.js';
+import { replySites } from '../explore/reply-flow.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import { derivesFrom } from '../interpreter/values.js';
 import { isMarkerWord } from '../knowledge/vocabulary.js';
+import { errorAt } from '../models/libraries/lease.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { worksWithoutLock } from './critical-section.js';
 import { isReentry } from './non-atomic-acquire.js';
-import { contentionPoint, runContended } from '../explore/contended-run.js';
-import { findBrokenReplyTest } from './reply-tests.js';
-import { guardsCommand } from '../explore/control-dependence.js';
 import {
-  passesReplyOn,
   isCalledExternally,
   isTestedExternally,
   isWokenExternally,
   mayBeStopped,
+  passesReplyOn,
 } from './opaque-guards.js';
-import { worksWithoutLock } from './critical-section.js';
+import { findBrokenReplyTest } from './reply-tests.js';
 
 export function checkContendedAcquire(lock: LockContext): void {
   const { keyState, contended, report } = lock;

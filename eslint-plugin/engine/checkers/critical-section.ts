@@ -1,28 +1,28 @@
 /** What counts as the work under a lock, and whether a refused request does it, too. */
-import type { TraceEvent } from '../interpreter/run.js';
-import { Activation, Scope } from '../interpreter/scope.js';
 import { enclosingHandler } from '../classify/behaviour.js';
-import { callerNames } from '../classify/names.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
+import { eventIds } from '../explore/contended-run.js';
+import {
+  callStack,
+  comparesToken,
+  countOccurrences,
+  entryOf,
+  hasEffect,
+  isPartOfAcquire,
+  stepIndexOf,
+  type KeyUse,
+  type LockContext,
+} from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { callsReturningReply } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import type { Activation, Scope } from '../interpreter/scope.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
 import { isAcquireName, isTakeoverName } from '../knowledge/vocabulary.js';
 import { isCommand } from '../models/redis/commands.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { canonicalName } from '../models/redis/arguments.js';
-import { callsReturningReply } from '../explore/reply-flow.js';
-import {
-  callStack,
-  comparesToken,
-  hasEffect,
-  entryOf,
-  isPartOfAcquire,
-  stepIndexOf,
-  countOccurrences,
-  type KeyUse,
-  type LockContext,
-} from '../explore/key-context.js';
-import { eventIds } from '../explore/contended-run.js';
 
 /** Making an object is none, nor is a helper that hands on what a promise brings: `const [error, reply] = await to(redis.set(…))`. */
 const isWork = ({ kind, name, values }: TraceEvent): boolean =>

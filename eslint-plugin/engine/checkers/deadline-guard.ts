@@ -1,9 +1,9 @@
 /** Does A leave a lock alone that may be over? */
-import type { Value } from '../interpreter/values.js';
-import { isFunction, isWithin, type Node } from '../syntax.js';
-import type { Trace } from '../explore/trace.js';
-import type { KeyState } from '../models/redis/server.js';
 import type { KeyUse } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
+import type { Value } from '../interpreter/values.js';
+import type { KeyState } from '../models/redis/server.js';
+import { isFunction, isWithin, type Node } from '../syntax.js';
 
 /**
  * `if (Date.now() < end) await redis.del(key)`, where `end` comes some time before the lock runs out. Without that time, the lock can

@@ -1,7 +1,7 @@
 /** A timer renews the lock. Does anything stop it, once the lock was given back or lost? */
+import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import type { Activation } from '../interpreter/scope.js';
 import type { Command } from '../models/redis/server.js';
-import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 
 export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, report }: LockContext): void {
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;

@@ -1,22 +1,21 @@
 /** The lock runs out while A works, and B takes it. What does A do to B's lock? */
-import type { Node } from '../syntax.js';
-import { blameSite, type Trace } from '../explore/trace.js';
-import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { callerNames } from '../classify/names.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
+import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   comparesToken,
-  hasEffect,
-  entryOf,
   damageToCompetitor,
+  earlierRefusedRelease,
+  entryOf,
+  hasEffect,
   isPartOfAcquire,
   scansKeys,
   stepIndexOf,
-  earlierRefusedRelease,
-  type KeyUse,
   type KeyContext,
+  type KeyUse,
 } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -24,8 +23,10 @@ import {
   isSweepName,
   isTakeoverName,
 } from '../knowledge/vocabulary.js';
+import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
-import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report } = lock;

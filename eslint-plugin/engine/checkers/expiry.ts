@@ -1,7 +1,8 @@
 /** The process dies after any command. Is the lock free again some time? */
-import { blameSite, type Trace } from '../explore/trace.js';
+import { entryOf, hasEffect, type KeyContext } from '../explore/key-context.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { hasEffect, entryOf, type KeyContext } from '../explore/key-context.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report } = lock;

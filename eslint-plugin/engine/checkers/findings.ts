@@ -1,52 +1,10 @@
 /** What the engine says of a program. */
 import type { KeyUse } from '../explore/key-context.js';
-import type { Primitive } from '../interpreter/values.js';
-import type { Node } from '../syntax.js';
+import type { ReplyComparison } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
+import type { Defect } from '../knowledge/defects.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-
-/** Named as the messages of the rules are. */
-export type Defect =
-  | 'blindDelete'
-  | 'blindRenew'
-  | 'businessValue'
-  | 'cannotFail'
-  | 'checkThenSet'
-  | 'compareInClient'
-  | 'compareThenRenew'
-  | 'deafLoop'
-  | 'deleteAfterLost'
-  | 'droppedRenewal'
-  | 'endlessRenewal'
-  | 'fixedValue'
-  | 'handWritten'
-  | 'invertedReply'
-  | 'leavesLocked'
-  | 'loggedToken'
-  | 'missingExpiry'
-  | 'missingMethod'
-  | 'neverSent'
-  | 'nonAtomicExpiry'
-  | 'outdatedLock'
-  | 'releaseOfNothing'
-  | 'releaseWithoutAcquire'
-  | 'setWithoutNx'
-  | 'sharedToken'
-  | 'sharedWatch'
-  | 'swallowedLoss'
-  | 'throwsLocked'
-  | 'uncheckedAcquire'
-  | 'uncheckedRelease'
-  | 'unguardedScript'
-  | 'unguardedWrite'
-  | 'weakToken'
-  | 'wrongUnit';
-
-/** What a reply can be, and what the program compares it with. */
-export interface ReplyComparison {
-  readonly replies: readonly Primitive[];
-  readonly with: readonly Primitive[];
-}
+import type { Node } from '../syntax.js';
 
 export interface Finding {
   readonly defect: Defect;

@@ -1,7 +1,8 @@
 /** Locks that are right, and written by hand. */
-import type { Defect, Finding, LockOnPath } from './findings.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { comparesToken, hasEffect, isPartOfAcquire } from '../explore/key-context.js';
+import type { Defect } from '../knowledge/defects.js';
+import type { Finding, LockOnPath } from './findings.js';
 import { isUnique, tokenSourcesOf } from './unique-token.js';
 
 /** What is worth mending, but lets nobody else in. */

@@ -1,20 +1,20 @@
 /** A release or a renewal answers that the lock is lost. Does that change anything? */
-import type { TraceEvent } from '../interpreter/run.js';
-import type { Trace } from '../explore/trace.js';
-import { LIBRARIES } from '../knowledge/libraries.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { replySites } from '../explore/reply-flow.js';
+import { eventIds } from '../explore/contended-run.js';
 import {
   comparesToken,
+  countOccurrences,
   hasEffect,
   isPartOfAcquire,
   stepIndexOf,
-  countOccurrences,
   wasRefused,
   type KeyContext,
 } from '../explore/key-context.js';
-import { eventIds } from '../explore/contended-run.js';
+import { replySites } from '../explore/reply-flow.js';
+import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { LIBRARIES } from '../knowledge/libraries.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 
 export function checkIgnoredLoss({
   baselineTrace,

@@ -1,24 +1,24 @@
 /** All that is asked of a lock. To ask one more thing, write a file beside this one and add it to the list. */
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { checkExpiredLease } from './expired-lease.js';
-import { checkReleaseAfterFailure } from './release-after-failure.js';
 import { comparesToken, hasEffect, type LockContext } from '../explore/key-context.js';
-import { checkNonAtomicAcquire } from './non-atomic-acquire.js';
-import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
-import { checkExpiry } from './expiry.js';
-import { checkEndlessRenewal } from './endless-renewal.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import { checkAbortedRelease } from './aborted-release.js';
 import { checkContendedAcquire } from './contended-acquire.js';
+import { checkEndlessRenewal } from './endless-renewal.js';
+import { checkExpiredLease } from './expired-lease.js';
+import { checkExpiry } from './expiry.js';
+import { checkIgnoredLoss } from './ignored-loss.js';
 import { checkLockLeak } from './lock-leak.js';
 import { checkLoggedToken } from './logged-token.js';
+import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
 import { checkMissingMethod } from './missing-method.js';
-import { checkAbortedRelease } from './aborted-release.js';
-import { checkStaleHandle } from './stale-handle.js';
-import { checkUniqueToken } from './unique-token.js';
+import { checkNonAtomicAcquire } from './non-atomic-acquire.js';
+import { checkReleaseAfterFailure } from './release-after-failure.js';
 import { checkSharedWatch } from './shared-watch.js';
+import { checkStaleHandle } from './stale-handle.js';
 import { checkTakeover } from './takeover.js';
 import { checkTtlUnit } from './time-to-live.js';
-import { checkIgnoredLoss } from './ignored-loss.js';
 import { checkUnguardedWrite } from './unguarded-write.js';
+import { checkUniqueToken } from './unique-token.js';
 
 const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,

@@ -1,10 +1,10 @@
 /** A function takes a lock and gives it back. Is there a way out of it that does not? */
+import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf, truth, type Value } from '../interpreter/values.js';
-import { isFunction, type Node } from '../syntax.js';
-import type { Trace } from '../explore/trace.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import { isFunction, type Node } from '../syntax.js';
 
 export function checkLockLeak(lock: LockContext): void {
   const { baselineTrace, keyState, uses, skips } = lock;

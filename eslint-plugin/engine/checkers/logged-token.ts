@@ -1,7 +1,7 @@
 /** The token of a lock is the key to it. Can it be read in a log? */
-import { leavesOf, type Value } from '../interpreter/values.js';
-import type { LockContext } from '../explore/key-context.js';
 import { expressionOf } from '../explore/expressions.js';
+import type { LockContext } from '../explore/key-context.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
 
 export function checkLoggedToken({
   baselineTrace,

@@ -1,6 +1,6 @@
 /** A library would tell the work that the lock is lost. Does the work ask, before it writes on? */
-import { unwrapExpression, type Node } from '../syntax.js';
 import type { LockContext } from '../explore/key-context.js';
+import { unwrapExpression, type Node } from '../syntax.js';
 
 export function checkLoopIgnoresLoss({ baselineTrace, keyState, uses, report }: LockContext): void {
   const { acquire } = keyState;

@@ -1,11 +1,12 @@
 /** A sees that the key is free, and then sets it. What if B has looked in between? */
-import { callerNames } from '../classify/names.js';
+import { callStack, readsBeforeAcquire, type LockContext } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { calledName } from '../syntax.js';
-import { blameSite, type Trace } from '../explore/trace.js';
 import { isTakeoverName } from '../knowledge/vocabulary.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { callStack, readsKey, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import type { Command } from '../models/redis/server.js';
+import { calledName } from '../syntax.js';
 
 export function checkNonAtomicAcquire({
   baselineTrace,
@@ -47,20 +48,6 @@ export function isReentry({
   return baselineTrace.run.branches.some(
     ({ condition, value }) =>
       holdsSame(condition, value) && replies.some((reply) => derivesFrom(condition, reply)),
-  );
-}
-
-/** The EXISTS or GET that finds out whether the key is free. */
-export const readBeforeAcquire = (baselineTrace: Trace, keyState: KeyState): Command | undefined =>
-  readsBeforeAcquire(baselineTrace, keyState)[0];
-
-function readsBeforeAcquire(baselineTrace: Trace, keyState: KeyState): Command[] {
-  const stage = stepIndexOf(baselineTrace, keyState.acquire);
-  return baselineTrace.commands.filter(
-    (command) =>
-      command.number < keyState.acquire.number &&
-      stepIndexOf(baselineTrace, command) === stage &&
-      readsKey(command, keyState),
   );
 }
 

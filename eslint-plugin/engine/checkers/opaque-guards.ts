@@ -1,11 +1,11 @@
 /** Code that can't be read may be what stops a refused request. */
+import type { ContendedRun } from '../explore/contended-run.js';
+import { callStack, type LockContext } from '../explore/key-context.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Value } from '../interpreter/values.js';
-import { functionName, isWithin, type Node } from '../syntax.js';
 import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
-import { callStack, type LockContext } from '../explore/key-context.js';
-import type { ContendedRun } from '../explore/contended-run.js';
+import { functionName, isWithin, type Node } from '../syntax.js';
 
 /** They wait, count, log, or answer a request: all of them come back. */
 const COMES_BACK =

@@ -1,10 +1,10 @@
 /** The work fails, or the release, and a `catch` gives the lock back. Does it ask whose lock that is by now? */
+import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
+import { comparesToken, hasEffect, usesOf, type LockContext } from '../explore/key-context.js';
 import { prescan } from '../explore/prescan/index.js';
-import { protectedBlockOf, isFunction, isWithin, rejectionHandlerOf, type Node } from '../syntax.js';
-import { localSite, type Plan, type Trace } from '../explore/trace.js';
-import type { Command } from '../models/redis/server.js';
+import type { Plan } from '../explore/trace.js';
+import type { Node } from '../syntax.js';
 import { checkExpiredLease } from './expired-lease.js';
-import { usesOf, comparesToken, hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkReleaseAfterFailure(lock: LockContext): void {
   const { baselineTrace, keyState, replay } = lock;
@@ -36,44 +36,4 @@ function faultBefore(clause: Node, { baselineTrace, keyState, uses }: LockContex
     lastCallCaughtBy(clause, baselineTrace, [keyState.acquire, end]) ??
     lastCallCaughtBy(clause, baselineTrace, [keyState.acquire]);
   return failingCall === null ? null : { failingCall };
-}
-
-/** The number of the last call between two commands whose failure comes to a `catch`; null where there is none. */
-export function lastCallCaughtBy(
-  clause: Node,
-  { events }: Trace,
-  [from, to]: readonly [from: Pick<Command, 'eventIndex'>, to?: Command | undefined],
-): number | null {
-  const calls = events.flatMap((event, index) =>
-    event.kind === 'call'
-      ? [{ index, site: localSite({ site: event.site, activation: event.scope.activation }) }]
-      : [],
-  );
-  const last = (isHeard: (site: Node) => boolean): number =>
-    calls.findLastIndex(
-      ({ index, site }) => index > from.eventIndex && index < (to?.eventIndex ?? Infinity) && isHeard(site),
-    );
-  // A promise that nobody awaits, as in `return res.json(…)`, fails after the `try` has ended.
-  const awaited = last((site) => catchAround(site) === clause && isAwaited(site));
-  const direct = awaited < 0 ? last((site) => catchAround(site) === clause) : awaited;
-  // Another `catch` within may throw again.
-  const call = direct < 0 ? last((site) => isWithin(protectedBlockOf(clause) ?? clause, site)) : direct;
-  return call < 0 ? null : call + 1;
-}
-
-function isAwaited(site: Node): boolean {
-  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent)
-    if (node.type === 'AwaitExpression') return true;
-  return false;
-}
-
-/** The `catch` that hears first of what goes wrong at a place. */
-function catchAround(site: Node): Node | null {
-  for (let node: Node | undefined = site; node; node = node.parent) {
-    const { parent }: { parent?: Node } = node;
-    if (parent?.type === 'TryStatement' && parent.block === node && parent.handler) return parent.handler;
-    const handler = parent?.type === 'CallExpression' && parent.callee === node && rejectionHandlerOf(parent);
-    if (handler) return handler;
-  }
-  return null;
 }

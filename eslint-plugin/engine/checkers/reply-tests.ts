@@ -1,9 +1,8 @@
 /** The reply of an acquire is tested. Does the test tell a taken lock from a busy one? */
-import type { ReplyComparison } from './findings.js';
-import type { Trace } from '../explore/trace.js';
-import type { Primitive, Value } from '../interpreter/values.js';
-import type { Command } from '../models/redis/server.js';
 import { hasEffect, type KeyUse, type LockContext, type Report } from '../explore/key-context.js';
+import { constantsIn, replyComparisonOf, type ReplyComparison } from '../explore/reply-flow.js';
+import type { Trace } from '../explore/trace.js';
+import type { Command } from '../models/redis/server.js';
 
 /** Null where it does, and where nobody tests the reply at all. */
 export function findBrokenReplyTest({
@@ -40,28 +39,6 @@ function canFail({ replies, with: compared }: ReplyComparison): boolean {
   const asked = replies.filter((answer) => compared.includes(answer));
   return asked.length > 0 && asked.length < replies.length;
 }
-
-/** What the reply is compared with, and what it can be; null where nobody compares it. */
-export function replyComparisonOf(
-  baselineTrace: Trace,
-  refused: Trace,
-  acquire: Command,
-): ReplyComparison | null {
-  const replies = [baselineTrace, refused].map(({ commands }) => commands[acquire.number]?.reply);
-  const others = [baselineTrace, refused].flatMap(({ run }) =>
-    run.comparisons.flatMap(([left, right]) =>
-      replies.includes(left) ? [right] : replies.includes(right) ? [left] : [],
-    ),
-  );
-  const answers = replies.flatMap((reply) => (reply ? constantsIn(reply) : []));
-  const compared = [...new Set(others.flatMap(constantsIn))];
-  // True, whatever the server says later.
-  if (replies.every((reply) => reply?.id === 'true')) return { replies: [true], with: [] };
-  return compared.length > 0 ? { replies: [...new Set(answers)], with: compared } : null;
-}
-
-const constantsIn = (value: Value): readonly Primitive[] =>
-  value.kind === 'reply' ? value.variants : value.kind === 'constant' ? [value.value] : [];
 
 /** All that others see between asking for the lock and giving it back, or looking whose it is before that. */
 function untilReleased(

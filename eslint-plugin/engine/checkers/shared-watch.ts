@@ -1,9 +1,9 @@
 /** WATCH belongs to a connection: where others use it as well, their EXEC ends it, and the DEL of A goes through after B took the lock. */
-import type { TraceEvent } from '../interpreter/run.js';
-import { readVariable } from '../interpreter/patterns.js';
-import { unwrapExpression } from '../syntax.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import { readVariable } from '../interpreter/patterns.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { symbolicKeyOf } from '../models/redis/keys.js';
+import { unwrapExpression } from '../syntax.js';
 
 export function checkSharedWatch({
   baselineTrace,

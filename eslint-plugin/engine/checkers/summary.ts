@@ -1,11 +1,12 @@
 /** Keys that this file only takes, or only deletes: together with another file they may be a lock. */
-import type { FileSummary, LockOnPath } from './findings.js';
-import { hasEffect, isPartOfAcquire, type KeyUse } from '../explore/key-context.js';
-import { timeToLive } from './time-to-live.js';
 import { isCalledLock } from '../classify/names.js';
-import type { Node } from '../syntax.js';
-import { blameSite, type Trace } from '../explore/trace.js';
+import { hasEffect, isPartOfAcquire, type KeyUse } from '../explore/key-context.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+import type { FileSummary, LockOnPath } from './findings.js';
+import { timeToLive } from './time-to-live.js';
 
 export function summarizeFile(traces: readonly Trace[], locks: readonly LockOnPath[]): FileSummary {
   const known = new Set<Node>(

@@ -1,13 +1,13 @@
 /** B had the lock first, and A reads it, finds it too old and deletes it. A third request may have done so a moment before. */
-import { blameSite } from '../explore/trace.js';
+import { dependsOnReply, guardsCommand } from '../explore/control-dependence.js';
 import {
-  hasEffect,
-  entryOf,
   damageToCompetitor,
+  entryOf,
+  hasEffect,
   readsKey,
   type LockContext,
 } from '../explore/key-context.js';
-import { dependsOnReply, guardsCommand } from '../explore/control-dependence.js';
+import { blameSite } from '../explore/sites.js';
 
 const MAX_FLIPS = 3;
 

@@ -1,9 +1,9 @@
 /** How long a lock is held at most, where the text says it as a number. */
-import type { TimeToLive } from './findings.js';
+import { expressionOf } from '../explore/expressions.js';
+import type { LockContext } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { KeyState } from '../models/redis/server.js';
-import type { LockContext } from '../explore/key-context.js';
-import { expressionOf } from '../explore/expressions.js';
+import type { TimeToLive } from './findings.js';
 
 const MS: Readonly<Record<string, number>> = { EX: 1000, PX: 1 };
 

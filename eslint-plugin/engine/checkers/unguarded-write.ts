@@ -1,6 +1,6 @@
 /** B has the lock, and A writes late. Does the database let it? */
-import { isUnconditionalUpdate } from '../models/databases.js';
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import { isUnconditionalUpdate } from '../models/databases.js';
 
 export function checkUnguardedWrite({ baselineTrace, keyState, uses, report }: LockContext): void {
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;

@@ -1,16 +1,6 @@
 /** B runs the same code for the same thing. Does it store the value that A stored? */
-import type { Defect } from './findings.js';
-import { derivesFrom, leavesOf, type FreshSource, type Value } from '../interpreter/values.js';
 import { isSameRequest } from '../classify/behaviour.js';
-import { callerNames } from '../classify/names.js';
 import { isRead } from '../classify/stored-value.js';
-import { prescan } from '../explore/prescan/index.js';
-import { unwrapExpression, calledName, isWithin, type Node } from '../syntax.js';
-import { blameSite, localSite, type Trace } from '../explore/trace.js';
-import { isTakeoverName } from '../knowledge/vocabulary.js';
-import { dependsOnInput, patternOf } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
-import { isRawMethod } from '../models/redis/arguments.js';
 import {
   callStack,
   comparesToken,
@@ -22,8 +12,19 @@ import {
   type KeyContext,
   type Report,
 } from '../explore/key-context.js';
-import { isReentry } from './non-atomic-acquire.js';
+import { callerNames } from '../explore/names.js';
+import { prescan } from '../explore/prescan/index.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import { derivesFrom, leavesOf, type FreshSource, type Value } from '../interpreter/values.js';
+import { isRawMethod } from '../knowledge/command-aliases.js';
+import type { Defect } from '../knowledge/defects.js';
+import { isTakeoverName } from '../knowledge/vocabulary.js';
+import { dependsOnInput, patternOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { calledName, isWithin, unwrapExpression, type Node } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
+import { isReentry } from './non-atomic-acquire.js';
 
 /** What makes a token, from the strongest sign on. */
 export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'handed in' | 'id' | 'same'>;

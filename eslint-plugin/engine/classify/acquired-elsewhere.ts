@@ -1,20 +1,22 @@
 /** Locks that a function gives back or extends without having taken them: another file does that, or another request. */
-import type { Defect } from '../checkers/findings.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { lastCallCaughtBy } from '../checkers/release-after-failure.js';
+import { readsValue } from '../explore/control-dependence.js';
+import { lastCallCaughtBy } from '../explore/failures.js';
+import { branchesToFlip } from '../explore/index.js';
 import {
-  usesOf,
   comparesToken,
   creationKind,
   hasEffect,
   scansKeys,
+  usesOf,
   type KeyUse,
 } from '../explore/key-context.js';
-import { readsValue } from '../explore/control-dependence.js';
-import { isInFinally } from './behaviour.js';
-import { callerNames, isSetByAcquire, wordsOf } from './names.js';
+import { callerNames, wordsOf } from '../explore/names.js';
+import { lastSegment, type Path } from '../explore/path.js';
 import { prescan } from '../explore/prescan/index.js';
-import { blameSite, execute, type AnalysisContext, type Trace } from '../explore/trace.js';
+import { blameSite } from '../explore/sites.js';
+import { execute, type AnalysisContext, type Trace } from '../explore/trace.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
+import type { Defect } from '../knowledge/defects.js';
 import {
   hasLockWord,
   isForcedName,
@@ -25,10 +27,10 @@ import {
   isUnlockName,
 } from '../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { patternOf, sharedPattern, isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { branchesToFlip } from '../explore/index.js';
-import { lastSegment, type Path } from '../explore/path.js';
+import { isInFinally } from './behaviour.js';
+import { isSetByAcquire } from './names.js';
 
 const MAX_FLIPS = 4;
 

@@ -1,24 +1,24 @@
 /** What requests do with a key, and what they do when they find it taken. */
-import type { Activation } from '../interpreter/scope.js';
+import type { ContendedRun } from '../explore/contended-run.js';
+import { readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
   comparesToken,
-  hasEffect,
   damageToCompetitor,
+  hasEffect,
   readsKey,
   scansKeys,
   stepIndexOf,
+  type KeyContext,
   type KeyUse,
   type LockContext,
-  type KeyContext,
 } from '../explore/key-context.js';
-import type { ContendedRun } from '../explore/contended-run.js';
-import { readsValue } from '../explore/control-dependence.js';
-import { routeOf, type Node } from '../syntax.js';
-import { blameSite, type Trace } from '../explore/trace.js';
+import { callerNames } from '../explore/names.js';
+import type { Trace } from '../explore/trace.js';
+import type { Activation } from '../interpreter/scope.js';
 import { isSweepName } from '../knowledge/vocabulary.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { callerNames } from './names.js';
+import { routeOf, type Node } from '../syntax.js';
 
 /** Two handlers of events serve two requests, though one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
@@ -117,12 +117,3 @@ export function isInFinally(site: Node): boolean {
 export const isSwept = ({ uses, baselineTrace }: KeyContext): boolean =>
   uses.every(({ command }) => callerNames(command).some(isSweepName)) &&
   !baselineTrace.commands.some(scansKeys);
-
-/** `const taken = await cache.set(key, value)`: whoever reads the reply of a plain SET thinks that it can be refused. */
-export function readsReply({ acquire, key }: KeyState): boolean {
-  const { parent } = blameSite(acquire, key);
-  return (
-    parent?.type === 'AwaitExpression' &&
-    /^(?:VariableDeclarator|UnaryExpression|IfStatement)$/.test(parent.parent.type)
-  );
-}

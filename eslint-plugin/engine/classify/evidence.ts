@@ -1,7 +1,7 @@
 /** What the runs and the names say of a key, before anything is made of it. */
 import { creationKind, hasEffect, type KeyUse, type LockContext } from '../explore/key-context.js';
-import { replyComparisonOf } from '../checkers/reply-tests.js';
-import { isWithin } from '../syntax.js';
+import { callerNames, entryNames, isCalledLockKey, wordsOf } from '../explore/names.js';
+import { replyComparisonOf } from '../explore/reply-flow.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -13,8 +13,9 @@ import {
 } from '../knowledge/vocabulary.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { EffectKind } from '../models/redis/server.js';
+import { isWithin } from '../syntax.js';
 import { isComparing, isSameRequest } from './behaviour.js';
-import { entryNames, callerNames, isCalledLockKey, isShutdown, wordsOf } from './names.js';
+import { isShutdown } from './names.js';
 
 export interface Evidence {
   /** What deletes the key or extends it. */

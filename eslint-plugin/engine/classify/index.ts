@@ -2,21 +2,22 @@
  * Is it meant to keep others out? SET NX also marks events as seen, throttles, holds seats and locks accounts out. No run can tell
  * for sure, so this question has one home.
  */
-import { hasFresh, leavesOf } from '../interpreter/values.js';
+import { isToken, mayBeLock, readsReply, storesCallResult } from '../explore/candidates.js';
+import { runContended } from '../explore/contended-run.js';
 import {
   comparesToken,
-  creationKind,
   hasEffect,
   isPartOfAcquire,
-  type LockContext,
+  readBeforeAcquire,
   type KeyContext,
+  type LockContext,
 } from '../explore/key-context.js';
-import { readBeforeAcquire } from '../checkers/non-atomic-acquire.js';
-import { runContended } from '../explore/contended-run.js';
+import { callerNames, entryNames, wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
+import { hasFresh, leavesOf } from '../interpreter/values.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
 import {
   hasLockWord,
-  isAcquireName,
   isBusyWord,
   isFailureName,
   isGenericName,
@@ -24,20 +25,18 @@ import {
   isStartAndEnd,
 } from '../knowledge/vocabulary.js';
 import { isCommand } from '../models/redis/commands.js';
-import { patternOf, isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
-import { canonicalName } from '../models/redis/arguments.js';
-import { collectEvidence, type Evidence } from './evidence.js';
 import {
   isForFailures,
   isHeartbeat,
   isInFinally,
   isKeptAfterWork,
   isSwept,
-  readsReply,
-  rejectsCompetitor,
   pollsKey,
+  rejectsCompetitor,
 } from './behaviour.js';
+import { collectEvidence, type Evidence } from './evidence.js';
 import {
   isAboutAnother,
   isClaim,
@@ -53,15 +52,8 @@ import {
   isSwitch,
   isWrittenLast,
 } from './look-alikes.js';
-import { entryNames, callerNames, hasLockKey, isCalledLockKey, isSetByAcquire, wordsOf } from './names.js';
-import {
-  containsFreshRandom,
-  storesCallResult,
-  storesFlag,
-  storesHeartbeat,
-  isToken,
-  namesOwner,
-} from './stored-value.js';
+import { hasLockKey, isSetByAcquire } from './names.js';
+import { containsFreshRandom, namesOwner, storesFlag, storesHeartbeat } from './stored-value.js';
 
 export function isLock(key: KeyContext): boolean {
   const { keyState, uses, traces } = key;
@@ -105,18 +97,6 @@ export function isLock(key: KeyContext): boolean {
     return false;
   if (creation === 'write') return isLockWithoutNx(evidence, clues);
   return inOneRequest ? isLockOfOneRequest(evidence, clues) : isLockOfTwoEntries(evidence, clues);
-}
-
-/** What can be told without a second run. A plain SET is a cache, unless somebody looks first or calls it a lock. */
-export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {
-  if (creationKind(keyState) !== 'write') return true;
-  if (storesCallResult(keyState)) return false;
-  const names = [...entryNames(baselineTrace), ...callerNames(keyState.acquire)];
-  const isCalledSo =
-    names.some(isAcquireName) ||
-    hasLockWord([...names, wordsOf(keyState)].join(' ')) ||
-    isCalledLockKey(keyState.acquire);
-  return isCalledSo || readsReply(keyState) || !!readBeforeAcquire(baselineTrace, keyState);
 }
 
 /** What is a lock for two functions is one for a third, if that names the key: `expire(key)` may be called for any. */

@@ -1,5 +1,5 @@
 /** What is known of a command beyond its own file: which key it is about, and the names around it. */
-import { callerNames, wordsOf } from './names.js';
+import { callerNames, wordsOf } from '../explore/names.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 

@@ -1,30 +1,33 @@
 /** Keys that are set and deleted as locks are, and are something else. */
-import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { isToken } from '../explore/candidates.js';
+import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
-  usesOf,
   callStack,
   comparesToken,
   creationKind,
   hasEffect,
   initialValue,
+  readBeforeAcquire,
   readsKey,
   stepIndexOf,
+  usesOf,
   valueArgument,
   type KeyUse,
   type LockContext,
 } from '../explore/key-context.js';
-import { readBeforeAcquire } from '../checkers/non-atomic-acquire.js';
-import { guardsCommand, readsValue } from '../explore/control-dependence.js';
-import { protectedBlockOf, type Node } from '../syntax.js';
-import { blameSite, type Trace } from '../explore/trace.js';
+import { isCalledLockKey, wordsOf } from '../explore/names.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isBusyWord, isTokenName } from '../knowledge/vocabulary.js';
-import { patternOf, isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import type { Evidence } from './evidence.js';
+import { protectedBlockOf, type Node } from '../syntax.js';
 import { isKeptAfterWork } from './behaviour.js';
-import { isCalledLock, isCalledLockKey, wordsOf } from './names.js';
-import { containsFreshRandom, isToken } from './stored-value.js';
+import type { Evidence } from './evidence.js';
+import { isCalledLock } from './names.js';
+import { containsFreshRandom } from './stored-value.js';
 
 /** Whoever deletes the key works with what it held: a price, a ticket. */
 export function isData({ baselineTrace, uses, keyState }: LockContext): boolean {

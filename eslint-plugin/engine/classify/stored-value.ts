@@ -1,16 +1,12 @@
 /** What the value of a key says of it. */
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { type LockContext } from '../explore/key-context.js';
 import { readsValue } from '../explore/control-dependence.js';
+import type { LockContext } from '../explore/key-context.js';
+import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
 import { isHeartbeatWord } from '../knowledge/vocabulary.js';
-import { patternOf, isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
-import { wordsOf } from './names.js';
-
-/** Made for this request alone: whoever compares it later means to own the key. */
-export const isToken = (value: Value): boolean =>
-  leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.created === 'perRequest');
 
 /** Is something in it that this request has just thought up, and nobody else has? */
 export const containsFreshRandom = (value: Value): boolean =>
@@ -26,10 +22,6 @@ export const storesFlag = ({ value }: KeyState): boolean =>
   leavesOf(value).every((leaf) =>
     leaf.kind === 'constant' ? String(leaf.value) !== 'false' : leaf.kind === 'fresh',
   );
-
-/** What somebody else's function brought is kept there: a cache. */
-export const storesCallResult = ({ value }: KeyState): boolean =>
-  leavesOf(value).some((leaf) => leaf.kind === 'unknown' && leaf.origin === 'result');
 
 /** `heartbeat:7` holds the time at which somebody was last seen, and is written again and again. */
 export const storesHeartbeat = ({ key, value }: KeyState): boolean =>

@@ -1,11 +1,16 @@
 /** The same way with the lock in the hands of B, and what A does differently then. */
 import type { TraceEvent } from '../interpreter/run.js';
-import { isWithin, type Node } from '../syntax.js';
-import type { Trace } from './trace.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { callStack, initialValue, countOccurrences, type LockContext } from './key-context.js';
-import { readBeforeAcquire } from '../checkers/non-atomic-acquire.js';
+import { isWithin, type Node } from '../syntax.js';
+import {
+  callStack,
+  countOccurrences,
+  initialValue,
+  readBeforeAcquire,
+  type LockContext,
+} from './key-context.js';
+import type { Trace } from './trace.js';
 
 export interface ContendedRun {
   readonly trace: Trace;

@@ -1,8 +1,8 @@
 /** A GET, a comparison in the client, and a command that was sent because of it. */
-import { derivesFrom, leavesOf, isNullish, type Value } from '../interpreter/values.js';
-import type { Trace } from './trace.js';
+import { derivesFrom, isNullish, leavesOf, type Value } from '../interpreter/values.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
+import type { Trace } from './trace.js';
 
 /** Does it tell whose lock it is? A TTL does not. */
 export const readsValue = ({ name }: Command): boolean => /^m?get$/.test(name);

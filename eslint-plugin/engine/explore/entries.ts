@@ -9,19 +9,19 @@ import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
 import { runStatement } from '../interpreter/statements.js';
 import { UNDEFINED, type Class, type Value } from '../interpreter/values.js';
-import { prescan } from './prescan/index.js';
 import {
   ancestorsOf,
-  unwrapExpression,
+  boundNames,
   functionName,
   isFunction,
   isWithin,
-  boundNames,
   routeOf,
+  unwrapExpression,
   type FunctionNode,
   type Node,
   type Program,
 } from '../syntax.js';
+import { prescan } from './prescan/index.js';
 
 export interface Entry {
   /** `LockService.acquire` */

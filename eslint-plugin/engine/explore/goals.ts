@@ -1,10 +1,11 @@
 /** Ways to the calls that no usual way has got to, and no turned one. */
-import { lastCallCaughtBy } from '../checkers/release-after-failure.js';
+import { isFunction, isWithin, type Node } from '../syntax.js';
+import { lastCallCaughtBy } from './failures.js';
+import { unreachedBy, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
 import { receivesLockKey } from './prescan/named-keys.js';
-import { isFunction, isWithin, type Node } from '../syntax.js';
-import { execute, localSite, type Plan, type AnalysisContext, type Trace } from './trace.js';
-import { unreachedBy, type Path } from './path.js';
+import { localSite } from './sites.js';
+import { execute, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
 /** Calls of one entry that are tried. One that names a lock counts only if no way gets there. */
 const MAX_TRIES = 3;

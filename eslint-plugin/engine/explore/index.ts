@@ -1,27 +1,28 @@
 /** The ways through a program that may take a lock: each entry by itself, with each unknown condition turned, and two in a row. */
 import type { Branch } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import { exitsBlock, isFunction, isWithin, type Node } from '../syntax.js';
+import { mayBeLock } from './candidates.js';
+import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
+import { pathsToUnreached } from './goals.js';
+import { blockEntries, enclosingLockMethods } from './inner-entries.js';
 import { callStack, comparesToken } from './key-context.js';
-import { mayBeLock } from '../classify/index.js';
+import { explorePairs } from './pairs.js';
+import { callSitesOf, forwardsCommand, unreachedBy, type Path } from './path.js';
 import { prescan, type Prescan } from './prescan/index.js';
-import { isFunction, isWithin, exitsBlock, type Node } from '../syntax.js';
 import {
-  startRun,
   execute,
+  startRun,
+  type AnalysisContext,
   type Plan,
   type ReturnedStep,
-  type AnalysisContext,
   type Trace,
 } from './trace.js';
-import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { findEntries, enclosingHandlers, topLevelEntry, type Entry } from './entries.js';
-import { pathsToUnreached } from './goals.js';
-import { enclosingLockMethods, blockEntries } from './inner-entries.js';
-import { explorePairs } from './pairs.js';
-import { forwardsCommand, unreachedBy, callSitesOf, type Path } from './path.js';
 
 /** Conditions of one entry that are turned, one at a time. */
 const MAX_FLIPS = 10;
+const STEPS_FOR_PATHS = 20_000;
 /** Kept for the locks that are left in a long file. */
 const STEPS_FOR_FLIPS = 2_000;
 const STEPS_FOR_GOALS = 10_000;
@@ -44,6 +45,7 @@ export function explore(context: AnalysisContext): Paths {
   const keep = (steps: number): void => {
     context.budget.steps = Math.max(context.budget.steps, steps);
   };
+  keep(STEPS_FOR_PATHS);
   const single = through(entries);
   single.push(...through(enclosingHandlers(unreachedBy(single, acquireCalls))));
   single.push(

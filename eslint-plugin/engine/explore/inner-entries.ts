@@ -9,18 +9,18 @@ import { finish } from '../interpreter/promises.js';
 import { Activation, Scope } from '../interpreter/scope.js';
 import { functionValue, runBlock } from '../interpreter/statements.js';
 import { UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import { hasLockWord } from '../knowledge/vocabulary.js';
 import {
   ancestorsOf,
+  boundNames,
   functionName,
   isFunction,
   isWithin,
-  boundNames,
   type FunctionNode,
   type Node,
   type Statement,
   type TSESTree,
 } from '../syntax.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
 import { parametersOf, type Entry } from './entries.js';
 
 /**

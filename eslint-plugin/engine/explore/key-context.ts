@@ -1,14 +1,15 @@
 /** One lock of one way through a program, and the means to run that way again. */
-import type { ReplyComparison, Defect } from '../checkers/findings.js';
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
-import { isBehindForceFlag } from '../classify/names.js';
-import type { Node } from '../syntax.js';
-import type { Plan, Trace } from './trace.js';
+import type { Defect } from '../knowledge/defects.js';
 import { VALUE_AT } from '../models/redis/arguments.js';
-import type { ContendedRun } from './contended-run.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, EffectKind, Effect, KeyState } from '../models/redis/server.js';
+import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+import type { ContendedRun } from './contended-run.js';
+import { isBehindForceFlag } from './names.js';
+import type { ReplyComparison } from './reply-flow.js';
+import type { Plan, Trace } from './trace.js';
 
 /** What a command did to a lock. */
 export interface KeyUse {
@@ -154,3 +155,17 @@ export const scansKeys = ({ name }: Command): boolean => name === 'keys' || name
 /** How a key came to be. */
 export const creationKind = (keyState: KeyState): EffectKind | undefined =>
   keyState.acquire.effects.find((effect) => effect.keyState === keyState)?.kind;
+
+/** The EXISTS or GET that finds out whether the key is free. */
+export const readBeforeAcquire = (baselineTrace: Trace, keyState: KeyState): Command | undefined =>
+  readsBeforeAcquire(baselineTrace, keyState)[0];
+
+export function readsBeforeAcquire(baselineTrace: Trace, keyState: KeyState): Command[] {
+  const stage = stepIndexOf(baselineTrace, keyState.acquire);
+  return baselineTrace.commands.filter(
+    (command) =>
+      command.number < keyState.acquire.number &&
+      stepIndexOf(baselineTrace, command) === stage &&
+      readsKey(command, keyState),
+  );
+}

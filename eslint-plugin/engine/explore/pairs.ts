@@ -1,13 +1,5 @@
 /** Two entries in turn: the second one acts on what the first one holds. */
 import type { Value } from '../interpreter/values.js';
-import { comparesToken, creationKind } from './key-context.js';
-import { readsValue } from './control-dependence.js';
-import { mayBeLock } from '../classify/index.js';
-import { isCalledLockKey } from '../classify/names.js';
-import { isToken } from '../classify/stored-value.js';
-import { prescan } from './prescan/index.js';
-import { isWithin, type Node } from '../syntax.js';
-import { execute, type AnalysisContext, type Step, type Trace } from './trace.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -15,9 +7,16 @@ import {
   isRenewName,
   isStartAndEnd,
 } from '../knowledge/vocabulary.js';
-import { mayAlias, patternOf, isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, mayAlias, patternOf } from '../models/redis/keys.js';
 import type { Effect, KeyState } from '../models/redis/server.js';
+import { isWithin, type Node } from '../syntax.js';
+import { isToken, mayBeLock } from './candidates.js';
+import { readsValue } from './control-dependence.js';
+import { comparesToken, creationKind } from './key-context.js';
+import { isCalledLockKey } from './names.js';
 import { forwardsCommand, lastSegment, unreachedBy, type Path } from './path.js';
+import { prescan } from './prescan/index.js';
+import { execute, type AnalysisContext, type Step, type Trace } from './trace.js';
 
 const MAX_PAIRS = 24;
 

@@ -1,10 +1,10 @@
 /** One way through an entry, and the calls that it gets to. */
-import { callStack } from './key-context.js';
-import type { Node } from '../syntax.js';
-import type { Trace } from './trace.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
 import type { Command } from '../models/redis/server.js';
-import { canonicalName } from '../models/redis/arguments.js';
+import type { Node } from '../syntax.js';
 import type { Entry } from './entries.js';
+import { callStack } from './key-context.js';
+import type { Trace } from './trace.js';
 
 export interface Path {
   readonly entry: Entry;

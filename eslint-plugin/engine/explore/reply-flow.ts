@@ -1,8 +1,9 @@
 /** Where the answer of a command goes. */
 import type { Activation } from '../interpreter/scope.js';
-import { fingerprint } from '../interpreter/values.js';
-import { calledName, type Node } from '../syntax.js';
+import { fingerprint, type Primitive, type Value } from '../interpreter/values.js';
 import type { Command } from '../models/redis/server.js';
+import { calledName, type Node } from '../syntax.js';
+import type { Trace } from './trace.js';
 
 /** What the caller gets, also by a promise; `work().finally(() => release())` asks for nothing. */
 function resultOf({ fn, site, result }: Activation): string | undefined {
@@ -33,3 +34,31 @@ export const replySites = (kept: Command, lost: Command): Node[] => [
   kept.site,
   ...callsReturningReply(kept, lost).flatMap(({ site }) => site ?? []),
 ];
+
+/** What a reply can be, and what the program compares it with. */
+export interface ReplyComparison {
+  readonly replies: readonly Primitive[];
+  readonly with: readonly Primitive[];
+}
+
+/** What the reply is compared with, and what it can be; null where nobody compares it. */
+export function replyComparisonOf(
+  baselineTrace: Trace,
+  refused: Trace,
+  acquire: Command,
+): ReplyComparison | null {
+  const replies = [baselineTrace, refused].map(({ commands }) => commands[acquire.number]?.reply);
+  const others = [baselineTrace, refused].flatMap(({ run }) =>
+    run.comparisons.flatMap(([left, right]) =>
+      replies.includes(left) ? [right] : replies.includes(right) ? [left] : [],
+    ),
+  );
+  const answers = replies.flatMap((reply) => (reply ? constantsIn(reply) : []));
+  const compared = [...new Set(others.flatMap(constantsIn))];
+  // True, whatever the server says later.
+  if (replies.every((reply) => reply?.id === 'true')) return { replies: [true], with: [] };
+  return compared.length > 0 ? { replies: [...new Set(answers)], with: compared } : null;
+}
+
+export const constantsIn = (value: Value): readonly Primitive[] =>
+  value.kind === 'reply' ? value.variants : value.kind === 'constant' ? [value.value] : [];

@@ -1,30 +1,20 @@
 /** Runs entries of a program in turn, and keeps what happened. */
 import { callValue } from '../interpreter/calls.js';
-import { widenClosure, serviceOf } from '../interpreter/classes.js';
+import { serviceOf, widenClosure } from '../interpreter/classes.js';
 import { Files, type Resolve } from '../interpreter/files.js';
 import { Stopped, Thrown } from '../interpreter/flow.js';
 import { propertyOf } from '../interpreter/members.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Steering, type TraceEvent } from '../interpreter/run.js';
-import type { Activation } from '../interpreter/scope.js';
 import { fingerprint, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
-import { prescan } from './prescan/index.js';
-import { calledName, functionName, receiverName, type Node, type Program } from '../syntax.js';
-import type { Entry } from './entries.js';
-import {
-  hasLockWord,
-  isAcquireName,
-  isGenericName,
-  isLockName,
-  isReleaseName,
-  isStoringName,
-} from '../knowledge/vocabulary.js';
-import { Environment, type ProjectNames } from '../models/index.js';
 import { isLibrary } from '../knowledge/libraries.js';
-import { isCommand } from '../models/redis/commands.js';
-import { isSuffixOf } from '../models/redis/keys.js';
-import type { Command, PreheldKey, Interleaving, Server } from '../models/redis/server.js';
-import { canonicalName } from '../models/redis/arguments.js';
+import { isLockName } from '../knowledge/vocabulary.js';
+import type { Environment, ProjectNames } from '../models/index.js';
+import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
+import type { Node, Program } from '../syntax.js';
+import type { Entry } from './entries.js';
+import { prescan } from './prescan/index.js';
+import { GuidedEnvironment } from './relevance.js';
 
 /** An entry, or something that a step brought, mostly the one before it: a returned function, a method of a returned object. */
 export type Step = { readonly entry: Entry } | ReturnedStep;
@@ -95,6 +85,10 @@ export interface Host {
   readonly crossFile?: CrossFileFacts;
   /** Does a call that fails end the function around it, unless somebody catches that? Not in a language that returns its errors. */
   readonly throws?: boolean;
+  /** Returns the `lockproof:` comment that applies to a call, in any file. */
+  readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
+  /** Called before each run. It cancels the analysis by throwing. */
+  readonly checkCancelled?: () => void;
 }
 
 /** The locks of this file that others take or release: by the patterns of their keys, these other files. */
@@ -104,15 +98,11 @@ export interface CrossFileFacts {
   readonly released: ReadonlyMap<string, string>;
 }
 
-export const createContext = (
-  program: Program,
-  { resolve, ...host }: Host,
-  steps: number,
-): AnalysisContext => ({
+export const createContext = (program: Program, { resolve, ...host }: Host): AnalysisContext => ({
   ...host,
   program,
   files: new Files((from, name) => (isLibrary(name) ? null : resolve(from, name))),
-  budget: { steps },
+  budget: { steps: 0 },
   runs: [],
 });
 
@@ -120,7 +110,7 @@ export function startRun(
   { path, program, files, majors = {}, names }: AnalysisContext,
   plan: Plan,
 ): { module: Module; environment: Environment; run: Run } {
-  const environment = new Environment({
+  const environment = new GuidedEnvironment({
     interleaving: plan.interleaving ?? null,
     preheld: plan.preheld ?? null,
     outage: plan.outage ?? null,
@@ -136,6 +126,7 @@ export function startRun(
 export function execute(context: AnalysisContext, plan: Plan): Trace {
   const known = context.runs.find((trace) => isSamePlan(trace.plan, plan));
   if (known) return known;
+  context.checkCancelled?.();
   const { module, environment, run } = startRun(context, plan);
   const { commands } = environment.server;
   const stages: StepResult[] = [];
@@ -248,70 +239,4 @@ function withLock({ parameters }: Entry, lock: Value): Value[] | null {
   const at = parameters.findIndex(isLockName);
   if (at < 0) return null;
   return [...parameters.slice(0, at).map((name) => unknown(name, 'parameter', { name })), lock];
-}
-
-/**
- * Where the judged file is to blame for what a command does: at the command, or at the call of a function that just passes the key
- * on, as `cache.delete(key)` does. What a lock helper in another file does wrong is told there.
- */
-export function blameSite(command: Command, key: Value): Node {
-  const { site, activation } = command;
-  let last: Activation | null = null;
-  let isHere = false;
-  for (let at: Activation | null = activation; at; at = at.caller) {
-    const isOutside = at.module.tag !== '';
-    if (isOutside ? !isHere : isNamedAfter(at, command, key)) last = at;
-    // A callback belongs to the function around it that waits for it.
-    else if (isOutside || !at.fn || functionName(at.fn) !== null) break;
-    isHere ||= !isOutside;
-  }
-  if (!last?.site) return site;
-  const name = last.site.type === 'CallExpression' ? calledName(last.site) : '';
-  // `store.drop(key)` is no lock helper; `locks.release(key, token)` and `unlock(key)` are.
-  const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
-  const isHelper =
-    (isReleaseName(name) || isAcquireName(name)) &&
-    (owner === '' || last.args.length > 1 || hasLockWord(`${owner} ${name}`));
-  const isPlain =
-    isGenericName(name) || isCommand(canonicalName(name)) || endsInCommand(name) || isStoringName(name);
-  const passesOn = last.args
-    .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
-    .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
-  return passesOn && !isHelper ? last.site : site;
-}
-
-/** `cacheDel(prefix, key)`, `cacheSetNx(prefix, key)` */
-const endsInCommand = (name: string): boolean =>
-  [...name.matchAll(/[A-Z]/g)].some(({ index }) => isCommand(name.slice(index).toLowerCase()));
-
-/** `const delKey = (client, key) => client.del(key)`: what it is called with decides what it means. */
-function isNamedAfter({ fn, args }: Activation, { name: command }: Command, key: Value): boolean {
-  const name = fn && functionName(fn);
-  const isPlain = isGenericName(name) || name?.toLowerCase().replace(/^_|async$/g, '') === command;
-  return isPlain && args.some((arg) => arg.id === key.id);
-}
-
-/** Where the judged file sends a command, or makes another call: there, or where it calls a function of another file. */
-export function localSite({ site, activation }: Pick<Command, 'site' | 'activation'>): Node {
-  let place = site;
-  for (let at = activation; at.module.tag !== '' && at.site && at.caller; at = at.caller) place = at.site;
-  return place;
-}
-
-/** Which argument of a call becomes the key further down, as in `setnx(client, key)`; the first where that can't be seen. */
-export function keyPositionAt(call: Node, traces: readonly Trace[]): number {
-  let holder = -1;
-  for (const { activation, effects } of traces.flatMap(({ commands }) => commands))
-    for (let at: Activation | null = activation; at; at = at.caller) {
-      if (at.site !== call) continue;
-      const isKey = ({ id }: Value): boolean => effects.some(({ key }) => key.id === id);
-      const position = at.args.findIndex(isKey);
-      if (position >= 0) return position;
-      // `release(client, lease)`
-      if (holder < 0)
-        holder = at.args.findIndex(
-          (arg) => arg.kind === 'object' && [...arg.properties.values()].some(isKey),
-        );
-    }
-  return Math.max(holder, 0);
 }

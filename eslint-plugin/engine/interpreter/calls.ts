@@ -1,10 +1,10 @@
 /** Calling: functions of the program run, all others are the world's. */
 import { isWithin, propertyName, type FunctionNode, type Node } from '../syntax.js';
-import { callWithinBudget } from './call-budget.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { builtInMethod } from './built-in/index.js';
 import { gatherAll } from './built-in/promises.js';
+import { callWithinBudget } from './call-budget.js';
 import { dependencyOf, instantiate, packageOfType } from './classes.js';
 import { evaluate } from './expressions.js';
 import { hoistedIn } from './facts.js';

@@ -2,7 +2,7 @@
 import type { ClassNode, Node, TSESTree } from '../syntax.js';
 import { callFunction, construct } from './calls.js';
 import { evaluate } from './expressions.js';
-import { mayHaveChanged, implementersIn, propertiesIn, writtenIn } from './facts.js';
+import { implementersIn, mayHaveChanged, propertiesIn, writtenIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { nameOfKey } from './keys.js';
 import { propertyOf, SERVICE } from './members.js';

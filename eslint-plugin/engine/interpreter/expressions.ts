@@ -2,25 +2,25 @@
 import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
-import { defineMember, defineClass, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
+import { defineClass, defineMember, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
 import { finished, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import { eachItem } from './iteration.js';
 import { nameOfKey } from './keys.js';
-import { ownEntries, lookUp, propertyOf } from './members.js';
+import { lookUp, ownEntries, propertyOf } from './members.js';
 import { asNumber, asString, binary, unary } from './operators.js';
 import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
 import {
-  constant,
-  listOf,
-  isNullish,
   concat,
+  constant,
+  isNullish,
+  listOf,
+  plainObject,
   TRUE,
   UNDEFINED,
   unknown,
-  plainObject,
   type Value,
 } from './values.js';
 

@@ -1,10 +1,10 @@
 /** What a piece of the tree says about itself. Worked out once for all runs. */
 import {
-  unwrapExpression,
-  childrenOf,
-  isFunction,
   boundNames,
+  childrenOf,
   endsWithThrow,
+  isFunction,
+  unwrapExpression,
   type Node,
   type TSESTree,
 } from '../syntax.js';

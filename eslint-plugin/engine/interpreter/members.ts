@@ -1,17 +1,17 @@
 /** Reading and writing properties. */
 import type { Node } from '../syntax.js';
-import { callFunction, callValue } from './calls.js';
+import { callLater } from './background.js';
+import { typeError } from './built-in/errors.js';
 import { propertyOfGlobal } from './built-in/globals.js';
 import { builtInProperty } from './built-in/index.js';
-import { typeError } from './built-in/errors.js';
+import { callFunction, callValue } from './calls.js';
 import { raise } from './flow.js';
-import { callLater } from './background.js';
 import { inOrder, keyOfName, mayHold } from './keys.js';
-import { Run } from './run.js';
+import type { Run } from './run.js';
 import type { Scope } from './scope.js';
 import {
-  fingerprint,
   constant,
+  fingerprint,
   plainObject,
   UNDEFINED,
   unknown,

@@ -2,18 +2,18 @@
  * A file of the program. Its top-level names are worked out when somebody first reads them: a run costs what it uses.
  */
 import {
-  unwrapExpression,
-  isFunction,
   boundNames,
+  isFunction,
+  unwrapExpression,
   type Node,
   type Program,
   type TSESTree,
 } from '../syntax.js';
-import { widenFields, addAssignedProperties, keyName } from './classes.js';
+import { addAssignedProperties, keyName, widenFields } from './classes.js';
 import { declaredBy, define } from './definitions.js';
 import { exportOf, hasOnlyDefault } from './exports.js';
 import { evaluate } from './expressions.js';
-import { mayHaveChanged, factoriesIn, identifiersIn, writtenIn } from './facts.js';
+import { factoriesIn, identifiersIn, mayHaveChanged, writtenIn } from './facts.js';
 import type { Files } from './files.js';
 import type { Flow } from './flow.js';
 import { bind } from './patterns.js';

@@ -8,16 +8,16 @@ import { propertyOf } from './members.js';
 import type { Scope } from './scope.js';
 import {
   bool,
+  concat,
   constant,
   leavesOf,
-  concat,
   TRUE,
   UNDEFINED,
   unknown,
-  type Reply,
   type Constant,
   type Fresh,
   type Primitive,
+  type Reply,
   type Value,
 } from './values.js';
 

@@ -1,5 +1,5 @@
 /** Putting values into names, properties and patterns of them. */
-import { unwrapExpression, boundNames, type Node, type TSESTree } from '../syntax.js';
+import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { evaluate, member } from './expressions.js';
 import { exposedNamesIn } from './facts.js';

@@ -1,8 +1,8 @@
 /** Promises as values: they settle when what they stand for has happened, and what waits for them goes on then. */
-import type { Activation } from './scope.js';
 import { Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import type { Run } from './run.js';
+import type { Activation } from './scope.js';
 import { UNDEFINED, type Promised, type Value } from './values.js';
 
 export const pending = (id: string): Promised => ({

@@ -3,12 +3,12 @@ import type { Node, Program } from '../syntax.js';
 import type { CallCost } from './call-budget.js';
 import { raise, Stopped } from './flow.js';
 import type { Module } from './module.js';
-import type { Scope } from './scope.js';
 import { Scheduler } from './scheduler.js';
+import type { Scope } from './scope.js';
 import {
   bool,
-  leavesOf,
   isNullish,
+  leavesOf,
   truth,
   unknown,
   type Class,

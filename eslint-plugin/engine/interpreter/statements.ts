@@ -1,11 +1,11 @@
 /** Statements: one function for each kind of node. */
 import {
+  boundNames,
   calledName,
+  endsWithThrow,
+  exitsBlock,
   isFunction,
   isWithin,
-  exitsBlock,
-  boundNames,
-  endsWithThrow,
   type FunctionNode,
   type Node,
   type TSESTree,
@@ -15,7 +15,7 @@ import { callMethod } from './calls.js';
 import { declaredBy, define, type Definition } from './definitions.js';
 import { evaluate } from './expressions.js';
 import { identifiersIn } from './facts.js';
-import { GeneratorClosed, finished, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
+import { finished, GeneratorClosed, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
 import { has } from './iteration.js';
 import { ASYNC_DISPOSE, DISPOSE } from './keys.js';
 import { forIn, forOf, loop } from './loops.js';

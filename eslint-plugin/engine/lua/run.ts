@@ -1,5 +1,5 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
-import { constant, unwrapTemplate, unknown, type Value } from '../interpreter/values.js';
+import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
 import { rangeOf, type lua } from './ast.js';
 import { LuaError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';

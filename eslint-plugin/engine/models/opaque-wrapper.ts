@@ -5,8 +5,8 @@
 import { fulfilled } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { TRUE, unknown, type Value } from '../interpreter/values.js';
-import { memoizeByName } from '../memoize.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
+import { memoizeByName } from '../memoize.js';
 import { beginCommand } from './redis/begin.js';
 import type { Server } from './redis/server.js';
 

@@ -1,11 +1,9 @@
 /** Everything around a program that is neither Redis nor a lock library, told by its names: logs, clocks, ids, timers, events. */
+import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
 import { callValue, functionsIn } from '../interpreter/calls.js';
 import { raise } from '../interpreter/flow.js';
-import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/scheduler.js';
-import { memoizeByName } from '../memoize.js';
-import { isWithin, type Node } from '../syntax.js';
 import {
   boundedId,
   fingerprint,
@@ -13,11 +11,13 @@ import {
   NULL,
   UNDEFINED,
   unknown,
-  type Function,
   type FreshSource,
+  type Function,
   type Unknown,
   type Value,
 } from '../interpreter/values.js';
+import { memoizeByName } from '../memoize.js';
+import { isWithin, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 
 /** Calls that tell people and stop nobody. */

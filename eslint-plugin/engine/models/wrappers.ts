@@ -1,9 +1,9 @@
 /** The functions of a house's own lock helper, as the settings name them: where their code can't be read, they do what they are named for. */
+import { fulfilled } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { clientReply, constant, fresh, NULL, unknown, type Value } from '../interpreter/values.js';
-import { fulfilled } from '../interpreter/promises.js';
-import { beginCommand } from './redis/begin.js';
 import { calleePath } from './platform.js';
+import { beginCommand } from './redis/begin.js';
 import { executeCommand } from './redis/commands.js';
 import type { Server } from './redis/server.js';
 

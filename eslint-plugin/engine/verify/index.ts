@@ -1,28 +1,29 @@
 /** Tries a repair: runs the repaired program, and compares what others see of it with what they saw before. */
-import type { Defect, Finding, LockOnPath, AnalysisResult } from '../checkers/findings.js';
-import { hasFresh } from '../interpreter/values.js';
-import { checkPaths } from '../analyze.js';
+import { checkPaths } from '../checkers/check-paths.js';
+import type { AnalysisResult, Finding, LockOnPath } from '../checkers/findings.js';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
+import { replayPlans } from '../explore/index.js';
+import { enclosingLockMethods } from '../explore/inner-entries.js';
 import { hasEffect, isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
+import { callSitesOf, unreachedBy } from '../explore/path.js';
 import { prescan } from '../explore/prescan/index.js';
-import type { Node, Program } from '../syntax.js';
 import {
-  startRun,
-  execute,
   createContext,
+  execute,
+  startRun,
   withoutFaults,
+  type AnalysisContext,
   type Host,
   type Plan,
-  type AnalysisContext,
   type Step,
   type Trace,
 } from '../explore/trace.js';
-import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { findEntries, enclosingHandlers, topLevelEntry, type Entry } from '../explore/entries.js';
-import { replayPlans } from '../explore/index.js';
-import { enclosingLockMethods } from '../explore/inner-entries.js';
-import { unreachedBy, callSitesOf } from '../explore/path.js';
+import { hasFresh } from '../interpreter/values.js';
+import type { Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
+import type { Node, Program } from '../syntax.js';
 
 export interface FixedProgram {
   /** Its nodes have the places of the text before; what is new stands between them. */
@@ -53,7 +54,7 @@ const MAX_PATHS = 4;
 
 export function verifyFix(analysis: AnalysisResult, repaired: FixedProgram, host: Host): FixVerification {
   const before = countOf(analysis.findings);
-  const young = createContext(repaired.program, host, 0);
+  const young = createContext(repaired.program, host);
   const entries = entriesIn(young);
   const isChanged = ({ range: [at] }: Node): boolean =>
     !Number.isInteger(at) || repaired.changed.some(([start, end]) => at >= start && at < end);

@@ -53,7 +53,7 @@ export async function runForReal(program: string, redis: Redis): Promise<readonl
 
 export function simulate(program: string): Value {
   const ast = linkParents(parse(program, { range: true, loc: true }) as Program);
-  const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES }, Infinity);
+  const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES });
   const [entry] = findEntries(startRun(context, { steps: [] }).module, prescan(ast).lockFunctions);
   if (!entry) throw new Error('the program leads to no Redis');
   const { stepResults, stopped } = execute(context, { steps: [{ entry }] });

@@ -1,27 +1,27 @@
 /** A quick look at a file before it runs: which functions can lead to a lock, and which scripts were given names. */
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import type { Wrapper } from '../../models/wrappers.js';
 import {
-  unwrapExpression,
   calledName,
   childrenOf,
-  protectedBlockOf,
+  inferredName,
   isFunction,
   propertyName,
-  inferredName,
+  protectedBlockOf,
+  unwrapExpression,
   type Node,
   type Program,
   type TSESTree,
 } from '../../syntax.js';
-import { canonicalName } from '../../models/redis/arguments.js';
-import type { Wrapper } from '../../models/wrappers.js';
 import { isNamedKey } from './named-keys.js';
 import {
   isBareRelease,
-  sendsDataCommand,
   isNamedLikeRedis,
   renamedBy,
   renamedIn,
   roleOf,
   rolesOf,
+  sendsDataCommand,
   type CallRole,
   type CallRoles,
 } from './roles.js';

@@ -1,4 +1,7 @@
 /** Files that send commands to Redis, and of which the text alone shows that they hold no lock. */
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
+import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
+import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
 import {
   ancestorsOf,
   calledName,
@@ -7,18 +10,17 @@ import {
   isFunction,
   propertyName,
   type Node,
+  type Program,
 } from '../../syntax.js';
-import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
-import { isRawMethod, namesCommand, canonicalName } from '../../models/redis/arguments.js';
-import type { Prescan } from './index.js';
-import { firstWord, isBareRelease, LIBRARY_RELEASES, LIBRARY_ACQUIRES } from './roles.js';
+import type { Host } from '../trace.js';
+import { prescan, type Prescan } from './index.js';
+import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES } from './roles.js';
 
 /**
  * Is it a client in other clothes, whose every method sends the command that it is named after, or the one that it is given? What
  * its keys are for is decided by whoever calls it.
  */
-export const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
+const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
   scripts.size === 0 && acquireCalls.length > 0 && [...acquireCalls, ...releaseCalls].every(isPassedOn);
 
 function isPassedOn(call: Node): boolean {
@@ -38,7 +40,7 @@ const nameAround = (call: Node): string =>
   ancestorsOf(call).filter(isFunction).map(functionName).find(Boolean) ?? '';
 
 /** Does it only write keys and delete them, where nobody asks whether a key is free and nothing is called a lock? */
-export const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Prescan): boolean =>
+const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Prescan): boolean =>
   scripts.size + keyedCalls.length === 0 &&
   acquireCalls.length > 0 &&
   acquireCalls.every(isPlainWrite) &&
@@ -63,4 +65,10 @@ function mayAskForLock(node: Node): boolean {
     isBusyWord(word) ||
     childrenOf(node).some(mayAskForLock)
   );
+}
+
+/** True if the syntax alone shows that the file has no lock of its own. */
+export function isLockFree(program: Program, host: Host): boolean {
+  const scan = prescan(program, host.names.wrappers);
+  return (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel) || isAdapter(scan) || isPlainStore(scan);
 }

@@ -1,6 +1,6 @@
 /** Calls that are handed the key of a lock. Whatever they are called, a house's own client may stand behind them. */
-import { unwrapExpression, propertyName, type Node, type TSESTree } from '../../syntax.js';
 import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.js';
+import { propertyName, unwrapExpression, type Node, type TSESTree } from '../../syntax.js';
 
 const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
 

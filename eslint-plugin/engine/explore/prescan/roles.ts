@@ -1,21 +1,22 @@
 /** What a call could do to a lock, told from its text alone. */
 import { identifiersIn } from '../../interpreter/facts.js';
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
+import { LIBRARIES } from '../../knowledge/libraries.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
+import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
+import { delegatedMethod } from '../../models/redis/arguments.js';
+import type { Wrapper } from '../../models/wrappers.js';
 import {
-  unwrapExpression,
   calledName,
-  propertyName,
-  lastName,
   inferredName,
+  lastName,
+  propertyName,
   receiverName,
+  unwrapExpression,
   type Node,
   type Program,
   type TSESTree,
 } from '../../syntax.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
-import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
-import { LIBRARIES } from '../../knowledge/libraries.js';
-import { delegatedMethod, isRawMethod, namesCommand, canonicalName } from '../../models/redis/arguments.js';
-import type { Wrapper } from '../../models/wrappers.js';
 import { receivesLockKey } from './named-keys.js';
 
 const ACTS = new Set([

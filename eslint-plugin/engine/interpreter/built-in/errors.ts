@@ -1,7 +1,7 @@
 /** `Error` and its kin. */
-import type { Scope } from '../scope.js';
-import { constant, plainObject, concat, unknown, type Instance, type Value } from '../values.js';
 import { propertyOf } from '../members.js';
+import type { Scope } from '../scope.js';
+import { concat, constant, plainObject, unknown, type Instance, type Value } from '../values.js';
 
 /** What each of them extends. */
 const PARENTS: Readonly<Record<string, string | null>> = {

@@ -1,6 +1,6 @@
 /** Texts with places for values: `util.format('lock:%s', id)`, and what other languages have for it. */
 import { asString } from '../operators.js';
-import { constant, concat, type Value } from '../values.js';
+import { concat, constant, type Value } from '../values.js';
 import type { CallSite } from './index.js';
 
 /** `%s`, `%08d`, `%(name)s` */

@@ -2,7 +2,7 @@
 import { callMethod, callValue } from '../calls.js';
 import { itemsOf } from '../iteration.js';
 import { UNDEFINED, type Unknown, type Value } from '../values.js';
-import type { Methods, CallSite } from './index.js';
+import type { CallSite, Methods } from './index.js';
 
 const itemsIn = (args: Value | undefined, { site, scope }: CallSite): readonly Value[] =>
   args && args.kind !== 'constant' ? itemsOf(args, site, scope) : [];

@@ -22,10 +22,10 @@ import {
 import { errorPrototype, isError, makeError } from './errors.js';
 import { FORMATS } from './formats.js';
 import { callHost } from './host.js';
+import type { CallSite } from './index.js';
 import { LIST } from './lists.js';
 import { hasOwn } from './objects.js';
 import { makePromise, PROMISE_STATICS } from './promises.js';
-import type { CallSite } from './index.js';
 
 /** Undefined where the answer can't be known. */
 type Global = (args: readonly Value[], place: CallSite) => Value | undefined;

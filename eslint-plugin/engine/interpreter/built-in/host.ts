@@ -2,8 +2,6 @@
  * Known values as those of the JavaScript that runs this interpreter, and back: what depends on its arguments alone is worked
  * out by the real function.
  */
-import { itemsOfCollection } from './collections.js';
-import { errorPrototype } from './errors.js';
 import { callValue } from '../calls.js';
 import { raise, Stopped } from '../flow.js';
 import { ownEntries } from '../members.js';
@@ -16,6 +14,8 @@ import {
   type Primitive,
   type Value,
 } from '../values.js';
+import { itemsOfCollection } from './collections.js';
+import { errorPrototype } from './errors.js';
 import type { CallSite } from './index.js';
 
 /** Answered for what can't be known. */

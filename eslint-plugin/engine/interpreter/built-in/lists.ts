@@ -4,17 +4,17 @@ import { itemsOf } from '../iteration.js';
 import { asString, equal } from '../operators.js';
 import {
   bool,
+  concat,
   constant,
   FALSE,
   isUndefined,
   listOf,
-  concat,
   TRUE,
   UNDEFINED,
   type List,
   type Value,
 } from '../values.js';
-import type { Method, Methods, CallSite } from './index.js';
+import type { CallSite, Method, Methods } from './index.js';
 
 const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);

@@ -2,10 +2,9 @@
 import { callValue } from '../calls.js';
 import { Thrown } from '../flow.js';
 import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../promises.js';
-
 import { constant, plainObject, UNDEFINED, unknown, type Promised, type Value } from '../values.js';
 import { makeError } from './errors.js';
-import type { Method, Methods, CallSite } from './index.js';
+import type { CallSite, Method, Methods } from './index.js';
 
 /** Goes on after a value is there: with `then`, with `otherwise` after an error. What neither handles is passed on. */
 function chain(

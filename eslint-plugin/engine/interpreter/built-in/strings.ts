@@ -1,16 +1,16 @@
 /** Methods of texts and numbers. Known ones are worked out; what is made of unknown ones is named by what it was made from. */
 import {
-  clientReply,
   boundedId,
-  constant,
-  MAX_STRING_LENGTH,
-  isNullish,
+  clientReply,
   concat,
+  constant,
+  isNullish,
+  MAX_STRING_LENGTH,
   unknown,
   type Value,
 } from '../values.js';
 import { callHost } from './host.js';
-import type { Method, CallSite } from './index.js';
+import type { CallSite, Method } from './index.js';
 
 /** Their answer depends on the text and the arguments alone. */
 const PURE = new Set(

@@ -1,5 +1,5 @@
 /** Expressions: one function for each kind of node. */
-import { bool, constant, unwrapTemplate, concat, unknown } from '../../interpreter/values.js';
+import { bool, concat, constant, unknown, unwrapTemplate } from '../../interpreter/values.js';
 import { callArguments, isCall, stringValue, type Call, type lua } from '../ast.js';
 import { callValue, makeRoutine } from './calls.js';
 import { binary, unary } from './operators.js';

@@ -1,6 +1,6 @@
 /** Operators, on known and unknown values. */
 import { equal, not } from '../../interpreter/operators.js';
-import { bool, constant, concat, type Value } from '../../interpreter/values.js';
+import { bool, concat, constant, type Value } from '../../interpreter/values.js';
 import { raise } from './errors.js';
 import { condition, isMissing, truthOf, type Script } from './script.js';
 import { asNumber, asText, derived, isNil, itemsOf, typeName, type Lua } from './values.js';

@@ -1,7 +1,9 @@
 /** Expressions: what they may hold, and what Redis commands in them do. */
 import { callArguments, isCall, rangeOf, stringValue, type Call, type lua } from '../ast.js';
+import { HOLE } from '../parse.js';
 import { commandName } from './commands.js';
 import { compare, isComparison } from './compare.js';
+import { NOTHING } from './facts.js';
 import {
   callLibrary,
   concatenation,
@@ -15,13 +17,11 @@ import {
   values,
   type Values,
 } from './library.js';
-import { NOTHING } from './facts.js';
-import { HOLE } from '../parse.js';
 import type { Scope, State } from './state.js';
 import type { Trace } from './trace.js';
 import {
-  constant,
   commonFacts,
+  constant,
   constantOf,
   COUNT,
   eachOption,

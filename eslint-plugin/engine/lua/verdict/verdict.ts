@@ -1,8 +1,8 @@
 /** The verdict on a Redis script: does it take, release or renew a lock, and does it check the owner first? */
-import { traceScript } from './flow.js';
-import { notesOnKeys } from './notes.js';
 import { HOLE, parseLua } from '../parse.js';
 import { isDelete } from './commands.js';
+import { traceScript } from './flow.js';
+import { notesOnKeys } from './notes.js';
 import type { Acquisition, Effect, KeyOrigin, Trace } from './trace.js';
 import type { Atom, Option } from './values.js';
 

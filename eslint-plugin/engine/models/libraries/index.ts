@@ -5,37 +5,36 @@ import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
   bool,
+  concat,
   constant,
   fresh,
   NULL,
-  concat,
   TRUE,
   UNDEFINED,
   unknown,
   type Unknown,
   type Value,
 } from '../../interpreter/values.js';
+import {
+  LIBRARIES,
+  type AcquireMethod,
+  type ArgumentLocation,
+  type LockLibrary,
+} from '../../knowledge/libraries.js';
 import { calleePath } from '../platform.js';
+import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import { executeCommand } from '../redis/commands.js';
 import type { KeyState, Server } from '../redis/server.js';
-import { beginCommand } from '../redis/begin.js';
-import { UNREACHABLE } from '../redis/errors.js';
 import {
-  operationResult,
   fail,
-  Lease,
-  optionOf,
   invokeCallback,
+  Lease,
   notifyLoss,
+  operationResult,
+  optionOf,
   outageResult,
   type LeaseOperation,
 } from './lease.js';
-import {
-  LIBRARIES,
-  type LockLibrary,
-  type AcquireMethod,
-  type ArgumentLocation,
-} from '../../knowledge/libraries.js';
 
 const METHODS: ReadonlySet<string> = new Set(
   LIBRARIES.flatMap((library) => [

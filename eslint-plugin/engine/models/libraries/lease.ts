@@ -5,8 +5,8 @@ import { ASYNC_DISPOSE } from '../../interpreter/keys.js';
 import { fulfilled, pending, rejected, whenReady } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
-  clientReply,
   bool,
+  clientReply,
   constant,
   leavesOf,
   NULL,
@@ -17,11 +17,10 @@ import {
   type Unknown,
   type Value,
 } from '../../interpreter/values.js';
-import type { Node } from '../../syntax.js';
-import { beginCommand } from '../redis/begin.js';
-import { UNREACHABLE } from '../redis/errors.js';
-import type { Command, KeyState, Server } from '../redis/server.js';
 import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
+import type { Node } from '../../syntax.js';
+import { beginCommand, UNREACHABLE } from '../redis/begin.js';
+import type { Command, KeyState, Server } from '../redis/server.js';
 
 export type LeaseOperation = 'delete' | 'extend';
 

@@ -1,6 +1,6 @@
 /** A command sets out: the server hears of it, and so does whoever watches the run. */
 import type { ExternalCall } from '../../interpreter/run.js';
-import type { Value } from '../../interpreter/values.js';
+import { unknown, type Value } from '../../interpreter/values.js';
 import { isClientPackage } from './packages.js';
 import type { Command, Server } from './server.js';
 
@@ -42,3 +42,6 @@ export function beginCommand(
   });
   return command;
 }
+
+/** What clients reject with when nobody answers. */
+export const UNREACHABLE = unknown('unreachable', 'member', { name: 'Error' });

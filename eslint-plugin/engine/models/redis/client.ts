@@ -3,6 +3,7 @@ import { callValue } from '../../interpreter/calls.js';
 import { raise, Thrown } from '../../interpreter/flow.js';
 import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
+import { Scope, type Activation } from '../../interpreter/scope.js';
 import {
   fingerprint,
   listOf,
@@ -14,29 +15,25 @@ import {
   type Unknown,
   type Value,
 } from '../../interpreter/values.js';
-import { Scope, type Activation } from '../../interpreter/scope.js';
-import { receiverName, type Node } from '../../syntax.js';
+import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
+import { receiverName, type Node } from '../../syntax.js';
 import { calleePath } from '../platform.js';
-import { beginCommand, packageOf } from './begin.js';
-import { executeCommand, isCommand } from './commands.js';
-import { UNREACHABLE } from './errors.js';
-import { returnsSynchronously, batchReply, replyOf, type ClientVersion } from './replies.js';
-import { readRest, responseWith, REST_CLIENT } from './rest.js';
-import { runOnServer, type Scripts } from './scripts.js';
-import type { Command, Server } from './server.js';
 import {
   delegatedMethod,
   hasCustomNxOption,
-  isRawMethod,
-  namesCommand,
-  canonicalName,
+  hasNxOption,
   readEval,
   readKeys,
   readRaw,
-  hasNxOption,
   wireArguments,
 } from './arguments.js';
+import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
+import { executeCommand, isCommand } from './commands.js';
+import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
+import { readRest, responseWith, REST_CLIENT } from './rest.js';
+import { runOnServer, type Scripts } from './scripts.js';
+import type { Command, Server } from './server.js';
 
 /** Sends one command, and brings its reply. */
 type Send = () => Value;

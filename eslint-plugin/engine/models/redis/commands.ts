@@ -1,18 +1,18 @@
 /** What each Redis command does and answers, by its name. Answers are those of the server; see `replies.ts` for those of clients. */
 import { equal } from '../../interpreter/operators.js';
 import {
+  concat,
   constant,
   fresh,
   hasFresh,
   NULL,
-  unwrapTemplate,
   plainObject,
-  concat,
   unknown,
+  unwrapTemplate,
   type Value,
 } from '../../interpreter/values.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
-import { raiseReplyError } from './errors.js';
+import { raiseReplyError } from '../../lua/reply-error.js';
 import { patternOf } from './keys.js';
 import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
 

@@ -1,5 +1,5 @@
 /** The second request, B: it runs the same code for the same thing, on somebody else's behalf. */
-import { fresh, leavesOf, concat, type Unknown, type Value } from '../../interpreter/values.js';
+import { concat, fresh, leavesOf, type Unknown, type Value } from '../../interpreter/values.js';
 
 /**
  * The value that B stores: like that of A, but what A made on the spot or was handed in is another. It always differs: a fixed

@@ -1,5 +1,5 @@
 /** Do two keys name the same thing? */
-import { leavesOf, concat as joined, type Value } from '../../interpreter/values.js';
+import { concat as joined, leavesOf, type Value } from '../../interpreter/values.js';
 import { memoizeByName } from '../../memoize.js';
 
 /**

@@ -1,7 +1,7 @@
 /** The packages that bring a Redis client, and the files of a project that make one for all others. */
-import { unwrapExpression, boundNames, type Node, type Program } from '../../syntax.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isLibrary } from '../../knowledge/libraries.js';
+import { boundNames, unwrapExpression, type Node, type Program } from '../../syntax.js';
 
 const CLIENTS =
   /^(?:ioredis|iovalkey|redis|@redis\/client|@upstash\/redis|@vercel\/kv|@valkey\/valkey-glide|ioredis-mock|redis-mock|redis-py)$/;

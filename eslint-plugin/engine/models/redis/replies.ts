@@ -1,7 +1,7 @@
 /** How clients hand on what the server answers. Some spell success as a number, some as a boolean. */
 import type { Run } from '../../interpreter/run.js';
-import type { Command } from './server.js';
 import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.js';
+import type { Command } from './server.js';
 
 /** Commands whose 1 and 0 some clients turn into true and false. */
 const YES_OR_NO = new Set([

@@ -2,10 +2,10 @@
 import { fulfilled } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
+  concat,
   constant,
   leavesOf,
   plainObject,
-  concat,
   TRUE,
   unknown,
   type Value,

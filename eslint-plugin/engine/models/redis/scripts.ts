@@ -3,9 +3,9 @@ import type { Scope } from '../../interpreter/scope.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { runScript } from '../../lua/run.js';
 import type { Node } from '../../syntax.js';
+import type { ScriptCall } from './arguments.js';
 import { executeCommand } from './commands.js';
 import type { Command, Server } from './server.js';
-import type { ScriptCall } from './arguments.js';
 
 export interface NamedScript {
   readonly text: Value;

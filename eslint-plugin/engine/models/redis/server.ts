@@ -5,8 +5,8 @@
 import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Request, type Value } from '../../interpreter/values.js';
 import type { Node } from '../../syntax.js';
-import { mayAlias, isPartOf, patternOf, symbolicKeyOf } from './keys.js';
-import { competitorValue, competitorToken } from './competitor.js';
+import { competitorToken, competitorValue } from './competitor.js';
+import { isPartOf, mayAlias, patternOf, symbolicKeyOf } from './keys.js';
 
 /** When B takes the lock. */
 export interface Interleaving {

@@ -1,7 +1,7 @@
 /** `cjson` and `cmsgpack`: tables as texts. What one of them wrote, it can read again, on either side. */
 import {
-  fingerprint,
   constant,
+  fingerprint,
   NULL,
   plainObject,
   unknown,

@@ -1,8 +1,8 @@
 /** The table `redis`: commands, and replies on their way in and out. */
 import { Thrown } from '../../../interpreter/flow.js';
 import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
-import { messageOf, raiseReplyError } from '../../../models/redis/errors.js';
 import { rangeOf } from '../../ast.js';
+import { messageOf, raiseReplyError } from '../../reply-error.js';
 import { LuaError, raise } from '../errors.js';
 import type { Site } from '../script.js';
 import { asText, at, derived, itemsOf, sequence, table, type Lua, type Routine } from '../values.js';

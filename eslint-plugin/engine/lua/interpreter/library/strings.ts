@@ -1,5 +1,5 @@
 /** The table `string`. */
-import { constant, concat, type Primitive, type Value } from '../../../interpreter/values.js';
+import { concat, constant, type Primitive, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import type { Site } from '../script.js';

@@ -1,5 +1,5 @@
 /** The table `table`, and the functions that walk over tables. */
-import { constant, concat, unknown, type Value } from '../../../interpreter/values.js';
+import { concat, constant, unknown, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import { ITEMS_OF_MANY } from '../execute.js';

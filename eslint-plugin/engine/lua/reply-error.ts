@@ -1,9 +1,6 @@
-/** Errors that the server answers. */
-import { raise, type Thrown } from '../../interpreter/flow.js';
-import { constant, plainObject, unknown, type Value } from '../../interpreter/values.js';
-
-/** What clients reject with when nobody answers. */
-export const UNREACHABLE = unknown('unreachable', 'member', { name: 'Error' });
+/** Redis error replies, raised by scripts and by the server model. */
+import { raise, type Thrown } from '../interpreter/flow.js';
+import { constant, plainObject, type Value } from '../interpreter/values.js';
 
 /** Throws what clients throw for it. */
 export const raiseReplyError = (message: Value): never =>

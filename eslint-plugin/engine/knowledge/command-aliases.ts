@@ -1,0 +1,56 @@
+/** Maps the method names of clients and their wrappers to Redis command names. */
+import { memoizeByName } from '../memoize.js';
+
+/** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
+const ALIASES: Readonly<Record<string, string>> = {
+  delete: 'del',
+  remove: 'del',
+  invokescript: 'eval',
+  invokescriptwithroute: 'eval',
+  evalshaasync: 'evalsha',
+  fcall: 'eval',
+  eval_ro: 'eval',
+};
+
+/** Methods that take any command: `call('SET', …)`, `sendCommand(['SET', …])`. */
+const RAW = new Set([
+  'call',
+  'callbuffer',
+  'sendcommand',
+  'send_command',
+  'customcommand',
+  'command',
+  'send',
+  'docommand',
+  'executecommand',
+]);
+
+/** `setNxWithTtl(…)`, `setIfAbsent(…)`, `setCachedDataIfNotExists(…)` */
+const IF_MISSING = /^_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)/i;
+
+/** `deleteRedisKey(key)`, `cache.deleteByKey(key)` */
+const DELETES_KEY = /^_?(?:del|delete|remove|invalidate)_?(?:async|by)?_?(?:redis|cache)?_?key$/i;
+
+/** `redisSet(key, …)`, `delCache(key)` */
+const WITH_STORE =
+  /^(?:redis|cache|kv)_?(set|setex|setnx|get|del|delete|exists|p?expire)$|^(del|delete|remove)_?(?:redis|cache)$/;
+
+export const canonicalName = memoizeByName((method) => {
+  if (IF_MISSING.test(method)) return 'setnx';
+  if (DELETES_KEY.test(method)) return 'del';
+  const name = method.replace(/(?:Async|Buffer|Command)$/, '').toLowerCase();
+  const plain = name.replace(WITH_STORE, '$1$2');
+  return (Object.hasOwn(ALIASES, plain) ? ALIASES[plain] : null) ?? plain;
+});
+
+export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
+
+/**
+ * A house's own function for any command is told by Redis's word in capitals, or by its name: `send('SET', key, …)`,
+ * `redis('set', key, …)`.
+ */
+export const namesCommand = (word: unknown, method: string): boolean =>
+  typeof word === 'string' &&
+  /^(?:SET|SETNX|GET|DEL|UNLINK|P?EXPIRE|EVAL(?:SHA)?)$/.test(
+    /^(?:redis|upstash)(?:command)?$/i.test(method) ? word.toUpperCase() : word,
+  );
