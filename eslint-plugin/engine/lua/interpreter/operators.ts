@@ -43,7 +43,7 @@ function compared(left: Lua, right: Lua, script: Script): Value {
       : bool(false);
   const same = equal(left, right);
   if (same !== null) return bool(same);
-  return condition(`${left.id}===${right.id}`, [left, right], { means: { kind: 'same', left, right } });
+  return condition(`${left.id}===${right.id}`, [left, right], { kind: 'same', left, right });
 }
 
 /** What Redis answers for nothing is `false`; scripts ask for `nil` as often. */

@@ -1,6 +1,6 @@
 /** One run of a script: its host, the names that it uses up, and how much it has done. */
 import { not } from '../../interpreter/operators.js';
-import { unknown, type Value } from '../../interpreter/values.js';
+import { unknown, type Unknown, type Value } from '../../interpreter/values.js';
 import { rangeOf, type Range } from '../ast.js';
 import { TooLong } from './errors.js';
 import { NIL, type Lua } from './values.js';
@@ -30,9 +30,9 @@ const MAX_STEPS = 20_000;
 const DEEPEST = 200;
 const CONDITION = 'condition';
 
-/** A comparison that can't be told: true or false, and nothing else. */
-export const condition = (id: string, from: readonly Value[], more: object = {}): Value =>
-  unknown(id, 'computed', { name: CONDITION, from, ...more });
+/** An undecided comparison: true or false, never any other value. */
+export const condition = (id: string, from: readonly Value[], predicate?: Unknown['predicate']): Value =>
+  unknown(id, 'computed', { name: CONDITION, from, predicate });
 
 export class Script {
   readonly host: ScriptHost;
@@ -99,4 +99,4 @@ export function truthOf(value: Value): Value {
 }
 
 export const isMissing = (value: Value): Value =>
-  condition(`${value.id}===${NIL.id}`, [value], { means: { kind: 'same', left: value, right: NIL } });
+  condition(`${value.id}===${NIL.id}`, [value], { kind: 'same', left: value, right: NIL });
