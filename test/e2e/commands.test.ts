@@ -1,11 +1,16 @@
 /** What the command palette offers beside the scan. */
-import { expect, inject, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { createProject, wrongLock } from '../extension/support/project.js';
 import { ownVscode } from './workbench/vscode.js';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 
-const vscode = await ownVscode({ extensions: [inject('places').keyBindings] });
+const vscode = await ownVscode({
+  keybindings: [
+    { key: 'ctrl+alt+1', command: 'lockproof.clearScanResults' },
+    { key: 'ctrl+alt+2', command: 'lockproof.openRulePage' },
+  ],
+});
 
 it('scans all files, repairs the open one, and shows the log', async () => {
   const project = createProject();
@@ -30,9 +35,9 @@ it('scans all files, repairs the open one, and shows the log', async () => {
     .waitFor({ state: 'attached' });
 
   // Deprecated commands are not in the palette.
-  await workbench.page.keyboard.press('Alt+F6');
+  await workbench.page.keyboard.press('Control+Alt+1');
   await workbench.waitForProblems('lockproof', []);
-  await workbench.page.keyboard.press('Alt+F7');
+  await workbench.page.keyboard.press('Control+Alt+2');
   await workbench.choose('lockproof/no-blind-renew');
   await workbench.webview.locator('h1', { hasText: 'lockproof/no-blind-renew' }).waitFor();
 });

@@ -14,8 +14,6 @@ export interface Places {
   readonly vsix: string;
   /** An extension that shows what ESLint reports, packed. */
   readonly eslint: string;
-  /** An extension that binds keys to hidden commands, packed. */
-  readonly keyBindings: string;
   /** Where the pictures go that a test takes. */
   readonly pictures: string;
   /** Where a picture of each window goes whose test failed: never among those of the READMEs. */
@@ -46,7 +44,6 @@ export default function setup(project: TestProject): () => void {
     browser,
     vsix: findVsix(),
     eslint: pack('eslint-stand-in', packed),
-    keyBindings: pack('key-bindings', packed),
     pictures,
     failures,
   });
