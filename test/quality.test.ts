@@ -1,4 +1,4 @@
-/** What the published figures rest on: the code that is measured, and how reports are compared with people's verdicts. */
+/** What the published figures rest on: the code that is measured, and how reports are compared with the labels. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -70,7 +70,7 @@ describe('the score', () => {
     ],
     [
       undefined,
-      'a call is reported of which people are not sure',
+      'a call is reported whose label is unsure',
       [place(9, 'unsure')],
       [report(9, 'require-expiry')],
     ],

@@ -14,14 +14,14 @@ const PAGES = {
     intro: (version, calls, repositories) =>
       `Version ${version}, measured on ${calls} calls in ${repositories} repositories:`,
     rest: (count) =>
-      `${count} more reports in the same files are about calls that we have not judged. They are not counted.`,
+      `${count} more reports in the same files are about calls without a label. They are not counted.`,
   },
   'docs/quality.zh-CN.md': {
     heads: ['规则', '错误的调用', '找到', '误报', '精确率', '召回率'],
     all: '全部',
     intro: (version, calls, repositories) =>
       `版本 ${version}，在 ${repositories} 个仓库的 ${calls} 处调用上测得：`,
-    rest: (count) => `同样的文件里还有 ${count} 条报告，涉及我们没有判断过的调用，不计入。`,
+    rest: (count) => `同样的文件里还有 ${count} 条报告，涉及没有标注的调用，不计入。`,
   },
 };
 

@@ -1,4 +1,4 @@
-// Measures the rules on public code that people have judged, and writes the figures into docs/quality.md and its translation.
+// Measures the rules on model-labelled public code, and writes the figures into docs/quality.md and its translation.
 // `--languages go,java` measures only these; `--mirror DIR` takes the repositories from a folder;
 // `--list` prints what was missed, and each false alarm.
 import { mkdirSync, readFileSync } from 'node:fs';
