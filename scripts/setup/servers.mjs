@@ -64,7 +64,7 @@ exec "$here"/lib/ld-linux*.so.* --library-path "$here/lib" --argv0 ${program} "$
 `;
 
 /** The mirror that this machine's own apt uses, or undefined where it has no Debian. */
-function debianMirror() {
+export function debianMirror() {
   if (!existsSync(KEYRING)) return undefined;
   const format = '$(ORIGIN) $(REPO_URI)';
   return run('apt-get', ['indextargets', '--format', format, 'Created-By: Packages'])
@@ -73,10 +73,10 @@ function debianMirror() {
     ?.replace('Debian ', '');
 }
 
-/** Lets apt find the packages with all that they need, for a system that has nothing yet. */
-function unpack(mirror, work) {
-  const [lists, archives, root] = ['lists', 'archives', 'root'].map((name) => join(work, name));
-  for (const folder of [join(lists, 'partial'), join(archives, 'partial'), root])
+/** Fetches the package lists of Debian's next release into `work`, and returns the options that make apt use them. */
+export function prepareApt(mirror, work) {
+  const [lists, archives] = ['lists', 'archives'].map((name) => join(work, name));
+  for (const folder of [join(lists, 'partial'), join(archives, 'partial')])
     mkdirSync(folder, { recursive: true });
   const [sources, status] = [join(work, 'sources.list'), join(work, 'status')];
   writeFileSync(sources, `deb [signed-by=${KEYRING}] ${mirror} ${SUITE} main\n`);
@@ -91,8 +91,15 @@ function unpack(mirror, work) {
     'APT::Sandbox::User': 'root',
   };
   const options = Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
-  const packages = Object.values(SERVERS).map((server) => server.package);
   run('apt-get', [...options, 'update']);
+  return options;
+}
+
+/** Lets apt find the packages with all that they need, for a system that has nothing yet. */
+function unpack(mirror, work) {
+  const options = prepareApt(mirror, work);
+  const [archives, root] = ['archives', 'root'].map((name) => join(work, name));
+  const packages = Object.values(SERVERS).map((server) => server.package);
   run('apt-get', [...options, 'install', '--yes', '--download-only', '--no-install-recommends', ...packages]);
   for (const file of readdirSync(archives).filter((name) => name.endsWith('.deb')))
     run('dpkg-deb', ['--extract', join(archives, file), root]);

@@ -1,0 +1,2 @@
+export function cacheFolder(name: string): string;
+export function prepareFolder(home: string, build: (work: string, home: string) => void): void;

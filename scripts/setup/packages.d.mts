@@ -1,0 +1,1 @@
+export function installPackages(missing: { commands: string[]; apt: string[]; brew: string[] }[]): void;
