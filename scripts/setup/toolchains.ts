@@ -12,7 +12,7 @@ import { debianMirror, prepareApt } from './servers.mjs';
 /** Listed with their imports: apt would add 300 MB that only the packages' own tests need. */
 const CLIENTS = [
   'golang-github-redis-go-redis-dev',
-  'golang-github-cespare-xxhash-dev',
+  'golang-github-cespare-xxhash-v2-dev',
   'golang-github-dgryski-go-rendezvous-dev',
   'golang-github-go-redis-redis-dev',
   'golang-github-gomodule-redigo-dev',

@@ -1,4 +1,4 @@
-/** The parsers for languages beside JavaScript. Each is loaded with its grammar when somebody has such files. */
+/** Loaders for the Go, Java and Python parsers. Each grammar is loaded on demand. */
 export { loadGo } from './go/index.js';
 export { loadJava } from './java/index.js';
 export { loadPython } from './python/index.js';

@@ -11,7 +11,7 @@ import type { Repair } from '../fixes/repair.js';
 import type { Reason } from '../fixes/by-hand.js';
 import { field } from './syntax.js';
 import type { Traits, FixContext } from './traits.js';
-import { treeOf, type Tree } from './tree.js';
+import { createTree, type Tree } from './tree.js';
 
 interface Options {
   readonly filePath?: string;
@@ -105,7 +105,7 @@ function programOf<Root extends Syntax | null>(
   text: string,
   read: (root: Root, tree: Tree) => Node[],
 ): object {
-  const tree = treeOf(text);
+  const tree = createTree(text);
   // ESLint reads in them what it shall leave out.
   const notes = text.includes('eslint') ? root?.descendantsOfType(COMMENTS) : [];
   const comments = (notes ?? []).map((comment) => {

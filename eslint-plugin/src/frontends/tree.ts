@@ -1,22 +1,22 @@
-/** Makes the tree that the engine runs, ESTree, out of the pieces of another language. Each node has its place in the user's text. */
+/** Builds the ESTree that the engine executes. Each node keeps its position in the original source. */
 import type { Node } from '../types.js';
 
-/** A piece of the text, in UTF-16 units. */
+/** A source range in UTF-16 code units. */
 export interface Span {
   readonly startIndex: number;
   readonly endIndex: number;
 }
 
-/** A place to write to, or to call. */
-export const placeIn = (node: Node): Node =>
+/** Unwraps an optional chain, for use as an assignment target or a callee. */
+export const asTarget = (node: Node): Node =>
   node.type === 'ChainExpression' ? ({ ...node.expression, optional: false } as Node) : node;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-export type Tree = ReturnType<typeof treeOf>;
+export type Tree = ReturnType<typeof createTree>;
 
-/** @param only the place of all nodes, for code that is written in one place and meant in another */
-export function treeOf(text: string, only?: Span) {
+/** @param only a position for all nodes, for code that is lowered away from where it is written */
+export function createTree(text: string, only?: Span) {
   const lines = [
     0,
     ...[...text.matchAll(/\r\n|[\r\n\u2028\u2029]/g)].map((end) => end.index + end[0].length),
@@ -31,27 +31,27 @@ export function treeOf(text: string, only?: Span) {
     return { line: low + 1, column: index - (lines[low] ?? 0) };
   };
 
-  /** @param at a part that may stand elsewhere, such as what is deferred, makes the node as long as it has to be */
+  /** @param at widened to cover all children, because lowering moves code such as deferred calls */
   const make = (at: Span, type: string, fields: Fields = {}): Node => {
     let { startIndex: start, endIndex: end } = only ?? at;
-    // Most of what reading costs happens here: nothing is made but the node.
-    const hold = (part: unknown): void => {
+    // Hot path: allocate nothing but the node.
+    const cover = (part: unknown): void => {
       const range = (part as Partial<Node> | null | undefined)?.range;
       if (!range) return;
       if (range[0] < start) start = range[0];
       if (range[1] > end) end = range[1];
     };
     for (const field of Object.values(fields)) {
-      if (Array.isArray(field)) for (const part of field) hold(part);
-      else hold(field);
+      if (Array.isArray(field)) for (const part of field) cover(part);
+      else cover(field);
     }
     const loc = { start: positionOf(start), end: positionOf(end) };
     return { type, ...fields, range: [start, end], loc } as unknown as Node;
   };
 
   const name = (at: Span, text: string): Node => make(at, 'Identifier', { name: text });
-  /** What the reader does not understand. It is named so that the engine takes it for any value, and not for the id of an order. */
-  const unread = (at: Span): Node => name(at, `value@${at.startIndex}-${at.endIndex}`);
+  /** An unknown value. Its name is neutral, so that no name heuristic applies. */
+  const unknown = (at: Span): Node => name(at, `value@${at.startIndex}-${at.endIndex}`);
   const literal = (at: Span, value: string | number | boolean | null): Node =>
     make(at, 'Literal', { value, raw: JSON.stringify(value) });
   const member = (at: Span, object: Node, property: string | Node): Node =>
@@ -61,7 +61,7 @@ export function treeOf(text: string, only?: Span) {
       computed: typeof property !== 'string',
       optional: false,
     });
-  /** The same for whatever may be missing: then it brings nothing, where JavaScript would throw. */
+  /** An optional member access, which yields undefined where JavaScript would throw. */
   const read = (at: Span, object: Node, property: string | Node): Node =>
     make(at, 'ChainExpression', { expression: { ...member(at, object, property), optional: true } });
   const call = (at: Span, callee: Node, args: readonly Node[]): Node =>
@@ -80,7 +80,7 @@ export function treeOf(text: string, only?: Span) {
         }),
       ),
     });
-  /** @param texts one more than there are values between them */
+  /** @param texts one more than `values` */
   const template = (at: Span, texts: readonly string[], values: readonly Node[]): Node =>
     make(at, 'TemplateLiteral', {
       quasis: texts
@@ -90,7 +90,7 @@ export function treeOf(text: string, only?: Span) {
         ),
       expressions: values,
     });
-  /** @param places how the format marks them: `%s` or `{}` */
+  /** @param places the placeholder style: `%s` or `{}` */
   const format = (at: Span, places: '%' | '{}', values: readonly Node[]): Node =>
     call(at, member(at, name(at, 'String'), places === '%' ? 'format' : 'fill'), values);
   const block = (at: Span, body: readonly Node[]): Node => make(at, 'BlockStatement', { body });
@@ -107,18 +107,18 @@ export function treeOf(text: string, only?: Span) {
     make(at, 'UnaryExpression', { operator: '!', argument, prefix: true });
   const when = (at: Span, test: Node, consequent: Node, alternate: Node | null): Node =>
     make(at, 'IfStatement', { test, consequent, alternate });
-  /** The answer of a call, once it is there. */
+  /** An `await` expression. */
   const wait = (at: Span, argument: Node): Node => make(at, 'AwaitExpression', { argument });
   const send = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
     wait(at, call(at, member(at, object, method), args));
   const fn = (at: Span, type: string, id: Node | null, params: readonly Node[], body: Node): Node =>
     make(at, type, { id, params, body, async: true, generator: false, expression: false });
-  /** Something that is there for a few steps alone, and what they bring. @param steps are told how to name it */
-  const lend = (at: Span, value: Node, steps: (lent: () => Node) => readonly Node[]): Node => {
-    const lent = (): Node => name(at, `lent@${at.startIndex}`);
+  /** Binds a value to a temporary for the duration of some statements, as an expression. */
+  const withTemporary = (at: Span, value: Node, steps: (temporary: () => Node) => readonly Node[]): Node => {
+    const temporary = (): Node => name(at, `lent@${at.startIndex}`);
     return wait(
       at,
-      call(at, fn(at, 'ArrowFunctionExpression', null, [lent()], block(at, steps(lent))), [value]),
+      call(at, fn(at, 'ArrowFunctionExpression', null, [temporary()], block(at, steps(temporary))), [value]),
     );
   };
 
@@ -126,7 +126,7 @@ export function treeOf(text: string, only?: Span) {
     text,
     make,
     name,
-    unread,
+    unknown,
     literal,
     member,
     read,
@@ -144,6 +144,6 @@ export function treeOf(text: string, only?: Span) {
     wait,
     send,
     fn,
-    lend,
+    withTemporary,
   };
 }

@@ -1,22 +1,22 @@
-/**
- * How the Redis clients of Go spell commands: go-redis 8 and 9, redigo, rueidis, valkey-go, go-zero, GoFrame, and the wrappers that
- * houses write around them. Data, not code.
- */
+/** Method tables for go-redis, redigo, rueidis, valkey-go, go-zero, GoFrame and application wrappers. */
 
-/** A word of the command; an argument, counted from 0 without the context; a length of time or options there; all arguments from there on. */
+/**
+ * A literal keyword, an argument index (not counting the context), a TTL or options argument, or the
+ * remaining arguments.
+ */
 export type Part = string | number | { readonly ttl: number } | { readonly from: number };
 
 export interface Command {
   readonly name: string;
   readonly parts: readonly Part[];
-  /** Does it bring an error where there is nothing to bring? */
+  /** True if the client turns a nil reply into an error. */
   readonly failsOnNil: boolean;
 }
 
 const command = (name: string, ...parts: Part[]): Command => ({ name, parts, failsOnNil: false });
 const lookup = (name: string, ...parts: Part[]): Command => ({ name, parts, failsOnNil: true });
 
-/** By the name of the method in lower case, without the `Ctx` at its end. */
+/** Keyed by lower-case method name, without a `Ctx` suffix. */
 export const COMMANDS: Readonly<Record<string, Command>> = {
   set: command('set', 0, 1, { ttl: 2 }),
   setex: command('set', 0, 1, { ttl: 2 }),
@@ -30,7 +30,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   exists: command('exists', { from: 0 }),
   del: command('del', { from: 0 }),
   unlink: command('unlink', { from: 0 }),
-  // Much else has one, so that the name of what has it is looked at, too.
+  // Many types have `Delete`, so the receiver's name is checked too.
   delete: command('delete', { from: 0 }),
   expire: command('pexpire', 0, 1),
   pexpire: command('pexpire', 0, 1),
@@ -44,7 +44,7 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   evalsha: lookup('eval', { from: 0 }),
 };
 
-/** Methods that are given a whole command, name first or as one value. */
+/** Methods that send a raw command. */
 export const RAW: ReadonlySet<string> = new Set(['Do', 'Send', 'DoCtx', 'DoContext']);
 
 /** Methods of a script: `script.Run(ctx, client, keys, token)`, redigo's `script.Do(conn, key, token)`. */
@@ -58,13 +58,13 @@ export const RUNS_SCRIPT: ReadonlySet<string> = new Set([
   'DoContext',
 ]);
 
-/** Methods and functions that make a script of its text. */
-export const MAKES_SCRIPT = /\.New(?:Lua|Eval)?Script(?:NoSha)?$/;
+/** Script constructors. */
+export const SCRIPT_CONSTRUCTOR = /\.New(?:Lua|Eval)?Script(?:NoSha)?$/;
 
-/** What an answer is asked for; `nothing` is whether there is none. */
-export type Question = 'value' | 'error' | 'both' | 'nothing';
+/** The part of a reply that an accessor returns; `nothing` tests for nil. */
+export type Accessor = 'value' | 'error' | 'both' | 'nothing';
 
-export const ANSWERS: Readonly<Record<string, Question>> = {
+export const ACCESSORS: Readonly<Record<string, Accessor>> = {
   Val: 'value',
   String: 'value',
   IsNil: 'nothing',
@@ -89,16 +89,17 @@ export const ANSWERS: Readonly<Record<string, Question>> = {
   AsInt64: 'both',
 };
 
-/** redigo's functions around an answer and its error: `redis.String(conn.Do(…))`. */
-export const CONVERTS = /^\w*redi(?:s|go)\w*\.(?:String|Int|Int64|Uint64|Bool|Bytes|Float64|Values|Strings)$/;
+/** redigo's reply converters: `redis.String(conn.Do(…))`. */
+export const CONVERSION =
+  /^\w*redi(?:s|go)\w*\.(?:String|Int|Int64|Uint64|Bool|Bytes|Float64|Values|Strings)$/;
 
-/** The text that stands for the error "there is nothing". */
+/** The value that represents the nil-reply error. */
 export const NIL = 'redis: nil';
 
-/** What a client's errors for "there is nothing" are called. */
+/** The names of nil-reply errors. */
 export const IS_NIL = /(?:^|\.)(?:Nil|ErrNil|RedisNil|ErrNotObtained|ErrLockNotHeld)$/;
 
-/** The words of rueidis's builder: `client.B().Set().Key(key).Value(token).Nx().PxMilliseconds(8000).Build()`. */
+/** Options of the rueidis builder: `client.B().Set().Key(key).Value(token).Nx().PxMilliseconds(8000).Build()`. */
 export const BUILDER: Readonly<Record<string, string>> = {
   Nx: 'NX',
   Xx: 'XX',
@@ -109,7 +110,7 @@ export const BUILDER: Readonly<Record<string, string>> = {
   PxMilliseconds: 'PX',
 };
 
-/** The fields of go-redis's `SetArgs` and GoFrame's `SetOption` that tell when a key expires. */
+/** Expiry fields of go-redis's `SetArgs` and GoFrame's `SetOption`. */
 export const EXPIRIES: Readonly<Record<string, string>> = {
   TTL: 'PX',
   ExpireAt: 'PXAT',
@@ -119,5 +120,5 @@ export const EXPIRIES: Readonly<Record<string, string>> = {
   PXAT: 'PXAT',
 };
 
-/** Those that are a word of the command where they are true. */
-export const SWITCHES: ReadonlySet<string> = new Set(['NX', 'XX', 'Get', 'KeepTTL']);
+/** Boolean option fields that become a keyword of the command. */
+export const FLAG_OPTIONS: ReadonlySet<string> = new Set(['NX', 'XX', 'Get', 'KeepTTL']);

@@ -1,10 +1,10 @@
-/** Contexts that a function ends itself. What is sent on one afterwards never gets to Redis. */
+/** Models context cancellation. A command on a cancelled context never reaches Redis. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { type GoFile } from './file.js';
-import { declares, outwards, valueGiven } from './scopes.js';
-import { signalled } from './values.js';
-import { argumentsOf, around, field } from '../syntax.js';
+import { declares, walkScopes, assignedValue } from './scopes.js';
+import { sendOnChannel } from './values.js';
+import { argumentsOf, closest, field } from '../syntax.js';
 
 const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|signal\.NotifyContext)$/;
 
@@ -12,10 +12,10 @@ const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|si
 export const makesContext = (value: Syntax | undefined): boolean =>
   value?.type === 'call_expression' && MAKES_CONTEXT.test(field(value, 'function')?.text ?? '');
 
-/** The signal of a context, by the place that makes it: names are used again. */
+/** Signals are named by position, because context variables are often shadowed. */
 const nameOf = ({ startIndex }: Syntax): string => `context@${startIndex}`;
 
-/** A context that goes on, and the function that ends it. */
+/** Declares a context's abort signal and its cancel function. */
 export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; cancel: Node } {
   const name = nameOf(made);
   const left = tree.member(made, tree.name(made, name), 'aborted');
@@ -34,36 +34,37 @@ export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; can
       [],
       tree.block(
         made,
-        [end, signalled(made, name, tree.literal(made, true), tree)].map((step) => tree.run(made, step)),
+        [end, sendOnChannel(made, name, tree.literal(made, true), tree)].map((step) => tree.run(made, step)),
       ),
     ),
   };
 }
 
-/** What tells whether the context of a call has ended; null where nobody here ends it. */
+/** The abort signal of a call's context; null if this function never cancels it. */
 export function signalOf(call: Syntax, { tree }: GoFile): Node | null {
   const [context] = argumentsOf(call);
   if (context?.type !== 'identifier') return null;
-  const found = lookUp(context.text, call);
+  const found = resolveContext(context.text, call);
   if (found === 'ended') return tree.object(call, [['aborted', tree.literal(call, true)]]);
   return found && tree.name(call, nameOf(found));
 }
 
-/** Can the context of a call have ended before it? A function that is called later may find it so. */
+/** True if the call's context may be cancelled before the call runs. */
 export function mayHaveEnded(call: Syntax): boolean {
   const [context] = argumentsOf(call);
-  const found = context && lookUp(context.text, call);
+  const found = context && resolveContext(context.text, call);
   return found === 'ended' || (!!found && enclosing(found)?.id !== enclosing(call)?.id);
 }
 
 const enclosing = (node: Syntax): Syntax | null =>
-  around(node, ['func_literal', 'function_declaration', 'method_declaration']);
+  closest(node, ['func_literal', 'function_declaration', 'method_declaration']);
 
-/** The call that made a context, as a name means it at a place; null for a context from elsewhere. */
-function lookUp(name: string, from: Syntax): Syntax | 'ended' | null {
-  for (const node of outwards(from)) {
-    if (isEnd(node, name) || isEnd(field(node, 'communication'), name)) return 'ended';
-    const value = valueGiven(node, name);
+/** Resolves a context variable to the call that created it; null if it comes from elsewhere. */
+function resolveContext(name: string, from: Syntax): Syntax | 'ended' | null {
+  for (const node of walkScopes(from)) {
+    if (awaitsCancellation(node, name) || awaitsCancellation(field(node, 'communication'), name))
+      return 'ended';
+    const value = assignedValue(node, name);
     if (value) return makesContext(value) ? value : null;
     if (declares(node, name)) return null;
   }
@@ -71,4 +72,4 @@ function lookUp(name: string, from: Syntax): Syntax | 'ended' | null {
 }
 
 /** `<-ctx.Done()` */
-const isEnd = (node: Syntax | null, name: string): boolean => node?.text === `<-${name}.Done()`;
+const awaitsCancellation = (node: Syntax | null, name: string): boolean => node?.text === `<-${name}.Done()`;

@@ -1,25 +1,25 @@
-/** What stands at the top of a Go file: functions, types with their methods, variables, imports. */
+/** Lowers the top level of a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Around } from '../parser.js';
 import type { Span, Tree } from '../tree.js';
-import { receiverOf, surveyOf } from './file.js';
-import { functionOf } from './function.js';
+import { receiverOf, indexFile } from './file.js';
+import { lowerFunction } from './function.js';
 import { importsOf } from './imports.js';
 import { packagesFor } from './module.js';
 import { packageOf } from './package.js';
-import { declared } from './statements.js';
-import { classOf } from './types.js';
-import { someday } from './values.js';
-import { field, partsOf } from '../syntax.js';
+import { lowerDeclaration } from './statements.js';
+import { lowerClass } from './types.js';
+import { initialGlobalValue } from './values.js';
+import { field, childrenOf } from '../syntax.js';
 
-export function readGo(root: Syntax, tree: Tree, { path, neighbours }: Around): Node[] {
-  const file = surveyOf(root, tree, packageOf(neighbours('.go')), packagesFor(root, path));
+export function lowerGo(root: Syntax, tree: Tree, { path, neighbours }: Around): Node[] {
+  const file = indexFile(root, tree, packageOf(neighbours('.go')), packagesFor(root, path));
   const members = new Map<string, Syntax[]>();
-  const statements = partsOf(root).flatMap((node): Node[] => {
+  const statements = childrenOf(root).flatMap((node): Node[] => {
     switch (node.type) {
       case 'function_declaration':
-        return [functionOf(node, 'FunctionDeclaration', field(node, 'name'), file)];
+        return [lowerFunction(node, 'FunctionDeclaration', field(node, 'name'), file)];
       case 'method_declaration': {
         const { type } = receiverOf(node);
         members.set(type, [...(members.get(type) ?? []), node]);
@@ -27,15 +27,15 @@ export function readGo(root: Syntax, tree: Tree, { path, neighbours }: Around): 
       }
       case 'var_declaration':
       case 'const_declaration':
-        return declared(node, file, someday);
+        return lowerDeclaration(node, file, initialGlobalValue);
       default:
         return [];
     }
   });
-  const classes = [...file.types.keys()].map((type) => classOf(type, members.get(type) ?? [], root, file));
+  const classes = [...file.types.keys()].map((type) => lowerClass(type, members.get(type) ?? [], root, file));
   return [
     ...importsOf(root, file),
-    // All files of a package see each other's names.
+    // Every declaration is visible to the other files of the package.
     ...[...statements, ...classes].map((declaration) =>
       tree.make(spanOfNode(declaration), 'ExportNamedDeclaration', {
         declaration,

@@ -1,21 +1,21 @@
-/** Expressions of Go as those of the tree. */
+/** Lowers Go expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { asksForNothing } from './radix.js';
-import { behind, originOf } from './origins.js';
-import { call } from './calls.js';
+import { isRadixNilTest } from './radix.js';
+import { resolveValue, definitionOf } from './definitions.js';
+import { lowerCall } from './calls.js';
 import { IS_NIL, NIL } from './clients.js';
-import { functionOf } from './function.js';
+import { lowerFunction } from './function.js';
 import { plainType, type GoFile } from './file.js';
-import { packageBehind } from './module.js';
-import { DURATIONS, lastSent, made } from './values.js';
-import { field, partsOf } from '../syntax.js';
+import { resolvePackage } from './module.js';
+import { DURATIONS, lastSent, lowerStruct } from './values.js';
+import { field, childrenOf } from '../syntax.js';
 
-export function expression(node: Syntax, file: GoFile): Node {
+export function lowerExpression(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const inner = (name: string): Node => {
     const part = field(node, name);
-    return part ? expression(part, file) : tree.name(node, 'undefined');
+    return part ? lowerExpression(part, file) : tree.name(node, 'undefined');
   };
   switch (node.type) {
     case 'identifier':
@@ -23,7 +23,7 @@ export function expression(node: Syntax, file: GoFile): Node {
     case 'package_identifier':
     case 'type_identifier':
     case 'blank_identifier':
-      return isError(node.text) && !originOf(node, file)
+      return isError(node.text) && !definitionOf(node, file)
         ? tree.literal(node, node.text)
         : tree.name(node, node.text);
     case 'nil':
@@ -44,15 +44,15 @@ export function expression(node: Syntax, file: GoFile): Node {
       return tree.literal(node, Number(node.text.replaceAll('_', '')));
     case 'parenthesized_expression':
     case 'literal_element':
-      return only(node, file);
+      return lowerOnlyChild(node, file);
     case 'variadic_argument':
-      return tree.make(node, 'SpreadElement', { argument: only(node, file) });
+      return tree.make(node, 'SpreadElement', { argument: lowerOnlyChild(node, file) });
     case 'unary_expression':
-      return unary(node, inner('operand'), file);
+      return lowerUnary(node, inner('operand'), file);
     case 'binary_expression':
-      return binary(node, file);
+      return lowerBinary(node, file);
     case 'selector_expression':
-      return selector(node, file);
+      return lowerSelector(node, file);
     case 'index_expression':
       return tree.read(node, inner('operand'), inner('index'));
     case 'slice_expression':
@@ -60,23 +60,23 @@ export function expression(node: Syntax, file: GoFile): Node {
     case 'type_conversion_expression':
       return inner('operand');
     case 'func_literal':
-      return functionOf(node, 'FunctionExpression', null, file);
+      return lowerFunction(node, 'FunctionExpression', null, file);
     case 'composite_literal':
       if (node.text === 'struct{}{}') return tree.literal(node, '{}');
-      return literal(node, plainType(field(node, 'type')), field(node, 'body'), file);
+      return lowerComposite(node, plainType(field(node, 'type')), field(node, 'body'), file);
     case 'call_expression':
-      return call(node, file);
+      return lowerCall(node, file);
     default:
       return tree.name(node, 'undefined');
   }
 }
 
-const only = (node: Syntax, file: GoFile): Node => {
-  const [part] = partsOf(node);
-  return part ? expression(part, file) : file.tree.name(node, 'undefined');
+const lowerOnlyChild = (node: Syntax, file: GoFile): Node => {
+  const [part] = childrenOf(node);
+  return part ? lowerExpression(part, file) : file.tree.name(node, 'undefined');
 };
 
-/** `ErrLocked`: an error that has a name is there, and is itself alone. */
+/** A sentinel error such as `ErrLocked` is non-nil and equals only itself. */
 const isError = (name: string): boolean => /^(?:Err|err)[A-Z]/.test(name);
 
 function unquoted(text: string): string {
@@ -87,25 +87,25 @@ function unquoted(text: string): string {
   }
 }
 
-/** Asking for these channels is no work. */
+/** Receiving from these channels only waits. */
 const ONLY_WAITS = /^<-\s*(?:[\w.]+\.Done\(\)|time\.After\()/;
 
-function unary(node: Syntax, operand: Node, file: GoFile): Node {
+function lowerUnary(node: Syntax, operand: Node, file: GoFile): Node {
   const { tree } = file;
   const operator = field(node, 'operator')?.text ?? '';
   if (operator === '!') return tree.not(node, operand);
   if (operator === '-')
     return tree.make(node, 'UnaryExpression', { operator, argument: operand, prefix: true });
   if (operator !== '<-') return operand;
-  // What comes out of a channel comes some time.
+  // A receive blocks for an unknown time.
   const given = ONLY_WAITS.test(node.text) ? [] : [operand];
   const waited = tree.wait(node, tree.call(node, tree.name(node, 'sleep'), given));
   const channel = field(node, 'operand') ?? node;
-  if (!behind(channel, file).text.startsWith('make(')) return waited;
+  if (!resolveValue(channel, file).text.startsWith('make(')) return waited;
   return tree.make(node, 'SequenceExpression', { expressions: [waited, lastSent(node, channel.text, tree)] });
 }
 
-function binary(node: Syntax, file: GoFile): Node {
+function lowerBinary(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const operator = field(node, 'operator')?.text ?? '';
   const both = [field(node, 'left'), field(node, 'right')];
@@ -115,62 +115,62 @@ function binary(node: Syntax, file: GoFile): Node {
   if (!left || !right) return tree.name(node, 'undefined');
   const isSame = operator === '==';
   if (!isSame && operator !== '!=')
-    return tree.binary(node, expression(left, file), operator, expression(right, file));
-  // A truth is compared with a truth alone, however the client spells its answer.
+    return tree.binary(node, lowerExpression(left, file), operator, lowerExpression(right, file));
+  // Comparing with a boolean tests truthiness: the Redis model replies "OK" or 1 for true.
   if (right.type === 'true' || right.type === 'false') {
-    const value = expression(left, file);
+    const value = lowerExpression(left, file);
     return isSame === (right.type === 'true') ? value : tree.not(node, value);
   }
-  // Where Redis has nothing, Go has an empty text.
+  // Go clients return an empty string for a nil reply.
   if (right.text === '""') {
-    const sides = { left: expression(left, file), operator: '??', right: expression(right, file) };
+    const sides = { left: lowerExpression(left, file), operator: '??', right: lowerExpression(right, file) };
     return tree.binary(
       node,
       tree.make(left, 'LogicalExpression', sides),
       `${operator}=`,
-      expression(right, file),
+      lowerExpression(right, file),
     );
   }
   const exactly = right.type === 'nil' ? '' : '=';
-  return tree.binary(node, expression(left, file), operator + exactly, expression(right, file));
+  return tree.binary(node, lowerExpression(left, file), operator + exactly, lowerExpression(right, file));
 }
 
-function selector(node: Syntax, file: GoFile): Node {
+function lowerSelector(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const { text } = node;
   const name = field(node, 'field')?.text ?? '';
   const ms = DURATIONS[text];
   if (ms !== undefined) return tree.literal(node, ms);
   const on = field(node, 'operand');
-  if (on && asksForNothing(on, name, file)) return tree.not(node, expression(on, file));
+  if (on && isRadixNilTest(on, name, file)) return tree.not(node, lowerExpression(on, file));
   if (IS_NIL.test(text)) return tree.literal(node, NIL);
   if (isError(name)) return tree.literal(node, name);
-  if (on && packageBehind(on, name, file.packages)) return tree.name(node, text);
-  return tree.read(node, on ? expression(on, file) : tree.name(node, 'undefined'), name);
+  if (on && resolvePackage(on, name, file.packages)) return tree.name(node, text);
+  return tree.read(node, on ? lowerExpression(on, file) : tree.name(node, 'undefined'), name);
 }
 
 /** `[]string{key}`, `map[string]any{"id": id}`, `Lock{Key: key}`, `Lock{key, token}` */
-function literal(node: Syntax, type: string, body: Syntax | null, file: GoFile): Node {
+function lowerComposite(node: Syntax, type: string, body: Syntax | null, file: GoFile): Node {
   const { tree, types } = file;
   const valueOf = (element: Syntax): Node => {
-    const [part] = element.type === 'literal_element' ? partsOf(element) : [element];
+    const [part] = element.type === 'literal_element' ? childrenOf(element) : [element];
     if (!part) return tree.name(element, 'undefined');
-    return part.type === 'literal_value' ? literal(part, '', part, file) : expression(part, file);
+    return part.type === 'literal_value' ? lowerComposite(part, '', part, file) : lowerExpression(part, file);
   };
-  const items = partsOf(body);
+  const items = childrenOf(body);
   const keyed = items.filter((item) => item.type === 'keyed_element');
   if (keyed.length > 0 || items.length === 0) {
     const isList = items.length === 0 && (field(node, 'type')?.text ?? '').startsWith('[');
     if (isList) return tree.list(node, []);
     const fields = keyed.flatMap((item): [string, Node][] => {
-      const [key, value] = partsOf(item);
+      const [key, value] = childrenOf(item);
       return key && value ? [[key.text.replaceAll('"', ''), valueOf(value)]] : [];
     });
-    return made(node, type, fields, file);
+    return lowerStruct(node, type, fields, file);
   }
   const names = [...(types.get(type)?.fields.keys() ?? [])];
   if (names.length > 0)
-    return made(
+    return lowerStruct(
       node,
       type,
       items.map((item, index) => [names[index] ?? '', valueOf(item)]),

@@ -1,64 +1,64 @@
-/** What the whole of a Go file says about the names in it. */
+/** The symbol tables of a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { originOf, originsIn, type Origins } from './origins.js';
+import { definitionOf, indexDefinitions, type Definitions } from './definitions.js';
 import type { Tree } from '../tree.js';
-import { MAKES_SCRIPT } from './clients.js';
+import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { libraryIn } from './libraries.js';
 import type { Packages } from './module.js';
 import { packageOf, type Package } from './package.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 
 export interface GoFile {
   readonly tree: Tree;
-  /** The types that have methods here or are made of fields. */
+  /** Structs, and other types with methods in this file. */
   readonly types: ReadonlyMap<string, GoType>;
-  /** By the name of a type, those of its methods. */
+  /** Method names by receiver type. */
   readonly methods: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The types of parameters, receivers and fields, as they are written without pointers. */
+  /** Declared types of parameters, receivers and fields, without pointers. */
   readonly typeOf: ReadonlyMap<string, string>;
-  readonly origins: Origins;
-  /** The functions that bring a command, not yet its answer, with its type. */
+  readonly origins: Definitions;
+  /** Functions that return a go-redis command object, with its type. */
   readonly commands: ReadonlyMap<string, string>;
-  /** Does it ask whether an error means "there is nothing", or have a script that may answer so? */
-  readonly asksForNil: boolean;
-  /** The names that hold scripts. */
+  /** True if the file tests for the nil-reply error or contains a script. */
+  readonly testsForNil: boolean;
+  /** Variables and fields that hold scripts. */
   readonly scripts: ReadonlySet<string>;
-  /** The lock library that it imports. */
+  /** The imported lock library. */
   readonly library: string | null;
-  /** What the other files of the package declare. */
+  /** Declarations in the other files of the package. */
   readonly others: Package;
-  /** Other packages of its module, by the names that it calls them. */
+  /** Imported packages of the same module, by local name. */
   readonly packages: Packages;
-  /** What the function around brings. */
+  /** Results of the enclosing function. */
   readonly results: readonly Result[];
 }
 
 interface GoType {
-  /** Where it is declared, or the first of its methods. */
+  /** The declaration, or else the first method. */
   readonly at: Syntax;
-  /** The types of its fields, in order. */
+  /** Field types in declaration order. */
   readonly fields: ReadonlyMap<string, string>;
 }
 
 export interface Result {
   readonly at: Syntax;
-  /** A bare `return` brings what has a name. */
+  /** Null for an unnamed result. */
   readonly name: string | null;
   readonly type: string;
 }
 
 export const statementsIn = (block: Syntax): Syntax[] =>
-  partsOf(block).flatMap((part) => (part.type === 'statement_list' ? partsOf(part) : [part]));
+  childrenOf(block).flatMap((part) => (part.type === 'statement_list' ? childrenOf(part) : [part]));
 
-/** Several values side by side, or one. */
+/** The items of an expression list, or the single expression. */
 export const itemsOf = (node: Syntax | null): Syntax[] =>
-  node?.type === 'expression_list' ? partsOf(node) : node ? [node] : [];
+  node?.type === 'expression_list' ? childrenOf(node) : node ? [node] : [];
 
 export const plainType = (type: Syntax | null): string => (type?.text ?? '').replace(/^[*&\s]+|\[.*$/gs, '');
 
 const NAMED = ['parameter_declaration', 'variadic_parameter_declaration', 'field_declaration', 'var_spec'];
 
-export function surveyOf(root: Syntax, tree: Tree, others: Package, packages: Packages): GoFile {
+export function indexFile(root: Syntax, tree: Tree, others: Package, packages: Packages): GoFile {
   const types = new Map<string, GoType>();
   for (const spec of root.descendantsOfType('type_spec'))
     if (field(spec, 'type')?.type === 'struct_type')
@@ -69,21 +69,22 @@ export function surveyOf(root: Syntax, tree: Tree, others: Package, packages: Pa
     methods.set(owner, (methods.get(owner) ?? new Set()).add(field(method, 'name')?.text ?? ''));
     if (!types.has(owner)) types.set(owner, { at: method, fields: new Map() });
   }
-  const served = servedBy(root, methods);
+  const implementations = findImplementations(root, methods);
   const typeOf = new Map<string, string>();
   for (const declared of root.descendantsOfType(NAMED)) {
     const type = plainType(field(declared, 'type'));
     if (!type) continue;
-    for (const name of declared.childrenForFieldName('name')) typeOf.set(name.text, served.get(type) ?? type);
+    for (const name of declared.childrenForFieldName('name'))
+      typeOf.set(name.text, implementations.get(type) ?? type);
   }
   return {
     tree,
     types,
     methods,
     typeOf,
-    origins: originsIn(root),
+    origins: indexDefinitions(root),
     commands: new Map([...others.commands, ...packageOf(new Map([['', root.text]])).commands]),
-    asksForNil: /\b(?:Nil|ErrNil|IsRedisNil|IsValkeyNil|redis\.p?call)\b/.test(root.text),
+    testsForNil: /\b(?:Nil|ErrNil|IsRedisNil|IsValkeyNil|redis\.p?call)\b/.test(root.text),
     scripts: scriptsIn(root),
     library: libraryIn(root.text),
     others,
@@ -104,11 +105,11 @@ const HOLDERS = new Set(['var_spec', 'short_var_declaration', 'assignment_statem
 
 /** `var unlock = redis.NewScript(…)`, `&Locker{unlock: redis.NewScript(…)}` */
 function scriptsIn(root: Syntax): ReadonlySet<string> {
-  const makers = root
+  const factories = root
     .descendantsOfType('call_expression')
-    .filter((call) => MAKES_SCRIPT.test(field(call, 'function')?.text ?? ''));
+    .filter((call) => SCRIPT_CONSTRUCTOR.test(field(call, 'function')?.text ?? ''));
   return new Set(
-    makers.map((call) => {
+    factories.map((call) => {
       let holder = call.parent;
       while (holder && !HOLDERS.has(holder.type)) holder = holder.parent;
       return holder?.firstNamedChild?.text.split('.').at(-1) ?? '';
@@ -116,8 +117,8 @@ function scriptsIn(root: Syntax): ReadonlySet<string> {
   );
 }
 
-/** The interfaces of a file, each with the type that has all its methods. */
-function servedBy(root: Syntax, methods: GoFile['methods']): ReadonlyMap<string, string> {
+/** Maps each interface of the file to a type that implements it. */
+function findImplementations(root: Syntax, methods: GoFile['methods']): ReadonlyMap<string, string> {
   return new Map(
     root.descendantsOfType('type_spec').flatMap((spec): [string, string][] => {
       const wanted =
@@ -133,7 +134,7 @@ function servedBy(root: Syntax, methods: GoFile['methods']): ReadonlyMap<string,
 export function resultsOf(fn: Syntax): Result[] {
   const result = field(fn, 'result');
   if (result?.type !== 'parameter_list') return result ? [{ at: result, name: null, type: result.text }] : [];
-  return partsOf(result).flatMap((declaration): Result[] => {
+  return childrenOf(result).flatMap((declaration): Result[] => {
     const type = field(declaration, 'type')?.text ?? '';
     const names = declaration.childrenForFieldName('name');
     if (names.length === 0) return [{ at: declaration, name: null, type }];
@@ -142,28 +143,28 @@ export function resultsOf(fn: Syntax): Result[] {
 }
 
 export function receiverOf(method: Syntax): { name: string | null; type: string } {
-  const [receiver] = partsOf(field(method, 'receiver'));
+  const [receiver] = childrenOf(field(method, 'receiver'));
   return {
     name: (receiver && field(receiver, 'name')?.text) ?? null,
     type: plainType((receiver && field(receiver, 'type')) ?? null),
   };
 }
 
-/** go-zero's `svcCtx` holds clients. */
+/** Name heuristic for contexts. go-zero's `svcCtx` holds clients and is excluded. */
 const CONTEXT =
   /(?:^|\.)(?!svc)\w*ctx$|^ctx\w+$|(?:^|\.)context$|^(?:context|gctx)\.\w+\(.*\)$|\.(?:user|get)?(?:context|ctx)\(\)$/is;
 
-/** gin's is handed to whoever asks for a plain one. */
+/** `gin.Context` implements `context.Context`. */
 export const isContextType = (type: string): boolean => /^(?:context|gin)\.Context$|^g\.Ctx$/.test(type);
 
-/** A context says how long to wait, and no more: functions are told here without it. */
+/** Context parameters and arguments are dropped during lowering. */
 export function isContext(node: Syntax, file: GoFile): boolean {
-  const origin = originOf(node, file);
+  const origin = definitionOf(node, file);
   if (origin?.value && CONTEXT.test(origin.value.text)) return true;
   const type = origin ? origin.type : file.typeOf.get((field(node, 'field') ?? node).text);
   return type ? isContextType(type) : CONTEXT.test(node.text);
 }
 
-/** That of a web framework is more, but says no more than that to a command. */
+/** Also accepts web framework contexts, which a Redis command uses only for cancellation. */
 export const isAnyContext = (node: Syntax, file: GoFile): boolean =>
   isContext(node, file) || (file.typeOf.get(node.text)?.endsWith('Context') ?? false);

@@ -1,15 +1,15 @@
-/** Functions, with their parameters and results. */
+/** Lowers Go functions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
 import { isCommand } from './commands.js';
 import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';
-import { blockOf } from './statements.js';
-import { zero } from './values.js';
-import { field, partsOf } from '../syntax.js';
+import { lowerBlock } from './statements.js';
+import { zeroValue } from './values.js';
+import { field, childrenOf } from '../syntax.js';
 
-/** A type of another package that has the methods of a client is one, unless it has some for locks, too. */
-export const isKnown = (type: string, { types, others, packages }: GoFile): boolean => {
+/** True for a project type. An imported type with command methods and no lock methods counts as a client instead. */
+export const isProjectType = (type: string, { types, others, packages }: GoFile): boolean => {
   const [owner = '', name = ''] = type.split('.');
   const methods = packages.get(owner)?.methods.get(name)?.keys() ?? [];
   return types.has(type) || others.names.has(type) || (packages.has(owner) && isHelper([...methods]));
@@ -23,28 +23,28 @@ export const annotation = (at: Span, type: string, { tree }: GoFile): Node =>
     typeAnnotation: tree.make(at, 'TSTypeReference', { typeName: tree.name(at, type) }),
   });
 
-/** A name, with its type where this file has that. */
-function typed(at: Syntax, name: string, file: GoFile): Node {
+/** An identifier, annotated if its type belongs to the project. */
+function typedIdentifier(at: Syntax, name: string, file: GoFile): Node {
   const { tree, typeOf } = file;
   const type = typeOf.get(name) ?? '';
-  if (!isKnown(type, file)) return tree.name(at, name);
+  if (!isProjectType(type, file)) return tree.name(at, name);
   return tree.make(at, 'Identifier', { name, typeAnnotation: annotation(at, type, file) });
 }
 
-export const parametersOf = (node: Syntax, file: GoFile, list = 'parameters'): Node[] =>
-  partsOf(field(node, list)).flatMap((declaration) =>
+export const lowerParameters = (node: Syntax, file: GoFile, list = 'parameters'): Node[] =>
+  childrenOf(field(node, list)).flatMap((declaration) =>
     declaration
       .childrenForFieldName('name')
       .filter(() => !isContextType(plainType(field(declaration, 'type'))))
       .map((param) =>
         declaration.type === 'variadic_parameter_declaration'
           ? file.tree.make(param, 'RestElement', { argument: file.tree.name(param, param.text) })
-          : typed(param, param.text, file),
+          : typedIdentifier(param, param.text, file),
       ),
   );
 
-/** Calls in Go wait for their answers, so that all functions can wait. */
-export function functionOf(node: Syntax, kind: string, name: Syntax | null, file: GoFile): Node {
+/** Go calls block, so every function is lowered as async and every call is awaited. */
+export function lowerFunction(node: Syntax, kind: string, name: Syntax | null, file: GoFile): Node {
   const { tree } = file;
   const results = resultsOf(node);
   const receiver = node.type === 'method_declaration' ? receiverOf(node).name : null;
@@ -55,9 +55,9 @@ export function functionOf(node: Syntax, kind: string, name: Syntax | null, file
       ? []
       : [tree.declare(start, tree.name(start, receiver), tree.make(start, 'ThisExpression'), 'const')]),
     ...results.flatMap(({ at, name, type }) =>
-      name === null ? [] : [tree.declare(at, tree.name(at, name), zero(at, type, tree))],
+      name === null ? [] : [tree.declare(at, tree.name(at, name), zeroValue(at, type, tree))],
     ),
   ];
-  const block = body ? blockOf(body, { ...file, results }, before) : tree.block(node, []);
-  return tree.fn(node, kind, name && tree.name(name, name.text), parametersOf(node, file), block);
+  const block = body ? lowerBlock(body, { ...file, results }, before) : tree.block(node, []);
+  return tree.fn(node, kind, name && tree.name(name, name.text), lowerParameters(node, file), block);
 }

@@ -1,4 +1,4 @@
-/** What a file gets from elsewhere: packages, and the other files of its own. */
+/** Lowers Go imports, including the implicit ones between files of a package. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { type GoFile } from './file.js';
@@ -22,7 +22,7 @@ function importsFromModule(root: Syntax, file: GoFile): Node[] {
   });
 }
 
-/** The names that this file uses and another one of its package declares. */
+/** Imports the names that other files of the package declare. */
 function importsFromPackage(root: Syntax, file: GoFile): Node[] {
   const { names, methods } = file.others;
   const own = packageOf(new Map([['', root.text]])).names;
@@ -41,10 +41,10 @@ function importsFromPackage(root: Syntax, file: GoFile): Node[] {
   ];
 }
 
-/** What a type is called here that has some of its methods in another file. */
+/** Local name for the part of a type whose methods are in another file. */
 export const partOf = (type: string, from: string): string => `${type} in ${from}`;
 
-/** @param from the path of a file, seen from this one */
+/** @param from a path relative to this file */
 const importFrom = (root: Syntax, from: string, name: string, as: string, { tree }: GoFile): Node => {
   const at = { startIndex: root.startIndex, endIndex: root.startIndex };
   return tree.make(at, 'ImportDeclaration', {
@@ -56,7 +56,7 @@ const importFrom = (root: Syntax, from: string, name: string, as: string, { tree
   });
 };
 
-/** `import "github.com/redis/go-redis/v9"` brings the name `redis`. */
+/** `import "github.com/redis/go-redis/v9"` binds the name `redis`. */
 function importOf(spec: Syntax, { tree }: GoFile): Node {
   const path = field(spec, 'path') ?? spec;
   const source = path.text.slice(1, -1);

@@ -1,28 +1,28 @@
-/** The module around a Go file, as its `go.mod` tells, and the packages that it holds. */
+/** Resolves imports within the enclosing Go module through `go.mod`. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { foldersAbove, join, readText } from '../../project/files.js';
 import { textsIn, type Neighbours } from '../neighbours.js';
 import { field } from '../syntax.js';
 import { packageOf, type Package } from './package.js';
-import { declares, outwards } from './scopes.js';
+import { declares, walkScopes } from './scopes.js';
 
 export interface Module {
-  /** Can `uuid.NewString()` be called? */
+  /** True if `uuid.NewString()` is available. */
   readonly hasUuid: boolean;
-  /** Does the standard library know `context.WithoutCancel`? */
-  readonly keepsContext: boolean;
-  /** The folder of an imported package, as the file would write it; null for one of another module. */
+  /** True if `context.WithoutCancel` is available (Go 1.21). */
+  readonly hasWithoutCancel: boolean;
+  /** The relative directory of an imported package; null for another module. */
   readonly folderOf: (importPath: string) => string | null;
 }
 
-export function moduleAround(path: string): Module {
+export function findModule(path: string): Module {
   const folders = foldersAbove(path);
   const texts = folders.map((folder) => readText(join(folder, 'go.mod')));
   const depth = texts.findIndex((one) => one !== null);
   const text = texts[depth] ?? '';
   const minor = Number(/^go 1\.(\d+)/m.exec(text)?.[1] ?? 0);
   const name = /^module\s+"?([^\s"]+)/m.exec(text)?.[1];
-  // Modules of one repository point at each other: `replace example.com/common => ../common`
+  // Local replacements: `replace example.com/common => ../common`
   const places: [name: string, folder: string][] = [
     ...(name === undefined ? [] : [[name, '.'] as [string, string]]),
     ...[...text.matchAll(/^(?:replace)?\s+(\S+)(?:\s+v\S+)?\s+=>\s+(\.\S*)/gm)].map(
@@ -31,7 +31,7 @@ export function moduleAround(path: string): Module {
   ];
   return {
     hasUuid: /google\/uuid v1\.(?:[2-9]|\d\d)\S*[ \t]*$/m.test(text),
-    keepsContext: minor >= 21,
+    hasWithoutCancel: minor >= 21,
     folderOf(importPath) {
       const place = places.find(([one]) => `${importPath}/`.startsWith(`${one}/`));
       return place ? `./${'../'.repeat(depth)}${place[1]}${importPath.slice(place[0].length)}` : null;
@@ -41,7 +41,7 @@ export function moduleAround(path: string): Module {
 
 /** Another package of the same module. */
 export interface OtherPackage extends Package {
-  /** Its folder, seen from the file. */
+  /** Relative to the importing file. */
   readonly folder: string;
   readonly texts: Neighbours;
 }
@@ -50,11 +50,11 @@ export type Packages = ReadonlyMap<string, OtherPackage>;
 
 const known = new WeakMap<Neighbours, Package>();
 
-/** By the names that a file calls them. */
+/** The imported packages of the same module, by local name. */
 export function packagesFor(root: Syntax, path: string): Packages {
   const [home] = foldersAbove(path);
   if (home === undefined) return new Map();
-  const module = moduleAround(path);
+  const module = findModule(path);
   return new Map(
     root.descendantsOfType('import_spec').flatMap((spec): [string, OtherPackage][] => {
       const folder = module.folderOf(field(spec, 'path')?.text.slice(1, -1) ?? '');
@@ -69,10 +69,10 @@ export function packagesFor(root: Syntax, path: string): Packages {
   );
 }
 
-/** The package behind `lock` in `lock.Acquire`, where it has such a name and no variable is called the same. */
-export function packageBehind(node: Syntax, name: string, packages: Packages): OtherPackage | null {
+/** Resolves `lock` in `lock.Acquire` to a package, unless a variable shadows it. */
+export function resolvePackage(node: Syntax, name: string, packages: Packages): OtherPackage | null {
   const found = node.type.endsWith('identifier') ? packages.get(node.text) : undefined;
   if (!found?.names.has(name)) return null;
-  for (const before of outwards(node)) if (declares(before, node.text)) return null;
+  for (const before of walkScopes(node)) if (declares(before, node.text)) return null;
   return found;
 }

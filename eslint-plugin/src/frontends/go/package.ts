@@ -1,12 +1,12 @@
-/** What the other files of a Go package declare. Told by the first words of lines, since most of them are never read. */
+/** Indexes the declarations of a Go package with regular expressions, because most of its files are never parsed. */
 import type { Neighbours } from '../neighbours.js';
 
 export interface Package {
-  /** By name, the file that declares it at its top. */
+  /** The declaring file of each top-level name. */
   readonly names: ReadonlyMap<string, string>;
-  /** By type and then by name, the file with a method. */
+  /** The declaring file of each method, by receiver type. */
   readonly methods: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** The functions that bring a command of go-redis, which is then asked for its answer, with its type: `BoolCmd`. */
+  /** Functions that return a go-redis command object, with its type, such as `BoolCmd`. */
   readonly commands: ReadonlyMap<string, string>;
 }
 

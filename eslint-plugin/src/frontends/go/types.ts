@@ -1,14 +1,14 @@
-/** Types with their methods, as classes. */
+/** Lowers Go types with their methods to classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';
-import { annotation, functionOf, isKnown, parametersOf } from './function.js';
+import { annotation, lowerFunction, isProjectType, lowerParameters } from './function.js';
 import { partOf } from './imports.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 
-/** A type with its methods. What `NewLock(…)` makes of it is what its methods work on. */
-export function classOf(type: string, methods: readonly Syntax[], root: Syntax, file: GoFile): Node {
+/** The type's `New…` function becomes the class constructor. */
+export function lowerClass(type: string, methods: readonly Syntax[], root: Syntax, file: GoFile): Node {
   const { tree, types, typeOf } = file;
   const property = (place: Span, name: string, more: object): Node =>
     tree.make(place, 'PropertyDefinition', {
@@ -17,7 +17,7 @@ export function classOf(type: string, methods: readonly Syntax[], root: Syntax, 
       computed: false,
       ...more,
     });
-  const maker = makerOf(type, root);
+  const factory = findFactory(type, root);
   const declared = types.get(type);
   const at = declared?.at ?? root;
   const member = (place: Span, name: string, kind: string, value: Node): Node =>
@@ -28,7 +28,9 @@ export function classOf(type: string, methods: readonly Syntax[], root: Syntax, 
       static: false,
       computed: false,
     });
-  const fields = [...(declared?.fields.keys() ?? [])].filter((name) => isKnown(typeOf.get(name) ?? '', file));
+  const fields = [...(declared?.fields.keys() ?? [])].filter((name) =>
+    isProjectType(typeOf.get(name) ?? '', file),
+  );
   const elsewhere = [...(file.others.methods.get(type) ?? [])];
   const body = [
     ...elsewhere.map(([name, from]) => {
@@ -38,13 +40,13 @@ export function classOf(type: string, methods: readonly Syntax[], root: Syntax, 
     ...fields.map((name) =>
       property(at, name, { value: null, typeAnnotation: annotation(at, typeOf.get(name) ?? '', file) }),
     ),
-    ...(maker ? [member(maker, 'constructor', 'constructor', constructorOf(maker, file))] : []),
+    ...(factory ? [member(factory, 'constructor', 'constructor', lowerConstructor(factory, file))] : []),
     ...methods.map((method) =>
       member(
         method,
         field(method, 'name')?.text ?? '',
         'method',
-        functionOf(method, 'FunctionExpression', null, file),
+        lowerFunction(method, 'FunctionExpression', null, file),
       ),
     ),
   ];
@@ -55,42 +57,45 @@ export function classOf(type: string, methods: readonly Syntax[], root: Syntax, 
   });
 }
 
-/** A function that takes the lock, too, is more than a constructor: its callers hear of a refusal. */
-const TAKES = /\.(?:try)?(?:lock|acquire|obtain|setnx)\(/i;
+/** A function that also acquires the lock is not a plain constructor: it can fail on contention. */
+const ACQUIRES = /\.(?:try)?(?:lock|acquire|obtain|setnx)\(/i;
 
 /** `func NewLock(client *redis.Client, key string) *Lock`, `func (c *Client) NewLock(key string) *Lock` */
-function makerOf(type: string, root: Syntax): Syntax | undefined {
-  const makers = partsOf(root).filter(
+function findFactory(type: string, root: Syntax): Syntax | undefined {
+  const factories = childrenOf(root).filter(
     (node) =>
       (node.type === 'function_declaration' || receiverOf(node).name !== null) &&
       /^new/i.test(field(node, 'name')?.text ?? '') &&
-      !TAKES.test(node.text) &&
-      // It may bring it as an interface.
+      !ACQUIRES.test(node.text) &&
+      // The declared result may be an interface.
       (resultsOf(node)[0]?.type.replace('*', '') === type || node.text.includes(`return &${type}{`)),
   );
-  // `NewDefaultLock(key)` calls the one that makes it.
-  return makers.find(({ text }) => text.includes(`${type}{`)) ?? makers[0];
+  // Prefer the function with the literal over one that delegates, such as `NewDefaultLock`.
+  return factories.find(({ text }) => text.includes(`${type}{`)) ?? factories[0];
 }
 
-function constructorOf(maker: Syntax, file: GoFile): Node {
+function lowerConstructor(factory: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const given = (): Node[] => [...parametersOf(maker, file, 'receiver'), ...parametersOf(maker, file)];
-  const name = field(maker, 'name')?.text ?? '';
-  const model = tree.member(maker, tree.name(maker, receiverOf(maker).type), 'prototype');
+  const given = (): Node[] => [
+    ...lowerParameters(factory, file, 'receiver'),
+    ...lowerParameters(factory, file),
+  ];
+  const name = field(factory, 'name')?.text ?? '';
+  const model = tree.member(factory, tree.name(factory, receiverOf(factory).type), 'prototype');
   const callee =
-    maker.type === 'function_declaration'
-      ? tree.name(maker, name)
-      : tree.member(maker, tree.member(maker, model, name), 'call');
-  const call = tree.wait(maker, tree.call(maker, callee, given()));
-  const hasError = resultsOf(maker).length > 1;
-  const assign = tree.call(maker, tree.member(maker, tree.name(maker, 'Object'), 'assign'), [
-    tree.make(maker, 'ThisExpression'),
-    hasError ? tree.member(maker, call, tree.literal(maker, 0)) : call,
+    factory.type === 'function_declaration'
+      ? tree.name(factory, name)
+      : tree.member(factory, tree.member(factory, model, name), 'call');
+  const call = tree.wait(factory, tree.call(factory, callee, given()));
+  const hasError = resultsOf(factory).length > 1;
+  const assign = tree.call(factory, tree.member(factory, tree.name(factory, 'Object'), 'assign'), [
+    tree.make(factory, 'ThisExpression'),
+    hasError ? tree.member(factory, call, tree.literal(factory, 0)) : call,
   ]);
-  return tree.make(maker, 'FunctionExpression', {
+  return tree.make(factory, 'FunctionExpression', {
     id: null,
     params: given(),
-    body: tree.block(maker, [tree.run(maker, assign)]),
+    body: tree.block(factory, [tree.run(factory, assign)]),
     async: false,
     generator: false,
   });

@@ -1,8 +1,8 @@
-/** Values as a program finds them: units of time, what a type begins with, objects. */
+/** Go durations, zero values, struct literals and channels. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { around, field, partsOf } from '../syntax.js';
-import { isKnown } from './function.js';
+import { closest, field, childrenOf } from '../syntax.js';
+import { isProjectType } from './function.js';
 import type { Tree } from '../tree.js';
 import type { GoFile } from './file.js';
 
@@ -16,8 +16,8 @@ export const DURATIONS: Readonly<Record<string, number>> = {
   'time.Hour': 3_600_000,
 };
 
-/** A value of a type. Its constructor is for whoever gets one from elsewhere. */
-export function made(
+/** Lowers a struct literal without running the class constructor. */
+export function lowerStruct(
   at: Syntax,
   type: string,
   given: readonly (readonly [string, Node])[],
@@ -30,54 +30,56 @@ export function made(
   const fields = hasOptions(at) ? undefined : declared?.fields;
   const rest = [...(fields ?? [])]
     .filter(([name]) => !names.has(name))
-    .map(([name, of]) => [name, zero(at, of, tree)] as const);
+    .map(([name, of]) => [name, zeroValue(at, of, tree)] as const);
   const ofObject = (method: string, args: readonly Node[]): Node =>
     tree.call(at, tree.member(at, tree.name(at, 'Object'), method), args);
   const model = tree.member(at, tree.name(at, type), 'prototype');
   const isWhole = declared && fields && !others.methods.has(type) && showsAllFields(declared.at);
   return ofObject('assign', [
-    isKnown(type, file) ? ofObject('create', [model]) : tree.object(at, []),
+    isProjectType(type, file) ? ofObject('create', [model]) : tree.object(at, []),
     ...(isWhole ? [] : [tree.name(at, `some ${type}`)]),
     tree.object(at, [...given, ...rest]),
   ]);
 }
 
-/** `func New(key string, options ...Option)`: these may fill any field. */
+/** Functional options may set any field: `func New(key string, options ...Option)`. */
 const hasOptions = (at: Syntax): boolean =>
-  /^.*\.\.\.(?:func|[\w.]*Opt)/.test(around(at, ['function_declaration', 'method_declaration'])?.text ?? '');
+  /^.*\.\.\.(?:func|[\w.]*Opt)/.test(closest(at, ['function_declaration', 'method_declaration'])?.text ?? '');
 
-/** What is embedded brings fields and methods of its own. */
+/** False if an embedded type contributes fields and methods. */
 const showsAllFields = (type: Syntax): boolean =>
   type.type === 'type_spec' &&
   type.descendantsOfType('field_declaration').every((each) => field(each, 'name'));
 
-/** What somebody else puts into a variable. */
-export const filled = (at: Syntax, name: string, tree: Tree): Node =>
+/** An unknown value, assigned by code that is not analysed. */
+export const externalValue = (at: Syntax, name: string, tree: Tree): Node =>
   tree.call(at, tree.name(at, `some ${name}`), []);
 
 export const lastSent = (at: Syntax, channel: string, tree: Tree): Node =>
   tree.member(at, tree.name(at, 'all channels'), channel);
 
-/** Other goroutines hear of it, though it is no work. */
-export const signalled = (at: Syntax, channel: string, right: Node, tree: Tree): Node =>
+/** A channel send: visible to other goroutines, but not work under the lock. */
+export const sendOnChannel = (at: Syntax, channel: string, right: Node, tree: Tree): Node =>
   tree.make(at, 'AssignmentExpression', { operator: '=', left: lastSent(at, channel, tree), right });
 
-/** What a variable of the whole package holds that was given nothing where it stands: somebody fills it before it is used. */
-export function someday(at: Syntax, type: string, tree: Tree): Node {
+/** A package variable without an initialiser is assumed to be set before use. */
+export function initialGlobalValue(at: Syntax, type: string, tree: Tree): Node {
   if (at.type === 'const_spec') return tree.literal(at, numberOf(at));
-  if (type === 'string') return filled(at, field(at, 'name')?.text ?? '', tree);
-  return /^(?:\*|func\b)/.test(type) ? tree.name(at, `some ${type}`) : zero(at, type, tree);
+  if (type === 'string') return externalValue(at, field(at, 'name')?.text ?? '', tree);
+  return /^(?:\*|func\b)/.test(type) ? tree.name(at, `some ${type}`) : zeroValue(at, type, tree);
 }
 
-/** The same for one of a function: whoever is given its address fills it. */
-export function atFirst(at: Syntax, type: string, tree: Tree): Node {
+/** A local variable starts at its zero value, unless its address is taken. */
+export function initialLocalValue(at: Syntax, type: string, tree: Tree): Node {
   const name = field(at, 'name')?.text ?? '';
-  const isLent = type === 'string' && new RegExp(`&${name}\\b`).test(at.parent?.parent?.text ?? '');
-  return isLent || /^\[\w+\]byte$/.test(type) ? filled(at, name, tree) : zero(at, type, tree);
+  const isAddressTaken = type === 'string' && new RegExp(`&${name}\\b`).test(at.parent?.parent?.text ?? '');
+  return isAddressTaken || /^\[\w+\]byte$/.test(type)
+    ? externalValue(at, name, tree)
+    : zeroValue(at, type, tree);
 }
 
-/** What a variable holds that was given nothing. What others may fill, such as `json.Unmarshal(text, &order)`, is unknown. */
-export function zero(at: Syntax, type: string, tree: Tree): Node {
+/** The zero value of a type. Structs are unknown, because calls such as `json.Unmarshal` may fill them. */
+export function zeroValue(at: Syntax, type: string, tree: Tree): Node {
   if (type === 'string') return tree.literal(at, '');
   if (type === 'bool') return tree.literal(at, false);
   if (/^u?int\d*$|^float\d*$/.test(type)) return tree.literal(at, 0);
@@ -91,5 +93,5 @@ export function zero(at: Syntax, type: string, tree: Tree): Node {
 /** A constant without a value counts on from `iota`, or from `iota + 1`. */
 function numberOf({ id, parent }: Syntax): number {
   const [, first = 0] = /\biota \+ (\d+)/.exec(parent?.text ?? '') ?? [];
-  return Number(first) + partsOf(parent).findIndex((each) => each.id === id);
+  return Number(first) + childrenOf(parent).findIndex((each) => each.id === id);
 }

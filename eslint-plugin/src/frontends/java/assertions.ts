@@ -1,11 +1,11 @@
-/** Calls that stand for a `throw`: those of Spring, Guava, Commons and Hutool, and what houses write after their model. */
+/** Lowers assertion helpers (Spring, Guava, Commons, Hutool and look-alikes) to `throw`. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, field } from '../syntax.js';
-import { expression } from './expressions.js';
+import { lowerExpression } from './expressions.js';
 import type { JavaFile } from './file.js';
 
-/** When they throw: for this first argument, or always. The first row that fits counts. */
+/** The condition value on which each helper throws. The first matching row applies. */
 const THROWS: readonly (readonly [path: RegExp, when: boolean | 'always'])[] = [
   [/\.(?:checkState|checkArgument|assertTrue|throwIf(?:Not|False|Null)|throwUnless)$/, false],
   [
@@ -17,12 +17,12 @@ const THROWS: readonly (readonly [path: RegExp, when: boolean | 'always'])[] = [
     /(?:Assert|Exception)\w*\.(?:fail|cast)$|\.throw(?!If)\w*(?:Exception|Error|Ex)$|^System\.exit$/,
     'always',
   ],
-  // Awaitility asks again and again.
+  // Awaitility polls until the condition holds.
   [/\bawait\(.*\.until$/s, false],
 ];
 
-/** Null for anything else. */
-export function assertion(call: Syntax, file: JavaFile): Node | null {
+/** Null if the call is not an assertion. */
+export function lowerAssertion(call: Syntax, file: JavaFile): Node | null {
   if (call.type !== 'method_invocation') return null;
   const { tree, owner } = file;
   const [on = '', name = ''] = ['object', 'name'].map((part) => field(call, part)?.text);
@@ -30,10 +30,10 @@ export function assertion(call: Syntax, file: JavaFile): Node | null {
   if (when === undefined || (on === '' && owner?.methods.has(name))) return null;
   const thrown = tree.make(call, 'ThrowStatement', { argument: tree.name(call, `error@${call.startIndex}`) });
   if (when === 'always') return thrown;
-  // An error code or a message may come before it.
+  // An error code or a message may precede the condition.
   const first = argumentsOf(call).find(({ text }) => !/^(?:"[^"]*"|(?:\w+\.)*[A-Z_\d]+)$/.test(text));
   if (!first) return null;
-  const given = expression(first, file);
+  const given = lowerExpression(first, file);
   const test =
     given.type === 'ArrowFunctionExpression' ? tree.wait(first, tree.call(first, given, [])) : given;
   return tree.when(call, when ? test : tree.not(first, test), thrown, null);

@@ -1,6 +1,6 @@
-/** How the Redis clients of Java spell commands: Spring's templates, Jedis, Lettuce, and the helpers that houses write around them. Data, not code. */
+/** Method tables for Spring's templates, Jedis, Lettuce and application wrappers. */
 
-/** A word of the command; an argument, counted from 0; all that is left, which says how long. */
+/** A literal keyword, an argument index, or the remaining arguments as a TTL. */
 export type Part = string | number | { readonly ttl: number };
 
 export interface Command {
@@ -10,7 +10,7 @@ export interface Command {
 
 const command = (name: string, ...parts: Part[]): Command => ({ name, parts });
 
-/** By the name of the method in lower case. */
+/** Keyed by lower-case method name. */
 export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     set: command('set', 0, 1, { ttl: 2 }),
@@ -29,7 +29,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     exists: command('exists', 0),
     del: command('del', 0),
     unlink: command('unlink', 0),
-    // Much else has one, so that the name of what has it is looked at, too.
+    // Many types have these methods, so the receiver's type is checked too.
     delete: command('delete', 0),
     remove: command('delete', 0),
     deleteobject: command('delete', 0),
@@ -44,17 +44,21 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   }),
 );
 
-/** Methods that run a script: its text, its keys, its arguments. */
+/** Methods that run a script. */
 export const RUNS_SCRIPT: ReadonlySet<string> = new Set(['eval', 'evalsha', 'execute', 'executeScript']);
 
-/** They make a script of its text: `new DefaultRedisScript<>(text, Long.class)`, `RedisScript.of(text)`. */
-export const MAKES_SCRIPT = /^(?:Default)?RedisScript(?:\.of)?$|^(?:Static|Resource)ScriptSource$/;
+/** Script constructors: `new DefaultRedisScript<>(text, Long.class)`, `RedisScript.of(text)`. */
+export const SCRIPT_CONSTRUCTOR = /^(?:Default)?RedisScript(?:\.of)?$|^(?:Static|Resource)ScriptSource$/;
 
-/** They give a text to a script that is there already. */
-export const FILLS_SCRIPT: ReadonlySet<string> = new Set(['setScriptText', 'setScriptSource', 'setLocation']);
+/** Setters for the source of a script. */
+export const SCRIPT_SETTERS: ReadonlySet<string> = new Set([
+  'setScriptText',
+  'setScriptSource',
+  'setLocation',
+]);
 
-/** They lead to the commands of the client that they are called on. */
-export const LEADS_TO_COMMANDS: ReadonlySet<string> = new Set([
+/** Methods that return a command interface of the same client. */
+export const COMMAND_ACCESSORS: ReadonlySet<string> = new Set([
   'opsForValue',
   'getOperations',
   'stringCommands',
@@ -63,31 +67,31 @@ export const LEADS_TO_COMMANDS: ReadonlySet<string> = new Set([
   'sync',
 ]);
 
-/** They do the same for one key, which its methods are not told again. */
+/** Methods that return a command interface bound to one key. */
 export const BINDS_KEY: ReadonlySet<string> = new Set(['boundValueOps', 'getBucket']);
 
-/** The types of variables that may hold what these bring. */
+/** Variable types that may hold a bound interface. */
 export const BOUND = /^(?:BoundValueOperations|RBucket|var)$/;
 
-/** They hand a connection to a lambda. */
-export const LENDS_CONNECTION: ReadonlySet<string> = new Set(['execute', 'executePipelined']);
+/** Methods that pass a connection to a lambda. */
+export const CONNECTION_CALLBACKS: ReadonlySet<string> = new Set(['execute', 'executePipelined']);
 
-/** They refuse with `false`, never with null. */
-export const ANSWERS_TRUTH: ReadonlySet<string> = new Set(['setIfAbsent', 'trySet']);
+/** Methods that return `false`, never null, when the key is held. */
+export const RETURNS_BOOLEAN: ReadonlySet<string> = new Set(['setIfAbsent', 'trySet']);
 
-/** What a script shall answer; Lettuce and Spring's connections are told that before its keys. */
-export const KIND_OF_REPLY = /^(?:ReturnType|ScriptOutputType)\./;
+/** The reply type of a script, which Lettuce and Spring connections take before the keys. */
+export const REPLY_TYPE = /^(?:ReturnType|ScriptOutputType)\./;
 
-/** Clients whose SET takes options behind its value, and no length of time. */
+/** Clients whose SET takes options after the value instead of a TTL. */
 export const TAKES_OPTIONS = /^(?:(?:Sharded|Unified)?Jedis(?:Cluster|Pooled)?|\w+Commands)$/;
 
-/** The types that are Redis, whatever their objects are called. */
-export const SURELY_REDIS = /redis|jedis|valkey/i;
+/** Type names that identify Redis. */
+export const REDIS_NAME = /redis|jedis|valkey/i;
 
-/** The types of clients; a map has `get` and `remove`, too, and a repository has `delete`. */
+/** Heuristic for client types; maps and repositories also have `get`, `remove` and `delete`. */
 export const CLIENT = /redis|jedis|valkey|lettuce|cache|ValueOperations|StringCommands|SyncCommands/i;
 
-/** The types of what says how to set a key. */
+/** Types of SET options. */
 export const OPTIONS = /^Set(?:Params|Args)$/;
 
 /** `SetParams.setParams().nx().px(8000)`, `SetArgs.Builder.nx().ex(8)`, `SetOption.SET_IF_ABSENT` */
@@ -113,9 +117,9 @@ export const OPTION_WORDS: ReadonlyMap<string, string> = new Map(
 export const OTHER_DATA =
   /^(?:opsFor(?:Hash|Z?Set|List)|[bB]ound(?:Hash|Z?Set|List)Op\w+|(?:Hash|Z?Set|List)Operations)$/;
 
-/** The types of libraries, as opposed to the helpers of a house. */
+/** Client types of libraries, as opposed to application wrappers. */
 export const LIBRARY_CLIENT =
   /(?:Template|Operations|Commands|Connection|Jedis(?:Cluster|Pooled)?|RedissonClient)$/;
 
-/** They send nothing until somebody subscribes, which can't be followed. */
+/** Reactive clients send nothing until subscription, which is not modelled. */
 export const REACTIVE = /Reactive/;

@@ -1,97 +1,98 @@
-/** Calls of Redis clients, as the command that they send. */
+/** Lowers client calls to the Redis commands that they send. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import {
-  ANSWERS_TRUTH,
+  RETURNS_BOOLEAN,
   BINDS_KEY,
   BOUND,
   CLIENT,
   COMMANDS,
-  FILLS_SCRIPT,
-  KIND_OF_REPLY,
-  LEADS_TO_COMMANDS,
+  SCRIPT_SETTERS,
+  REPLY_TYPE,
+  COMMAND_ACCESSORS,
   LIBRARY_CLIENT,
   OPTION_WORDS,
   OPTIONS,
   OTHER_DATA,
   REACTIVE,
   RUNS_SCRIPT,
-  SURELY_REDIS,
+  REDIS_NAME,
   TAKES_OPTIONS,
   type Command,
   type Part,
 } from './clients.js';
-import { expression } from './expressions.js';
-import { firstValueOf, isOfProject, plainType, typeNamed, type JavaFile } from './file.js';
-import { isDuration, milliseconds, unitIn } from './times.js';
-import { receiverOf, transaction } from './transactions.js';
-import { treeOf } from '../tree.js';
+import { lowerExpression } from './expressions.js';
+import { initializerOf, isProjectMethod, plainType, declaredType, type JavaFile } from './file.js';
+import { isDuration, toMilliseconds, unitIn } from './durations.js';
+import { receiverOf, lowerTransaction } from './transactions.js';
+import { createTree } from '../tree.js';
 import { argumentsOf, field } from '../syntax.js';
 
-const LENGTH_OF_TIME = /^\d{2,}L?$|^[\w.]*(?:ttl|timeout|seconds|expire(?:_?time)?)$/i;
+const TTL_ARGUMENT = /^\d{2,}L?$|^[\w.]*(?:ttl|timeout|seconds|expire(?:_?time)?)$/i;
 
-/** Null for what sends nothing. */
-export function sending(call: Syntax, file: JavaFile): Node | null {
+/** Null if the call sends no Redis command. */
+export function lowerCommand(call: Syntax, file: JavaFile): Node | null {
   const name = field(call, 'name')?.text ?? '';
   const on = field(call, 'object');
   if (!on) return null;
   const args = argumentsOf(call);
-  if (FILLS_SCRIPT.has(name)) return filled(call, on, args, file);
-  if (OTHER_DATA.test(field(on, 'name')?.text ?? typeNamed(on, file)))
+  if (SCRIPT_SETTERS.has(name)) return lowerScriptSetter(call, on, args, file);
+  if (OTHER_DATA.test(field(on, 'name')?.text ?? declaredType(on, file)))
     return file.tree.send(
       call,
-      expression(on, file),
+      lowerExpression(on, file),
       `data ${name}`,
-      args.map((arg) => expression(arg, file)),
+      args.map((arg) => lowerExpression(arg, file)),
     );
-  const first = BOUND.test(typeNamed(on, file)) ? firstValueOf(on) : null;
+  const first = BOUND.test(declaredType(on, file)) ? initializerOf(on) : null;
   const { client, key } = clientOf(first && clientOf(first).client !== first ? first : on);
-  // The code of a helper says what it does, and in which order it takes its arguments.
-  if (!isClient(client, file) || isOfProject(on, name, file)) return null;
-  if (REACTIVE.test(typeNamed(client, file))) return file.tree.unread(call);
-  // The client and the key may be written where the variable was filled.
-  const here = client.startIndex < call.startIndex ? { ...file, tree: treeOf(file.tree.text, call) } : file;
-  if (RUNS_SCRIPT.has(name)) return runScript(call, client, args, here);
+  // A project helper is executed, not guessed from its name.
+  if (!isClient(client, file) || isProjectMethod(on, name, file)) return null;
+  if (REACTIVE.test(declaredType(client, file))) return file.tree.unknown(call);
+  // The client and key may come from a variable's initialiser; report them at this call.
+  const here =
+    client.startIndex < call.startIndex ? { ...file, tree: createTree(file.tree.text, call) } : file;
+  if (RUNS_SCRIPT.has(name)) return lowerScriptCall(call, client, args, here);
   const command = COMMANDS.get(name.toLowerCase());
   const given = key ? [key, ...args] : args;
-  if (!command || given.length === 0) return transaction(call, client, name, here);
-  const sent = sendCommand(call, client, command, given, here);
-  const isTruth = ANSWERS_TRUTH.has(name) || (command.parts.includes('NX') && isKeptAsTruth(call));
-  return sent && isTruth ? file.tree.not(call, file.tree.not(call, sent)) : sent;
+  if (!command || given.length === 0) return lowerTransaction(call, client, name, here);
+  const sent = lowerNamedCommand(call, client, command, given, here);
+  const isBoolean = RETURNS_BOOLEAN.has(name) || (command.parts.includes('NX') && isStoredAsBoolean(call));
+  return sent && isBoolean ? file.tree.not(call, file.tree.not(call, sent)) : sent;
 }
 
 /** `Boolean ok = helper.setNx(…)` */
-const isKeptAsTruth = (call: Syntax): boolean =>
+const isStoredAsBoolean = (call: Syntax): boolean =>
   call.parent?.type === 'variable_declarator' &&
   field(call.parent.parent ?? call, 'type')?.text === 'Boolean';
 
-function sendCommand(
+function lowerNamedCommand(
   call: Syntax,
   client: Syntax,
   command: Command,
   given: readonly Syntax[],
   file: JavaFile,
 ): Node | null {
-  const type = typeNamed(client, file);
+  const type = declaredType(client, file);
   const send = (sent: string, words: readonly Node[]): Node =>
     file.tree.send(call, receiverOf(call, client, file), sent, words);
   if (field(call, 'name')?.text === 'set' && TAKES_OPTIONS.test(type))
     return send(
       'set',
-      given.map((arg) => expression(arg, file)),
+      given.map((arg) => lowerExpression(arg, file)),
     );
-  const words = command.parts.flatMap((part) => wordsOf(part, given, file));
-  // `helper.setNx(key, 30)` stores a value that it alone knows.
+  const words = command.parts.flatMap((part) => lowerPart(part, given, file));
+  // `helper.setNx(key, 30)` stores an unknown value.
   if (
     command.parts.includes('NX') &&
     given.length === 2 &&
-    LENGTH_OF_TIME.test(given[1]?.text ?? '') &&
+    TTL_ARGUMENT.test(given[1]?.text ?? '') &&
     !LIBRARY_CLIENT.test(type)
   )
-    return send('setnx', words.slice(0, 2).toSpliced(1, 0, file.tree.unread(call)));
-  // SETNX without a time to live answers a number.
+    return send('setnx', words.slice(0, 2).toSpliced(1, 0, file.tree.unknown(call)));
+  // SETNX without a TTL returns a number.
   if (command.parts.at(-1) === 'NX' && given.length < 3) return send('setnx', words.slice(0, 2));
-  if (command.name === 'delete' && (SURELY_REDIS.test(type) || hasCommands(client, file)))
+  if (command.name === 'delete' && (REDIS_NAME.test(type) || hasCommands(client, file)))
     return send('del', words);
   if (command.name !== 'expire') return send(command.name, words);
   const [bound, unit, amount] = words;
@@ -99,79 +100,86 @@ function sendCommand(
   return send(unit.type === 'Literal' && unit.value === 'PX' ? 'pexpire' : 'expire', [bound, amount]);
 }
 
-/** What commands are sent to, and the key that is bound to it: `template.boundValueOps(key)`. */
+/** Splits a receiver such as `template.boundValueOps(key)` into the client and the bound key. */
 export function clientOf(on: Syntax): { client: Syntax; key: Syntax | null } {
   const name = on.type === 'method_invocation' ? (field(on, 'name')?.text ?? '') : '';
   const inner = field(on, 'object');
-  if (!inner || !(LEADS_TO_COMMANDS.has(name) || BINDS_KEY.has(name))) return { client: on, key: null };
+  if (!inner || !(COMMAND_ACCESSORS.has(name) || BINDS_KEY.has(name))) return { client: on, key: null };
   return { client: clientOf(inner).client, key: BINDS_KEY.has(name) ? (argumentsOf(on)[0] ?? null) : null };
 }
 
-/** By its type; by its name where another file declares it. */
+/** Decides by the declared type, or by a name heuristic if another file declares it. */
 function isClient(on: Syntax, file: JavaFile): boolean {
   const name = on.text.replace(/\(.*$/s, '').split('.').at(-1) ?? '';
   const type = file.typeOf.get(name);
-  // `T jedis` and `var jedis` say no more than their names.
+  // `T jedis` and `var jedis` have no useful type.
   if (type !== undefined && !/^(?:var|[A-Z])$/.test(type)) return CLIENT.test(type);
   return CLIENT.test(on.text) || hasCommands(on, file);
 }
 
-/** An inherited field has no type in this file, but only a template is asked for `opsForValue()`. */
+/** An inherited field has no declared type here, but only a template has `opsForValue()`. */
 const hasCommands = (on: Syntax, { tree }: JavaFile): boolean =>
   on.type === 'identifier' && tree.text.includes(`${on.text}.opsForValue()`);
 
 /** `script.setScriptText(text)` */
-function filled(call: Syntax, on: Syntax, [text]: readonly Syntax[], file: JavaFile): Node | null {
+function lowerScriptSetter(call: Syntax, on: Syntax, [text]: readonly Syntax[], file: JavaFile): Node | null {
   if (!text) return null;
-  const left = expression(on, file);
-  return file.tree.make(call, 'AssignmentExpression', { operator: '=', left, right: expression(text, file) });
+  const left = lowerExpression(on, file);
+  return file.tree.make(call, 'AssignmentExpression', {
+    operator: '=',
+    left,
+    right: lowerExpression(text, file),
+  });
 }
 
 /** `template.execute(script, keys, token)`, `jedis.eval(text, keys, args)`, `jedis.eval(text, 1, key, token)` */
-function runScript(call: Syntax, client: Syntax, args: readonly Syntax[], file: JavaFile): Node | null {
+function lowerScriptCall(call: Syntax, client: Syntax, args: readonly Syntax[], file: JavaFile): Node | null {
   const { tree } = file;
-  const [script, keys, ...rest] = args.filter(({ text }) => !KIND_OF_REPLY.test(text));
+  const [script, keys, ...rest] = args.filter(({ text }) => !REPLY_TYPE.test(text));
   if (!script) return null;
   // `template.execute((RedisCallback<Boolean>) connection -> …)`
   if (!keys)
     return /->|::|\bnew\s/.test(script.text)
-      ? tree.wait(call, tree.call(call, expression(script, file), [expression(client, file)]))
+      ? tree.wait(call, tree.call(call, lowerExpression(script, file), [lowerExpression(client, file)]))
       : null;
-  const words = rest.map((arg) => expression(arg, file));
+  const words = rest.map((arg) => lowerExpression(arg, file));
   const isSpring = field(call, 'name')?.text === 'execute';
   const given = isSpring ? [tree.list(call, words)] : words;
-  return tree.send(call, expression(client, file), 'eval', [
-    expression(script, file),
-    expression(keys, file),
+  return tree.send(call, lowerExpression(client, file), 'eval', [
+    lowerExpression(script, file),
+    lowerExpression(keys, file),
     ...given,
   ]);
 }
 
-function wordsOf(part: Part, args: readonly Syntax[], file: JavaFile): Node[] {
+function lowerPart(part: Part, args: readonly Syntax[], file: JavaFile): Node[] {
   const [first] = args;
   if (typeof part === 'string') return first ? [file.tree.literal(first, part)] : [];
-  if (typeof part === 'object') return timeToLive(args.slice(part.ttl), file);
+  if (typeof part === 'object') return lowerTtl(args.slice(part.ttl), file);
   const arg = args[part];
-  return arg ? [expression(arg, file)] : [];
+  return arg ? [lowerExpression(arg, file)] : [];
 }
 
 /** `8, TimeUnit.SECONDS`, `Duration.ofSeconds(8)`, `"NX", "PX", 8000`, `SetParams.setParams().nx().px(8000)` */
-function timeToLive(args: readonly Syntax[], file: JavaFile): Node[] {
+function lowerTtl(args: readonly Syntax[], file: JavaFile): Node[] {
   const { tree } = file;
   const [amount, unit] = args;
   if (!amount) return [];
   const isWord =
     args.length > 2 ||
     amount.type === 'string_literal' ||
-    /^(?:String|SetParams|SetArgs|Expiration)$/.test(typeNamed(amount, file));
-  if (isWord || optionWords(amount, file)) return args.map((arg) => expression(arg, file));
-  if (unit) return [tree.literal(unit, 'PX'), milliseconds(amount, unitIn(unit.text) ?? 1, file)];
+    /^(?:String|SetParams|SetArgs|Expiration)$/.test(declaredType(amount, file));
+  if (isWord || lowerOptions(amount, file)) return args.map((arg) => lowerExpression(arg, file));
+  if (unit) return [tree.literal(unit, 'PX'), toMilliseconds(amount, unitIn(unit.text) ?? 1, file)];
   // A plain number is seconds.
-  return [tree.literal(amount, isDuration(amount, file) ? 'PX' : 'EX'), expression(amount, file)];
+  return [tree.literal(amount, isDuration(amount, file) ? 'PX' : 'EX'), lowerExpression(amount, file)];
 }
 
-/** `SetParams.setParams().nx().px(8000)`, `Expiration.seconds(8)`, as a list of words; null for what is no such chain. */
-export function optionWords(call: Syntax, file: JavaFile): Node | null {
+/**
+ * Lowers `SetParams.setParams().nx().px(8000)` or `Expiration.seconds(8)` to an argument list; null for
+ * other calls.
+ */
+export function lowerOptions(call: Syntax, file: JavaFile): Node | null {
   const { tree } = file;
   const words: Node[] = [];
   let next: Syntax | null = call;
@@ -183,15 +191,19 @@ export function optionWords(call: Syntax, file: JavaFile): Node | null {
       : null;
     const word = OPTION_WORDS.get(name);
     if (amount && factor !== null)
-      words.unshift(tree.literal(next, 'PX'), milliseconds(amount, factor, file));
+      words.unshift(tree.literal(next, 'PX'), toMilliseconds(amount, factor, file));
     else if (word !== undefined)
-      words.unshift(tree.literal(next, word), ...(amount ? [expression(amount, file)] : []));
+      words.unshift(tree.literal(next, word), ...(amount ? [lowerExpression(amount, file)] : []));
     next = field(next, 'object');
   }
-  // `params.nx()` changes what it is called on.
-  if (next && words.length > 0 && OPTIONS.test(typeNamed(next, file))) {
-    const right = tree.list(call, [expression(next, file), ...words]);
-    return tree.make(call, 'AssignmentExpression', { operator: '=', left: expression(next, file), right });
+  // `params.nx()` mutates its receiver.
+  if (next && words.length > 0 && OPTIONS.test(declaredType(next, file))) {
+    const right = tree.list(call, [lowerExpression(next, file), ...words]);
+    return tree.make(call, 'AssignmentExpression', {
+      operator: '=',
+      left: lowerExpression(next, file),
+      right,
+    });
   }
   if (!next && /^(?:setParams|nx)\(\)/.test(call.text)) return tree.list(call, words);
   const start = next?.type === 'object_creation_expression' ? plainType(field(next, 'type')) : next?.text;

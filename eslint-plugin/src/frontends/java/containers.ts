@@ -1,23 +1,23 @@
-/** Lists, maps, atomic values and `Optional`. An `Optional` is its value here, or null. */
+/** Models of lists, maps, atomics and `Optional`. An `Optional` is lowered to its value or null. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, around, field } from '../syntax.js';
-import { expression } from './expressions.js';
-import { typeNamed, type JavaFile } from './file.js';
+import { argumentsOf, closest, field } from '../syntax.js';
+import { lowerExpression } from './expressions.js';
+import { declaredType, type JavaFile } from './file.js';
 
 const LIST = /^(?:Array|Linked)?List$/;
 const MAP = /^(?:Concurrent|Linked)?(?:Hash)?Map$/;
 
-/** Null for a method of anything else. */
-export function containerCall(at: Syntax, on: Syntax, name: string, file: JavaFile): Node | null {
+/** Null if the receiver is not a modelled container. */
+export function lowerContainerCall(at: Syntax, on: Syntax, name: string, file: JavaFile): Node | null {
   const { tree } = file;
   const [first, second] = argumentsOf(at);
-  const type = typeNamed(on, file);
-  const value = (): Node => expression(on, file);
+  const type = declaredType(on, file);
+  const value = (): Node => lowerExpression(on, file);
   if (/^Atomic(?:Boolean|Reference)$/.test(type) && /^[gs]et$/.test(name)) {
     const left = tree.member(at, value(), 'value');
     return first
-      ? tree.make(at, 'AssignmentExpression', { operator: '=', left, right: expression(first, file) })
+      ? tree.make(at, 'AssignmentExpression', { operator: '=', left, right: lowerExpression(first, file) })
       : left;
   }
   if (!first) {
@@ -29,24 +29,24 @@ export function containerCall(at: Syntax, on: Syntax, name: string, file: JavaFi
     return name === 'get' ? value() : null;
   }
   if (second) return null;
-  // What becomes of the answers in a stream can't be followed.
-  if (/^(?:map|filter)$/.test(name) && /\.(?:s|parallelS)tream\(\)/.test(on.text)) return tree.unread(at);
+  // Values are not tracked through streams.
+  if (/^(?:map|filter)$/.test(name) && /\.(?:s|parallelS)tream\(\)/.test(on.text)) return tree.unknown(at);
   if (name === 'orElse')
     return tree.make(at, 'LogicalExpression', {
       left: value(),
       operator: '??',
-      right: expression(first, file),
+      right: lowerExpression(first, file),
     });
   if (name === 'add' && LIST.test(type))
-    return tree.call(at, tree.member(at, value(), 'push'), [expression(first, file)]);
+    return tree.call(at, tree.member(at, value(), 'push'), [lowerExpression(first, file)]);
   // `tokens.get(key)` sends no GET.
-  const isKept =
-    LIST.test(type) || MAP.test(type) || typeNamed(field(on, 'object') ?? at, file) === 'ThreadLocal';
-  return name === 'get' && isKept ? tree.read(at, value(), expression(first, file)) : null;
+  const isContainer =
+    LIST.test(type) || MAP.test(type) || declaredType(field(on, 'object') ?? at, file) === 'ThreadLocal';
+  return name === 'get' && isContainer ? tree.read(at, value(), lowerExpression(first, file)) : null;
 }
 
-/** `keys = new ArrayList<>(); keys.add(key);` Of a list that others fill, nothing is known. */
+/** True for `keys = new ArrayList<>(); keys.add(key);`. A list filled elsewhere stays unknown. */
 export function isListFilledHere(made: Syntax, type: string): boolean {
   const name = LIST.test(type) && argumentsOf(made).length === 0 && made.parent && field(made.parent, 'name');
-  return !!name && (around(made, ['block'])?.text.includes(`${name.text}.add(`) ?? false);
+  return !!name && (closest(made, ['block'])?.text.includes(`${name.text}.add(`) ?? false);
 }

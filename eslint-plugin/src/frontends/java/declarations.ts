@@ -1,16 +1,16 @@
-/** What stands in a Java file: its classes, and those of the project that it names. */
+/** Lowers the top level of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Around } from '../parser.js';
 import type { Span, Tree } from '../tree.js';
-import { classOf } from './classes.js';
-import { surveyOf } from './file.js';
+import { lowerClass } from './classes.js';
+import { indexFile } from './file.js';
 import { importsOf } from './imports.js';
 import { REDISSON } from './locks.js';
 
-export function readJava(root: Syntax, tree: Tree, { path, neighbours, isTest }: Around): Node[] {
+export function lowerJava(root: Syntax, tree: Tree, { path, neighbours, isTest }: Around): Node[] {
   const imports = importsOf(root, neighbours('.java'), path);
-  const file = surveyOf(root, tree, imports, isTest);
+  const file = indexFile(root, tree, imports, isTest);
   const start: Span = { startIndex: root.startIndex, endIndex: root.startIndex };
   return [
     tree.make(start, 'ImportDeclaration', {
@@ -32,7 +32,7 @@ export function readJava(root: Syntax, tree: Tree, { path, neighbours, isTest }:
     ),
     ...[...file.classes.values()].map((each) =>
       tree.make(each.at, 'ExportNamedDeclaration', {
-        declaration: classOf(each, file),
+        declaration: lowerClass(each, file),
         specifiers: [],
         source: null,
         attributes: [],

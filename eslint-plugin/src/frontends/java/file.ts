@@ -1,22 +1,22 @@
-/** What the whole of a Java file says about the names in it. */
+/** The symbol tables of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Around } from '../parser.js';
 import type { Tree } from '../tree.js';
-import { argumentsOf, around, field, partsOf } from '../syntax.js';
-import { CLIENT, LENDS_CONNECTION } from './clients.js';
+import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { CLIENT, CONNECTION_CALLBACKS } from './clients.js';
 import type { Imported } from './imports.js';
 
 export interface JavaFile {
   readonly tree: Tree;
   /** The classes of this file, by their names. */
   readonly classes: ReadonlyMap<string, JavaClass>;
-  /** Other classes of the project that this file names. */
+  /** Other project classes that this file references. */
   readonly imported: ReadonlyMap<string, Imported>;
-  /** The class around the code that is read. */
+  /** The enclosing class. */
   readonly owner: JavaClass | null;
-  /** The parameters and variables of the method around. */
+  /** Parameters and variables of the enclosing method. */
   readonly locals: ReadonlySet<string>;
-  /** The types of fields, parameters and variables, without what stands between `<` and `>`. */
+  /** Declared types of fields, parameters and variables, without type arguments. */
   readonly typeOf: ReadonlyMap<string, string>;
   readonly isTest: Around['isTest'];
 }
@@ -24,23 +24,23 @@ export interface JavaFile {
 export interface JavaClass {
   readonly name: string;
   readonly at: Syntax;
-  /** Is it there without an object? By the names of fields. */
+  /** Maps each field name to whether it is static. */
   readonly fields: ReadonlyMap<string, boolean>;
   readonly methods: ReadonlyMap<string, Method>;
-  /** Of a record that keeps what it is given as it is. */
+  /** Record components, unless a constructor changes them. */
   readonly components: readonly string[];
 }
 
 interface Method {
   readonly isStatic: boolean;
-  /** The types of the parameters, of each method with this name. */
+  /** Parameter types of each overload. */
   readonly overloads: readonly (readonly string[])[];
 }
 
 export const plainType = (type: Syntax | null): string => (type?.text ?? '').replace(/\s*[<[].*$/s, '');
 
 export const isStatic = (member: Syntax): boolean =>
-  /\bstatic\b/.test(partsOf(member).find(({ type }) => type === 'modifiers')?.text ?? '') ||
+  /\bstatic\b/.test(childrenOf(member).find(({ type }) => type === 'modifiers')?.text ?? '') ||
   member.type === 'constant_declaration';
 
 export const CLASSES = [
@@ -51,14 +51,14 @@ export const CLASSES = [
 ];
 export const FIELDS = ['field_declaration', 'constant_declaration'];
 
-/** The members of a class; those of an enum stand behind its values. */
+/** The members of a class; in an enum they follow the constants. */
 export const membersOf = (declaration: Syntax): Syntax[] =>
-  partsOf(field(declaration, 'body')).flatMap((member) =>
-    member.type === 'enum_body_declarations' ? partsOf(member) : [member],
+  childrenOf(field(declaration, 'body')).flatMap((member) =>
+    member.type === 'enum_body_declarations' ? childrenOf(member) : [member],
   );
 
 /** A method that is not abstract. */
-export const hasCode = (member: Syntax): boolean =>
+export const hasBody = (member: Syntax): boolean =>
   member.type === 'method_declaration' && field(member, 'body') !== null;
 
 export const declaratorsOf = (declaration: Syntax): Syntax[] =>
@@ -66,7 +66,7 @@ export const declaratorsOf = (declaration: Syntax): Syntax[] =>
 
 const nameIn = (node: Syntax): string => field(node, 'name')?.text ?? '';
 
-export function surveyOf(
+export function indexFile(
   root: Syntax,
   tree: Tree,
   imported: JavaFile['imported'],
@@ -85,25 +85,25 @@ export function surveyOf(
 
 /** `template.execute(connection -> …)` */
 function connectionIn(lambda: Syntax): string[] {
-  const call = around(lambda, ['method_invocation']);
-  if (!call || !LENDS_CONNECTION.has(nameIn(call)) || !CLIENT.test(field(call, 'object')?.text ?? ''))
+  const call = closest(lambda, ['method_invocation']);
+  if (!call || !CONNECTION_CALLBACKS.has(nameIn(call)) || !CLIENT.test(field(call, 'object')?.text ?? ''))
     return [];
   return /\w+(?=\)?$)/.exec(field(lambda, 'parameters')?.text ?? '') ?? [];
 }
 
-/** Empty where this file doesn't say it. */
-export const typeNamed = ({ text }: Syntax, { typeOf }: JavaFile): string =>
+/** The declared type of a variable; empty if this file does not declare it. */
+export const declaredType = ({ text }: Syntax, { typeOf }: JavaFile): string =>
   typeOf.get(text.replace(/^this\./, '')) ?? '';
 
-/** Is it a method whose code can be read, in this file or in another one? */
-export function isOfProject(on: Syntax, method: string, file: JavaFile): boolean {
-  const type = typeNamed(on, file) || on.text.replace(/\.getInstance\(\)$/, '');
+/** True if the method's source is in the project. */
+export function isProjectMethod(on: Syntax, method: string, file: JavaFile): boolean {
+  const type = declaredType(on, file) || on.text.replace(/\.getInstance\(\)$/, '');
   return (file.imported.get(type)?.methods() ?? file.classes.get(type)?.methods)?.has(method) ?? false;
 }
 
-/** What a variable of the method around was given at first. */
-export function firstValueOf(name: Syntax): Syntax | null {
-  const declared = around(name, ['method_declaration'])
+/** The initialiser of a local variable. */
+export function initializerOf(name: Syntax): Syntax | null {
+  const declared = closest(name, ['method_declaration'])
     ?.descendantsOfType('variable_declarator')
     .findLast((each) => each.endIndex <= name.startIndex && nameIn(each) === name.text);
   return declared ? field(declared, 'value') : null;
@@ -114,9 +114,9 @@ function classAt(at: Syntax): JavaClass {
   const fields = members
     .filter(({ type }) => FIELDS.includes(type))
     .flatMap((each) => declaratorsOf(each).map((name) => [nameIn(name), isStatic(each)] as const));
-  const ofRecord = partsOf(at.type === 'record_declaration' ? field(at, 'parameters') : null);
-  // What is abstract is somebody else's function, and may be told by its name.
-  const withCode = new Set(members.filter(hasCode).map(nameIn));
+  const ofRecord = childrenOf(at.type === 'record_declaration' ? field(at, 'parameters') : null);
+  // Abstract methods stay opaque, so name heuristics apply to them.
+  const withCode = new Set(members.filter(hasBody).map(nameIn));
   const methods = new Map<string, Method>();
   for (const member of members.filter(
     (each) => each.type === 'method_declaration' && withCode.has(nameIn(each)),
@@ -138,14 +138,14 @@ const changesComponents = (member: Syntax): boolean =>
   (member.type === 'compact_constructor_declaration' &&
     member.descendantsOfType('assignment_expression').length > 0);
 
-/** What a field is called in the tree: in a record, a method has its name. */
+/** The lowered name of a field. A record's accessor takes the plain name. */
 export const nameOfField = (name: string, owner: JavaClass | null | undefined): string =>
   owner?.components.includes(name) ? `${name}$` : name;
 
 const typesOf = (method: Syntax): string[] =>
-  partsOf(field(method, 'parameters')).map((param) => plainType(field(param, 'type')));
+  childrenOf(field(method, 'parameters')).map((param) => plainType(field(param, 'type')));
 
-/** Methods may share a name: the one with the most parameters keeps it. */
+/** The overload with the most parameters keeps the plain name; the others get a suffix. */
 function nameAmong(
   name: string,
   overloads: Method['overloads'],
@@ -158,7 +158,7 @@ function nameAmong(
   return !chosen || chosen === longest ? name : `${name}$${overloads.indexOf(chosen)}`;
 }
 
-/** What a method is called in the tree. */
+/** The lowered name of a method. */
 export function nameOfMethod(method: Syntax, owner: JavaClass | null): string {
   const name = nameIn(method);
   const overloads = owner?.methods.get(name)?.overloads ?? [];
@@ -170,7 +170,7 @@ export function nameOfMethod(method: Syntax, owner: JavaClass | null): string {
   );
 }
 
-/** What a call means, told by the number of its arguments, and by their types where these are plain to see. */
+/** Resolves an overload by argument count, then by the argument types that are evident. */
 export function nameOfCalled(call: Syntax, owner: JavaClass | null, { typeOf }: JavaFile): string {
   const name = nameIn(call);
   const overloads = owner?.methods.get(name)?.overloads ?? [];
@@ -192,7 +192,7 @@ const LOCALS = [
   'enhanced_for_statement',
 ];
 
-/** All names that a method, or code beside methods, declares. */
+/** All names declared in a method or initialiser. */
 export const localsOf = (method: Syntax): ReadonlySet<string> =>
   new Set([
     ...method.descendantsOfType(LOCALS).map((each) => {
@@ -204,6 +204,6 @@ export const localsOf = (method: Syntax): ReadonlySet<string> =>
       const params = field(lambda, 'parameters');
       return params?.type === 'identifier'
         ? [params.text]
-        : partsOf(params).map((each) => nameIn(each) || each.text);
+        : childrenOf(params).map((each) => nameIn(each) || each.text);
     }),
   ]);

@@ -1,23 +1,23 @@
-/** The other classes of the project that a Java file names. */
+/** Resolves the project classes that a Java file references. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { foldersAbove, join, readText } from '../../project/files.js';
 import type { Neighbours } from '../neighbours.js';
 import { CLASSES } from './file.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 
 export interface Imported {
-  /** Its file, as seen from this one. */
+  /** Path relative to the importing file. */
   readonly source: string;
-  /** What it is called there. */
+  /** The class name in that file. */
   readonly name: string;
-  /** The methods whose code can be read. */
+  /** The methods that have a body. */
   readonly methods: () => ReadonlySet<string>;
 }
 
 const HELPER = /[rR]edis|Jedis|Valkey|Cache|Lock/;
 const DEFINED = /(\w+)\s*\([^(){};]*\)\s*(?:throws [\w\s,.]+)?\{/g;
 
-/** By the names that they have in this file. @param path of this file */
+/** The referenced classes by local name. */
 export function importsOf(root: Syntax, neighbours: Neighbours, path: string): ReadonlyMap<string, Imported> {
   const [folder] = foldersAbove(path);
   const read = (source: string): string =>
@@ -30,7 +30,7 @@ export function importsOf(root: Syntax, neighbours: Neighbours, path: string): R
   );
 }
 
-/** For an interface, the class that is named after it: `impl/RedisServiceImpl.java`. */
+/** Resolves an interface to its conventional implementation: `impl/RedisServiceImpl.java`. */
 function helperAt(name: string, source: string, read: (source: string) => string): Imported {
   const text = read(source);
   const implementer = `${name.replace(/^I(?=[A-Z])/, '')}Impl`;
@@ -40,7 +40,7 @@ function helperAt(name: string, source: string, read: (source: string) => string
   return home === undefined ? classAt(name, source, read) : classAt(implementer, home, read);
 }
 
-/** Most classes are never asked for their methods, and so not read. */
+/** Reads the file lazily, because most classes are never queried. */
 function classAt(name: string, source: string, read: (source: string) => string): Imported {
   let found: ReadonlySet<string> | undefined;
   const methods = () =>
@@ -48,16 +48,16 @@ function classAt(name: string, source: string, read: (source: string) => string)
   return { name, source, methods };
 }
 
-/** By name, the file of a class, as seen from this one. What comes from libraries is not there. */
+/** Relative source paths by class name. Library classes are omitted. */
 function sourcesOf(root: Syntax, neighbours: Neighbours): ReadonlyMap<string, string> {
   const own = new Set(root.descendantsOfType(CLASSES).map((each) => field(each, 'name')?.text));
-  const top = partsOf(root);
+  const top = childrenOf(root);
   const home = pathIn(top.find(({ type }) => type === 'package_declaration'));
   const up = home.map(() => '..').join('/');
   const named = top
     .filter(({ type }) => type === 'import_declaration')
     .map((each) => pathIn(each))
-    // Packages of one house begin with the same two words.
+    // Heuristic: packages of one project share their first two segments.
     .filter((path) => home.length > 1 && path[0] === home[0] && path[1] === home[1])
     .flatMap((path): [string, string][] => {
       const last = path.findIndex((word) => /^[A-Z]/.test(word));
@@ -70,8 +70,8 @@ function sourcesOf(root: Syntax, neighbours: Neighbours): ReadonlyMap<string, st
   return new Map([...beside, ...named].filter(([name]) => !own.has(name)));
 }
 
-/** `import com.shop.lock.RedisLock;` as its words. */
+/** The segments of an import or package name. */
 const pathIn = (declaration: Syntax | undefined): string[] =>
-  partsOf(declaration ?? null)
+  childrenOf(declaration ?? null)
     .find(({ type }) => type === 'scoped_identifier' || type === 'identifier')
     ?.text.split('.') ?? [];

@@ -1,8 +1,8 @@
-/** Java: `languageOptions: { parser }` for `.java` files. Whoever imports this has some; nobody else loads any of it. */
+/** The Java frontend. */
 import type { Linter } from 'eslint';
 import { loadParser, type Language } from '../parser.js';
 import { repairsOf } from '../repairs/index.js';
-import { readJava } from './declarations.js';
+import { lowerJava } from './declarations.js';
 import { handFor } from './repairs/hand.js';
 import { unlockOwn } from './repairs/redisson.js';
 
@@ -10,9 +10,9 @@ const java: Language = {
   name: 'java',
   comment: '//',
   throws: true,
-  read: readJava,
+  read: lowerJava,
   repair: (root, wrong) => [...unlockOwn(root, wrong), ...repairsOf(root, wrong, () => handFor(root))],
 };
 
-/** @param folder with the grammars; for those who bundle them in a place of their own */
+/** @param folder the directory of the tree-sitter grammars */
 export const loadJava = (folder: URL): Promise<Linter.Parser> => loadParser(java, folder);

@@ -1,4 +1,4 @@
-/** The parser for `.java` files, ready to be named in a config. Whoever imports it has such files; nobody else loads any of it. */
+/** The loaded parser for `.java` files, for use in an ESLint config. */
 import { loadJava } from 'eslint-plugin-lockproof/languages';
 
 const parser = await loadJava(new URL('./tree-sitter/', import.meta.url));

@@ -1,30 +1,30 @@
-/** Statements of Java as those of the tree. */
+/** Lowers Java statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { catching } from '../catching.js';
-import { assertion } from './assertions.js';
-import { expression } from './expressions.js';
+import { lowerCatchClauses } from '../catch-clauses.js';
+import { lowerAssertion } from './assertions.js';
+import { lowerExpression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
-import { field, jumpOf, labelled, partsOf } from '../syntax.js';
+import { field, lowerJump, lowerLabelled, childrenOf } from '../syntax.js';
 
-export const statementsOf = (block: Syntax, file: JavaFile): Node[] =>
-  partsOf(block).flatMap((each) => statement(each, file));
+export const lowerStatements = (block: Syntax, file: JavaFile): Node[] =>
+  childrenOf(block).flatMap((each) => lowerStatement(each, file));
 
-export const blockOf = (node: Syntax, file: JavaFile): Node =>
-  file.tree.block(node, statementsOf(node, file));
+export const lowerBlock = (node: Syntax, file: JavaFile): Node =>
+  file.tree.block(node, lowerStatements(node, file));
 
-/** What stands where one statement may stand. */
+/** Lowers a block or a single statement to a block. */
 const bodyOf = (node: Syntax | null, at: Syntax, file: JavaFile): Node =>
   node?.type === 'block'
-    ? blockOf(node, file)
-    : file.tree.block(node ?? at, node ? statement(node, file) : []);
+    ? lowerBlock(node, file)
+    : file.tree.block(node ?? at, node ? lowerStatement(node, file) : []);
 
-function statement(node: Syntax, file: JavaFile): Node[] {
+function lowerStatement(node: Syntax, file: JavaFile): Node[] {
   const { tree } = file;
-  const [first] = partsOf(node);
+  const [first] = childrenOf(node);
   const value = (name: string): Node | null => {
     const part = field(node, name);
-    return part && expression(part, file);
+    return part && lowerExpression(part, file);
   };
   const test = (): Node => value('condition') ?? tree.literal(node, true);
   const body = (): Node => bodyOf(field(node, 'body'), node, file);
@@ -32,14 +32,14 @@ function statement(node: Syntax, file: JavaFile): Node[] {
     case 'local_variable_declaration':
       return declaratorsOf(node).map((each) => {
         const [name, init] = [field(each, 'name') ?? each, field(each, 'value')];
-        return tree.declare(each, tree.name(name, name.text), init && expression(init, file));
+        return tree.declare(each, tree.name(name, name.text), init && lowerExpression(init, file));
       });
     case 'expression_statement':
-      return first ? [assertion(first, file) ?? tree.run(node, expression(first, file))] : [];
+      return first ? [lowerAssertion(first, file) ?? tree.run(node, lowerExpression(first, file))] : [];
     case 'return_statement':
-      return [tree.make(node, 'ReturnStatement', { argument: first ? expression(first, file) : null })];
+      return [tree.make(node, 'ReturnStatement', { argument: first ? lowerExpression(first, file) : null })];
     case 'throw_statement':
-      return first ? [tree.make(node, 'ThrowStatement', { argument: expression(first, file) })] : [];
+      return first ? [tree.make(node, 'ThrowStatement', { argument: lowerExpression(first, file) })] : [];
     case 'if_statement': {
       const otherwise = field(node, 'alternative');
       const then = bodyOf(field(node, 'consequence'), node, file);
@@ -55,7 +55,7 @@ function statement(node: Syntax, file: JavaFile): Node[] {
       return [
         tree.block(node, [
           ...before.flatMap((each) =>
-            isDeclared ? statement(each, file) : [tree.run(each, expression(each, file))],
+            isDeclared ? lowerStatement(each, file) : [tree.run(each, lowerExpression(each, file))],
           ),
           tree.make(node, 'ForStatement', {
             init: null,
@@ -79,28 +79,28 @@ function statement(node: Syntax, file: JavaFile): Node[] {
     }
     case 'try_statement':
     case 'try_with_resources_statement':
-      return tried(node, file);
+      return lowerTry(node, file);
     case 'switch_expression':
-      return [choice(node, file)];
+      return [lowerSwitch(node, file)];
     case 'synchronized_statement':
       return [body()];
     case 'block':
     case 'constructor_body':
-      return [blockOf(node, file)];
+      return [lowerBlock(node, file)];
     case 'labeled_statement':
-      return labelled(node, tree, (part) => statement(part, file));
+      return lowerLabelled(node, tree, (part) => lowerStatement(part, file));
     case 'break_statement':
     case 'continue_statement':
-      return [jumpOf(node, tree)];
+      return [lowerJump(node, tree)];
     default:
       return [];
   }
 }
 
-function tried(node: Syntax, file: JavaFile): Node[] {
+function lowerTry(node: Syntax, file: JavaFile): Node[] {
   const { tree } = file;
-  const parts = partsOf(node);
-  const resources = partsOf(field(node, 'resources')).filter((each) => field(each, 'name'));
+  const parts = childrenOf(node);
+  const resources = childrenOf(field(node, 'resources')).filter((each) => field(each, 'name'));
   const body = field(node, 'body') ?? node;
   const nameOf = (resource: Syntax): Node => {
     const name = field(resource, 'name') ?? resource;
@@ -111,7 +111,7 @@ function tried(node: Syntax, file: JavaFile): Node[] {
       const value = field(resource, 'value');
       const close = tree.run(resource, tree.send(resource, nameOf(resource), 'close', []));
       return tree.block(node, [
-        tree.declare(resource, nameOf(resource), value && expression(value, file), 'const'),
+        tree.declare(resource, nameOf(resource), value && lowerExpression(value, file), 'const'),
         tree.make(node, 'TryStatement', {
           block: inner,
           handler: null,
@@ -119,14 +119,14 @@ function tried(node: Syntax, file: JavaFile): Node[] {
         }),
       ]);
     },
-    blockOf(body, file),
+    lowerBlock(body, file),
   );
-  // Nobody interrupts a thread here.
+  // Interrupts are not modelled.
   const caught = parts
     .filter(({ type }) => type === 'catch_clause')
-    .filter((each) => !/^(?:final\s+)?InterruptedException\b/.test(partsOf(each)[0]?.text ?? ''))
+    .filter((each) => !/^(?:final\s+)?InterruptedException\b/.test(childrenOf(each)[0]?.text ?? ''))
     .map((at) => {
-      const [param = at] = partsOf(at);
+      const [param = at] = childrenOf(at);
       return {
         at,
         types: param.text,
@@ -139,27 +139,27 @@ function tried(node: Syntax, file: JavaFile): Node[] {
   return [
     tree.make(node, 'TryStatement', {
       block: held,
-      handler: catching(caught, tree),
-      finalizer: last ? bodyOf(partsOf(last)[0] ?? null, last, file) : null,
+      handler: lowerCatchClauses(caught, tree),
+      finalizer: last ? bodyOf(childrenOf(last)[0] ?? null, last, file) : null,
     }),
   ];
 }
 
-function choice(node: Syntax, file: JavaFile): Node {
+function lowerSwitch(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
   const subject = field(node, 'condition');
-  const groups = partsOf(field(node, 'body'));
+  const groups = childrenOf(field(node, 'body'));
   const cases = groups.flatMap((group): Node[] => {
-    const parts = partsOf(group);
+    const parts = childrenOf(group);
     const labels = parts.filter(({ type }) => type === 'switch_label');
     const statements = parts
       .filter(({ type }) => type !== 'switch_label')
-      .flatMap((each) => statement(each, file));
-    // `case PAID -> …` ends by itself.
+      .flatMap((each) => lowerStatement(each, file));
+    // `case PAID -> …` does not fall through.
     const end = group.type === 'switch_rule' ? [tree.make(group, 'BreakStatement', { label: null })] : [];
     const values = labels.flatMap((label) => {
-      const given = partsOf(label);
-      return given.length > 0 ? given.map((each) => expression(each, file)) : [null];
+      const given = childrenOf(label);
+      return given.length > 0 ? given.map((each) => lowerExpression(each, file)) : [null];
     });
     return values.map((test, index) =>
       tree.make(group, 'SwitchCase', {
@@ -168,6 +168,6 @@ function choice(node: Syntax, file: JavaFile): Node {
       }),
     );
   });
-  const discriminant = subject ? expression(subject, file) : tree.literal(node, 0);
+  const discriminant = subject ? lowerExpression(subject, file) : tree.literal(node, 0);
   return tree.make(node, 'SwitchStatement', { discriminant, cases });
 }

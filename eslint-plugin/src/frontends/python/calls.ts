@@ -1,30 +1,36 @@
-/** Calls: of Redis clients, of functions that everybody knows, of the project, and all others. */
+/** Lowers Python calls: Redis commands first, then modelled functions, then ordinary calls. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, field } from '../syntax.js';
-import { placeIn } from '../tree.js';
-import { sending } from './commands.js';
-import { expression } from './expressions.js';
-import { calledBy, handedBy, lastName, type PythonFile } from './file.js';
-import { knownCall, takesNoTime } from './known-functions.js';
-import { libraryCall } from './locks.js';
+import { asTarget } from '../tree.js';
+import { lowerCommand } from './commands.js';
+import { lowerExpression } from './expressions.js';
+import { calleeOf, effectiveArguments, lastName, type PythonFile } from './file.js';
+import { lowerKnownCall, isPureCall } from './known-functions.js';
+import { lowerLibraryCall } from './locks.js';
 
-export function call(node: Syntax, file: PythonFile): Node {
+export function lowerCall(node: Syntax, file: PythonFile): Node {
   const { tree, outline, owner } = file;
-  const called = calledBy(node);
+  const called = calleeOf(node);
   const name = field(called, 'attribute')?.text ?? lastName(called.text);
   const isOwn = called.type === 'identifier' && outline.params.has(name);
-  const known = libraryCall(node, file) ?? sending(node, file) ?? (isOwn ? null : knownCall(node, file));
+  const known =
+    lowerLibraryCall(node, file) ?? lowerCommand(node, file) ?? (isOwn ? null : lowerKnownCall(node, file));
   if (known) return known;
-  const isMaker = called.type === 'attribute' && name === '__init__';
-  const handed = handedBy(node).slice(isMaker && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
-  const args = inOrder(outline.params.get(isMaker ? (owner?.above ?? '') : name) ?? [], handed, node, file);
+  const isFactory = called.type === 'attribute' && name === '__init__';
+  const passed = effectiveArguments(node).slice(isFactory && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
+  const args = lowerArguments(
+    outline.params.get(isFactory ? (owner?.superclass ?? '') : name) ?? [],
+    passed,
+    node,
+    file,
+  );
   if (called.text === 'super')
-    return owner?.above ? tree.make(node, 'Super') : tree.name(node, 'super class');
+    return owner?.superclass ? tree.make(node, 'Super') : tree.name(node, 'super class');
   // `super().__init__(key)`, `Lock.__init__(self, key)`
-  if (isMaker)
-    return owner?.above ? tree.call(node, tree.make(node, 'Super'), args) : tree.literal(node, null);
-  const callee = placeIn(expression(called, file));
+  if (isFactory)
+    return owner?.superclass ? tree.call(node, tree.make(node, 'Super'), args) : tree.literal(node, null);
+  const callee = asTarget(lowerExpression(called, file));
   if (
     outline.classes.has(name) ||
     (called.type === 'identifier' && /^[A-Z]\w*[a-z]/.test(name)) ||
@@ -32,25 +38,30 @@ export function call(node: Syntax, file: PythonFile): Node {
   )
     return tree.make(node, 'NewExpression', { callee, arguments: args });
   const made = tree.call(node, callee, args);
-  return takesNoTime(called.text) ? made : tree.wait(node, made);
+  return isPureCall(called.text) ? made : tree.wait(node, made);
 }
 
 const TIME = /^(?:[ep]x|(?:lock_)?timeout)$|ttl|expir|lease/;
 
-/** Arguments that are given by name, at the places of these names. Where they are not known, as they come. */
-function inOrder(params: readonly string[], args: readonly Syntax[], at: Syntax, file: PythonFile): Node[] {
+/** Moves keyword arguments to their positions. Without a known signature they keep their order. */
+function lowerArguments(
+  params: readonly string[],
+  args: readonly Syntax[],
+  at: Syntax,
+  file: PythonFile,
+): Node[] {
   const { tree } = file;
   const placed: Node[] = [];
   for (const arg of args) {
     if (arg.type === 'dictionary_splat') continue;
     const name = arg.type === 'keyword_argument' ? (field(arg, 'name')?.text ?? '') : '';
     const place = params.indexOf(name);
-    const value = expression(field(arg, 'value') ?? arg, file);
+    const value = lowerExpression(field(arg, 'value') ?? arg, file);
     if (place < 0 && name !== '' && params.length > 0) continue;
     placed[place < 0 ? placed.length : place] = value;
   }
-  // `**options` may hold a time to live.
+  // `**options` may hold a TTL.
   if (args.some(({ type }) => type === 'dictionary_splat'))
-    for (const [place, name] of params.entries()) if (TIME.test(name)) placed[place] ??= tree.unread(at);
+    for (const [place, name] of params.entries()) if (TIME.test(name)) placed[place] ??= tree.unknown(at);
   return Array.from(placed, (value) => (value as Node | undefined) ?? tree.name(at, 'undefined'));
 }

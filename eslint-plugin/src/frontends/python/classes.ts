@@ -1,22 +1,22 @@
-/** Classes with their constants and methods. */
+/** Lowers Python classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
-import { placeIn } from '../tree.js';
-import { expression } from './expressions.js';
+import { field, childrenOf } from '../syntax.js';
+import { asTarget } from '../tree.js';
+import { lowerExpression } from './expressions.js';
 import { lastName, type PythonClass, type PythonFile } from './file.js';
-import { functionOf } from './functions.js';
+import { lowerFunction } from './functions.js';
 
 interface Member {
   readonly at: Syntax;
   readonly name: string;
-  /** As they are written: `@staticmethod`. */
+  /** Source text, such as `@staticmethod`. */
   readonly decorators: string;
 }
 
-export function classOf(node: Syntax, whole: PythonFile): Node {
+export function lowerClass(node: Syntax, whole: PythonFile): Node {
   const { tree } = whole;
-  const members = partsOf(field(node, 'body')).map(memberOf);
+  const members = childrenOf(field(node, 'body')).map(memberOf);
   const methods = members.filter(({ at }) => at.type === 'function_definition');
   const constants = members.filter(({ at }) => at.type === 'assignment' && field(at, 'right'));
   const isStatic = ({ decorators }: Member): boolean => /@(?:static|class)method\b/.test(decorators);
@@ -25,41 +25,41 @@ export function classOf(node: Syntax, whole: PythonFile): Node {
   );
   const isCommon = ({ name }: Member): boolean => !changed.has(`self.${name}`);
   const name = field(node, 'name') ?? node;
-  const above = partsOf(field(node, 'superclasses')).find(
+  const superclass = childrenOf(field(node, 'superclasses')).find(
     ({ type, text }) => /^(?:identifier|attribute)$/.test(type) && !/^(?:object|(?:abc\.)?ABC)$/.test(text),
   );
   const owner: PythonClass = {
     name: name.text,
-    common: new Set(
+    staticMembers: new Set(
       [...methods.filter(isStatic), ...constants.filter(isCommon)].map((member) => member.name),
     ),
-    above: above ? lastName(above.text) : null,
+    superclass: superclass ? lastName(superclass.text) : null,
   };
   const file: PythonFile = { ...whole, owner };
   const keyed = ({ at, name: key }: Member, type: string, fields: object): Node =>
     tree.make(at, type, { key: tree.name(field(at, 'name') ?? at, key), computed: false, ...fields });
-  const record = recordOf(node, members, file);
+  const record = lowerRecord(node, members, file);
   return tree.make(node, 'ClassDeclaration', {
     id: tree.name(name, name.text),
-    superClass: above ? placeIn(expression(above, whole)) : null,
+    superClass: superclass ? asTarget(lowerExpression(superclass, whole)) : null,
     body: tree.make(node, 'ClassBody', {
       body: [
         ...constants.map((member) =>
           keyed(member, 'PropertyDefinition', {
-            value: expression(field(member.at, 'right') ?? member.at, whole),
+            value: lowerExpression(field(member.at, 'right') ?? member.at, whole),
             static: isCommon(member),
           }),
         ),
         ...record,
         ...methods.map((member) => {
-          const isMaker = member.name === '__init__';
-          const kind = isMaker
+          const isFactory = member.name === '__init__';
+          const kind = isFactory
             ? 'constructor'
             : /@(?:\w+\.)*(?:cached_)?property\b/.test(member.decorators)
               ? 'get'
               : 'method';
-          return keyed({ ...member, name: isMaker ? 'constructor' : member.name }, 'MethodDefinition', {
-            value: functionOf(member.at, 'FunctionExpression', file, kind === 'method'),
+          return keyed({ ...member, name: isFactory ? 'constructor' : member.name }, 'MethodDefinition', {
+            value: lowerFunction(member.at, 'FunctionExpression', file, kind === 'method'),
             kind,
             static: isStatic(member),
           });
@@ -71,7 +71,8 @@ export function classOf(node: Syntax, whole: PythonFile): Node {
 
 function memberOf(node: Syntax): Member {
   const definition = node.type === 'decorated_definition' ? (field(node, 'definition') ?? node) : node;
-  const at = definition.type === 'expression_statement' ? (partsOf(definition)[0] ?? definition) : definition;
+  const at =
+    definition.type === 'expression_statement' ? (childrenOf(definition)[0] ?? definition) : definition;
   return {
     at,
     name: (field(at, 'name') ?? field(at, 'left'))?.text ?? '',
@@ -79,8 +80,8 @@ function memberOf(node: Syntax): Member {
   };
 }
 
-/** What is made of its fields: `@dataclass`. */
-function recordOf(node: Syntax, members: readonly Member[], { tree, outline }: PythonFile): Node[] {
+/** The implicit constructor of a `@dataclass`. */
+function lowerRecord(node: Syntax, members: readonly Member[], { tree, outline }: PythonFile): Node[] {
   const name = field(node, 'name')?.text ?? '';
   const fields = members.filter((member) => outline.params.get(name)?.includes(member.name));
   if (!outline.records.has(name) || members.some((member) => member.name === '__init__')) return [];

@@ -1,12 +1,12 @@
-/** How the Redis clients of Python spell commands: redis-py, aioredis, Django's cache and its own client. Data, not code. */
+/** Method tables for redis-py, aioredis, Django's cache and django-redis. */
 
-/** An argument by its name; a word of the command; an option, which is sent with its value or, where that says yes, by itself. */
+/** A parameter name, a literal keyword, or an option that is sent with a value or as a flag. */
 export type Part =
   string | { readonly word: string } | { readonly option: string; readonly takes: 'value' | 'nothing' };
 
 export interface Command {
   readonly name: string;
-  /** The names of the arguments, in order. */
+  /** Parameter names in order. */
   readonly params: readonly string[];
   readonly parts: readonly Part[];
 }
@@ -14,10 +14,10 @@ export interface Command {
 const value = (option: string): Part => ({ option, takes: 'value' });
 const flag = (option: string): Part => ({ option, takes: 'nothing' });
 
-/** A command whose arguments are sent as they come. */
+/** A command whose arguments are sent in order. */
 const plain = (name: string, ...params: string[]): Command => ({ name, params, parts: params });
 
-/** By the name of the method. Another name for an argument stands behind a bar. */
+/** Keyed by method name. `|` separates alternative parameter names. */
 export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   Object.entries({
     set: {
@@ -34,7 +34,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
         value('pxat'),
       ],
     },
-    // Django's cache, where a key that nobody gives a time keeps five minutes.
+    // Django's cache, with a default TTL of five minutes.
     add: {
       name: 'set',
       params: ['key', 'value', 'ex|timeout'],
@@ -57,44 +57,44 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
   }),
 );
 
-/** What Django calls the methods of its cache that are awaited: `aadd`. */
+/** The prefix of Django's async cache methods, such as `aadd`. */
 export const AWAITED = /^a(?=(?:add|set|delete|touch|has_key)$)/;
 
-/** What Django's cache is called. It runs no scripts. */
+/** Name heuristic for Django's cache, which cannot run scripts. */
 export const CACHE = /(?:^|[._])cache$/i;
 
-/** How long Django's cache keeps what nobody gives a time, in seconds. */
+/** The default TTL of Django's cache. */
 export const CACHE_SECONDS = 300;
 
-/** They send any command: `r.execute_command('SET', key, value)`. */
-export const SENDS_ANY = 'execute_command';
+/** Sends a raw command: `r.execute_command('SET', key, value)`. */
+export const RAW_COMMAND = 'execute_command';
 
-/** They run a script: its text, the number of its keys, its keys and arguments. */
+/** Methods that take a script, a key count, the keys and the arguments. */
 export const RUNS_SCRIPT: ReadonlySet<string> = new Set(['eval', 'evalsha']);
 
-/** They make a script of its text, which is then called with its keys and arguments. */
-export const MAKES_SCRIPT: ReadonlySet<string> = new Set(['register_script', 'script_load']);
+/** Methods that register a script for later calls. */
+export const SCRIPT_CONSTRUCTOR: ReadonlySet<string> = new Set(['register_script', 'script_load']);
 
 /** `UNLOCK = get_redis().register_script(text)` */
-export const KEEPS_SCRIPT = /\b(\w+)(?::[^=\n]+)? *= *[\w.() ]+\.register_script\(/g;
+export const SCRIPT_ASSIGNMENT = /\b(\w+)(?::[^=\n]+)? *= *[\w.() ]+\.register_script\(/g;
 
-/** Words that no other client has in its name. */
-export const SURELY_REDIS = /redis|valkey|cache/i;
+/** Names that identify a Redis client. */
+export const REDIS_NAME = /redis|valkey|cache/i;
 
-/** What clients are called where nothing else tells them; half of all objects have a `get`. */
+/** Name heuristic for clients; a `get` method alone proves nothing. */
 export const CLIENT =
   /redis|valkey|cache|(?:^|[._])(?:r|rdb|rds|rc|conn|connection|client|kv|db|pipe|pipeline)(?:$|\()/i;
 
-/** What only clients are asked for: `store.setnx(key, value)`, `store.set(key, value, nx=True)` */
-export const SENT =
+/** Calls that only a Redis client receives: `store.setnx(key, value)`, `store.set(key, value, nx=True)`. */
+export const REDIS_ONLY_CALL =
   /([\w.]+)\.(?:setnx|p?setex|p?expire|getset|getdel|eval|evalsha|register_script|script_load|execute_command)\(|([\w.]+)\.set\([^)]{0,300}?\bnx[ \t]*=/g;
 
-/** Packages that bring a client, or a cache that is one. */
+/** Packages that provide a client or a Redis-backed cache. */
 export const CLIENT_PACKAGE =
   /^(?:redis|aioredis|valkey|redis_sentinel|redis_lock|django_redis|django\.core\.cache|flask_caching|flask_redis|fakeredis)\b/;
 
-/** They make a client of redis-py itself. */
-export const MAKES_CLIENT =
+/** Client constructors of redis-py. */
+export const CLIENT_CONSTRUCTOR =
   /^(?:(?:redis|aioredis|valkey)\.(?:asyncio\.)?)?(?:Strict)?(?:Redis|Valkey)(?:\.from_url)?$|^(?:redis|aioredis|valkey)\.(?:asyncio\.)?from_url$/;
 
 /** Imports of other clients that have a `lock`. */

@@ -1,46 +1,49 @@
-/** `with`: what is taken at its begin is given back at its end. */
+/** Lowers `with` statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
-import { expression, placeOf } from './expressions.js';
-import { calledBy, lastName, type PythonFile } from './file.js';
+import { field, childrenOf } from '../syntax.js';
+import { lowerExpression, lowerTarget } from './expressions.js';
+import { calleeOf, lastName, type PythonFile } from './file.js';
 import { holdsLock } from './locks.js';
-import { statementsOf } from './statements.js';
+import { lowerStatements } from './statements.js';
 
-export function withStatement(node: Syntax, file: PythonFile): Node[] {
+export function lowerWith(node: Syntax, file: PythonFile): Node[] {
   const body = field(node, 'body') ?? node;
-  const items = partsOf(partsOf(node).find(({ type }) => type === 'with_clause') ?? null).flatMap((item) => {
-    const value = field(item, 'value') ?? item;
-    return value.type === 'tuple' ? partsOf(value) : [value];
-  });
+  const items = childrenOf(childrenOf(node).find(({ type }) => type === 'with_clause') ?? null).flatMap(
+    (item) => {
+      const value = field(item, 'value') ?? item;
+      return value.type === 'tuple' ? childrenOf(value) : [value];
+    },
+  );
   const enter = ([item, ...rest]: readonly Syntax[], inside: PythonFile): Node[] =>
-    item ? around(item, inside, (within) => enter(rest, within)) : statementsOf(body, inside);
+    item ? lowerItem(item, inside, (within) => enter(rest, within)) : lowerStatements(body, inside);
   return enter(items, file);
 }
 
 type Inner = (file: PythonFile) => Node[];
 
-function around(item: Syntax, file: PythonFile, inner: Inner): Node[] {
+function lowerItem(item: Syntax, file: PythonFile, inner: Inner): Node[] {
   const { tree, outline, typeOf } = file;
-  const [given = item] = item.type === 'as_pattern' ? partsOf(item) : [item];
-  const [alias] = partsOf(item.type === 'as_pattern' ? field(item, 'alias') : null);
-  const maker = given.type === 'call' ? lastName(calledBy(given).text) : (typeOf.get(given.text) ?? '');
-  if (maker === 'suppress') return [suppressed(item, inner(file), file)];
-  if (outline.managers.has(maker)) return [eachOf(item, given, alias, file, inner)];
-  if (holdsLock(given, file)) return held(item, given, alias, ['acquire', 'release'], file, inner);
-  if (outline.contexts.has(maker)) {
+  const [given = item] = item.type === 'as_pattern' ? childrenOf(item) : [item];
+  const [alias] = childrenOf(item.type === 'as_pattern' ? field(item, 'alias') : null);
+  const factory = given.type === 'call' ? lastName(calleeOf(given).text) : (typeOf.get(given.text) ?? '');
+  if (factory === 'suppress') return [suppressed(item, inner(file), file)];
+  if (outline.managers.has(factory)) return [lowerGeneratorManager(item, given, alias, file, inner)];
+  if (holdsLock(given, file)) return lowerManager(item, given, alias, ['acquire', 'release'], file, inner);
+  if (outline.contexts.has(factory)) {
     const isAsync = item.parent?.parent?.parent?.text.startsWith('async') ?? false;
     const names = isAsync ? ['__aenter__', '__aexit__'] : ['__enter__', '__exit__'];
-    return held(item, given, alias, names, file, inner);
+    return lowerManager(item, given, alias, names, file, inner);
   }
   const block = inner(file);
-  if (alias) return [tree.declare(item, placeOf(alias, file), expression(given, file), 'var'), ...block];
-  // A lock within the process, a file, a transaction.
+  if (alias)
+    return [tree.declare(item, lowerTarget(alias, file), lowerExpression(given, file), 'var'), ...block];
+  // Other context managers, such as files and in-process locks, are not modelled.
   return block;
 }
 
-/** A generator for `with` hands out one value, and goes on at the end of the block, however that ends. */
-function eachOf(
+/** A `@contextmanager` generator yields once and resumes when the block exits. */
+function lowerGeneratorManager(
   item: Syntax,
   given: Syntax,
   alias: Syntax | undefined,
@@ -48,8 +51,8 @@ function eachOf(
   inner: Inner,
 ): Node {
   const { tree, loop } = file;
-  const left = alias ? placeOf(alias, file) : tree.name(item, `handed@${item.startIndex}`);
-  const made = expression(given, file);
+  const left = alias ? lowerTarget(alias, file) : tree.name(item, `handed@${item.startIndex}`);
+  const made = lowerExpression(given, file);
   if (loop) loop.isNamed = true;
   return tree.make(item, 'ForOfStatement', {
     left: tree.declare(item, left, null, 'var'),
@@ -59,7 +62,7 @@ function eachOf(
   });
 }
 
-function held(
+function lowerManager(
   item: Syntax,
   given: Syntax,
   alias: Syntax | undefined,
@@ -71,8 +74,8 @@ function held(
   const manager = (): Node => tree.name(item, `manager@${item.startIndex}`);
   const entered = tree.send(given, manager(), enter, []);
   return [
-    tree.declare(given, manager(), expression(given, file), 'const'),
-    alias ? tree.declare(item, placeOf(alias, file), entered, 'var') : tree.run(given, entered),
+    tree.declare(given, manager(), lowerExpression(given, file), 'const'),
+    alias ? tree.declare(item, lowerTarget(alias, file), entered, 'var') : tree.run(given, entered),
     tree.make(item, 'TryStatement', {
       block: tree.block(item, inner(file)),
       handler: null,
@@ -93,25 +96,25 @@ const ACQUIRES = /^self\.\w*(?:acquire|lock)\w*\(/;
 const standsAlone = ({ parent }: Syntax): boolean =>
   (parent?.type === 'await' ? parent.parent : parent)?.type === 'expression_statement';
 
-/** With one of these, the block can ask whether it has the lock. */
-const TELLS =
+/** Members through which the block can test whether it holds the lock. */
+const EXPOSES_STATE =
   /(?:self\.|def )(?!_)\w*(?:acquired|locked|own(?:ed|s)|held|has_|have_|got|success|is_)|__bool__/;
 
 /**
- * A class whose `__enter__` drops the answer of its acquire does harm in the blocks of other files. This is such a block, as a
- * function beside the class, with the place of that call.
+ * Synthesises a typical `with` block for a class whose `__enter__` ignores the acquire result, since its
+ * users are in other files.
  */
-export function usualBlock(owner: Syntax, { tree }: PythonFile): Node[] {
-  const methods = partsOf(field(owner, 'body'));
+export function synthesizeWithBlock(owner: Syntax, { tree }: PythonFile): Node[] {
+  const methods = childrenOf(field(owner, 'body'));
   const method = (name: string): Syntax | undefined =>
     methods.find((each) => field(each, 'name')?.text === name);
   const kind = method('__enter__') ? '' : 'a';
-  const [type, enter, maker] = [field(owner, 'name'), method(`__${kind}enter__`), method('__init__')];
+  const [type, enter, factory] = [field(owner, 'name'), method(`__${kind}enter__`), method('__init__')];
   const at = enter?.descendantsOfType('call').find((call) => ACQUIRES.test(call.text) && standsAlone(call));
-  if (!type || !at || !enter || !maker) return [];
-  if (TELLS.test(owner.text) || /\breturn (?!self\s*$)/m.test(enter.text)) return [];
-  // What has a default keeps it, but for the time to live.
-  const names = partsOf(field(maker, 'parameters'))
+  if (!type || !at || !enter || !factory) return [];
+  if (EXPOSES_STATE.test(owner.text) || /\breturn (?!self\s*$)/m.test(enter.text)) return [];
+  // Parameters keep their defaults, except the TTL.
+  const names = childrenOf(field(factory, 'parameters'))
     .slice(1)
     .filter(({ text }) => /^\w/.test(text))
     .map(({ text }) => {

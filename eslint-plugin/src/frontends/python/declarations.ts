@@ -1,26 +1,26 @@
-/** What stands at the top of a Python file. */
+/** Lowers the top level of a Python file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 import type { Around } from '../parser.js';
 import type { Tree } from '../tree.js';
-import { surveyOf } from './file.js';
+import { indexFile } from './file.js';
 import { importsOf } from './imports.js';
 import { LOCKS } from './locks.js';
-import { statement } from './statements.js';
+import { lowerStatement } from './statements.js';
 
-export function readPython(root: Syntax, tree: Tree, { path, isTest }: Around): Node[] {
+export function lowerPython(root: Syntax, tree: Tree, { path, isTest }: Around): Node[] {
   const imports = importsOf(root, tree, path);
-  const file = surveyOf(root, tree, imports, isTest);
+  const file = indexFile(root, tree, imports, isTest);
   const start = { startIndex: root.startIndex, endIndex: root.startIndex };
-  const top = partsOf(root);
-  const plain = new Set(top.flatMap(namesGiven));
+  const top = childrenOf(root);
+  const plain = new Set(top.flatMap(assignedNames));
   const inBlocks = top.filter(({ type }) => /^(?:if|try|with|for|while)_statement$/.test(type));
   const outer = new Set(
-    inBlocks.flatMap((block) => block.descendantsOfType('expression_statement').flatMap(namesGiven)),
+    inBlocks.flatMap((block) => block.descendantsOfType('expression_statement').flatMap(assignedNames)),
   );
   const statements = top.flatMap((each) =>
-    statement(each, inBlocks.includes(each) ? { ...file, outer } : file),
+    lowerStatement(each, inBlocks.includes(each) ? { ...file, outer } : file),
   );
   return [
     tree.make(start, 'ImportDeclaration', {
@@ -37,13 +37,13 @@ export function readPython(root: Syntax, tree: Tree, { path, isTest }: Around): 
 }
 
 /** `LOCK_KEY = "…"` */
-function namesGiven(node: Syntax): string[] {
-  const [first] = node.type === 'expression_statement' ? partsOf(node) : [];
+function assignedNames(node: Syntax): string[] {
+  const [first] = node.type === 'expression_statement' ? childrenOf(node) : [];
   const left = first?.type === 'assignment' ? field(first, 'left') : null;
   return left?.type === 'identifier' ? [left.text] : [];
 }
 
-/** All files of a project see each other's names. */
+/** Every top-level name can be imported. */
 function exported(declaration: Node, tree: Tree): Node {
   const [startIndex, endIndex] = declaration.range;
   return tree.make({ startIndex, endIndex }, 'ExportNamedDeclaration', {

@@ -1,70 +1,71 @@
-/** What the whole of a Python file says about the names in it. */
+/** The symbol tables of a Python file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Around } from '../parser.js';
 import type { Tree } from '../tree.js';
-import { argumentsOf, around, field, partsOf } from '../syntax.js';
-import { CLIENT, KEEPS_SCRIPT, SENT } from './clients.js';
-import { idleIn } from './idle.js';
+import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.js';
+import { findUnrelatedFunctions } from './unrelated.js';
 import type { Imports } from './imports.js';
 import { outlineOf, type Outline } from './outline.js';
 
 export interface PythonFile {
   readonly tree: Tree;
-  /** What this file defines, and what it imports from the project. */
+  /** Definitions of this file and of its project imports. */
   readonly outline: Outline;
-  /** The names of other files of the project. */
+  /** Local names of imported project modules. */
   readonly modules: ReadonlySet<string>;
-  /** The clients of this file, as they are written. */
+  /** Source text of the expressions that are clients. */
   readonly clients: ReadonlySet<string>;
   readonly fromClients: Imports['fromClients'];
-  /** The methods of the classes in the files that it imports. */
+  /** Method names of the classes in imported files. */
   readonly helpers: ReadonlySet<string>;
-  /** Where functions begin that have nothing to do with locks. */
-  readonly idle: ReadonlySet<number>;
+  /** Start offsets of functions unrelated to locks. */
+  readonly unrelated: ReadonlySet<number>;
   readonly isTest: Around['isTest'];
-  /** The names that hold scripts. */
+  /** Variables and attributes that hold scripts. */
   readonly scripts: ReadonlySet<string>;
-  /** By name, the class of what it holds. */
+  /** The class of each variable, where known. */
   readonly typeOf: ReadonlyMap<string, string>;
-  /** The class around the code that is read. */
+  /** The enclosing class. */
   readonly owner: PythonClass | null;
-  /** The names that belong to a function further out, or to the file. */
+  /** Names declared `global` or `nonlocal`. */
   readonly outer: ReadonlySet<string>;
-  /** Where `break` and `continue` lead that stand in another loop of the tree. */
+  /** The label for `break` and `continue` when lowering puts another loop in between. */
   readonly loop: { readonly name: string; isNamed: boolean } | null;
-  /** Is the function around made for `with`? */
+  /** True inside a `@contextmanager` function. */
   readonly isManager: boolean;
-  /** What `raise` throws again. */
+  /** The exception variable that a bare `raise` rethrows. */
   readonly caught: string | null;
 }
 
 export interface PythonClass {
   readonly name: string;
-  /** The names that it has without an object: constants and static methods. */
-  readonly common: ReadonlySet<string>;
-  /** The name of the class that it inherits from. */
-  readonly above: string | null;
+  /** Constants and static methods. */
+  readonly staticMembers: ReadonlySet<string>;
+  /** The name of the base class. */
+  readonly superclass: string | null;
 }
 
-/** The last name of `self.redis.set`. */
+/** The last segment of a dotted name: `set` in `self.redis.set`. */
 export const lastName = (text: string): string => text.replace(/\(.*$/s, '').split('.').at(-1) ?? '';
 
-/** They run a function in another thread, and bring what it answers. By name, where that stands among their arguments. */
-const MOVES: ReadonlyMap<string, number> = new Map(
+/** Helpers that run a function in another thread and return its result, with the position of that function. */
+const THREAD_ADAPTERS: ReadonlyMap<string, number> = new Map(
   Object.entries({ to_thread: 0, run_sync: 0, run_in_threadpool: 0, run_in_executor: 1 }),
 );
 
-const placeOfMoved = (call: Syntax): number =>
-  MOVES.get(field(call, 'function')?.text.split('.').at(-1) ?? '') ?? -1;
+const adaptedCalleeIndex = (call: Syntax): number =>
+  THREAD_ADAPTERS.get(field(call, 'function')?.text.split('.').at(-1) ?? '') ?? -1;
 
-/** The arguments of what is called. */
-export const handedBy = (call: Syntax): Syntax[] => argumentsOf(call).slice(placeOfMoved(call) + 1);
+/** The arguments that reach the effective callee. */
+export const effectiveArguments = (call: Syntax): Syntax[] =>
+  argumentsOf(call).slice(adaptedCalleeIndex(call) + 1);
 
-/** What a name was given last in the function around; for `self.lock`, in the class around. */
+/** The last value assigned to a local variable, or to a `self` attribute in its class. */
 export function lastValueOf(name: Syntax): Syntax | null {
   const isLocal = name.type === 'identifier';
   if (!isLocal && !/^self\.\w+$/.test(name.text)) return null;
-  const given = around(name, [isLocal ? 'function_definition' : 'class_definition'])
+  const given = closest(name, [isLocal ? 'function_definition' : 'class_definition'])
     ?.descendantsOfType('assignment')
     .findLast(
       (each) => (!isLocal || each.endIndex <= name.startIndex) && field(each, 'left')?.text === name.text,
@@ -72,10 +73,10 @@ export function lastValueOf(name: Syntax): Syntax | null {
   return given ? field(given, 'right') : null;
 }
 
-/** What is called, also through a helper that only moves it to another thread: `sync_to_async(r.get)(key)`. */
-export function calledBy(call: Syntax): Syntax {
-  const called = argumentsOf(call)[placeOfMoved(call)] ?? field(call, 'function') ?? call;
-  const [inner] = called.type === 'call' ? partsOf(field(called, 'arguments')) : [];
+/** The effective callee, looking through thread adapters: `sync_to_async(r.get)(key)`. */
+export function calleeOf(call: Syntax): Syntax {
+  const called = argumentsOf(call)[adaptedCalleeIndex(call)] ?? field(call, 'function') ?? call;
+  const [inner] = called.type === 'call' ? childrenOf(field(called, 'arguments')) : [];
   return inner &&
     /^(?:\w+\.)*(?:sync_to_async|database_sync_to_async|async_to_sync|partial)$/.test(
       field(called, 'function')?.text ?? '',
@@ -85,16 +86,17 @@ export function calledBy(call: Syntax): Syntax {
 }
 
 /** `lock = RedisLock(key)`, `self.redis: Redis = await get_redis()` */
-const GIVEN = /^[ \t]*([\w.]+)(?:[ \t]*:[^=\n]+)?[ \t]*=[ \t]*(?:await[ \t]+)?([\w.]+)\((?![^\n]*\)\.)/gm;
+const CALL_ASSIGNMENT =
+  /^[ \t]*([\w.]+)(?:[ \t]*:[^=\n]+)?[ \t]*=[ \t]*(?:await[ \t]+)?([\w.]+)\((?![^\n]*\)\.)/gm;
 
-/** Told by the text: to ask each node of a tree costs more than all that follows. */
-export function surveyOf(root: Syntax, tree: Tree, imports: Imports, isTest: Around['isTest']): PythonFile {
+/** Uses regular expressions, because walking the syntax tree would cost more than the analysis. */
+export function indexFile(root: Syntax, tree: Tree, imports: Imports, isTest: Around['isTest']): PythonFile {
   const { text } = root;
-  const clients = new Set([...text.matchAll(SENT)].map(([, on = '', other = '']) => on || other));
-  const scripts = new Set([...text.matchAll(KEEPS_SCRIPT)].map(([, name = '']) => name));
+  const clients = new Set([...text.matchAll(REDIS_ONLY_CALL)].map(([, on = '', other = '']) => on || other));
+  const scripts = new Set([...text.matchAll(SCRIPT_ASSIGNMENT)].map(([, name = '']) => name));
   const outline = join([outlineOf(text), ...imports.outlines]);
   const typeOf = new Map(outline.objects);
-  for (const [, holder = '', called = ''] of text.matchAll(GIVEN)) {
+  for (const [, holder = '', called = ''] of text.matchAll(CALL_ASSIGNMENT)) {
     const name = lastName(called);
     if (outline.classes.has(name)) typeOf.set(holder, name);
     else if (CLIENT.test(name)) clients.add(holder);
@@ -105,7 +107,7 @@ export function surveyOf(root: Syntax, tree: Tree, imports: Imports, isTest: Aro
     modules: imports.modules,
     fromClients: imports.fromClients,
     helpers: new Set(imports.outlines.flatMap(({ methods }) => [...methods])),
-    idle: idleIn(root),
+    unrelated: findUnrelatedFunctions(root),
     isTest,
     clients,
     scripts,
@@ -130,7 +132,7 @@ const join = (outlines: readonly Outline[]): Outline => ({
   contexts: new Set(outlines.flatMap(({ contexts }) => [...contexts])),
 });
 
-/** @param method what it is asked for: an object of the project may inherit that from a client, or pass it on to one */
+/** @param method the called method, which a project class may inherit from a client or forward to one */
 export function isClient(
   { text }: Syntax,
   { clients, typeOf, outline }: PythonFile,

@@ -1,36 +1,38 @@
-/** Functions, with their parameters. */
+/** Lowers Python functions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 import type { Span, Tree } from '../tree.js';
-import { expression } from './expressions.js';
+import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
-import { statementsOf } from './statements.js';
+import { lowerStatements } from './statements.js';
 
-const FIRST = /^(?:self|cls|mcs)$/;
+const RECEIVER = /^(?:self|cls|mcs)$/;
 
 /** @param node a function or a lambda */
-export function parametersOf(node: Syntax, file: PythonFile): Node[] {
+export function lowerParameters(node: Syntax, file: PythonFile): Node[] {
   const { tree } = file;
-  const params = partsOf(field(node, 'parameters')).filter(
-    ({ text, type }) => !FIRST.test(text) && type !== 'dictionary_splat_pattern',
+  const params = childrenOf(field(node, 'parameters')).filter(
+    ({ text, type }) => !RECEIVER.test(text) && type !== 'dictionary_splat_pattern',
   );
   return params.flatMap((param, index): Node[] => {
-    const name = param.type === 'identifier' ? param : (field(param, 'name') ?? partsOf(param)[0]);
+    const name = param.type === 'identifier' ? param : (field(param, 'name') ?? childrenOf(param)[0]);
     if (!name || param.type.endsWith('_separator')) return [];
     const isRest = param.type === 'list_splat_pattern' || name.type === 'list_splat_pattern';
     if (name.type === 'dictionary_splat_pattern') return [];
-    // What stands behind is given by name alone.
+    // Parameters after `*args` are keyword-only.
     if (isRest && index < params.length - 1) return [];
     const id = tree.name(name, name.text.replace(/^\*/, ''));
     if (isRest) return [tree.make(param, 'RestElement', { argument: id })];
     const value = field(param, 'value');
-    return [value ? tree.make(param, 'AssignmentPattern', { left: id, right: expression(value, file) }) : id];
+    return [
+      value ? tree.make(param, 'AssignmentPattern', { left: id, right: lowerExpression(value, file) }) : id,
+    ];
   });
 }
 
-/** Calls in Python wait for their answers here, so that all functions can wait. */
-export function functionOf(
+/** Python calls block, so functions are lowered as async and calls are awaited. */
+export function lowerFunction(
   node: Syntax,
   kind: 'FunctionDeclaration' | 'FunctionExpression',
   file: PythonFile,
@@ -39,8 +41,8 @@ export function functionOf(
   const { tree } = file;
   const [name, body] = [field(node, 'name'), field(node, 'body') ?? node];
   const start = { startIndex: body.startIndex, endIndex: body.startIndex };
-  const first = partsOf(field(node, 'parameters'))[0]?.text ?? '';
-  const isMethod = kind === 'FunctionExpression' && FIRST.test(first);
+  const first = childrenOf(field(node, 'parameters'))[0]?.text ?? '';
+  const isMethod = kind === 'FunctionExpression' && RECEIVER.test(first);
   const inside: PythonFile = {
     ...file,
     outer: outerNames(body.text),
@@ -50,14 +52,14 @@ export function functionOf(
   };
   return tree.make(node, kind, {
     id: kind === 'FunctionDeclaration' && name ? tree.name(name, name.text) : null,
-    params: parametersOf(node, file),
+    params: lowerParameters(node, file),
     body: tree.block(body, [
       ...(isMethod
         ? [tree.declare(start, tree.name(start, first), tree.make(start, 'ThisExpression'), 'const')]
         : []),
-      ...(file.idle.has(node.startIndex) || file.isTest(node)
-        ? [elsewhere(node, start, tree)]
-        : statementsOf(body, inside)),
+      ...(file.unrelated.has(node.startIndex) || file.isTest(node)
+        ? [opaqueBody(node, start, tree)]
+        : lowerStatements(body, inside)),
     ]),
     async: isAsync,
     generator: yields(body),
@@ -65,8 +67,8 @@ export function functionOf(
   });
 }
 
-/** What a function does that has nothing to do with locks: something, and it takes its time. */
-function elsewhere(node: Syntax, at: Span, tree: Tree): Node {
+/** Replaces the body of an unrelated function with opaque, slow work. */
+function opaqueBody(node: Syntax, at: Span, tree: Tree): Node {
   const work = tree.name(at, `work@${node.startIndex}`);
   return tree.make(at, 'ReturnStatement', { argument: tree.wait(at, tree.call(at, work, [])) });
 }
@@ -79,7 +81,7 @@ const outerNames = (text: string): ReadonlySet<string> =>
     ),
   );
 
-/** Does it hand out values itself, and none of the functions in it? */
+/** True if the function itself yields, ignoring nested functions. */
 const yields = (body: Syntax): boolean =>
   /\byield\b/.test(body.text) &&
   body.descendantsOfType('yield').some((each) => {

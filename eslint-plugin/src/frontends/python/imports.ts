@@ -1,4 +1,4 @@
-/** What a Python file gets from elsewhere: packages, and other files of the project. */
+/** Resolves and lowers Python imports. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { changedAt, foldersAbove, readText } from '../../project/files.js';
@@ -9,11 +9,11 @@ import { outlineOf, type Outline } from './outline.js';
 
 export interface Imports {
   readonly declarations: readonly Node[];
-  /** The names under which this file has other files of the project. */
+  /** Local names of imported project modules. */
   readonly modules: ReadonlySet<string>;
-  /** The names that come from the packages of clients. */
+  /** Names imported from client packages. */
   readonly fromClients: ReadonlySet<string>;
-  /** What the files of the project define from which names are imported. */
+  /** Outlines of the imported project files. */
   readonly outlines: readonly Outline[];
 }
 
@@ -23,7 +23,7 @@ interface Named {
   readonly as: string;
 }
 
-/** @param path of the file that imports; empty for a text without one */
+/** @param path the importing file; empty for text without a file */
 export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
   const [folder = ''] = foldersAbove(path);
   const find = moduleFinder(path);
@@ -34,7 +34,7 @@ export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
   const declarations = statements.flatMap((statement) => {
     const from = field(statement, 'module_name')?.text ?? null;
     return namesIn(statement, from).map((named) => {
-      // `from shop import locks` may bring a file, or a name of one.
+      // `from shop import locks` may import a module or a name.
       const inner = from === null ? named.name : `${from}${from.endsWith('.') ? '' : '.'}${named.name}`;
       const module = find(inner);
       const home = module ?? (from === null ? null : find(from));
@@ -52,7 +52,7 @@ function namesIn(statement: Syntax, from: string | null): Named[] {
   return statement.childrenForFieldName('name').map((at) => {
     const name = (field(at, 'name') ?? at).text;
     const alias = field(at, 'alias')?.text;
-    // `import os.path` brings the name `os`.
+    // `import os.path` binds the name `os`.
     return { at, name, as: alias ?? (from === null ? (name.split('.')[0] ?? name) : name) };
   });
 }
@@ -70,18 +70,18 @@ function declaration({ at, name, as }: Named, source: string, isWhole: boolean, 
   });
 }
 
-/** Packages of other languages may have the same name. */
+/** The prefix avoids collisions with npm package names. */
 const packageName = (module: string): string => (CLIENT_PACKAGE.test(module) ? 'redis-py' : `pypi:${module}`);
 
 /** Standard modules whose names projects reuse for their own files. */
 const STANDARD_MODULE =
   /^(?:abc|asyncio|collections|concurrent|contextlib|dataclasses|datetime|email|enum|functools|hashlib|http|io|json|logging|math|multiprocessing|os|platform|queue|random|secrets|signal|socket|string|subprocess|sys|threading|time|token|types|typing|uuid|warnings)$/;
 
-/** Finds the file of the project that holds a module; null for one that is installed. */
+/** Resolves a module to a project file; null for an installed package. */
 function moduleFinder(path: string): (module: string) => string | null {
   const folders = foldersAbove(path);
   const homes = new Map<string, readonly string[]>();
-  /** The folders in which packages of the project may begin: beside `app.py` may lie another `app`. */
+  /** Candidate import roots. There may be several, such as `app.py` inside a package `app`. */
   const homesOf = (name: string): readonly string[] => {
     let found = homes.get(name);
     if (!found) {
@@ -110,7 +110,7 @@ interface Kept {
   readonly changed: number | null;
 }
 
-/** By path: the files of a project import the same ones. */
+/** Cached by path, because many files import the same modules. */
 const kept = new Map<string, Kept>();
 const MOST_KEPT = 2_000;
 

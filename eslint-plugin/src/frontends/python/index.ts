@@ -1,8 +1,8 @@
-/** Python: `languageOptions: { parser }` for `.py` files. Whoever imports this has some; nobody else loads any of it. */
+/** The Python frontend. */
 import type { Linter } from 'eslint';
 import { loadParser, type Language } from '../parser.js';
 import { repairsOf } from '../repairs/index.js';
-import { readPython } from './declarations.js';
+import { lowerPython } from './declarations.js';
 import { useClientLock } from './repairs/client-lock.js';
 import { handFor } from './repairs/hand.js';
 import { comparesBytes } from './replies.js';
@@ -11,7 +11,7 @@ const python: Language = {
   name: 'python',
   comment: '#',
   throws: true,
-  read: readPython,
+  read: lowerPython,
   comparesBytes,
   replies: { OK: 'True', true: 'True', false: 'False', null: 'None' },
   repair: (root, wrong) => {
@@ -20,5 +20,5 @@ const python: Language = {
   },
 };
 
-/** @param folder with the grammars; for those who bundle them in a place of their own */
+/** @param folder the directory of the tree-sitter grammars */
 export const loadPython = (folder: URL): Promise<Linter.Parser> => loadParser(python, folder);

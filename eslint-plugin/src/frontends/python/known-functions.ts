@@ -1,20 +1,20 @@
-/** Functions and methods of Python's standard library and of a few that everybody uses, in the words of the tree. */
+/** Models of Python's standard library and of common packages. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, around, field } from '../syntax.js';
-import { expression } from './expressions.js';
+import { argumentsOf, closest, field } from '../syntax.js';
+import { lowerExpression } from './expressions.js';
 import { isClient, lastValueOf, type PythonFile } from './file.js';
 import { holdsLock } from './locks.js';
 
-/** They bring what they are given, as another type or once it is there. */
-const CONVERTS =
+/** Conversions and awaiting wrappers, lowered to their argument. */
+const CONVERSION =
   /^(?:str|int|float|bytes|repr|list|tuple|sorted|force_str|smart_str|force_bytes|(?:asyncio\.)?(?:wait_for|shield)|uuid\.UUID|UUID)$/;
 
-/** The same, of what they are called on. */
-const CONVERTS_ITSELF = /^(?:decode|encode|strip|lstrip|rstrip|total_seconds|timestamp|isoformat)$/;
+/** Conversions, lowered to their receiver. */
+const RECEIVER_CONVERSION = /^(?:decode|encode|strip|lstrip|rstrip|total_seconds|timestamp|isoformat)$/;
 
-/** The calls of JavaScript that bring the same kind of value. */
-const ALIKE: readonly (readonly [RegExp, of: string, name: string])[] = [
+/** JavaScript calls that return the same kind of value. */
+const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] = [
   [
     /^(?:time\.)?(?:time|time_ns|monotonic|perf_counter)$|(?:^|\.)(?:now|utcnow|today)$|\bloop(?:\(\))?\.time$/,
     'Date',
@@ -31,24 +31,24 @@ const ALIKE: readonly (readonly [RegExp, of: string, name: string])[] = [
 
 const THREAD = /^(?:threading\.)?(?:get_ident|get_native_id)$|^id$/;
 const SLEEPS = /^(?:time|asyncio|gevent|eventlet|trio|anyio)\.sleep$|^sleep$/;
-/** They run a function or a coroutine while the caller goes on. */
+/** Functions that start a background task. */
 const STARTS =
   /(?:^|\.)(?:create_task|ensure_future|run_coroutine_threadsafe|start_soon|create_background_task)$/;
 
-/** Functions and methods that only reckon. A lock can run out while any other call is under way. */
-const RECKONS =
+/** Functions that do no I/O. A lease can expire during any other call. */
+const PURE_CALL =
   /^(?:_?log(?:ger)?|LOG(?:GER)?|logging|self\.(?:_?log(?:ger)?)|print|math|re|os\.path)\b|^(?:max|min|abs|sum|round|any|all|range|enumerate|zip|type|super|map|filter|hash|timedelta|dict|set)$/;
 
-/** What they bring has methods of its own. */
-const COLLECTS = /^(?:collections\.)?(?:set|frozenset|defaultdict|OrderedDict|deque|Counter)$/;
+/** Collections that are lowered to an unknown value. */
+const COLLECTION = /^(?:collections\.)?(?:set|frozenset|defaultdict|OrderedDict|deque|Counter)$/;
 
-/** Functions that never come back. */
-const LEAVES = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^os\._exit$|^quit$|^self\.retry$/;
+/** Functions that never return. */
+const NEVER_RETURNS = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^os\._exit$|^quit$|^self\.retry$/;
 
 export const neverReturns = (call: Syntax): boolean =>
-  call.type === 'call' && LEAVES.test(field(call, 'function')?.text ?? '');
+  call.type === 'call' && NEVER_RETURNS.test(field(call, 'function')?.text ?? '');
 
-/** The same methods under their names in JavaScript. */
+/** Methods with a JavaScript equivalent. */
 const METHODS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     append: 'push',
@@ -61,74 +61,76 @@ const METHODS: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** What an object brings as a whole: `locks.items()`. */
+/** Dictionary views, such as `locks.items()`. */
 const OF_OBJECT: ReadonlyMap<string, string> = new Map(
   Object.entries({ items: 'entries', keys: 'keys', values: 'values' }),
 );
 
-/** Other methods of texts, lists and dictionaries: nothing comes of them that a lock would notice. */
+/** Other string, list and dictionary methods; their results are unknown. */
 const PLAIN =
   /^(?:extend|insert|pop|popitem|setdefault|update|copy|count|index|find|rfind|join|title|zfill|format_map|isdigit|isalnum|splitlines|rsplit|partition|rpartition|discard|remove|sort|reverse|hexdigest|digest|get)$/;
 
-/** Does nothing happen elsewhere meanwhile? */
-export const takesNoTime = (path: string): boolean => RECKONS.test(path);
+/** True if a lease cannot expire during the call. */
+export const isPureCall = (path: string): boolean => PURE_CALL.test(path);
 
-/** Null for a function that says nothing by its name. */
-export function knownCall(at: Syntax, file: PythonFile): Node | null {
+/** Null if the function has no model. */
+export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   const { tree } = file;
   const called = field(at, 'function') ?? at;
   const path = called.text;
   const args = argumentsOf(at);
   const [first, second] = args;
-  const all = (): Node[] => args.map((arg) => expression(field(arg, 'value') ?? arg, file));
-  const alike = ALIKE.find(([pattern]) => pattern.test(path));
+  const all = (): Node[] => args.map((arg) => lowerExpression(field(arg, 'value') ?? arg, file));
+  const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
   if (alike) return tree.call(at, tree.member(at, tree.name(at, alike[1]), alike[2]), []);
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   if (path === 'os.getpid') return tree.member(at, tree.name(at, 'process'), 'pid');
   if (SLEEPS.test(path)) return tree.wait(at, tree.call(at, tree.name(at, 'sleep'), all()));
   if (first) {
-    if (CONVERTS.test(path)) return expression(first, file);
-    if (STARTS.test(path)) return started(first, file);
-    if (path === 'bool') return tree.not(at, tree.not(at, expression(first, file)));
-    if (path === 'len') return tree.member(at, expression(first, file), 'length');
-    if (path === 'cast' || path === 'typing.cast') return expression(second ?? first, file);
+    if (CONVERSION.test(path)) return lowerExpression(first, file);
+    if (STARTS.test(path)) return lowerTask(first, file);
+    if (path === 'bool') return tree.not(at, tree.not(at, lowerExpression(first, file)));
+    if (path === 'len') return tree.member(at, lowerExpression(first, file), 'length');
+    if (path === 'cast' || path === 'typing.cast') return lowerExpression(second ?? first, file);
     if (path === 'getattr' && second?.type === 'string')
-      return tree.read(at, expression(first, file), expression(second, file));
+      return tree.read(at, lowerExpression(first, file), lowerExpression(second, file));
     if (path === 'isinstance') return instanceTest(at, first, second?.text ?? '', file);
     if (path === 'hasattr' || path === 'callable') return tree.literal(at, true);
     if (/^os\.(?:getenv|environ\.get)$/.test(path))
-      return tree.member(at, tree.member(at, tree.name(at, 'process'), 'env'), expression(first, file));
+      return tree.member(at, tree.member(at, tree.name(at, 'process'), 'env'), lowerExpression(first, file));
     if (path === 'json.dumps')
-      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'stringify'), [expression(first, file)]);
+      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'stringify'), [
+        lowerExpression(first, file),
+      ]);
     if (path === 'json.loads')
-      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'parse'), [expression(first, file)]);
+      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'parse'), [lowerExpression(first, file)]);
   }
-  if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return thread(at, args, file);
-  if (path === 'dict') return dictionary(at, args, file);
-  if (COLLECTS.test(path)) return tree.name(at, `${path}@${at.startIndex}`);
+  if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return lowerThread(at, args, file);
+  if (path === 'dict') return lowerDict(at, args, file);
+  if (COLLECTION.test(path)) return tree.name(at, `${path}@${at.startIndex}`);
   const on = field(called, 'object');
-  return on ? knownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
+  return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
 }
 
-/** Texts and bytes are one here. Of other types only this is known: `None` is of none. */
+/** `str` and `bytes` are not distinguished. Other type tests are unknown, except that `None` fails them. */
 function instanceTest(at: Syntax, value: Syntax, type: string, file: PythonFile): Node {
   const { tree } = file;
-  const isThere = tree.binary(at, expression(value, file), '!=', tree.literal(at, null));
+  const isThere = tree.binary(at, lowerExpression(value, file), '!=', tree.literal(at, null));
   return /\b(?:str|bytes)\b/.test(type)
     ? isThere
     : tree.binary(at, isThere, '&&', tree.name(at, `${value.text} is ${type}`));
 }
 
 /** `dict(owner=token)`; null for a copy of another one. */
-function dictionary(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
+function lowerDict(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
   if (args.some(({ type }) => type !== 'keyword_argument')) return null;
   return file.tree.object(
     at,
-    args.map((arg) => [field(arg, 'name')?.text ?? '', expression(field(arg, 'value') ?? arg, file)]),
+    args.map((arg) => [field(arg, 'name')?.text ?? '', lowerExpression(field(arg, 'value') ?? arg, file)]),
   );
 }
 
-function knownMethod(
+function lowerKnownMethod(
   at: Syntax,
   on: Syntax,
   name: string,
@@ -137,19 +139,19 @@ function knownMethod(
 ): Node | null {
   const { tree, outline } = file;
   const [first] = args;
-  const value = (): Node => expression(on, file);
+  const value = (): Node => lowerExpression(on, file);
   if (name === 'format') {
-    const values = args.map((arg) => expression(field(arg, 'value') ?? arg, file));
+    const values = args.map((arg) => lowerExpression(field(arg, 'value') ?? arg, file));
     return tree.format(at, '{}', [value(), ...values]);
   }
-  if (CONVERTS_ITSELF.test(name)) return value();
-  if (isClient(on, file) || (outline.params.has(name) && isOfProject(on, file))) return null;
-  if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unread(at);
+  if (RECEIVER_CONVERSION.test(name)) return value();
+  if (isClient(on, file) || (outline.params.has(name) && isProjectMethod(on, file))) return null;
+  if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unknown(at);
   if (name === 'join' && first)
-    return tree.call(at, tree.member(at, expression(first, file), 'join'), [value()]);
+    return tree.call(at, tree.member(at, lowerExpression(first, file), 'join'), [value()]);
   if (name === 'extend' && first && lastValueOf(on)?.type === 'list')
     return tree.call(at, tree.member(at, value(), 'push'), [
-      tree.make(first, 'SpreadElement', { argument: expression(first, file) }),
+      tree.make(first, 'SpreadElement', { argument: lowerExpression(first, file) }),
     ]);
   if (name === 'extend' && holdsLock(on, file)) return null;
   const method = METHODS.get(name);
@@ -157,49 +159,51 @@ function knownMethod(
     return tree.call(
       at,
       tree.member(at, value(), method),
-      args.map((arg) => expression(arg, file)),
+      args.map((arg) => lowerExpression(arg, file)),
     );
   const whole = OF_OBJECT.get(name);
   if (whole !== undefined && !first)
     return tree.call(at, tree.member(at, tree.name(at, 'Object'), whole), [value()]);
-  if (name === 'get' && first) return tree.read(at, value(), expression(first, file));
-  return PLAIN.test(name) ? tree.unread(at) : null;
+  if (name === 'get' && first) return tree.read(at, value(), lowerExpression(first, file));
+  return PLAIN.test(name) ? tree.unknown(at) : null;
 }
 
 /** An object of this file, or a module of the project. */
-const isOfProject = ({ text }: Syntax, { typeOf, modules }: PythonFile): boolean =>
+const isProjectMethod = ({ text }: Syntax, { typeOf, modules }: PythonFile): boolean =>
   /^(?:self|cls|super\(\))$/.test(text) || typeOf.has(text) || modules.has(text);
 
-/** With these, somebody hears that a task has ended. */
+/** Constructs that observe the end of a task. */
 const WATCHES_TASKS = /\b(?:TaskGroup|FIRST_COMPLETED|FIRST_EXCEPTION|add_done_callback)\b/;
 
-/** A coroutine that nobody waits for. */
-function started(coroutine: Syntax, file: PythonFile): Node {
+/** Lowers a background task to a call that is not awaited. */
+function lowerTask(coroutine: Syntax, file: PythonFile): Node {
   const { tree } = file;
-  const made = expression(coroutine, file);
+  const made = lowerExpression(coroutine, file);
   if (made.type !== 'AwaitExpression') return made;
-  if (!WATCHES_TASKS.test(around(coroutine, ['function_definition'])?.text ?? '')) return made.argument;
-  const tell = (how: string): Node => {
-    const told = tree.call(coroutine, tree.name(coroutine, 'task ended'), [tree.literal(coroutine, how)]);
+  if (!WATCHES_TASKS.test(closest(coroutine, ['function_definition'])?.text ?? '')) return made.argument;
+  const notify = (how: string): Node => {
+    const notification = tree.call(coroutine, tree.name(coroutine, 'task ended'), [
+      tree.literal(coroutine, how),
+    ]);
     return tree.fn(
       coroutine,
       'ArrowFunctionExpression',
       null,
       [],
-      tree.block(coroutine, [tree.run(coroutine, told)]),
+      tree.block(coroutine, [tree.run(coroutine, notification)]),
     );
   };
-  return tree.call(coroutine, tree.member(coroutine, made.argument, 'then'), ['well', 'badly'].map(tell));
+  return tree.call(coroutine, tree.member(coroutine, made.argument, 'then'), ['well', 'badly'].map(notify));
 }
 
-/** `threading.Thread(target=self._renew, args=(key,))` runs beside the rest. */
-function thread(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
+/** `threading.Thread(target=self._renew, args=(key,))` runs concurrently. */
+function lowerThread(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
   const { tree } = file;
   const valueOf = (name: string): Syntax | undefined =>
     args.filter((arg) => field(arg, 'name')?.text === name).map((arg) => field(arg, 'value') ?? arg)[0];
   const target = valueOf('target');
   if (!target) return null;
   const given = valueOf('args');
-  const handed = (given?.namedChildren ?? []).map((arg) => expression(arg, file));
-  return tree.call(at, expression(target, file), handed);
+  const passed = (given?.namedChildren ?? []).map((arg) => lowerExpression(arg, file));
+  return tree.call(at, lowerExpression(target, file), passed);
 }

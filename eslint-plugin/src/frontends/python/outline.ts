@@ -1,19 +1,19 @@
-/** What a Python file defines, told by the first words of its lines: other files are never read whole for it. */
+/** Indexes the definitions of a Python file with regular expressions, so that imports need not be parsed. */
 
 export interface Outline {
-  /** By the name of a function, a method or a class, the names of its parameters in order. */
+  /** Parameter names by function, method or class name. */
   readonly params: ReadonlyMap<string, readonly string[]>;
   readonly classes: ReadonlySet<string>;
-  /** Those that belong to no class. */
+  /** Top-level functions. */
   readonly functions: ReadonlySet<string>;
   readonly methods: ReadonlySet<string>;
-  /** By name, the class of what is made for all to use: `store = Store()`. */
+  /** The class of each module-level instance: `store = Store()`. */
   readonly objects: ReadonlyMap<string, string>;
-  /** Those that are made of their fields: `@dataclass`. */
+  /** Dataclasses. */
   readonly records: ReadonlySet<string>;
-  /** Generators that are made for `with`: what stands behind `yield` runs at its end. */
+  /** `@contextmanager` functions. */
   readonly managers: ReadonlySet<string>;
-  /** Classes that are made for `with`. */
+  /** Classes with `__enter__` or `__aenter__`. */
   readonly contexts: ReadonlySet<string>;
 }
 
@@ -50,7 +50,7 @@ export function outlineOf(text: string): Outline {
     const names = parametersAt(text, end).filter((each) => each !== 'self' && each !== 'cls');
     if (/^__a?enter__$/.test(name)) contexts.add(around.name);
     if (name === '__init__') params.set(around.name, names);
-    // Of several with one name the first counts, or one that takes the same and more.
+    // The first definition of a name wins, unless a later one extends its parameters.
     else if ((params.get(name) ?? []).every((each, place) => each === names[place])) params.set(name, names);
   }
   const objects = new Map(
@@ -61,17 +61,17 @@ export function outlineOf(text: string): Outline {
   return { params, classes, functions, methods, objects, records, managers, contexts };
 }
 
-/** Does `@dataclass` stand before a class? */
+/** True if `@dataclass` precedes the class. */
 const isRecord = (text: string, start: number): boolean =>
   /@(?:[\w.]+\.)?dataclass\b[^\n]*\n\s*$/.test(text.slice(Math.max(0, start - 200), start));
 
-/** `token: str` up to the first method. */
+/** The annotated fields before the first method. */
 function fieldsAt(text: string, start: number): string[] {
   const body = text.slice(start).split(/^[ \t]*(?:@|def\b|async\b)|^\S/m, 1)[0] ?? '';
   return [...body.matchAll(FIELD)].map(([, name = '']) => name);
 }
 
-/** `(self, key: str, ttl: int = get(30), *, wait=None)` as its names. */
+/** The parameter names of the signature that starts at an offset. */
 function parametersAt(text: string, start: number): string[] {
   const names: string[] = [];
   let [depth, from] = [0, text.indexOf('(', start) + 1];

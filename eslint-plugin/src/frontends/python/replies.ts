@@ -1,29 +1,29 @@
-/** The types of redis-py's replies, which the tree does not keep apart. They are sure only where the file shows how its client is made. */
+/** Reply types of redis-py, which lowering erases. They are known only if the file creates the client. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Finding } from 'lockproof-engine';
 import { callAt } from '../repairs/places.js';
-import { argumentsOf, around, field, holds, partsOf } from '../syntax.js';
-import { MAKES_CLIENT } from './clients.js';
+import { argumentsOf, closest, field, contains, childrenOf } from '../syntax.js';
+import { CLIENT_CONSTRUCTOR } from './clients.js';
 
 const FUNCTION = ['function_definition'];
 const WRAPS = /^(?:await|parenthesized_expression)$/;
 const MAKES_STR = /^(?:str|(?:secrets\.)?token_(?:hex|urlsafe))$/;
 
-function bare(node: Syntax): Syntax {
-  const [inner] = WRAPS.test(node.type) ? partsOf(node) : [];
-  return inner ? bare(inner) : node;
+function unwrap(node: Syntax): Syntax {
+  const [inner] = WRAPS.test(node.type) ? childrenOf(node) : [];
+  return inner ? unwrap(inner) : node;
 }
 
-/** All that a name is given, apart from `None`; a parameter stands for itself. */
+/** Every value assigned to a name, except `None`. A parameter stands for itself. */
 export function valuesOf(given: Syntax): Syntax[] {
-  const node = bare(given);
+  const node = unwrap(given);
   if (!/^(?:self\.)?\w+$/.test(node.text)) return [node];
-  const scope = around(node, node.type === 'identifier' ? FUNCTION : ['class_definition']);
+  const scope = closest(node, node.type === 'identifier' ? FUNCTION : ['class_definition']);
   const assigned = (within: Syntax | null): Syntax[] =>
     (within?.descendantsOfType('assignment') ?? [])
       .filter((each) => field(each, 'left')?.text === node.text)
-      .map((each) => bare(field(each, 'right') ?? each));
-  const params = partsOf(scope && field(scope, 'parameters')).filter(
+      .map((each) => unwrap(field(each, 'right') ?? each));
+  const params = childrenOf(scope && field(scope, 'parameters')).filter(
     ({ text }) => text.split(/\W/)[0] === node.text,
   );
   const own = [...params, ...assigned(scope)];
@@ -42,15 +42,15 @@ const clientOf = (call: Syntax): Syntax | null => field(field(call, 'function') 
 function makesClient(made: Syntax): boolean {
   const called = calledIn(made);
   const imports = /^from (?:redis|aioredis|valkey)(?:\.asyncio)? import .*\b(?:Strict)?(?:Redis|Valkey)\b/m;
-  return MAKES_CLIENT.test(called) && (/^[a-z]/.test(called) || imports.test(made.tree.rootNode.text));
+  return CLIENT_CONSTRUCTOR.test(called) && (/^[a-z]/.test(called) || imports.test(made.tree.rootNode.text));
 }
 
-/** Is it the reply to a SET, which is never `False`? */
-export const refusesWithNone = (reply: Syntax): boolean =>
+/** True for a SET reply, which is `None` and never `False` when the key is held. */
+export const isSetReply = (reply: Syntax): boolean =>
   isAlways(reply, (call) => calledIn(call).endsWith('.set') && isAlways(clientOf(call), makesClient));
 
-/** A pool, a dictionary of options and a URL from elsewhere can all ask for texts. */
-function bringsBytes(made: Syntax): boolean {
+/** A pool, an options dictionary or an unknown URL may all enable `decode_responses`. */
+function returnsBytes(made: Syntax): boolean {
   const hidesUrl =
     calledIn(made).endsWith('from_url') && !/^["'][^"']*["']$/.test(argumentsOf(made)[0]?.text ?? '');
   return (
@@ -64,13 +64,13 @@ const isStr = (value: Syntax): boolean =>
   /^(?:uuid\.)?uuid\d\(\)\.hex$/.test(value.text) ||
   field(value, 'type')?.text === 'str';
 
-/** Does the DEL of a finding depend on bytes being equal to a `str`? */
+/** True if the finding's DEL is guarded by a comparison of `bytes` with `str`, which always fails. */
 export function comparesBytes(root: Syntax, { site, related }: Finding): boolean {
   const [get, del] = [related && callAt(root, related.site), callAt(root, site)];
-  if (!get || !del || !calledIn(get).endsWith('.get') || !isAlways(clientOf(get), bringsBytes)) return false;
+  if (!get || !del || !calledIn(get).endsWith('.get') || !isAlways(clientOf(get), returnsBytes)) return false;
   const isReply = (side: Syntax | undefined): boolean => isAlways(side, ({ id }) => id === get.id);
-  return (around(get, FUNCTION) ?? root).descendantsOfType('comparison_operator').some((test) => {
-    const [left, right] = partsOf(test);
+  return (closest(get, FUNCTION) ?? root).descendantsOfType('comparison_operator').some((test) => {
+    const [left, right] = childrenOf(test);
     const token = isReply(left) ? right : isReply(right) ? left : null;
     return isAlways(token, isStr) && guards(test, del);
   });
@@ -83,10 +83,10 @@ function guards(test: Syntax, del: Syntax): boolean {
   while (whole && field(whole, 'operator')?.text === (sign === '==' ? 'and' : 'or')) whole = whole.parent;
   const then = whole?.type === 'if_statement' ? field(whole, 'consequence') : null;
   if (!then) return false;
-  if (sign === '==') return holds(then, del);
+  if (sign === '==') return contains(then, del);
   return (
     sign === '!=' &&
     then.endIndex < del.startIndex &&
-    /^(?:return|raise)_/.test(partsOf(then).at(-1)?.type ?? '')
+    /^(?:return|raise)_/.test(childrenOf(then).at(-1)?.type ?? '')
   );
 }

@@ -1,14 +1,14 @@
-/** Pipelines of redis-py. They are transactions unless they are told not to be, and can watch keys before. */
+/** Lowers redis-py pipelines, which are transactions by default and can watch keys. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { field } from '../syntax.js';
-import { expression } from './expressions.js';
+import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
 
 const isPlain = (arg: Syntax): boolean => /^(?:transaction\s*=\s*)?False$/.test(arg.text);
 
 /** `client.pipeline()`, `pipe.execute()`, `client.transaction(release, key)`; null for anything else. */
-export function transaction(
+export function lowerTransaction(
   call: Syntax,
   client: Syntax,
   method: string,
@@ -16,22 +16,22 @@ export function transaction(
   file: PythonFile,
 ): Node | null {
   const { tree } = file;
-  const send = (name: string): Node => tree.send(call, expression(client, file), name, []);
+  const send = (name: string): Node => tree.send(call, lowerExpression(client, file), name, []);
   if (method === 'pipeline') return send(args.some(isPlain) ? 'pipeline' : 'multi');
   if (method === 'execute') return send('exec');
   const [run, ...keys] = args.filter((arg) => !field(arg, 'name'));
   if (method !== 'transaction' || !run || keys.length === 0) return null;
-  return tree.lend(call, send('multi'), (pipe) => [
+  return tree.withTemporary(call, send('multi'), (pipe) => [
     tree.run(
       call,
       tree.send(
         call,
         pipe(),
         'watch',
-        keys.map((key) => expression(key, file)),
+        keys.map((key) => lowerExpression(key, file)),
       ),
     ),
-    tree.run(call, tree.wait(call, tree.call(run, expression(run, file), [pipe()]))),
+    tree.run(call, tree.wait(call, tree.call(run, lowerExpression(run, file), [pipe()]))),
     tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
   ]);
 }

@@ -1,7 +1,7 @@
 /** Answers that nobody heard: that the lock was lost, that somebody else has it. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../fixes/repair.js';
-import { around, field, partsOf } from '../syntax.js';
+import { closest, field, childrenOf } from '../syntax.js';
 import type { FixEmitter } from './hand.js';
 import { indentAt, put } from './places.js';
 
@@ -21,17 +21,17 @@ export function hear(call: Syntax, hand: FixEmitter, then: string): Edit[] | nul
   const name = holder && (field(holder, 'left') ?? field(holder, 'name'));
   const statement = /^(?:assignment|variable_declarator)$/.test(holder?.type ?? '') ? holder?.parent : null;
   const text = name?.type === 'identifier' ? branch(name.text) : null;
-  if (!statement || text === null || partsOf(statement).at(-1)?.id !== holder?.id) return null;
+  if (!statement || text === null || childrenOf(statement).at(-1)?.id !== holder?.id) return null;
   return [{ range: [statement.endIndex, statement.endIndex], text: `\n${indentAt(statement)}${text}` }];
 }
 
 /** `if (!lock.tryLock()) log.warn(…);` goes on to work: it has to end there. */
 export function endWhenRefused(call: Syntax, hand: FixEmitter): Edit[] | null {
   const answer = call.parent?.type === 'await' ? call.parent : call;
-  const branch = around(call, ['if_statement']);
+  const branch = closest(call, ['if_statement']);
   const condition = branch && field(branch, 'condition')?.text.replace(/^\(|\)$/g, '');
   const then = branch && field(branch, 'consequence');
-  const last = partsOf(then).at(-1);
+  const last = childrenOf(then).at(-1);
   if (!then || !last || !hand.blocks.includes(then.type)) return null;
   if (condition !== `!${answer.text}` && condition !== `not ${answer.text}`) return null;
   return [{ range: [last.endIndex, last.endIndex], text: `\n${indentAt(last)}${hand.refuse}` }];

@@ -1,6 +1,6 @@
 /** A command that asks nobody whose lock it is becomes one that has Redis compare the token. */
 import type { Edit } from '../../fixes/repair.js';
-import { around, field, holds, partsOf } from '../syntax.js';
+import { closest, field, contains, childrenOf } from '../syntax.js';
 import type { Sent } from './hand.js';
 import type { Parts } from './parts.js';
 import { callsOf, put } from './places.js';
@@ -14,15 +14,15 @@ export function compare(
   const { call } = sent;
   const text = hand.compare(sent, token);
   if (text === null) return null;
-  const branch = around(call, ['if_statement']);
+  const branch = closest(call, ['if_statement']);
   const condition = branch && field(branch, 'condition');
   const then = branch && field(branch, 'consequence');
-  const statements = then && !hand.blocks.includes(then.type) ? [then] : partsOf(then);
+  const statements = then && !hand.blocks.includes(then.type) ? [then] : childrenOf(then);
   const [statement] = statements;
   const isAsked =
     condition &&
     !/&&|\|\||\b(?:and|or)\b/.test(condition.text) &&
-    callsOf(root, lock.reads).some((read) => holds(condition, read));
+    callsOf(root, lock.reads).some((read) => contains(condition, read));
   if (!isAsked || !statement || statements.length > 1 || field(branch, 'alternative')) return put(call, text);
   const from = call.startIndex - statement.startIndex;
   return put(

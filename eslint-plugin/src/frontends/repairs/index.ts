@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Reason } from '../../fixes/by-hand.js';
 import type { Edit, Repair } from '../../fixes/repair.js';
-import { around } from '../syntax.js';
+import { closest } from '../syntax.js';
 import type { FixContext } from '../traits.js';
 import { endWhenRefused, hear, releaseWhenHeld } from './answers.js';
 import type { FixEmitter } from './hand.js';
@@ -39,7 +39,7 @@ export function repairsOf(root: Syntax, wrong: FixContext, open: () => FixEmitte
     }
     case 'uncheckedAcquire':
       // A handler would catch the new exception, and a `finally` would release the lock of another request.
-      if (call && around(call, ['try_statement'])) return ['whenBusy'];
+      if (call && closest(call, ['try_statement'])) return ['whenBusy'];
       return call
         ? [
             ...repair('throwWhenBusy', (hand) => hear(call, hand, hand.refuse)),

@@ -1,7 +1,7 @@
 /** A token for each acquisition, which every release and renewal compares. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../fixes/repair.js';
-import { around, field, holds, partsOf } from '../syntax.js';
+import { closest, field, contains, childrenOf } from '../syntax.js';
 import type { FixContext } from '../traits.js';
 import { compare } from './compared.js';
 import type { FixEmitter } from './hand.js';
@@ -37,9 +37,9 @@ function madeWell({ hand, root, lock, takings, blind, looks }: Parts): Token | n
   const { value } = first;
   const isVariable = value.type === 'identifier';
   if (!isVariable && !/^(?:self|this)\.\w+$/.test(value.text)) return null;
-  const fn = around(first.call, hand.functions);
-  const scope = isVariable ? fn : (around(first.call, ['class_definition', 'class_declaration']) ?? root);
-  if (!scope || (isVariable && !blind.every(({ call }) => holds(scope, call)))) return null;
+  const fn = closest(first.call, hand.functions);
+  const scope = isVariable ? fn : (closest(first.call, ['class_definition', 'class_declaration']) ?? root);
+  if (!scope || (isVariable && !blind.every(({ call }) => contains(scope, call)))) return null;
   const token = { name: value.text, edits: [] };
   if (lock.token.isUnique) return token;
   const makers = scope
@@ -51,7 +51,7 @@ function madeWell({ hand, root, lock, takings, blind, looks }: Parts): Token | n
   const isOther = (node: Syntax): boolean =>
     node.text === value.text &&
     !known.some(({ id }) => id === node.id) &&
-    !makers.some(({ parent }) => parent && holds(parent, node));
+    !makers.some(({ parent }) => parent && contains(parent, node));
   // Whatever else reads a fixed value may need just that.
   const isRead = lock.token.weak === null && scope.descendantsOfType(value.type).some(isOther);
   return makers.length === 0 || isRead
@@ -65,9 +65,9 @@ function inVariable(parts: Parts): Token | null {
   const [first] = takings;
   const calls = [...takings, ...blind].map(({ call }) => call);
   const start = commonStatement([...calls, ...looks], hand.blocks);
-  const fn = first && around(first.call, hand.functions);
-  if (!start || !calls.every((call) => around(call, hand.functions)?.id === fn?.id)) return null;
-  if (fn && !holds(fn, start)) return null;
+  const fn = first && closest(first.call, hand.functions);
+  if (!start || !calls.every((call) => closest(call, hand.functions)?.id === fn?.id)) return null;
+  if (fn && !contains(fn, start)) return null;
   const name = freeName(hand.names, fn ?? start.tree.rootNode);
   if (name === undefined) return null;
   const { startIndex } = start;
@@ -91,12 +91,12 @@ function unreadBut(
   { call, value }: Taking,
   { functions }: FixEmitter,
 ): Syntax | null {
-  const fn = value.type === 'identifier' ? around(call, functions) : null;
+  const fn = value.type === 'identifier' ? closest(call, functions) : null;
   const [name, ...others] = (fn?.descendantsOfType('identifier') ?? []).filter(
     (one) => one.text === value.text && !places.some(({ id }) => id === one.id),
   );
   const maker = name?.parent;
   const isMade = maker && (field(maker, 'left') ?? field(maker, 'name'))?.id === name.id;
   const statement = isMade && others.length === 0 ? maker.parent : null;
-  return statement && partsOf(statement).at(-1)?.id === maker?.id ? statement : null;
+  return statement && childrenOf(statement).at(-1)?.id === maker?.id ? statement : null;
 }

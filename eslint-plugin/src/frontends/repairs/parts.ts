@@ -1,7 +1,7 @@
 /** The parts of a lock, as they stand in a file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Act, Lock } from '../../locks/index.js';
-import { around, holds } from '../syntax.js';
+import { closest, contains } from '../syntax.js';
 import type { FixContext } from '../traits.js';
 import type { FixEmitter, Sent } from './hand.js';
 import { callAt, callsOf } from './places.js';
@@ -48,11 +48,11 @@ function looksAt(takings: readonly Taking[], lock: Lock, root: Syntax, hand: Fix
     [...lock.releases, ...lock.renewals].filter(({ compares }) => compares),
   );
   const scopes = [...comparing, ...callsOf(root, lock.reads)].map(
-    (call) => around(call, hand.functions) ?? root,
+    (call) => closest(call, hand.functions) ?? root,
   );
   const isLook = (node: Syntax): boolean =>
-    comparing.some((call) => holds(call, node)) ||
-    (isCompared(node, hand) && scopes.some((scope) => holds(scope, node)));
+    comparing.some((call) => contains(call, node)) ||
+    (isCompared(node, hand) && scopes.some((scope) => contains(scope, node)));
   return takings.flatMap(({ value }) =>
     root.descendantsOfType(value.type).filter((node) => node.text === value.text && isLook(node)),
   );

@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../fixes/repair.js';
 import type { Act } from '../../locks/index.js';
 import type { Node } from '../../types.js';
-import { around, holds, partsOf } from '../syntax.js';
+import { closest, contains, childrenOf } from '../syntax.js';
 
 /** Writes a text in the place of a node. */
 export const put = ({ startIndex, endIndex }: Syntax, text: string): Edit => ({
@@ -24,7 +24,7 @@ const CALLS = ['call', 'call_expression', 'method_invocation'];
 /** The call that the engine names. */
 export function callAt(root: Syntax, { range }: Pick<Node, 'range'>): Syntax | null {
   const last = root.descendantForIndex(range[0], range[1] - 1);
-  return last && (CALLS.includes(last.type) ? last : around(last, CALLS));
+  return last && (CALLS.includes(last.type) ? last : closest(last, CALLS));
 }
 
 export const callsOf = (root: Syntax, acts: readonly Act[]): Syntax[] =>
@@ -33,9 +33,9 @@ export const callsOf = (root: Syntax, acts: readonly Act[]): Syntax[] =>
 /** The statement with the first of some nodes, in the smallest block that holds all of them. */
 export function commonStatement(nodes: readonly Syntax[], blocks: readonly string[]): Syntax | null {
   const [first] = [...nodes].sort((a, b) => a.startIndex - b.startIndex);
-  let block = first ? around(first, blocks) : null;
-  while (block && !nodes.every((node) => block && holds(block, node))) block = around(block, blocks);
-  return (first && partsOf(block).find((one) => holds(one, first))) ?? null;
+  let block = first ? closest(first, blocks) : null;
+  while (block && !nodes.every((node) => block && contains(block, node))) block = closest(block, blocks);
+  return (first && childrenOf(block).find((one) => contains(one, first))) ?? null;
 }
 
 /** The first name that a function does not know yet. */

@@ -9,9 +9,9 @@ import { callAt, put } from '../../repairs/places.js';
 import { OF_TOKEN } from '../../repairs/titles.js';
 import { argumentsOf, field } from '../../syntax.js';
 import type { FixContext } from '../../traits.js';
-import { treeOf } from '../../tree.js';
-import { resultsOf, surveyOf } from '../file.js';
-import { moduleAround, packagesFor } from '../module.js';
+import { createTree } from '../../tree.js';
+import { resultsOf, indexFile } from '../file.js';
+import { findModule, packagesFor } from '../module.js';
 import { packageOf } from '../package.js';
 import { hear } from './hearing.js';
 import { heard, isDropped, statementAround } from './release.js';
@@ -25,8 +25,8 @@ export function repairLock(
   { text, path, lock, finding }: FixContext,
   others: Neighbours,
 ): Repair | Reason {
-  const file = surveyOf(root, treeOf(text), packageOf(others), packagesFor(root, path));
-  const setting = settingOf(root, file, others, moduleAround(path));
+  const file = indexFile(root, createTree(text), packageOf(others), packagesFor(root, path));
+  const setting = settingOf(root, file, others, findModule(path));
   const title = OF_TOKEN[finding.defect];
   const small = (SMALL[finding.defect] ?? (() => null))(lock, finding, setting);
   return small ?? (title ? repairWhole(lock, title, setting) : 'largerEdit');

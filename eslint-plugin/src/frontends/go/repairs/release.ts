@@ -2,8 +2,8 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../../fixes/repair.js';
 import { indentAt, put } from '../../repairs/places.js';
-import { field, holds } from '../../syntax.js';
-import { CONVERTS } from '../clients.js';
+import { field, contains } from '../../syntax.js';
+import { CONVERSION } from '../clients.js';
 import { itemsOf, statementsIn } from '../file.js';
 
 /** A call with what is asked of its answer: `.Err()`, `redis.Int(…)`. */
@@ -13,7 +13,7 @@ export function askedOf(call: Syntax): { node: Syntax; asks: string | null } {
   if (around?.type !== 'call_expression') return { node: call, asks: null };
   if (parent?.type === 'selector_expression')
     return { node: around, asks: field(parent, 'field')?.text ?? null };
-  const isConverted = CONVERTS.test(field(around, 'function')?.text ?? '');
+  const isConverted = CONVERSION.test(field(around, 'function')?.text ?? '');
   return { node: isConverted ? around : call, asks: null };
 }
 
@@ -106,16 +106,16 @@ interface Question {
 function questionOf(branch: Syntax, reads: readonly Syntax[]): Question | null {
   const condition = field(branch, 'condition');
   const reading = [field(branch, 'initializer'), branch.previousNamedSibling].find(
-    (one) => one && reads.some((read) => holds(one, read)),
+    (one) => one && reads.some((read) => contains(one, read)),
   );
   const names = itemsOf(reading ? field(reading, 'left') : null).map(({ text }) => text);
   const isAbout = (part: Syntax): boolean =>
-    reads.some((read) => holds(part, read)) ||
+    reads.some((read) => contains(part, read)) ||
     part.descendantsOfType('identifier').some(({ text }) => names.includes(text));
   const asked = condition ? conjuncts(condition) : [];
   if (!asked.some(isAbout)) return null;
   const isWhole = asked.every(isAbout);
-  if (!reading || holds(branch, reading)) return { from: branch.startIndex, isAlone: isWhole };
+  if (!reading || contains(branch, reading)) return { from: branch.startIndex, isAlone: isWhole };
   const rest = reading.parent?.text.slice(branch.endIndex - reading.parent.startIndex) ?? '';
   const isOver = names.every((name) => name === '_' || !new RegExp(`\\b${name}\\b`).test(rest));
   return {

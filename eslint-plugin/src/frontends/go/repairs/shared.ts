@@ -39,7 +39,7 @@ export const newToken = ({ module, imports, helpers }: Setting): string =>
 /** Writes a context that goes on when another one ends. */
 export const lastingContext = (context: string, { module, imports }: Setting): string => {
   const name = imports.use('context');
-  return module.keepsContext ? `${name}.WithoutCancel(${context})` : `${name}.Background()`;
+  return module.hasWithoutCancel ? `${name}.WithoutCancel(${context})` : `${name}.Background()`;
 };
 
 /** Writes a statement that tells of `err`; without the key where only a helper knows that. */

@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../../fixes/repair.js';
 import { commonStatement, indentAt, put } from '../../repairs/places.js';
-import { around, field, holds, partsOf } from '../../syntax.js';
+import { closest, field, contains, childrenOf } from '../../syntax.js';
 import { itemsOf, receiverOf } from '../file.js';
 
 interface Wanted {
@@ -31,14 +31,14 @@ export function tokenFor({ taking, value, isUnique, uses, isGone, maker }: Wante
   if (!fn) return null;
   const present: Token = { of: () => value.text, edits: [] };
   if (isUnique && uses.every((use) => isOwnField(value, functionAround(use)))) return present;
-  const start = uses.every((use) => holds(fn, use))
+  const start = uses.every((use) => contains(fn, use))
     ? commonStatement([taking, ...uses], ['statement_list'])
     : null;
   if (!start) return null;
   const isName = value.type === 'identifier';
   const declaration = isName ? declarationOf(value.text, fn) : undefined;
   if (isUnique && isName)
-    return uses.every((use) => !declaration?.parent || holds(declaration.parent, use)) ? present : null;
+    return uses.every((use) => !declaration?.parent || contains(declaration.parent, use)) ? present : null;
 
   const made = isUnique ? value.text : maker();
   const name = ['token', 'lockToken', 'ownToken'].find((one) => !new RegExp(`\\b${one}\\b`).test(fn.text));
@@ -64,7 +64,7 @@ export function tokenFor({ taking, value, isUnique, uses, isGone, maker }: Wante
 }
 
 export const functionAround = (node: Syntax): Syntax | null =>
-  around(node, ['function_declaration', 'method_declaration']);
+  closest(node, ['function_declaration', 'method_declaration']);
 
 /** `l.token` means the same in all methods that call their receiver `l`. */
 function isOwnField(value: Syntax, fn: Syntax | null): boolean {
@@ -76,7 +76,7 @@ function isOwnField(value: Syntax, fn: Syntax | null): boolean {
 export function clockBehind({ text }: Syntax, root: Syntax): Syntax[] {
   const name = text.split('.').at(-1) ?? '';
   return root.descendantsOfType(['short_var_declaration', 'keyed_element']).flatMap((one) => {
-    const [left, right] = partsOf(one).map((part) => partsOf(part)[0] ?? part);
+    const [left, right] = childrenOf(one).map((part) => childrenOf(part)[0] ?? part);
     const isClock = left?.text === name && !!right && /\btime\.Now\(\)/.test(right.text);
     return isClock ? [right] : [];
   });

@@ -3,7 +3,7 @@ import type { Reason } from '../../../fixes/by-hand.js';
 import type { Edit, Repair } from '../../../fixes/repair.js';
 import type { Act, Lock } from '../../../locks/index.js';
 import { put } from '../../repairs/places.js';
-import { argumentsOf, around, field, partsOf } from '../../syntax.js';
+import { argumentsOf, closest, field, childrenOf } from '../../syntax.js';
 import { mayHaveEnded } from '../contexts.js';
 import { hear } from './hearing.js';
 import { answeringReleaser, extender, releaser } from './helpers.js';
@@ -72,7 +72,7 @@ function comparing(
 ): Edit | null {
   const given = args.findLast(({ text }) => text === stored);
   const keys = args.find(({ type }) => type === 'composite_literal');
-  const [key] = partsOf(keys ? field(keys, 'body') : null);
+  const [key] = childrenOf(keys ? field(keys, 'body') : null);
   const asked = given ? token.of(key?.text) : null;
   if (!given || asked === null) return null;
   const [start, end] = [given.startIndex, given.endIndex].map((at) => at - call.startIndex);
@@ -108,7 +108,7 @@ function asking({ act, sent, place }: FixContext, token: Token, known: Known, se
 function contextOf({ call, context }: Sent, setting: Setting): string {
   if (context === null) return `${setting.imports.use('context')}.Background()`;
   // The request may be cancelled by the time that what is deferred runs.
-  const mayEnd = around(call, ['defer_statement']) !== null || mayHaveEnded(call);
+  const mayEnd = closest(call, ['defer_statement']) !== null || mayHaveEnded(call);
   const [given] = argumentsOf(call);
   const isNeeded = given && isLeftUnread(given, functionAround(call));
   return mayEnd && !isNeeded && !context.startsWith('context.') ? lastingContext(context, setting) : context;

@@ -4,7 +4,7 @@ import type { Edit } from '../../../fixes/repair.js';
 import type { FixEmitter, Sent } from '../../repairs/hand.js';
 import { helpersFor, indentedBy } from '../../repairs/helpers.js';
 import { indentIn, withoutLine } from '../../repairs/places.js';
-import { argumentsOf, field, partsOf } from '../../syntax.js';
+import { argumentsOf, field, childrenOf } from '../../syntax.js';
 import { clientOf } from '../commands.js';
 import { CLIENTS } from './clients.js';
 import { releaser } from './helpers.js';
@@ -78,7 +78,7 @@ export function handFor(root: Syntax): FixEmitter {
     },
     comparisons: ['binary_expression', 'method_invocation'],
     sidesOf: (node) => {
-      if (node.type === 'binary_expression') return partsOf(node);
+      if (node.type === 'binary_expression') return childrenOf(node);
       const [on, args] = [field(node, 'object'), argumentsOf(node)];
       return on && nameOf(node) === 'equals' ? [on, ...args].slice(-2) : [];
     },
@@ -107,7 +107,7 @@ export function handFor(root: Syntax): FixEmitter {
       return [added, ...(statement ? [withoutLine(statement)] : [])];
     },
     added: () => {
-      const end = partsOf(home ? field(home, 'body') : root).at(-1)?.endIndex ?? 0;
+      const end = childrenOf(home ? field(home, 'body') : root).at(-1)?.endIndex ?? 0;
       const written = helpers.added().map((one) => `\n\n${indentedBy(indent, one.trimEnd())}`);
       return [...imports.edits(), ...written.map((text): Edit => ({ range: [end, end], text }))];
     },

@@ -1,7 +1,7 @@
 /** The imports of a Java file, and those that a repair needs, in order. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../../fixes/repair.js';
-import { partsOf } from '../../syntax.js';
+import { childrenOf } from '../../syntax.js';
 
 export interface Imports {
   /** The name of a class, which is imported if need be. @param path `java.util.UUID` */
@@ -10,7 +10,7 @@ export interface Imports {
 }
 
 export function importsOf(root: Syntax): Imports {
-  const present = partsOf(root).filter(
+  const present = childrenOf(root).filter(
     ({ type, text }) => type === 'import_declaration' && !text.startsWith('import static'),
   );
   const added = new Set<string>();
@@ -29,7 +29,7 @@ export function importsOf(root: Syntax): Imports {
   };
   const edits = (): Edit[] => {
     const lines = [...added].sort();
-    const last = present.at(-1) ?? partsOf(root).find(({ type }) => type === 'package_declaration');
+    const last = present.at(-1) ?? childrenOf(root).find(({ type }) => type === 'package_declaration');
     if (!last) return [{ range: [0, 0], text: lines.map((line) => `${line}\n`).join('') }];
     const gap = present.length > 0 ? '\n' : '\n\n';
     return lines.map((line, index) => {

@@ -4,10 +4,10 @@ import type { Edit, Repair } from '../../../fixes/repair.js';
 import type { FixEmitter } from '../../repairs/hand.js';
 import { partsOfLock } from '../../repairs/parts.js';
 import { commonStatement, freeName, indentAt, put } from '../../repairs/places.js';
-import { argumentsOf, around } from '../../syntax.js';
+import { argumentsOf, closest } from '../../syntax.js';
 import type { FixContext } from '../../traits.js';
 import { CACHE, CACHE_SECONDS, COMMANDS } from '../clients.js';
-import { givenFor } from '../commands.js';
+import { argumentFor } from '../commands.js';
 import { isRedisClient } from './client.js';
 
 const NAMES = ['lock', 'own_lock', 'cache_lock'];
@@ -19,15 +19,15 @@ export function useClientLock(root: Syntax, wrong: FixContext, hand: FixEmitter)
   const calls = [...takings, ...blind].map(({ call }) => call);
   const [first] = takings;
   const start = commonStatement(calls, hand.blocks);
-  const fn = first && around(first.call, hand.functions);
-  if (!first || !start || !calls.every((call) => around(call, hand.functions)?.id === fn?.id)) return [];
+  const fn = first && closest(first.call, hand.functions);
+  if (!first || !start || !calls.every((call) => closest(call, hand.functions)?.id === fn?.id)) return [];
   if (blind.length === 0 || blind.some(({ does }) => does !== 'deletes')) return [];
   const name = freeName(NAMES, fn ?? root);
   const { client, key, call } = first;
   const isDjangoRedis = CACHE.test(client.text) && /^(?:from|import) django_redis\b/m.test(root.text);
   if (!isDjangoRedis && !isRedisClient(client)) return [];
   const ttl =
-    givenFor('ex', COMMANDS.get('add')?.params ?? [], argumentsOf(call))?.text ?? String(CACHE_SECONDS);
+    argumentFor('ex', COMMANDS.get('add')?.params ?? [], argumentsOf(call))?.text ?? String(CACHE_SECONDS);
   if (name === undefined || ttl === 'None') return [];
   const made = `${name} = ${client.text}.lock(${key.text}, timeout=${ttl})\n${indentAt(start)}`;
   const edits: Edit[] = [

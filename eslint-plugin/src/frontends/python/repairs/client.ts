@@ -1,6 +1,6 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { field } from '../../syntax.js';
-import { MAKES_CLIENT } from '../clients.js';
+import { CLIENT_CONSTRUCTOR } from '../clients.js';
 
 /** True if the file shows that the receiver is a redis-py client. A wrapper may lack `eval` and `lock`. */
 export function isRedisClient(receiver: Syntax): boolean {
@@ -11,7 +11,7 @@ export function isRedisClient(receiver: Syntax): boolean {
     bindings.length > 0 &&
     bindings.every((binding) => {
       const type = field(binding, 'type') ?? field(field(binding, 'right') ?? binding, 'function');
-      return MAKES_CLIENT.test(type?.text ?? '');
+      return CLIENT_CONSTRUCTOR.test(type?.text ?? '');
     })
   );
 }

@@ -1,9 +1,9 @@
 /** A time to live, set by the command that takes the lock. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../../fixes/repair.js';
-import { argumentsOf, field, partsOf } from '../../syntax.js';
+import { argumentsOf, field, childrenOf } from '../../syntax.js';
 import { put, withoutLine } from '../../repairs/places.js';
-import { calledBy } from '../file.js';
+import { calleeOf } from '../file.js';
 
 /** How long a lock lasts at most that nobody gave a time. */
 const LIMIT_SECONDS = 600;
@@ -22,28 +22,28 @@ export function expire(taking: Syntax, late: Syntax | null): Edit[] | null {
   const rest = late && withoutStatement(late);
   if (option === undefined || time === undefined || (late && !rest)) return null;
   const words = [...(name === 'setnx' ? ['nx=True'] : []), `${option}=${time}`].join(', ');
-  const method = field(calledBy(taking), 'attribute');
+  const method = field(calleeOf(taking), 'attribute');
   const edits = added(taking, words);
   return method && /^set(?:nx)?$/.test(name) && edits
     ? [put(method, 'set'), ...edits, ...(rest ?? [])]
     : null;
 }
 
-const methodOf = (call: Syntax): string => field(calledBy(call), 'attribute')?.text ?? '';
+const methodOf = (call: Syntax): string => field(calleeOf(call), 'attribute')?.text ?? '';
 
 const limited = (call: Syntax | null, option: string): Edit[] | null =>
   call && added(call, `${option}=${LIMIT_SECONDS}`);
 
 /** `lock.acquire()`: what `lock` was made by. */
 function lockBehind(taking: Syntax): Syntax | null {
-  const lock = field(calledBy(taking), 'object');
+  const lock = field(calleeOf(taking), 'object');
   if (lock?.type === 'call') return lock;
   const makers = taking.tree.rootNode
     .descendantsOfType('assignment')
     .filter((one) => field(one, 'left')?.text === lock?.text && one.startIndex < taking.startIndex)
     .flatMap((one) => field(one, 'right') ?? []);
   const [maker] = makers.slice(-1);
-  return maker?.type === 'call' && /lock$/i.test(calledBy(maker).text) ? maker : null;
+  return maker?.type === 'call' && /lock$/i.test(calleeOf(maker).text) ? maker : null;
 }
 
 function added(call: Syntax, words: string): Edit[] | null {
@@ -59,5 +59,5 @@ function withoutStatement(call: Syntax): Edit[] | null {
   const answer = call.parent?.type === 'await' ? call.parent : call;
   const statement = answer.parent;
   if (statement?.type !== 'expression_statement') return null;
-  return [partsOf(statement.parent).length === 1 ? put(statement, 'pass') : withoutLine(statement)];
+  return [childrenOf(statement.parent).length === 1 ? put(statement, 'pass') : withoutLine(statement)];
 }

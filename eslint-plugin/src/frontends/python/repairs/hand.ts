@@ -4,9 +4,9 @@ import type { Edit } from '../../../fixes/repair.js';
 import type { FixEmitter, Sent } from '../../repairs/hand.js';
 import { helpersFor, indentedBy, type Helper } from '../../repairs/helpers.js';
 import { indentIn } from '../../repairs/places.js';
-import { argumentsOf, field, partsOf } from '../../syntax.js';
+import { argumentsOf, field, childrenOf } from '../../syntax.js';
 import { COMMANDS } from '../clients.js';
-import { givenFor } from '../commands.js';
+import { argumentFor } from '../commands.js';
 import { isRedisClient } from './client.js';
 import { expire } from './expiry.js';
 import { releaser, renewer } from './helpers.js';
@@ -60,7 +60,7 @@ export function handFor(root: Syntax): FixEmitter {
       if (!client || !does || !command) return null;
       const args = argumentsOf(call);
       const [key, ...rest] = command.params.map((param) =>
-        givenFor(param.split('|')[0] ?? '', command.params, args),
+        argumentFor(param.split('|')[0] ?? '', command.params, args),
       );
       const isPlain = does !== 'deletes' || args.length === 1;
       return key && isPlain ? { call, does, client, key, rest: rest.filter((one) => one !== null) } : null;
@@ -75,7 +75,7 @@ export function handFor(root: Syntax): FixEmitter {
       return callOf(call, helper, [client.text, key.text, token, ...rest.map((one) => one.text)]);
     },
     comparisons: ['comparison_operator'],
-    sidesOf: partsOf,
+    sidesOf: childrenOf,
     refuses: (_, answer) => `not ${answer}`,
     holds: (release) => {
       const lock = field(field(release, 'function') ?? release, 'object');

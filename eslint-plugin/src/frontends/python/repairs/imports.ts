@@ -1,7 +1,7 @@
 /** The imports of a Python file, and those that a repair needs, in the order of isort. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Edit } from '../../../fixes/repair.js';
-import { partsOf } from '../../syntax.js';
+import { childrenOf } from '../../syntax.js';
 import { CLIENT_PACKAGE } from '../clients.js';
 
 export interface Imports {
@@ -38,7 +38,7 @@ const rankOf = (line: string): string => line.replace(/^import /, '0').replace(/
 const inOrder = (a: string, b: string): number => (rankOf(a) < rankOf(b) ? -1 : 1);
 
 function addedTo(root: Syntax, lines: readonly string[]): Edit[] {
-  const top = partsOf(root);
+  const top = childrenOf(root);
   const imports = top.filter(({ type }) => /^import_(?:from_)?statement$/.test(type));
   const end = imports.findIndex(({ endPosition }, index) => {
     const below = imports[index + 1];

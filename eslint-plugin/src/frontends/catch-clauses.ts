@@ -1,22 +1,25 @@
-/** Clauses that catch errors by their types, as the one `catch` of the tree. */
+/** Lowers typed catch clauses to the single `catch` of ESTree. */
 import type { Node } from '../types.js';
 import type { Span, Tree } from './tree.js';
 
-export interface Clause {
+export interface CatchClause {
   readonly at: Span;
-  /** As they are written. */
+  /** The exception types, as source text. */
   readonly types: string;
-  /** Of the error. */
+  /** The exception variable. */
   readonly name: string;
   readonly body: Node;
 }
 
-/** Whoever catches these goes on without Redis, but lets pass what the program throws when the lock is busy. */
-const OF_CLIENT = /[RJ]edis\w*(?:Error|Exception)|Connection|DataAccess/;
-const OF_ALL = /\b(?:(?:Base|Runtime)?Exception|Throwable)\b/;
+/** A handler for client errors does not catch the application's own "lock busy" exception. */
+const CLIENT_ERROR = /[RJ]edis\w*(?:Error|Exception)|Connection|DataAccess/;
+const ANY_ERROR = /\b(?:(?:Base|Runtime)?Exception|Throwable)\b/;
 
-/** The types of errors are not known. The last clause catches most and is the usual one; each other one is a way that may be taken. */
-export function catching(clauses: readonly Clause[], tree: Tree): Node | null {
+/**
+ * Exception types are unknown. The last clause is the broadest and the default path; the others are
+ * optional branches.
+ */
+export function lowerCatchClauses(clauses: readonly CatchClause[], tree: Tree): Node | null {
   const last = clauses.at(-1);
   if (!last) return null;
   const error = (at: Span): Node => tree.name(at, last.name);
@@ -24,12 +27,12 @@ export function catching(clauses: readonly Clause[], tree: Tree): Node | null {
   const others = clauses.slice(0, -1).map(({ at, name, body }) => {
     const named = name === last.name ? [] : [tree.declare(at, tree.name(at, name), error(at))];
     const end = tree.make(at, 'BreakStatement', { label: label(at) });
-    return tree.when(at, tree.unread(at), tree.block(at, [...named, body, end]), null);
+    return tree.when(at, tree.unknown(at), tree.block(at, [...named, body, end]), null);
   });
   const { at, types } = last;
-  if (OF_CLIENT.test(types) && !OF_ALL.test(types))
+  if (CLIENT_ERROR.test(types) && !ANY_ERROR.test(types))
     others.push(
-      tree.when(at, tree.unread(at), tree.make(at, 'ThrowStatement', { argument: error(at) }), null),
+      tree.when(at, tree.unknown(at), tree.make(at, 'ThrowStatement', { argument: error(at) }), null),
     );
   if (others.length === 0) return tree.make(at, 'CatchClause', { param: error(at), body: last.body });
   const all = tree.make(at, 'LabeledStatement', {

@@ -1,21 +1,23 @@
-/** Texts of Python, and what is put into them. */
+/** Lowers Python strings and f-strings. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { partsOf, field } from '../syntax.js';
-import { expression } from './expressions.js';
+import { childrenOf, field } from '../syntax.js';
+import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '\n': '' };
 
 /** `f"lock:{order_id}"`, `b"locked"`, `"lock:" "order"` */
-export function textOf(node: Syntax, file: PythonFile): Node {
+export function lowerString(node: Syntax, file: PythonFile): Node {
   const { tree } = file;
   const texts = [''];
   const values: Node[] = [];
-  for (const part of node.type === 'concatenated_string' ? partsOf(node).flatMap(piecesOf) : piecesOf(node)) {
+  for (const part of node.type === 'concatenated_string'
+    ? childrenOf(node).flatMap(piecesOf)
+    : piecesOf(node)) {
     const inner = part.type === 'interpolation' ? field(part, 'expression') : null;
     if (inner) {
-      values.push(expression(inner, file));
+      values.push(lowerExpression(inner, file));
       texts.push('');
     } else texts.push((texts.pop() ?? '') + contentOf(part));
   }
@@ -23,7 +25,7 @@ export function textOf(node: Syntax, file: PythonFile): Node {
 }
 
 const piecesOf = (text: Syntax): Syntax[] =>
-  partsOf(text).filter(({ type }) => type === 'string_content' || type === 'interpolation');
+  childrenOf(text).filter(({ type }) => type === 'string_content' || type === 'interpolation');
 
 const contentOf = (content: Syntax): string =>
   /^[a-z]*r/i.test(content.parent?.text.slice(0, 2) ?? '')

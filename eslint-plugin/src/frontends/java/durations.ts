@@ -1,7 +1,7 @@
-/** Lengths of time, in milliseconds: `TimeUnit.SECONDS`, `Duration.ofSeconds(8)`. */
+/** Converts Java durations to milliseconds. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { expression } from './expressions.js';
+import { lowerExpression } from './expressions.js';
 import type { JavaFile } from './file.js';
 
 const UNITS: Readonly<Record<string, number>> = {
@@ -14,22 +14,22 @@ const UNITS: Readonly<Record<string, number>> = {
   DAY: 86_400_000,
 };
 
-/** @param unit `TimeUnit.SECONDS`, `ofSeconds`; a variable says nothing */
+/** Milliseconds per unit for `TimeUnit.SECONDS` or `ofSeconds`; null for a variable. */
 export function unitIn(unit: string): number | null {
   const [, word = ''] =
     /(?:^|\.|of|parse)(nano|micro|milli|second|minute|hour|day)(?:second)?s?$/i.exec(unit) ?? [];
   return UNITS[word.toUpperCase()] ?? null;
 }
 
-/** @param factor how many milliseconds one of them has */
-export function milliseconds(amount: Syntax, factor: number, file: JavaFile): Node {
-  const value = expression(amount, file);
+/** @param factor milliseconds per unit */
+export function toMilliseconds(amount: Syntax, factor: number, file: JavaFile): Node {
+  const value = lowerExpression(amount, file);
   if (factor === 1) return value;
   return value.type === 'Literal'
     ? file.tree.literal(amount, Number(value.value) * factor)
     : file.tree.binary(amount, value, '*', file.tree.literal(amount, factor));
 }
 
-/** Is it a `Duration`, and no plain number? */
+/** True for a `Duration`, as opposed to a number. */
 export const isDuration = ({ text }: Syntax, { typeOf }: JavaFile): boolean =>
   text.startsWith('Duration.') || typeOf.get(text.split('.').at(-1) ?? '') === 'Duration';

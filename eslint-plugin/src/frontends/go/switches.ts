@@ -1,15 +1,15 @@
-/** `switch` and `select`. */
+/** Lowers `switch` and `select`. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { field, partsOf } from '../syntax.js';
+import { field, childrenOf } from '../syntax.js';
 import type { Tree } from '../tree.js';
-import { expression } from './expressions.js';
+import { lowerExpression } from './expressions.js';
 import { itemsOf, type GoFile } from './file.js';
-import { sequence } from './order.js';
-import { statement } from './statements.js';
+import { lowerSequence } from './control-flow.js';
+import { lowerStatement } from './statements.js';
 
-/** Something from outside, which may come in any round of a loop. */
-const happens = (at: Syntax, tree: Tree): Node =>
+/** A nondeterministic condition, decided again in each loop iteration. */
+const unknownCondition = (at: Syntax, tree: Tree): Node =>
   tree.binary(
     at,
     tree.call(at, tree.member(at, tree.name(at, 'Math'), 'random'), []),
@@ -17,28 +17,31 @@ const happens = (at: Syntax, tree: Tree): Node =>
     tree.literal(at, 0.5),
   );
 
-/** One condition after the other, within something that `break` ends. */
-export function choice(node: Syntax, file: GoFile): Node {
+/** Lowers the cases to an if-chain, inside a `switch` so that `break` keeps its target. */
+export function lowerSwitch(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const subject = field(node, 'value');
   const initializer = field(node, 'initializer');
   const kept = (): Node =>
     tree.name(subject ?? node, field(node, 'alias')?.text ?? `value@${node.startIndex}`);
-  const cases = partsOf(node).filter(({ type }) => type.endsWith('_case'));
+  const cases = childrenOf(node).filter(({ type }) => type.endsWith('_case'));
   const bodyOf = (each: Syntax): Node => {
-    const body = partsOf(each)
+    const body = childrenOf(each)
       .filter(({ type }) => type === 'statement_list')
-      .flatMap(partsOf);
+      .flatMap(childrenOf);
     const received = field(each, 'communication');
-    return tree.block(each, [...(received ? statement(received, file) : []), ...sequence(body, file)]);
+    return tree.block(each, [
+      ...(received ? lowerStatement(received, file) : []),
+      ...lowerSequence(body, file),
+    ]);
   };
   const testOf = (each: Syntax): Node => {
     const values = itemsOf(field(each, 'value')).map((value) =>
-      subject ? isCase(value, kept(), file) : expression(value, file),
+      subject ? isCase(value, kept(), file) : lowerExpression(value, file),
     );
     const types = each.childrenForFieldName('type').filter(({ isNamed }) => isNamed);
     const [first, ...others] = [...values, ...types.map((type) => hasType(type, kept, tree))];
-    if (each.type === 'communication_case') return happens(each, tree);
+    if (each.type === 'communication_case') return unknownCondition(each, tree);
     if (!first) return tree.name(each, `case@${each.startIndex}`);
     return others.reduce((left, right) => tree.binary(each, left, '||', right), first);
   };
@@ -52,20 +55,20 @@ export function choice(node: Syntax, file: GoFile): Node {
   const only = tree.make(node, 'SwitchCase', { test: null, consequent: chain ? [chain] : [] });
   const made = tree.make(node, 'SwitchStatement', { discriminant: tree.literal(node, 0), cases: [only] });
   const before = [
-    ...(initializer ? statement(initializer, file) : []),
-    ...(subject ? [tree.declare(subject, kept(), expression(subject, file))] : []),
+    ...(initializer ? lowerStatement(initializer, file) : []),
+    ...(subject ? [tree.declare(subject, kept(), lowerExpression(subject, file))] : []),
   ];
   return before.length > 0 ? tree.block(node, [...before, made]) : made;
 }
 
-/** A truth is one, however the client spells its answer. */
+/** Boolean cases test truthiness, because the Redis model replies "OK" or 1 where the client returns true. */
 function isCase(value: Syntax, subject: Node, file: GoFile): Node {
   if (value.type === 'true') return subject;
   if (value.type === 'false') return file.tree.not(value, subject);
-  return file.tree.binary(value, subject, '===', expression(value, file));
+  return file.tree.binary(value, subject, '===', lowerExpression(value, file));
 }
 
-/** The type of what Redis answers is known; any other is guessed. */
+/** The types of Redis replies are known; any other type test is an unknown condition. */
 function hasType(type: Syntax, value: () => Node, tree: Tree): Node {
   const is = (known: number | string | null): Node =>
     tree.binary(type, value(), '===', tree.literal(type, known));
@@ -73,10 +76,10 @@ function hasType(type: Syntax, value: () => Node, tree: Tree): Node {
   if (type.text === 'nil') return is(null);
   const isOther = tree.not(type, [0, 1, 'OK', null].map(is).reduce(either));
   const guess = tree.binary(type, isOther, '&&', tree.name(type, `case@${type.startIndex}`));
-  return [...(ANSWERS_OF_TYPE[type.text] ?? []).map(is), guess].reduce(either);
+  return [...(REPLIES_BY_TYPE[type.text] ?? []).map(is), guess].reduce(either);
 }
 
-const ANSWERS_OF_TYPE: Readonly<Record<string, readonly (number | string)[]>> = {
+const REPLIES_BY_TYPE: Readonly<Record<string, readonly (number | string)[]>> = {
   int64: [0, 1],
   int: [0, 1],
   string: ['OK'],

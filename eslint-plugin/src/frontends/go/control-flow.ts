@@ -1,30 +1,35 @@
-/** What runs in another order than it is written in: `defer`, `goto` and labels. */
+/** Lowers `defer`, `goto` and labels to structured control flow. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { around, partsOf } from '../syntax.js';
-import { expression } from './expressions.js';
+import { closest, childrenOf } from '../syntax.js';
+import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
-import { statement } from './statements.js';
-import { signalled } from './values.js';
+import { lowerStatement } from './statements.js';
+import { sendOnChannel } from './values.js';
 
 const FUNCTIONS = ['func_literal', 'function_declaration', 'method_declaration'];
 
-export function sequence(nodes: readonly Syntax[], file: GoFile): Node[] {
+export function lowerSequence(nodes: readonly Syntax[], file: GoFile): Node[] {
   const done: Node[] = [];
   for (const [index, node] of nodes.entries()) {
     const rest = nodes.slice(index + 1);
-    const all = jumpingOver(node, rest, file) ?? jumpingBack(node, rest, file) ?? deferring(node, rest, file);
+    const all =
+      lowerForwardGoto(node, rest, file) ??
+      lowerBackwardGoto(node, rest, file) ??
+      lowerDefer(node, rest, file);
     if (all) return [...done, ...all];
-    done.push(...(node.type === 'defer_statement' ? [putOff(node, file)] : statement(node, file)));
+    done.push(
+      ...(node.type === 'defer_statement' ? [queueDeferred(node, file)] : lowerStatement(node, file)),
+    );
   }
   return done;
 }
 
-/** A statement with all that follow it; null where they simply follow. */
-type Order = (node: Syntax, rest: readonly Syntax[], file: GoFile) => Node[] | null;
+/** Lowers a statement together with its successors; null if the pattern does not apply. */
+type SequenceLowering = (node: Syntax, rest: readonly Syntax[], file: GoFile) => Node[] | null;
 
-/** What is deferred runs on every way out. */
-const deferring: Order = (node, rest, file) => {
+/** Lowers `defer` to `try`/`finally` around the remaining statements. */
+const lowerDefer: SequenceLowering = (node, rest, file) => {
   const { tree } = file;
   const guarded = (body: Node[], last: Node[]): Node =>
     tree.make(node, 'TryStatement', {
@@ -33,11 +38,11 @@ const deferring: Order = (node, rest, file) => {
       finalizer: tree.block(node, last),
     });
   if (node.type === 'defer_statement')
-    return outlived(node)
+    return findOuterStatement(node)
       ? null
-      : [guarded(sequence(rest, file), [...callOf(node, file), ...returnedAnew(node, file)])];
+      : [guarded(lowerSequence(rest, file), [...callOf(node, file), ...returnNamedResults(node, file)])];
   const inner = node.text.includes('defer ') ? node.descendantsOfType('defer_statement') : [];
-  const late = inner.filter((each) => outlived(each)?.id === node.id).reverse();
+  const late = inner.filter((each) => findOuterStatement(each)?.id === node.id).reverse();
   if (late.length === 0) return null;
   const run = (each: Syntax): Node => {
     const call = (): Node => tree.name(each, 'deferred call');
@@ -50,7 +55,7 @@ const deferring: Order = (node, rest, file) => {
   };
   return [
     ...late.map((each) => tree.declare(each, nameOf(each, file), tree.list(each, []))),
-    guarded([...statement(node, file), ...sequence(rest, file)], late.map(run)),
+    guarded([...lowerStatement(node, file), ...lowerSequence(rest, file)], late.map(run)),
   ];
 };
 
@@ -58,13 +63,13 @@ const deferring: Order = (node, rest, file) => {
 const changesResult = ({ text }: Syntax, { results }: GoFile): boolean =>
   results.some(({ name }) => name !== null && name !== '_' && new RegExp(`\\b${name} = `).test(text));
 
-/** @param type of the node for several */
+/** @param type the node type that groups several results */
 function namedResults(at: Syntax, type: string, { tree, results }: GoFile): Node | undefined {
   const elements = results.map(({ name }) => tree.name(at, name ?? '_'));
   return elements.length > 1 ? tree.make(at, type, { elements }) : elements[0];
 }
 
-const returnedAnew = (deferred: Syntax, file: GoFile): Node[] =>
+const returnNamedResults = (deferred: Syntax, file: GoFile): Node[] =>
   changesResult(deferred, file)
     ? [
         file.tree.make(deferred, 'ReturnStatement', {
@@ -73,9 +78,11 @@ const returnedAnew = (deferred: Syntax, file: GoFile): Node[] =>
       ]
     : [];
 
-/** What is returned is in the named results by the time that a deferred function looks at them. */
-export function intoResults(exit: Syntax, right: Node | null, file: GoFile): Node | null {
-  const deferred = file.results[0]?.name ? around(exit, FUNCTIONS)?.descendantsOfType('defer_statement') : [];
+/** A `return` assigns the named results before deferred functions read them. */
+export function assignResults(exit: Syntax, right: Node | null, file: GoFile): Node | null {
+  const deferred = file.results[0]?.name
+    ? closest(exit, FUNCTIONS)?.descendantsOfType('defer_statement')
+    : [];
   const isRead = ({ text }: Syntax): boolean =>
     file.results.some(({ name }) => text.split(/\W/).includes(name ?? '_'));
   if (!right || !deferred?.some((each) => each.startIndex < exit.startIndex && isRead(each))) return right;
@@ -86,29 +93,29 @@ export function intoResults(exit: Syntax, right: Node | null, file: GoFile): Nod
   });
 }
 
-/** For a `defer` in a branch or a loop after which its function goes on: the outermost statement around it. */
-function outlived(deferred: Syntax): Syntax | null {
-  const last = partsOf(deferred.parent).at(-1)?.type;
+/** The outermost statement around a `defer` whose function continues after the enclosing branch or loop. */
+function findOuterStatement(deferred: Syntax): Syntax | null {
+  const last = childrenOf(deferred.parent).at(-1)?.type;
   if (last === 'return_statement') return null;
   let outer: Syntax | null = null;
-  let goesOn = false;
+  let continues = false;
   for (let node = deferred.parent; node && !FUNCTIONS.includes(node.type); node = node.parent) {
-    // A run may never get to the end of `for { … }`: there it is seen at the end of its round.
+    // A path may never leave `for { … }`, so the deferred call runs at the end of the iteration.
     if (node.type === 'for_statement' && node.namedChildCount === 1 && !/\bbreak\b/.test(node.text)) break;
     if (node.parent?.type !== 'statement_list') continue;
     outer = node;
-    goesOn ||= node.nextNamedSibling !== null;
+    continues ||= node.nextNamedSibling !== null;
   }
-  return goesOn ? outer : null;
+  return continues ? outer : null;
 }
 
 const nameOf = (deferred: Syntax, { tree }: GoFile): Node =>
   tree.name(deferred, `deferred@${deferred.startIndex}`);
 
 const callOf = (deferred: Syntax, file: GoFile): Node[] =>
-  partsOf(deferred).map((call) => file.tree.run(call, expression(call, file)));
+  childrenOf(deferred).map((call) => file.tree.run(call, lowerExpression(call, file)));
 
-function putOff(deferred: Syntax, file: GoFile): Node {
+function queueDeferred(deferred: Syntax, file: GoFile): Node {
   const { tree } = file;
   const call = tree.fn(
     deferred,
@@ -123,17 +130,17 @@ function putOff(deferred: Syntax, file: GoFile): Node {
   );
 }
 
-/** `group.Go(func() error { return ErrLost })` ends the context of the others. */
+/** `group.Go(func() error { return ErrLost })` cancels the group's context. */
 const failsGroup = (exit: Syntax): boolean =>
   /^return (?!nil$|\w+\.Err\(\)$)/.test(exit.text) &&
-  /^\w+\.Go\(/.test(around(exit, ['call_expression'])?.text ?? '');
+  /^\w+\.Go\(/.test(closest(exit, ['call_expression'])?.text ?? '');
 
-/** A goroutine with `defer close(lost)` or `defer cancel()` tells others by leaving its loop. */
-export function endHeard(exit: Syntax, { tree, results }: GoFile): Node[] {
-  const loop = results.length === 0 ? around(exit, ['for_statement', ...FUNCTIONS]) : null;
-  const text = loop?.type === 'for_statement' ? around(loop, FUNCTIONS)?.text : '';
+/** A goroutine with `defer close(lost)` or `defer cancel()` signals others by returning from its loop. */
+export function signalExit(exit: Syntax, { tree, results }: GoFile): Node[] {
+  const loop = results.length === 0 ? closest(exit, ['for_statement', ...FUNCTIONS]) : null;
+  const text = loop?.type === 'for_statement' ? closest(loop, FUNCTIONS)?.text : '';
   if (!/\bdefer [\w.]*(?:close|[cC]ancel\w*)\(/.test(text ?? '') && !failsGroup(exit)) return [];
-  return [tree.run(exit, signalled(exit, 'end', tree.literal(exit, exit.startIndex), tree))];
+  return [tree.run(exit, sendOnChannel(exit, 'end', tree.literal(exit, exit.startIndex), tree))];
 }
 
 const labelOf = (node: Syntax): string => node.firstNamedChild?.text ?? '';
@@ -145,35 +152,35 @@ const jumps = (from: Syntax, to: Syntax): boolean =>
 const marked = (at: Syntax, label: string, body: Node, { tree }: GoFile): Node =>
   tree.make(at, 'LabeledStatement', { label: tree.name(at, label), body });
 
-/** A jump ahead leaves a block that ends before its label. */
-const jumpingOver: Order = (node, rest, file) => {
+/** A forward `goto` breaks out of a block that ends at the label. */
+const lowerForwardGoto: SequenceLowering = (node, rest, file) => {
   const end = rest.findLastIndex((each) => jumps(node, each));
   const goal = rest[end];
   if (!goal) return null;
-  const body = file.tree.block(node, sequence([node, ...rest.slice(0, end)], file));
-  return [marked(node, `to ${labelOf(goal)}`, body, file), ...sequence(rest.slice(end), file)];
+  const body = file.tree.block(node, lowerSequence([node, ...rest.slice(0, end)], file));
+  return [marked(node, `to ${labelOf(goal)}`, body, file), ...lowerSequence(rest.slice(end), file)];
 };
 
-/** A jump back begins another round of a loop. */
-const jumpingBack: Order = (node, rest, file) => {
+/** A backward `goto` continues a loop that starts at the label. */
+const lowerBackwardGoto: SequenceLowering = (node, rest, file) => {
   const { tree } = file;
   if (node.type !== 'labeled_statement' || ![node, ...rest].some((each) => jumps(each, node))) return null;
   const end = tree.make(node, 'BreakStatement', { label: null });
-  const body = tree.block(node, [...sequence([...partsOf(node).slice(1), ...rest], file), end]);
+  const body = tree.block(node, [...lowerSequence([...childrenOf(node).slice(1), ...rest], file), end]);
   const loop = tree.make(node, 'WhileStatement', { test: tree.literal(node, true), body });
   return [marked(node, `to ${labelOf(node)}`, loop, file)];
 };
 
-export function jumpTo(node: Syntax, { tree }: GoFile): Node {
-  const labels = around(node, FUNCTIONS)?.descendantsOfType('labeled_statement') ?? [];
+export function lowerGoto(node: Syntax, { tree }: GoFile): Node {
+  const labels = closest(node, FUNCTIONS)?.descendantsOfType('labeled_statement') ?? [];
   const isBack = labels.some((each) => labelOf(each) === labelOf(node) && each.startIndex < node.startIndex);
   return tree.make(node, isBack ? 'ContinueStatement' : 'BreakStatement', {
     label: tree.name(node, `to ${labelOf(node)}`),
   });
 }
 
-/** The label belongs to a loop, not to what is declared for it. */
-export function withLabel(node: Syntax, file: GoFile): Node[] {
+/** Attaches the label to the loop itself, not to the block that declares its variables. */
+export function lowerLabelled(node: Syntax, file: GoFile): Node[] {
   const mark = (nodes: readonly Node[]): Node[] =>
     nodes.map((each) => {
       if (each !== nodes.at(-1)) return each;
@@ -181,5 +188,5 @@ export function withLabel(node: Syntax, file: GoFile): Node[] {
         ? file.tree.block(node, mark(each.body))
         : marked(node, labelOf(node), each, file);
     });
-  return mark(sequence(partsOf(node).slice(1), file));
+  return mark(lowerSequence(childrenOf(node).slice(1), file));
 }
