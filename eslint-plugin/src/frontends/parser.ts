@@ -1,4 +1,4 @@
-/** Parsers for ESLint that read other languages than JavaScript, with the grammars of tree-sitter. */
+/** Builds an ESLint parser from a tree-sitter grammar and a frontend that lowers its tree to ESTree. */
 import type { Linter } from 'eslint';
 import type { Finding } from 'lockproof-engine';
 import { Language as Grammar, Parser, type Node as Syntax } from 'web-tree-sitter';
@@ -6,7 +6,8 @@ import type { Node } from '../types.js';
 import { mayContainLock } from '../prefilter.js';
 import { readOwn } from '../project/files.js';
 import { isTestFile } from '../settings.js';
-import { neighboursOf, type Neighbours } from './neighbours.js';
+import { DISK, type Files, type SourceLocation } from './files.js';
+import { assertParsed } from './syntax-errors.js';
 import type { Repair } from '../fixes/repair.js';
 import type { Reason } from '../fixes/by-hand.js';
 import { field } from './syntax.js';
@@ -15,40 +16,34 @@ import { createTree, type Tree } from './tree.js';
 
 interface Options {
   readonly filePath?: string;
+  readonly files?: Files;
 }
 
 let started: Promise<void> | undefined;
 
-/** What a file may want to know of the others of its project. */
-export interface Around {
-  /** Of the file; empty for a text without one. */
-  readonly path: string;
-  /** @param ending of their names */
-  readonly neighbours: (ending: string) => Neighbours;
-  /** Does a function only test others, beside which it stands? */
+export interface SourceContext extends SourceLocation {
+  /** True for a test function in a file that is not a test file. */
   readonly isTest: (fn: Syntax) => boolean;
 }
 
-export interface Language {
-  /** As its grammar and its guide are called: `tree-sitter-go.wasm`, `docs/go.md`. */
+export interface Frontend {
+  /** As in `tree-sitter-go.wasm`. */
   readonly name: string;
-  /** How a line begins that says nothing. */
   readonly comment: '//' | '#';
-  /** Does a call that fails end the function around it? */
+  /** True if a failed call throws instead of returning an error. */
   readonly throws: boolean;
-  /** Turns what the grammar saw into the statements of a program. */
-  readonly read: (root: Syntax, tree: Tree, around: Around) => Node[];
-  /** How its clients spell the replies of those of JavaScript, where they differ. */
+  readonly lower: (root: Syntax, tree: Tree, context: SourceContext) => Node[];
+  /** The language's spelling of JavaScript reply values, for messages. */
   readonly replies?: Readonly<Record<string, string>>;
-  /** For a language in which bytes can be compared with a text, and never equal it. */
+  /** For a language in which bytes can be compared with a string and never equal it. */
   readonly comparesBytes?: (root: Syntax, finding: Finding) => boolean;
   /** The best repair first. */
-  readonly repair: (root: Syntax, wrong: FixContext, around: Around) => readonly (Repair | Reason)[];
+  readonly repair: (root: Syntax, wrong: FixContext, around: SourceContext) => readonly (Repair | Reason)[];
 }
 
 /** @param folder with the grammar, and with tree-sitter itself */
 export async function loadParser(
-  { name, comment, throws, read, repair, replies = {}, comparesBytes }: Language,
+  { name, comment, throws, lower, repair, replies = {}, comparesBytes }: Frontend,
   folder: URL,
 ): Promise<Linter.Parser> {
   started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
@@ -66,13 +61,13 @@ export async function loadParser(
       parsed.delete();
     }
   };
-  const around = (path: string): Around => ({
+  const around = (path: string, files = DISK): SourceContext => ({
     path,
-    neighbours: (ending) => neighboursOf(path, ending),
+    files,
     isTest: (fn) => !isTestFile(path, '') && tests(fn),
   });
-  const parse = (text: string, { filePath = '' }: Options = {}): object =>
-    withRoot(text, (all) => programOf(all, text, (root, tree) => read(root, tree, around(filePath))));
+  const parse = (text: string, { filePath = '', files = DISK }: Options = {}): object =>
+    withRoot(text, (all) => programOf(all, text, (root, tree) => lower(root, tree, around(filePath, files))));
   const traits: Traits = {
     throws,
     language: {
@@ -105,9 +100,10 @@ function programOf<Root extends Syntax | null>(
   text: string,
   read: (root: Root, tree: Tree) => Node[],
 ): object {
+  if (root) assertParsed(root);
   const tree = createTree(text);
-  // ESLint reads in them what it shall leave out.
-  const notes = text.includes('eslint') ? root?.descendantsOfType(COMMENTS) : [];
+  // Comments matter only as disable directives and lock annotations.
+  const notes = /eslint|lockproof/.test(text) ? root?.descendantsOfType(COMMENTS) : [];
   const comments = (notes ?? []).map((comment) => {
     const [begin] = /^(?:\/[/*]|#)/.exec(comment.text) ?? [''];
     const value = comment.text.slice(begin.length, begin === '/*' ? -2 : undefined);

@@ -381,5 +381,5 @@ func job(ctx context.Context, cache *Cache, id string) error {
 	return work(ctx, id)
 }`);
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toMatch(/no adapter for this client: https:.*docs\/go\.md#right$/);
+  expect(found?.message).toMatch(/no adapter for this client.*lockproof explain/);
 });

@@ -167,6 +167,6 @@ test('a helper of the house may lack what a repair needs: the message says where
   );
   const [found] = lintJava(text);
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toMatch(/docs\/java\.md#right$/);
-  expect(lintJava(text, { language: 'zh-CN' })[0]?.message).toMatch(/docs\/java\.zh-CN\.md#right$/);
+  expect(found?.message).toMatch(/lockproof explain/);
+  expect(lintJava(text, { language: 'zh-CN' })[0]?.message).toMatch(/lockproof explain/);
 });

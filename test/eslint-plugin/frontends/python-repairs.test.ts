@@ -174,7 +174,7 @@ def free_lock(order_id):
     r.delete(f"lock:{order_id}")
 `);
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toMatch(/docs\/python\.md#right$/);
+  expect(found?.message).toMatch(/lockproof explain/);
 });
 
 test('a release that asks whose lock it is has the token already', () => {

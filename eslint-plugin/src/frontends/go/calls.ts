@@ -1,5 +1,6 @@
 /** Lowers Go calls: Redis commands first, then modelled functions, then ordinary calls. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { canonicalName } from './aliases.js';
 import type { Node } from '../../types.js';
 import { asTarget } from '../tree.js';
 import { lowerReply, lowerErrorAccessor } from './replies.js';
@@ -25,7 +26,7 @@ export function lowerCall(node: Syntax, file: GoFile): Node {
   if (known) return known;
   const given = args.map((arg) => lowerExpression(arg, file));
   const made = tree.call(node, asTarget(lowerExpression(called, file)), given);
-  return isPureCall(called.text) ? made : tree.wait(node, made);
+  return isPureCall(canonicalName(called, file.imports)) ? made : tree.wait(node, made);
 }
 
 /** A script object is lowered to its source. redigo takes the key count before the source, EVAL after it. */

@@ -1,7 +1,8 @@
 /** Lowers the top level of a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import type { Around } from '../parser.js';
+import { readNeighbours } from '../files.js';
+import type { SourceContext } from '../parser.js';
 import type { Span, Tree } from '../tree.js';
 import { receiverOf, indexFile } from './file.js';
 import { lowerFunction } from './function.js';
@@ -13,8 +14,8 @@ import { lowerClass } from './types.js';
 import { initialGlobalValue } from './values.js';
 import { field, childrenOf } from '../syntax.js';
 
-export function lowerGo(root: Syntax, tree: Tree, { path, neighbours }: Around): Node[] {
-  const file = indexFile(root, tree, packageOf(neighbours('.go')), packagesFor(root, path));
+export function lowerGo(root: Syntax, tree: Tree, context: SourceContext): Node[] {
+  const file = indexFile(root, tree, packageOf(readNeighbours(context, '.go')), packagesFor(root, context));
   const members = new Map<string, Syntax[]>();
   const statements = childrenOf(root).flatMap((node): Node[] => {
     switch (node.type) {

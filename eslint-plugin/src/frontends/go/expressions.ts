@@ -1,5 +1,6 @@
 /** Lowers Go expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { canonicalName } from './aliases.js';
 import type { Node } from '../../types.js';
 import { isRadixNilTest } from './radix.js';
 import { resolveValue, definitionOf } from './definitions.js';
@@ -139,7 +140,7 @@ function lowerSelector(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const { text } = node;
   const name = field(node, 'field')?.text ?? '';
-  const ms = DURATIONS[text];
+  const ms = DURATIONS[canonicalName(node, file.imports)];
   if (ms !== undefined) return tree.literal(node, ms);
   const on = field(node, 'operand');
   if (on && isRadixNilTest(on, name, file)) return tree.not(node, lowerExpression(on, file));

@@ -1,5 +1,6 @@
 /** The symbol tables of a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { listImports, type ImportSpec } from './aliases.js';
 import { definitionOf, indexDefinitions, type Definitions } from './definitions.js';
 import type { Tree } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
@@ -10,6 +11,7 @@ import { field, childrenOf } from '../syntax.js';
 
 export interface GoFile {
   readonly tree: Tree;
+  readonly imports: readonly ImportSpec[];
   /** Structs, and other types with methods in this file. */
   readonly types: ReadonlyMap<string, GoType>;
   /** Method names by receiver type. */
@@ -79,6 +81,7 @@ export function indexFile(root: Syntax, tree: Tree, others: Package, packages: P
   }
   return {
     tree,
+    imports: listImports(root),
     types,
     methods,
     typeOf,

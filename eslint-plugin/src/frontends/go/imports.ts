@@ -1,12 +1,12 @@
 /** Lowers Go imports, including the implicit ones between files of a package. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import type { ImportSpec } from './aliases.js';
 import type { Node } from '../../types.js';
 import { type GoFile } from './file.js';
 import { packageOf } from './package.js';
-import { field } from '../syntax.js';
 
 export const importsOf = (root: Syntax, file: GoFile): Node[] => [
-  ...root.descendantsOfType('import_spec').map((spec) => importOf(spec, file)),
+  ...file.imports.map((spec) => importOf(spec, file)),
   ...importsFromPackage(root, file),
   ...importsFromModule(root, file),
 ];
@@ -56,17 +56,9 @@ const importFrom = (root: Syntax, from: string, name: string, as: string, { tree
   });
 };
 
-/** `import "github.com/redis/go-redis/v9"` binds the name `redis`. */
-function importOf(spec: Syntax, { tree }: GoFile): Node {
-  const path = field(spec, 'path') ?? spec;
-  const source = path.text.slice(1, -1);
-  const [last = ''] = source
-    .replace(/\/v\d+$/, '')
-    .split('/')
-    .slice(-1);
-  const name = field(spec, 'name')?.text ?? last.replace(/^go-|\.v\d+$/g, '').replaceAll('-', '_');
+function importOf({ at: spec, path, name }: ImportSpec, { tree }: GoFile): Node {
   return tree.make(spec, 'ImportDeclaration', {
-    source: tree.literal(path, source),
+    source: tree.literal(spec, path),
     specifiers: [tree.make(spec, 'ImportNamespaceSpecifier', { local: tree.name(spec, name) })],
     attributes: [],
   });

@@ -1,15 +1,16 @@
 /** The Go frontend. */
 import type { Linter } from 'eslint';
-import { loadParser, type Language } from '../parser.js';
+import { readNeighbours } from '../files.js';
+import { loadParser, type Frontend } from '../parser.js';
 import { lowerGo } from './declarations.js';
 import { repairLock } from './repairs/index.js';
 
-const go: Language = {
+const go: Frontend = {
   name: 'go',
   comment: '//',
   throws: false,
-  read: lowerGo,
-  repair: (root, wrong, { neighbours }) => [repairLock(root, wrong, neighbours('.go'))],
+  lower: lowerGo,
+  repair: (root, wrong, context) => [repairLock(root, wrong, readNeighbours(context, '.go'))],
 };
 
 /** @param folder the directory of the tree-sitter grammars */

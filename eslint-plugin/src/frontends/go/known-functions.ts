@@ -1,5 +1,7 @@
 /** Models of Go's standard library and of common packages. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { canonicalName } from './aliases.js';
+import { isErrorName } from './replies.js';
 import type { Node } from '../../types.js';
 import { resolveValue } from './definitions.js';
 import { asTarget } from '../tree.js';
@@ -140,13 +142,15 @@ function isMutex(called: Syntax, args: readonly Syntax[], { types, methods, type
   return isGuard && /^\s*\*?sync\.(?:RW)?Mutex$/m.test(types.get(type)?.at.text ?? '');
 }
 
+const isErrorValue = ({ type, text }: Syntax): boolean => type === 'call_expression' || isErrorName(text);
+
 /** A wrapped error keeps its identity, and `errors.Wrap(nil, …)` is nil. */
 function lowerError(at: Syntax, path: string, args: readonly Syntax[], file: GoFile): Node {
   const [first] = args;
-  if (first && /^g?errors?\.(?:Wrapf?|WithStack|WithMessagef?)$/.test(path))
+  if (first && /\.(?:Wrap|With)\w*$/.test(path) && (/^g?errors?\./.test(path) || isErrorValue(first)))
     return lowerExpression(first, file);
   const place = first?.text.match(/%[^a-z%]*[a-z]/gi)?.indexOf('%w') ?? -1;
-  const inner = place < 0 ? undefined : args[place + 1];
+  const inner = place < 0 ? args.find(({ text }) => text.endsWith(').Err()')) : args[place + 1];
   const right = file.tree.literal(at, at.text);
   return inner
     ? file.tree.make(at, 'LogicalExpression', { left: lowerExpression(inner, file), operator: '??', right })
@@ -172,7 +176,7 @@ export function lowerKnownCall(
   file: GoFile,
 ): Node | null {
   const { tree, typeOf } = file;
-  const path = called.text;
+  const path = canonicalName(called, file.imports);
   const [first, ...rest] = args;
   // The `sync` package has no effect outside the process.
   const owner = path.split('.').at(-2) ?? '';

@@ -1,5 +1,6 @@
 /** Maps redsync and redislock calls to the engine's lock library table. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { canonicalName, defaultPackageName } from './aliases.js';
 import type { Node } from '../../types.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
@@ -15,6 +16,9 @@ export const libraryIn = (text: string): string | null => {
   return found?.[1] ?? found?.[2] ?? null;
 };
 
+const localName = ({ imports, library }: GoFile): string =>
+  imports.find(({ path }) => defaultPackageName(path) === library)?.name ?? '';
+
 const REDSYNC_EXPIRY_MS = 8_000;
 
 /** `rs.NewMutex(key, redsync.WithExpiry(ttl))`, wherever `rs` comes from; null for anything else. */
@@ -23,11 +27,13 @@ export function lowerNewMutex(node: Syntax, file: GoFile): Node | null {
   const method = library === 'redsync' ? methodOf(node, file) : null;
   const [key, ...options] = method?.args ?? [];
   if (method?.name !== 'NewMutex' || !key) return null;
-  const expiryOption = options.find((option) => field(option, 'function')?.text === 'redsync.WithExpiry');
+  const expiryOption = options.find(
+    (option) => canonicalName(field(option, 'function'), file.imports) === 'redsync.WithExpiry',
+  );
   const [ttl] = expiryOption ? argumentsOf(expiryOption) : [];
   const expiry = ttl ? lowerExpression(ttl, file) : tree.literal(node, REDSYNC_EXPIRY_MS);
   return tree.make(node, 'NewExpression', {
-    callee: tree.member(node, tree.name(node, 'redsync'), 'Mutex'),
+    callee: tree.member(node, tree.name(node, localName(file)), 'Mutex'),
     arguments: [lowerExpression(key, file), tree.object(node, [['expiry', expiry]])],
   });
 }
@@ -53,8 +59,8 @@ export function lowerLibraryCall(node: Syntax, file: GoFile): Node | null {
     );
   if (library === 'redislock' && name === 'Obtain') {
     // The package-level function takes the client first; the method does not.
-    const [key, ttl] = on.text === library ? args.slice(1) : args;
-    return key && ttl ? send(tree.name(node, library), 'lock', [key, ttl]) : null;
+    const [key, ttl] = on.text === localName(file) ? args.slice(1) : args;
+    return key && ttl ? send(tree.name(node, localName(file)), 'lock', [key, ttl]) : null;
   }
   const operation = OPERATIONS[library]?.[name.replace(/Context$/, '')];
   const isWithinProcess = file.typeOf.get(on.text.split('.').at(-1) ?? '')?.startsWith('sync.');

@@ -1,7 +1,7 @@
 /** Resolves imports within the enclosing Go module through `go.mod`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { foldersAbove, join, readText } from '../../project/files.js';
-import { textsIn, type Neighbours } from '../neighbours.js';
+import { foldersAbove, join } from '../../project/files.js';
+import { readFolder, type Neighbours, type SourceLocation } from '../files.js';
 import { field } from '../syntax.js';
 import { packageOf, type Package } from './package.js';
 import { declares, walkScopes } from './scopes.js';
@@ -15,9 +15,9 @@ export interface Module {
   readonly folderOf: (importPath: string) => string | null;
 }
 
-export function findModule(path: string): Module {
+export function findModule({ path, files }: SourceLocation): Module {
   const folders = foldersAbove(path);
-  const texts = folders.map((folder) => readText(join(folder, 'go.mod')));
+  const texts = folders.map((folder) => files.readText(join(folder, 'go.mod')));
   const depth = texts.findIndex((one) => one !== null);
   const text = texts[depth] ?? '';
   const minor = Number(/^go 1\.(\d+)/m.exec(text)?.[1] ?? 0);
@@ -48,23 +48,19 @@ export interface OtherPackage extends Package {
 
 export type Packages = ReadonlyMap<string, OtherPackage>;
 
-const known = new WeakMap<Neighbours, Package>();
-
 /** The imported packages of the same module, by local name. */
-export function packagesFor(root: Syntax, path: string): Packages {
-  const [home] = foldersAbove(path);
+export function packagesFor(root: Syntax, location: SourceLocation): Packages {
+  const [home] = foldersAbove(location.path);
   if (home === undefined) return new Map();
-  const module = findModule(path);
+  const module = findModule(location);
   return new Map(
     root.descendantsOfType('import_spec').flatMap((spec): [string, OtherPackage][] => {
       const folder = module.folderOf(field(spec, 'path')?.text.slice(1, -1) ?? '');
       if (folder === null) return [];
-      const texts = textsIn(join(home, folder), '.go');
-      const own = known.get(texts) ?? packageOf(texts);
-      known.set(texts, own);
+      const texts = readFolder(join(home, folder), '.go', location.files);
       const [text = ''] = texts.values();
       const name = field(spec, 'name')?.text ?? /^package (\w+)/m.exec(text)?.[1] ?? '';
-      return [[name, { ...own, folder, texts }]];
+      return [[name, { ...packageOf(texts), folder, texts }]];
     }),
   );
 }

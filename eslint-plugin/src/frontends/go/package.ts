@@ -1,5 +1,5 @@
 /** Indexes the declarations of a Go package with regular expressions, because most of its files are never parsed. */
-import type { Neighbours } from '../neighbours.js';
+import { cacheByText, type Neighbours } from '../files.js';
 
 export interface Package {
   /** The declaring file of each top-level name. */
@@ -11,20 +11,30 @@ export interface Package {
 }
 
 const NAMED = /^(?:func|var|const|type)\s+(\w+)/gm;
-const GROUP = /^(?:var|const|type)\s*\(\n([^]*?)^\)/gm;
+const GROUP = /^(?:var|const|type)\s*\(\r?\n([^]*?)^\)/gm;
 const COMMAND = /^func.*?\b(\w+)\(.*\)\s*\*\w+\.(\w*Cmd)\s*\{$/gm;
 const METHOD = /^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)/gm;
+
+const scanDeclarations = cacheByText((text) => {
+  const groups = [...text.matchAll(GROUP)].flatMap(([, lines = '']) => [...lines.matchAll(/^\t(\w+)/gm)]);
+  return {
+    names: [...text.matchAll(NAMED), ...groups],
+    methods: [...text.matchAll(METHOD)],
+    commands: [...text.matchAll(COMMAND)],
+  };
+});
 
 export function packageOf(neighbours: Neighbours): Package {
   const names = new Map<string, string>();
   const methods = new Map<string, Map<string, string>>();
+  const commands = new Map<string, string>();
   for (const [file, text] of neighbours) {
     if (file.endsWith('_test.go')) continue;
-    const groups = [...text.matchAll(GROUP)].flatMap(([, lines = '']) => [...lines.matchAll(/^\t(\w+)/gm)]);
-    for (const [, name = ''] of [...text.matchAll(NAMED), ...groups]) names.set(name, file);
-    for (const [, type = '', name = ''] of text.matchAll(METHOD))
+    const declared = scanDeclarations(text);
+    for (const [, name = ''] of declared.names) names.set(name, file);
+    for (const [, type = '', name = ''] of declared.methods)
       methods.set(type, (methods.get(type) ?? new Map<string, string>()).set(name, file));
+    for (const [, name = '', type = ''] of declared.commands) commands.set(name, type);
   }
-  const commands = [...neighbours.values()].flatMap((text) => [...text.matchAll(COMMAND)]);
-  return { names, methods, commands: new Map(commands.map(([, name = '', type = '']) => [name, type])) };
+  return { names, methods, commands };
 }

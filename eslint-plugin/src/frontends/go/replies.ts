@@ -3,6 +3,7 @@
  * an error.
  */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { canonicalName } from './aliases.js';
 import type { Node } from '../../types.js';
 import { lowerRadixCall } from './radix.js';
 import { resolveValue, definitionOf } from './definitions.js';
@@ -28,7 +29,9 @@ export function lowerReply(node: Syntax, file: GoFile): Reply | null {
   if (byRadix) return { value: byRadix, accessor: 'value', failsOnNil: false };
   const own = lowerCommand(node, file);
   if (own) return { value: own.node, accessor: null, failsOnNil: false };
-  const converted = CONVERSION.test(field(node, 'function')?.text ?? '') ? argumentsOf(node)[0] : undefined;
+  const converted = CONVERSION.test(canonicalName(field(node, 'function'), file.imports))
+    ? argumentsOf(node)[0]
+    : undefined;
   const inner = converted && lowerReply(converted, file);
   if (inner) return { ...inner, failsOnNil: true };
   // `redis.String(reply, err)`

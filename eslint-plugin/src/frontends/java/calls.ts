@@ -8,6 +8,7 @@ import { lowerExpression } from './expressions.js';
 import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
 import { lowerLibraryCall } from './locks.js';
 import { lowerKnownCall, isPureCall } from './known-methods.js';
+import { lowerThreadStart } from './threads.js';
 import { argumentsOf, field } from '../syntax.js';
 
 export function lowerCall(node: Syntax, file: JavaFile): Node {
@@ -19,6 +20,7 @@ export function lowerCall(node: Syntax, file: JavaFile): Node {
   if (args[0] && SCRIPT_CONSTRUCTOR.test(path)) return lowerExpression(args[0], file);
   const known =
     lowerLibraryCall(node, file) ??
+    lowerThreadStart(node, file) ??
     lowerOptions(node, file) ??
     lowerCommand(node, file) ??
     (isOwn(node, file) ? null : lowerKnownCall(node, file));

@@ -53,12 +53,31 @@ export function lowerCommand(call: Syntax, file: JavaFile): Node | null {
   const here =
     client.startIndex < call.startIndex ? { ...file, tree: createTree(file.tree.text, call) } : file;
   if (RUNS_SCRIPT.has(name)) return lowerScriptCall(call, client, args, here);
+  const conditional = lowerConditionalDelete(call, client, here);
+  if (conditional) return conditional;
   const command = COMMANDS.get(name.toLowerCase());
   const given = key ? [key, ...args] : args;
   if (!command || given.length === 0) return lowerTransaction(call, client, name, here);
   const sent = lowerNamedCommand(call, client, command, given, here);
   const isBoolean = RETURNS_BOOLEAN.has(name) || (command.parts.includes('NX') && isStoredAsBoolean(call));
   return sent && isBoolean ? file.tree.not(call, file.tree.not(call, sent)) : sent;
+}
+
+/** Spring's `delete(key, it -> it.ifEquals().value(token))` and `compareAndDelete`, and `delex` with `valueEq`. */
+function lowerConditionalDelete(call: Syntax, client: Syntax, file: JavaFile): Node | null {
+  const name = field(call, 'name')?.text;
+  const [key, condition] = argumentsOf(call);
+  const isConditional =
+    name === 'delete'
+      ? condition?.type === 'lambda_expression'
+      : name === 'delex' || name === 'compareAndDelete';
+  if (!key || !condition || !isConditional) return null;
+  const test = field(condition, 'body') ?? condition;
+  const isEquality = /\b(?:ifEquals\(\)\s*\.value|valueEq)\(/.test(test.text);
+  const [token] = isEquality ? argumentsOf(test) : name === 'compareAndDelete' ? [condition] : [];
+  if (!token) return file.tree.unknown(call);
+  const args = [lowerExpression(key, file), file.tree.literal(call, 'IFEQ'), lowerExpression(token, file)];
+  return file.tree.send(call, lowerExpression(client, file), 'delex', args);
 }
 
 /** `Boolean ok = helper.setNx(…)` */

@@ -1,16 +1,16 @@
 /** Lowers the top level of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import type { Around } from '../parser.js';
+import type { SourceContext } from '../parser.js';
 import type { Span, Tree } from '../tree.js';
 import { lowerClass } from './classes.js';
 import { indexFile } from './file.js';
 import { importsOf } from './imports.js';
 import { REDISSON } from './locks.js';
 
-export function lowerJava(root: Syntax, tree: Tree, { path, neighbours, isTest }: Around): Node[] {
-  const imports = importsOf(root, neighbours('.java'), path);
-  const file = indexFile(root, tree, imports, isTest);
+export function lowerJava(root: Syntax, tree: Tree, context: SourceContext): Node[] {
+  const imports = importsOf(root, context);
+  const file = indexFile(root, tree, imports, context.isTest);
   const start: Span = { startIndex: root.startIndex, endIndex: root.startIndex };
   return [
     tree.make(start, 'ImportDeclaration', {

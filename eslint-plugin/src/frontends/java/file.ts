@@ -1,6 +1,6 @@
 /** The symbol tables of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Around } from '../parser.js';
+import type { SourceContext } from '../parser.js';
 import type { Tree } from '../tree.js';
 import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
 import { CLIENT, CONNECTION_CALLBACKS } from './clients.js';
@@ -18,7 +18,7 @@ export interface JavaFile {
   readonly locals: ReadonlySet<string>;
   /** Declared types of fields, parameters and variables, without type arguments. */
   readonly typeOf: ReadonlyMap<string, string>;
-  readonly isTest: Around['isTest'];
+  readonly isTest: SourceContext['isTest'];
 }
 
 export interface JavaClass {
@@ -70,7 +70,7 @@ export function indexFile(
   root: Syntax,
   tree: Tree,
   imported: JavaFile['imported'],
-  isTest: Around['isTest'],
+  isTest: SourceContext['isTest'],
 ): JavaFile {
   const classes = new Map(root.descendantsOfType(CLASSES).map((at) => [nameIn(at), classAt(at)] as const));
   const typeOf = new Map<string, string>();

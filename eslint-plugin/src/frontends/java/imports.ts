@@ -1,7 +1,7 @@
 /** Resolves the project classes that a Java file references. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { foldersAbove, join, readText } from '../../project/files.js';
-import type { Neighbours } from '../neighbours.js';
+import { foldersAbove, join } from '../../project/files.js';
+import { listNeighbours, type SourceLocation } from '../files.js';
 import { CLASSES } from './file.js';
 import { field, childrenOf } from '../syntax.js';
 
@@ -18,12 +18,12 @@ const HELPER = /[rR]edis|Jedis|Valkey|Cache|Lock/;
 const DEFINED = /(\w+)\s*\([^(){};]*\)\s*(?:throws [\w\s,.]+)?\{/g;
 
 /** The referenced classes by local name. */
-export function importsOf(root: Syntax, neighbours: Neighbours, path: string): ReadonlyMap<string, Imported> {
-  const [folder] = foldersAbove(path);
+export function importsOf(root: Syntax, location: SourceLocation): ReadonlyMap<string, Imported> {
+  const [folder] = foldersAbove(location.path);
   const read = (source: string): string =>
-    folder === undefined ? '' : (readText(join(folder, source)) ?? '');
+    folder === undefined ? '' : (location.files.readText(join(folder, source)) ?? '');
   return new Map(
-    [...sourcesOf(root, neighbours)].map(([name, source]) => [
+    [...sourcesOf(root, listNeighbours(location, '.java'))].map(([name, source]) => [
       name,
       HELPER.test(name) ? helperAt(name, source, read) : classAt(name, source, read),
     ]),
@@ -49,7 +49,7 @@ function classAt(name: string, source: string, read: (source: string) => string)
 }
 
 /** Relative source paths by class name. Library classes are omitted. */
-function sourcesOf(root: Syntax, neighbours: Neighbours): ReadonlyMap<string, string> {
+function sourcesOf(root: Syntax, neighbours: readonly string[]): ReadonlyMap<string, string> {
   const own = new Set(root.descendantsOfType(CLASSES).map((each) => field(each, 'name')?.text));
   const top = childrenOf(root);
   const home = pathIn(top.find(({ type }) => type === 'package_declaration'));
@@ -64,7 +64,7 @@ function sourcesOf(root: Syntax, neighbours: Neighbours): ReadonlyMap<string, st
       return last < 0 ? [] : [[path[last] ?? '', `${up}/${path.slice(0, last + 1).join('/')}.java`]];
     });
   const used = new Set(root.descendantsOfType(['type_identifier', 'identifier']).map(({ text }) => text));
-  const beside = [...neighbours.keys()]
+  const beside = neighbours
     .map((file) => [file.replace(/\.java$/, ''), `./${file}`] as const)
     .filter(([name]) => used.has(name));
   return new Map([...beside, ...named].filter(([name]) => !own.has(name)));

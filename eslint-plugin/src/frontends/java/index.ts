@@ -1,16 +1,16 @@
 /** The Java frontend. */
 import type { Linter } from 'eslint';
-import { loadParser, type Language } from '../parser.js';
+import { loadParser, type Frontend } from '../parser.js';
 import { repairsOf } from '../repairs/index.js';
 import { lowerJava } from './declarations.js';
 import { handFor } from './repairs/hand.js';
 import { unlockOwn } from './repairs/redisson.js';
 
-const java: Language = {
+const java: Frontend = {
   name: 'java',
   comment: '//',
   throws: true,
-  read: lowerJava,
+  lower: lowerJava,
   repair: (root, wrong) => [...unlockOwn(root, wrong), ...repairsOf(root, wrong, () => handFor(root))],
 };
 

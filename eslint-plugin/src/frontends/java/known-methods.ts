@@ -5,7 +5,7 @@ import { lowerContainerCall } from './containers.js';
 import { lowerExpression } from './expressions.js';
 import { type JavaFile } from './file.js';
 import { isDuration, toMilliseconds, unitIn } from './durations.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, closest, field } from '../syntax.js';
 
 /** Conversions, lowered to their argument. */
 const CONVERSION =
@@ -40,7 +40,7 @@ const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] =
 ];
 
 const THREAD = /^Thread\.currentThread\(\)\.(?:getId|threadId|getName)$/;
-const SLEEPS = /^(?:Thread\.sleep|ThreadUtil\.\w*[sS]leep|TimeUnit\.\w+\.sleep|LockSupport\.park\w*)$/;
+const SLEEPS = /^(?:(?:Thread\.)?sleep|ThreadUtil\.\w*[sS]leep|TimeUnit\.\w+\.sleep|LockSupport\.park\w*)$/;
 /** Formatters with brace placeholders: `MessageFormat.format("lock:{0}", id)`. */
 const BRACE_FORMAT = /^(?:MessageFormat|StrUtil)\.format$/;
 
@@ -106,9 +106,17 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (RECEIVER_CONVERSION.test(name)) return lowerExpression(on, file);
   if (/^(?:getSeconds|toSeconds)$/.test(name) && isDuration(on, file))
     return tree.binary(at, lowerExpression(on, file), '/', tree.literal(at, 1_000));
-  return FUNCTION.test(typeOf.get(on.text) ?? '')
+  return isFunctional(on, file)
     ? tree.wait(at, tree.call(at, lowerExpression(on, file), all()))
     : lowerContainerCall(at, on, name, file);
+}
+
+/** A type named like a functional interface is not one if several of its methods are called. */
+function isFunctional(receiver: Syntax, { typeOf }: JavaFile): boolean {
+  if (!FUNCTION.test(typeOf.get(receiver.text) ?? '')) return false;
+  const calls = closest(receiver, ['method_declaration'])?.descendantsOfType('method_invocation') ?? [];
+  const own = calls.filter((call) => field(call, 'object')?.text === receiver.text);
+  return new Set(own.map((call) => field(call, 'name')?.text)).size <= 1;
 }
 
 /** A `ThreadLocal` is modelled as a per-request variable. */

@@ -121,10 +121,17 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
     },
     lowerBlock(body, file),
   );
-  // Interrupts are not modelled.
+  // Interrupts are modelled only where they end an infinite loop.
+  const endsByInterrupt =
+    node.text.includes('InterruptedException') &&
+    /\b(?:while\s*\(true|for\s*\(;;)\)/.test(body.text) &&
+    !/\b(?:break|return|throw)\b/.test(body.text);
   const caught = parts
     .filter(({ type }) => type === 'catch_clause')
-    .filter((each) => !/^(?:final\s+)?InterruptedException\b/.test(childrenOf(each)[0]?.text ?? ''))
+    .filter(
+      (each) =>
+        endsByInterrupt || !/^(?:final\s+)?InterruptedException\b/.test(childrenOf(each)[0]?.text ?? ''),
+    )
     .map((at) => {
       const [param = at] = childrenOf(at);
       return {
@@ -138,12 +145,20 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
   if (caught.length === 0 && !last) return [held];
   return [
     tree.make(node, 'TryStatement', {
-      block: held,
+      block: endsByInterrupt ? tree.block(body, [maybeInterrupt(body, file), held]) : held,
       handler: lowerCatchClauses(caught, tree),
       finalizer: last ? bodyOf(childrenOf(last)[0] ?? null, last, file) : null,
     }),
   ];
 }
+
+const maybeInterrupt = (at: Syntax, { tree }: JavaFile): Node =>
+  tree.when(
+    at,
+    tree.unknown(at),
+    tree.make(at, 'ThrowStatement', { argument: tree.name(at, 'InterruptedException') }),
+    null,
+  );
 
 function lowerSwitch(node: Syntax, file: JavaFile): Node {
   const { tree } = file;

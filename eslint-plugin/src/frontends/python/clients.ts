@@ -48,6 +48,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     exists: plain('exists', 'name'),
     has_key: plain('exists', 'key'),
     delete: plain('del', 'name|key'),
+    delex: { name: 'delex', params: ['name', 'ifeq'], parts: ['name', value('ifeq')] },
     unlink: plain('unlink', 'name'),
     expire: plain('expire', 'name|key', 'time|timeout|ttl|seconds'),
     pexpire: plain('pexpire', 'name', 'time'),

@@ -2,16 +2,16 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { field, childrenOf } from '../syntax.js';
-import type { Around } from '../parser.js';
+import type { SourceContext } from '../parser.js';
 import type { Tree } from '../tree.js';
 import { indexFile } from './file.js';
 import { importsOf } from './imports.js';
 import { LOCKS } from './locks.js';
 import { lowerStatement } from './statements.js';
 
-export function lowerPython(root: Syntax, tree: Tree, { path, isTest }: Around): Node[] {
-  const imports = importsOf(root, tree, path);
-  const file = indexFile(root, tree, imports, isTest);
+export function lowerPython(root: Syntax, tree: Tree, context: SourceContext): Node[] {
+  const imports = importsOf(root, tree, context);
+  const file = indexFile(root, tree, imports, context.isTest);
   const start = { startIndex: root.startIndex, endIndex: root.startIndex };
   const top = childrenOf(root);
   const plain = new Set(top.flatMap(assignedNames));

@@ -4,6 +4,7 @@ import type { Node } from '../../types.js';
 import { field, childrenOf } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';
+import { lowerComprehension } from './comprehensions.js';
 import type { PythonFile } from './file.js';
 import { lowerParameters } from './functions.js';
 import { isSetReply } from './replies.js';
@@ -87,6 +88,10 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
         node,
         parts.map((part) => lowerExpression(part, file)),
       );
+    case 'list_comprehension':
+    case 'set_comprehension':
+    case 'generator_expression':
+      return lowerComprehension(node, file);
     case 'list_splat':
       return tree.make(node, 'SpreadElement', { argument: first ? lowerExpression(first, file) : nothing() });
     case 'dictionary':

@@ -1,6 +1,6 @@
 /** The symbol tables of a Python file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Around } from '../parser.js';
+import type { SourceContext } from '../parser.js';
 import type { Tree } from '../tree.js';
 import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
 import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.js';
@@ -21,7 +21,7 @@ export interface PythonFile {
   readonly helpers: ReadonlySet<string>;
   /** Start offsets of functions unrelated to locks. */
   readonly unrelated: ReadonlySet<number>;
-  readonly isTest: Around['isTest'];
+  readonly isTest: SourceContext['isTest'];
   /** Variables and attributes that hold scripts. */
   readonly scripts: ReadonlySet<string>;
   /** The class of each variable, where known. */
@@ -90,7 +90,12 @@ const CALL_ASSIGNMENT =
   /^[ \t]*([\w.]+)(?:[ \t]*:[^=\n]+)?[ \t]*=[ \t]*(?:await[ \t]+)?([\w.]+)\((?![^\n]*\)\.)/gm;
 
 /** Uses regular expressions, because walking the syntax tree would cost more than the analysis. */
-export function indexFile(root: Syntax, tree: Tree, imports: Imports, isTest: Around['isTest']): PythonFile {
+export function indexFile(
+  root: Syntax,
+  tree: Tree,
+  imports: Imports,
+  isTest: SourceContext['isTest'],
+): PythonFile {
   const { text } = root;
   const clients = new Set([...text.matchAll(REDIS_ONLY_CALL)].map(([, on = '', other = '']) => on || other));
   const scripts = new Set([...text.matchAll(SCRIPT_ASSIGNMENT)].map(([, name = '']) => name));

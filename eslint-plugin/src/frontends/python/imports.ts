@@ -1,7 +1,8 @@
 /** Resolves and lowers Python imports. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { changedAt, foldersAbove, readText } from '../../project/files.js';
+import { foldersAbove } from '../../project/files.js';
+import { cacheByText, type SourceLocation } from '../files.js';
 import type { Tree } from '../tree.js';
 import { field } from '../syntax.js';
 import { CLIENT_PACKAGE } from './clients.js';
@@ -23,10 +24,9 @@ interface Named {
   readonly as: string;
 }
 
-/** @param path the importing file; empty for text without a file */
-export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
-  const [folder = ''] = foldersAbove(path);
-  const find = moduleFinder(path);
+export function importsOf(root: Syntax, tree: Tree, location: SourceLocation): Imports {
+  const [folder = ''] = foldersAbove(location.path);
+  const find = moduleFinder(location);
   const outlines = new Map<string, Outline>();
   const modules = new Set<string>();
   const fromClients = new Set<string>();
@@ -38,7 +38,8 @@ export function importsOf(root: Syntax, tree: Tree, path: string): Imports {
       const inner = from === null ? named.name : `${from}${from.endsWith('.') ? '' : '.'}${named.name}`;
       const module = find(inner);
       const home = module ?? (from === null ? null : find(from));
-      if (home !== null && !outlines.has(home)) outlines.set(home, outlineAt(home));
+      if (home !== null && !outlines.has(home))
+        outlines.set(home, cachedOutline(location.files.readText(home) ?? ''));
       if (module !== null) modules.add(named.as);
       if (CLIENT_PACKAGE.test(from ?? named.name)) fromClients.add(named.as);
       const source = home === null ? packageName(from ?? named.name) : relative(folder, home);
@@ -78,17 +79,19 @@ const STANDARD_MODULE =
   /^(?:abc|asyncio|collections|concurrent|contextlib|dataclasses|datetime|email|enum|functools|hashlib|http|io|json|logging|math|multiprocessing|os|platform|queue|random|secrets|signal|socket|string|subprocess|sys|threading|time|token|types|typing|uuid|warnings)$/;
 
 /** Resolves a module to a project file; null for an installed package. */
-function moduleFinder(path: string): (module: string) => string | null {
+export function moduleFinder({ path, files }: SourceLocation): (module: string) => string | null {
   const folders = foldersAbove(path);
   const homes = new Map<string, readonly string[]>();
   /** Candidate import roots. There may be several, such as `app.py` inside a package `app`. */
   const homesOf = (name: string): readonly string[] => {
     let found = homes.get(name);
     if (!found) {
-      found = folders.filter((folder) => isThere(`${folder}/${name}`) || isThere(`${folder}/${name}.py`));
+      found = folders.filter(
+        (folder) => files.exists(`${folder}/${name}`) || files.exists(`${folder}/${name}.py`),
+      );
       // Inside a package, an absolute import of such a name means the installed module.
       if (STANDARD_MODULE.test(name) || CLIENT_PACKAGE.test(name))
-        found = found.filter((folder) => !isThere(`${folder}/__init__.py`));
+        found = found.filter((folder) => !files.exists(`${folder}/__init__.py`));
       homes.set(name, found);
     }
     return found;
@@ -98,31 +101,15 @@ function moduleFinder(path: string): (module: string) => string | null {
     if (rest === '') return null;
     const above =
       dots === '' ? homesOf(rest.split('.')[0] ?? '') : folders.slice(dots.length - 1, dots.length);
-    const files = above.map((home) => `${home}/${rest.replaceAll('.', '/')}`);
-    return files.flatMap((file) => [`${file}.py`, `${file}/__init__.py`]).find(isThere) ?? null;
+    const stems = above.map((home) => `${home}/${rest.replaceAll('.', '/')}`);
+    return (
+      stems.flatMap((file) => [`${file}.py`, `${file}/__init__.py`]).find((file) => files.exists(file)) ??
+      null
+    );
   };
 }
 
-const isThere = (path: string): boolean => changedAt(path) !== null;
-
-interface Kept {
-  readonly outline: Outline;
-  readonly changed: number | null;
-}
-
-/** Cached by path, because many files import the same modules. */
-const kept = new Map<string, Kept>();
-const MOST_KEPT = 2_000;
-
-function outlineAt(path: string): Outline {
-  const changed = changedAt(path);
-  const known = kept.get(path);
-  if (known?.changed === changed) return known.outline;
-  if (kept.size >= MOST_KEPT) kept.clear();
-  const outline = outlineOf(readText(path) ?? '');
-  kept.set(path, { outline, changed });
-  return outline;
-}
+const cachedOutline = cacheByText(outlineOf);
 
 function relative(folder: string, file: string): string {
   const [from = [], to = []] = [folder, file].map((path) => path.split(/[\\/]/));

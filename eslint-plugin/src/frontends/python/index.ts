@@ -1,17 +1,17 @@
 /** The Python frontend. */
 import type { Linter } from 'eslint';
-import { loadParser, type Language } from '../parser.js';
+import { loadParser, type Frontend } from '../parser.js';
 import { repairsOf } from '../repairs/index.js';
 import { lowerPython } from './declarations.js';
 import { useClientLock } from './repairs/client-lock.js';
 import { handFor } from './repairs/hand.js';
 import { comparesBytes } from './replies.js';
 
-const python: Language = {
+const python: Frontend = {
   name: 'python',
   comment: '#',
   throws: true,
-  read: lowerPython,
+  lower: lowerPython,
   comparesBytes,
   replies: { OK: 'True', true: 'True', false: 'False', null: 'None' },
   repair: (root, wrong) => {

@@ -3,6 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { lowerCatchClauses, type CatchClause } from '../catch-clauses.js';
 import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { syntaxErrorAt } from '../syntax-errors.js';
 import type { Span } from '../tree.js';
 import { lowerClass } from './classes.js';
 import { synthesizeWithBlock, lowerWith } from './contexts.js';
@@ -252,6 +253,8 @@ function lowerTry(node: Syntax, file: PythonFile): Node {
   const find = (type: string): Syntax | undefined => parts.find((part) => part.type === type);
   const [otherwise, last] = [find('else_clause'), find('finally_clause')];
   const caught = parts.filter(({ type }) => type.startsWith('except')).map((each) => clauseOf(each, file));
+  // The grammar accepts a `try` without any clause.
+  if (caught.length === 0 && !last) throw syntaxErrorAt(node, 'Expected except or finally');
   const body = field(node, 'body') ?? node;
   const block = lowerBlock(body, node, file);
   const finalizer = last ? lowerBlock(childrenOf(last)[0] ?? null, last, file) : null;

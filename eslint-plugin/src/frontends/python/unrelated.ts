@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { field, childrenOf } from '../syntax.js';
 
-const RELEVANT =
+export const RELEVANT =
   /lock|redis|valkey|cache|mutex|lease|leader|exclusive|\bnx\b|setnx|\.(?:delete|expire|eval|incr|exists)\(/i;
 
 /** Short functions are cheap to execute and may build keys or tokens. */

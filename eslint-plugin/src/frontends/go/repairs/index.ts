@@ -4,7 +4,7 @@ import type { Defect, Finding } from 'lockproof-engine';
 import type { Reason } from '../../../fixes/by-hand.js';
 import type { Edit, Repair } from '../../../fixes/repair.js';
 import type { Lock } from '../../../locks/index.js';
-import type { Neighbours } from '../../neighbours.js';
+import { DISK, type Neighbours } from '../../files.js';
 import { callAt, put } from '../../repairs/places.js';
 import { OF_TOKEN } from '../../repairs/titles.js';
 import { argumentsOf, field } from '../../syntax.js';
@@ -25,8 +25,8 @@ export function repairLock(
   { text, path, lock, finding }: FixContext,
   others: Neighbours,
 ): Repair | Reason {
-  const file = indexFile(root, createTree(text), packageOf(others), packagesFor(root, path));
-  const setting = settingOf(root, file, others, findModule(path));
+  const file = indexFile(root, createTree(text), packageOf(others), packagesFor(root, { path, files: DISK }));
+  const setting = settingOf(root, file, others, findModule({ path, files: DISK }));
   const title = OF_TOKEN[finding.defect];
   const small = (SMALL[finding.defect] ?? (() => null))(lock, finding, setting);
   return small ?? (title ? repairWhole(lock, title, setting) : 'largerEdit');

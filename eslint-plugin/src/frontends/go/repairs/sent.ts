@@ -1,7 +1,7 @@
 /** The commands of a lock, as they stand in a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../../types.js';
-import type { Neighbours } from '../../neighbours.js';
+import type { Neighbours } from '../../files.js';
 import { callAt } from '../../repairs/places.js';
 import { argumentsOf, field } from '../../syntax.js';
 import { methodOf } from '../commands.js';

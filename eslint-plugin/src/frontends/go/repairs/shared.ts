@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { apply } from '../../../fixes/applied.js';
 import type { Edit, Repair } from '../../../fixes/repair.js';
-import type { Neighbours } from '../../neighbours.js';
+import type { Neighbours } from '../../files.js';
 import { helpersFor, type Helpers } from '../../repairs/helpers.js';
 import type { GoFile } from '../file.js';
 import type { Module } from '../module.js';

@@ -1,0 +1,34 @@
+/** Lowers comprehensions and generator expressions to loops that fill a list. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import type { Node } from '../../types.js';
+import { childrenOf, field } from '../syntax.js';
+import { lowerExpression, lowerTarget } from './expressions.js';
+import type { PythonFile } from './file.js';
+import { RELEVANT } from './unrelated.js';
+
+export function lowerComprehension(node: Syntax, file: PythonFile): Node {
+  const { tree } = file;
+  const [element, ...clauses] = childrenOf(node);
+  // Each loop multiplies the paths, so only those that may build a key or send a command are executed.
+  if (!element || !(RELEVANT.test(node.text) || /key/i.test(element.text))) return tree.unknown(node);
+  return tree.withTemporary(node, tree.list(node, []), (list) => {
+    const append = tree.call(element, tree.member(element, list(), 'push'), [lowerExpression(element, file)]);
+    return [
+      clauses.reduceRight((body, clause) => lowerClause(clause, body, file), tree.run(element, append)),
+      tree.make(node, 'ReturnStatement', { argument: list() }),
+    ];
+  });
+}
+
+function lowerClause(clause: Syntax, body: Node, file: PythonFile): Node {
+  const { tree } = file;
+  const [left, right] = [field(clause, 'left'), field(clause, 'right')];
+  if (!left || !right)
+    return tree.when(clause, lowerExpression(childrenOf(clause)[0] ?? clause, file), body, null);
+  return tree.make(clause, 'ForOfStatement', {
+    left: tree.declare(left, lowerTarget(left, file), null, 'const'),
+    right: lowerExpression(right, file),
+    body,
+    await: false,
+  });
+}
