@@ -2,7 +2,7 @@
  * Puts the plugin's compiled modules and those of its engine into one file, dist/plugin.js, and what few ask for into files beside
  * it. A hundred modules cost every ESLint process, and each of its workers, 65 ms or more; the same code in one file costs 18.
  */
-import { copyFile, mkdir, readFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { build } from 'esbuild';
 
@@ -30,7 +30,8 @@ await build({
   entryPoints: {
     plugin: 'dist/index.js',
     gate: 'dist/prefilter-entry.js',
-    map: 'dist/map/index.js',
+    project: 'dist/project/api.js',
+    map: 'dist/deprecated.js',
     go: 'dist/frontends/go/ready.js',
     java: 'dist/frontends/java/ready.js',
     python: 'dist/frontends/python/ready.js',
@@ -41,6 +42,49 @@ await build({
 
 // What reads other languages, with tree-sitter.
 await build({ ...options, entryPoints: { languages: 'dist/frontends/index.js' } });
+
+// The libraries that src/project/vendor.cts loads on first use, with their licences.
+const { metafile } = await build({
+  ...options,
+  entryPoints: {
+    'enhanced-resolve': 'enhanced-resolve',
+    'get-tsconfig': 'get-tsconfig',
+    ignore: 'ignore',
+    'scope-manager': '@typescript-eslint/scope-manager',
+    'visitor-keys': '@typescript-eslint/visitor-keys',
+  },
+  outdir: 'dist/vendor',
+  outExtension: { '.js': '.cjs' },
+  format: 'cjs',
+  external: ['pnpapi'],
+  minify: true,
+  metafile: true,
+  plugins: [
+    {
+      name: 'omit-global-types',
+      setup: ({ onLoad }) =>
+        onLoad({ filter: /scope-manager.dist.lib.index\.js$/ }, () => ({
+          contents: 'exports.lib = new Map();',
+        })),
+    },
+  ],
+});
+const bundled = Object.keys(metafile.inputs).map(
+  (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)[0],
+);
+let licences = '';
+for (const path of new Set(bundled)) {
+  const folder = `${import.meta.dirname}/${path}`;
+  const file = (await readdir(folder)).find((name) => /^licen[cs]e/i.test(name));
+  licences += `${path.split('node_modules/').at(-1)}\n\n${await readFile(`${folder}/${file}`, 'utf8')}\n\n`;
+}
+await writeFile(`${import.meta.dirname}/dist/vendor/LICENSES.txt`, licences);
+
+const { buildConfigSchema } = await import('./dist/project.js');
+await writeFile(
+  `${import.meta.dirname}/dist/config.schema.json`,
+  JSON.stringify(buildConfigSchema(), null, 2),
+);
 
 // The grammars alone: their packages also bring native sources, and scripts that compile them.
 const { resolve } = createRequire(import.meta.url);

@@ -1,248 +1,107 @@
-/** The one way in which a Lockproof rule is made: gate, model, report. */
-import type { Rule } from 'eslint';
-import type { Finding as Defect } from 'lockproof-engine';
-import { byHand, type Reason } from './fixes/by-hand.js';
-import { offerOf, type Offer } from './fixes/offer.js';
-import { SUGGESTIONS, type Repair } from './fixes/repair.js';
-import type { Language } from './frontends/traits.js';
+/** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
+import type { Finding } from 'lockproof-engine';
 import type { Lock, Locks } from './locks/index.js';
+import type { OpenFile } from './open-file.js';
 import type { FileFacts } from './syntax/file.js';
-import { readSettings, type LockproofSettings } from './settings.js';
-import { openFile } from './open-file.js';
-import { pageOf } from './page.js';
-import { noteReport } from './reports.js';
-import { inLanguage, type Text, type TextData, type Texts } from './text.js';
+import type { Text, TextData, Texts } from './text.js';
 import type { Node, Range, SourceCode } from './types.js';
 
-export interface RuleDocs {
-  description: string;
-  /** The same in Chinese, for tables and the editor. */
-  descriptionZh: string;
-  /** The configs that hold the rule: `recommended` and all above it, `strict` and `all`, or `all` alone. */
-  config: 'recommended' | 'strict' | 'all';
-  level?: 'error' | 'warn';
-}
+/** Each preset includes the rules of those before it. */
+export const PRESETS = ['recommended', 'strict', 'all'] as const;
+export type Preset = (typeof PRESETS)[number];
 
-export interface RuleDefinition<MessageId extends string> {
+export type RuleOptions = Readonly<Record<string, number | boolean>>;
+
+export interface RuleDefinition<MessageId extends string = string> {
   name: string;
-  docs: RuleDocs;
+  description: Text;
+  /** The first preset that includes the rule. */
+  preset: Preset;
+  /** `error` if absent. */
+  level?: 'warn';
+  /** The strongest edit that its reports can carry. */
+  fix: 'fix' | 'suggestion' | 'none';
   messages: Texts<MessageId>;
-  /** The most that its reports carry; what is fixed can always be suggested instead. */
-  repair: 'fix' | 'suggestion' | 'none';
-  /** Options by name: a JSON schema each (with a description), the default, and the value in `strict` where it differs. */
   options?: Readonly<Record<string, RuleOption>>;
-  check: (file: CheckedFile<MessageId>) => void;
-  /** For rules that also speak on `.lua` files. */
-  checkLua?: (file: CheckedLua<MessageId>) => void;
-}
-
-interface CheckedLua<MessageId extends string> {
-  text: string;
-  filename: string;
-  report: (finding: { range: Range; messageId: MessageId; data: TextData }) => void;
+  check: (context: RuleContext<MessageId>) => void;
+  /** For rules that also apply to `.lua` files. */
+  checkLua?: (context: LuaContext<MessageId>) => void;
 }
 
 interface RuleOption {
   schema: { type: 'integer' | 'boolean'; minimum?: number; description: string };
   default: number | boolean;
+  /** The value in `strict` and `all`, where it differs. */
   strict?: number | boolean;
 }
 
-interface Finding<MessageId extends string> {
-  node: Node;
-  /** The end of the report, where it spans more than the node. */
-  until?: Node;
-  /** The place of the report, where it is a part of the node. */
-  loc?: Node['loc'];
-  /** The lock it is about, where the node is no part of it. */
-  lock?: Lock;
+export interface Message<MessageId extends string = string> {
+  range: Range;
   messageId: MessageId;
   data: TextData;
-  /** What the engine found: repairs are tested against it. */
-  finding?: Defect;
-  /**
-   * Ways to repair it, the best one first, worked out when somebody wants them. The first one that passes its test is offered.
-   * Without any, the first reason is told.
-   */
-  repairs: () => Iterable<Repair | Reason | null>;
 }
 
-interface CheckedFile<MessageId extends string> {
+interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'range'> {
+  node: Node;
+  /** The reported text, where it is not exactly the node. */
+  range?: Range;
+  lock?: Lock | undefined;
+  /** The engine's finding, against which fixes are verified. */
+  finding?: Finding;
+}
+
+export type Report = Problem<string> & Message;
+
+interface RuleContext<MessageId extends string> {
   sourceCode: SourceCode;
   filename: string;
-  settings: LockproofSettings;
-  options: Readonly<Record<string, number | boolean>>;
+  options: RuleOptions;
   file: FileFacts;
-  /** Null for JavaScript. */
-  language: Language | null;
+  language: OpenFile['language'];
   locks: Locks;
-  report: (finding: Finding<MessageId>) => void;
+  report: (problem: Problem<MessageId>) => void;
 }
 
-export interface LockproofRule {
-  docs: RuleDocs;
-  /** The options that `strict` and `all` set. */
-  strictOptions: Readonly<Record<string, number | boolean>> | null;
-  module: Rule.RuleModule;
+interface LuaContext<MessageId extends string> {
+  text: string;
+  filename: string;
+  report: (message: Message<MessageId>) => void;
 }
 
-/** Where a finding has no repair, its message ends with the reason. */
-const withRoom = <Id extends string>(messages: Texts<Id>): Texts<Id> =>
-  mapValues<Text, Text>(messages, ({ en, zh }) => ({
-    en: `${en}{{byHand}}`,
-    zh: `${zh}{{byHand}}`,
-  })) as Texts<Id>;
+export const defineRule = <MessageId extends string>(rule: RuleDefinition<MessageId>): RuleDefinition => rule;
 
-export function defineRule<MessageId extends string>(definition: RuleDefinition<MessageId>): LockproofRule {
-  const { name, docs, repair, options = {} } = definition;
-  const messages = withRoom(definition.messages);
-  const defaults = mapValues(options, (option) => option.default);
-  const module: Rule.RuleModule = {
-    meta: {
-      type: 'problem',
-      docs: docsOf(name, docs),
-      ...(repair === 'fix' ? { fixable: 'code' as const } : {}),
-      hasSuggestions: repair !== 'none',
-      schema: schemaOf(options),
-      defaultOptions: Object.keys(options).length > 0 ? [defaults] : [],
-      messages: mapValues<Text, string>({ ...messages, ...SUGGESTIONS }, (text) => text.en),
-    },
-    create: (context) => listenersOf(context, { ...definition, messages }, defaults),
-  };
-  const strict = Object.entries(options).flatMap(([key, o]) =>
-    o.strict === undefined ? [] : [[key, o.strict] as const],
+/** Picks one field of each option, leaving out the options that lack it. */
+export const collectOptions = <Field extends keyof RuleOption>(
+  { options = {} }: RuleDefinition,
+  field: Field,
+): Record<string, NonNullable<RuleOption[Field]>> =>
+  Object.fromEntries(
+    Object.entries(options).flatMap(([name, { [field]: value }]) =>
+      value === undefined ? [] : [[name, value]],
+    ),
   );
-  const strictOptions = strict.length > 0 ? Object.fromEntries(strict) : null;
-  return { docs, strictOptions, module };
+
+export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
+  const reports: Report[] = [];
+  const facts = file.facts();
+  rule.check({
+    sourceCode: facts.sourceCode,
+    filename: file.path,
+    options: { ...collectOptions(rule, 'default'), ...options },
+    file: facts,
+    language: file.language,
+    locks: file.locks(),
+    report: (problem) => reports.push({ range: problem.node.range, ...problem }),
+  });
+  return reports;
 }
 
-/** One function for all rules: it is hot after a few files, where one a rule would stay cold. */
-function listenersOf<MessageId extends string>(
-  context: Rule.RuleContext,
-  { name, messages, repair, check, checkLua }: RuleDefinition<MessageId>,
-  defaults: Readonly<Record<string, number | boolean>>,
-): Rule.RuleListener {
-  if (isLua(context.sourceCode)) return checkLua ? luaVisitor(context, name, messages, checkLua) : {};
-  const file = openFile(context);
-  if (!file) return {};
-  const { settings } = file;
-  return {
-    ...file.listeners(),
-    'Program:exit'() {
-      const facts = file.facts();
-      const { language } = file;
-      const repairsOf = ({ lock, finding, repairs }: Finding<MessageId>): ReturnType<typeof repairs> => {
-        if (!language) return repairs();
-        const { text } = facts.sourceCode;
-        const { locks } = file.locks();
-        return lock && finding ? language.repair({ text, path: context.filename, lock, locks, finding }) : [];
-      };
-      const offers = (found: Finding<MessageId>): Offer =>
-        settings.fixes === 'none'
-          ? {}
-          : offerOf(
-              { finding: found.finding ?? null, repairs: repairsOf(found), tester: file.tester() },
-              settings,
-              repair === 'fix',
-            );
-      const report = (finding: Finding<MessageId>): void => {
-        const { node, loc = node.loc, lock } = finding;
-        noteReport(context.id, loc.start, {
-          sourceCode: facts.sourceCode,
-          locks: file.locks,
-          node,
-          lock,
-          finding: finding.finding,
-        });
-        const { reason, ...offer } = offers(finding);
-        const data = { ...finding.data, byHand: reason ? byHand(reason, name, language?.guide) : '' };
-        context.report({
-          ...messageAt({ ...finding, data }, messages, settings),
-          ...offer,
-        } as Rule.ReportDescriptor);
-      };
-      check({
-        sourceCode: facts.sourceCode,
-        filename: context.filename,
-        settings,
-        // ESLint 8 knows no defaultOptions.
-        options: { ...defaults, ...(context.options[0] as typeof defaults | undefined) },
-        file: facts,
-        language,
-        get locks() {
-          return file.locks();
-        },
-        report,
-      });
-    },
-  };
+export function runLuaRule(rule: RuleDefinition, text: string, filename: string): Message[] {
+  const messages: Message[] = [];
+  rule.checkLua?.({ text, filename, report: (message) => messages.push(message) });
+  return messages;
 }
 
-const isLua = (sourceCode: unknown): boolean => (sourceCode as { isLua?: boolean }).isLua === true;
-
-/** On a `.lua` file there is one node, the chunk, and the verdict is on its whole text. */
-function luaVisitor<MessageId extends string>(
-  context: Rule.RuleContext,
-  name: string,
-  messages: Texts<MessageId>,
-  checkLua: (file: CheckedLua<MessageId>) => void,
-): Rule.RuleListener {
-  const { sourceCode, filename, settings } = context;
-  const { language } = readSettings(settings);
-  return {
-    Chunk() {
-      checkLua({
-        text: sourceCode.text,
-        filename,
-        report: ({ range, messageId, data }) => {
-          const [start, end] = [sourceCode.getLocFromIndex(range[0]), sourceCode.getLocFromIndex(range[1])];
-          const told = { ...data, byHand: byHand('callersToken', name) };
-          const message = messageOf(messages, messageId, told, language);
-          context.report({ loc: { start, end }, ...message });
-        },
-      });
-    },
-  };
-}
-
-const mapValues = <T, R>(object: Readonly<Record<string, T>>, map: (value: T) => R): Record<string, R> =>
-  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value)]));
-
-function schemaOf(options: Readonly<Record<string, RuleOption>>): NonNullable<Rule.RuleMetaData['schema']> {
-  if (Object.keys(options).length === 0) return [];
-  return [
-    {
-      type: 'object',
-      additionalProperties: false,
-      properties: mapValues(options, (option) => option.schema),
-    },
-  ];
-}
-
-/** ESLint knows three of these fields; tables and the editor read the others. */
-function docsOf(name: string, docs: RuleDocs): Rule.RuleMetaData['docs'] {
-  const own = { descriptionZh: docs.descriptionZh, config: docs.config, level: docs.level ?? 'error' };
-  return {
-    ...own,
-    description: docs.description,
-    recommended: docs.config === 'recommended',
-    url: pageOf(name, 'en'),
-  };
-}
-
-function messageAt<MessageId extends string>(
-  finding: Finding<MessageId>,
-  messages: Texts<MessageId>,
-  { language }: LockproofSettings,
-): object {
-  const { node, until, messageId, data } = finding;
-  const isAfter = until && until.range[0] > node.range[0];
-  const loc = isAfter ? { start: node.loc.start, end: until.loc.end } : (finding.loc ?? node.loc);
-  return { node, loc, ...messageOf(messages, messageId, data, language) };
-}
-
-/** By its id where ESLint knows the text. */
-const messageOf = <Id extends string>(texts: Texts<Id>, id: Id, data: TextData, language: keyof Text) => ({
-  ...(language === 'en' ? { messageId: id } : { message: texts[id][language] }),
-  data: inLanguage(data, language),
-});
+/** False for a report on a likely lock while the settings ask for confirmed ones. */
+export const meetsConfidence = ({ lock }: Report, { settings }: OpenFile): boolean =>
+  !lock || lock.confidence === 'confirmed' || lock.confidence === settings.minConfidence;

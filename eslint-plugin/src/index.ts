@@ -1,55 +1,22 @@
 /** The plugin object: meta, rules, configs. */
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
-import type { LockproofRule, RuleDocs } from './define-rule.js';
-import { splitMessage } from './fixes/by-hand.js';
+import type { FileLocks } from './deprecated.js';
+import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
+import { createRuleModule } from './eslint/rule-module.js';
+import { splitMessage } from './fixes/index.js';
 import { luaLanguage } from './lua-language/language.js';
 import type { LockOutline, LockParts, LockStep } from './outline.js';
-import type { FileLocks } from './map/file-locks.js';
+import { presetRules, presetSettings, RULE_PREFIX } from './presets.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race.js';
-import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './reports.js';
-import noBlindRelease from './rules/no-blind-release.js';
-import noBlindRenew from './rules/no-blind-renew.js';
-import noDeleteAfterLost from './rules/no-delete-after-lost.js';
-import noDialectMismatch from './rules/no-dialect-mismatch.js';
-import noGetThenDel from './rules/no-get-then-del.js';
-import noGuessedTtl from './rules/no-guessed-ttl.js';
-import noIgnoredLeaseLoss from './rules/no-ignored-lease-loss.js';
-import noReleaseWithoutAcquire from './rules/no-release-without-acquire.js';
-import noTokenInLogs from './rules/no-token-in-logs.js';
-import noUncheckedAcquire from './rules/no-unchecked-acquire.js';
-import noUncheckedRelease from './rules/no-unchecked-release.js';
-import noUnguardedScript from './rules/no-unguarded-script.js';
-import preferRuntime from './rules/prefer-runtime.js';
-import requireExpiry from './rules/require-expiry.js';
-import requireRelease from './rules/require-release.js';
-import requireUniqueToken from './rules/require-unique-token.js';
-import requireWriteGuard from './rules/require-write-guard.js';
+import { RULE_DEFINITIONS } from './rules/index.js';
 import { NAME, VERSION } from './version.js';
-
-const rules: Readonly<Record<string, LockproofRule>> = {
-  'no-blind-release': noBlindRelease,
-  'no-blind-renew': noBlindRenew,
-  'no-delete-after-lost': noDeleteAfterLost,
-  'no-dialect-mismatch': noDialectMismatch,
-  'no-get-then-del': noGetThenDel,
-  'no-guessed-ttl': noGuessedTtl,
-  'no-ignored-lease-loss': noIgnoredLeaseLoss,
-  'no-release-without-acquire': noReleaseWithoutAcquire,
-  'no-token-in-logs': noTokenInLogs,
-  'no-unchecked-acquire': noUncheckedAcquire,
-  'no-unchecked-release': noUncheckedRelease,
-  'no-unguarded-script': noUnguardedScript,
-  'prefer-runtime': preferRuntime,
-  'require-expiry': requireExpiry,
-  'require-release': requireRelease,
-  'require-unique-token': requireUniqueToken,
-  'require-write-guard': requireWriteGuard,
-};
 
 type ConfigName = 'recommended' | 'strict' | 'all';
 
-/** Each config holds the rules of the ones before it. */
-const ORDER: readonly ConfigName[] = ['recommended', 'strict', 'all'];
+function presetConfig(name: ConfigName): { rules: Linter.RulesRecord; settings?: Record<string, unknown> } {
+  const lockproof = presetSettings(name);
+  return { rules: presetRules(name), ...(lockproof && { settings: { lockproof } }) };
+}
 
 const config = (name: ConfigName): Linter.Config => ({
   name: `lockproof/${name}`,
@@ -58,28 +25,11 @@ const config = (name: ConfigName): Linter.Config => ({
       return plugin;
     },
   },
-  rules: rulesOf(name),
+  ...presetConfig(name),
 });
 
-/** The same for an `.eslintrc`, which names plugins and has no name itself. */
-const legacy = (name: ConfigName): Linter.LegacyConfig => ({ plugins: ['lockproof'], rules: rulesOf(name) });
-
-function rulesOf(name: ConfigName): Linter.RulesRecord {
-  const level = ORDER.indexOf(name);
-  const chosen = Object.entries(rules).filter(([, rule]) => ORDER.indexOf(rule.docs.config) <= level);
-  return Object.fromEntries(
-    chosen.map(([rule, { docs, strictOptions }]) => [
-      `lockproof/${rule}`,
-      entryOf(docs, level, strictOptions),
-    ]),
-  );
-}
-
-/** The level of a rule, with the options that it has from `strict` on. */
-function entryOf(docs: RuleDocs, config: number, strict: LockproofRule['strictOptions']): Linter.RuleEntry {
-  const level = docs.level ?? 'error';
-  return strict && config > 0 ? [level, strict] : level;
-}
+/** For `.eslintrc` files. */
+const legacy = (name: ConfigName): Linter.LegacyConfig => ({ plugins: ['lockproof'], ...presetConfig(name) });
 
 /** Types of `eslint` alone: what a user's project has. This file's types are the only ones in the package. */
 interface Plugin {
@@ -108,7 +58,7 @@ type Languages = NonNullable<ESLint.Plugin['languages']>;
 
 const plugin: Plugin = {
   meta: { name: NAME, version: VERSION, namespace: 'lockproof' },
-  rules: Object.fromEntries(Object.entries(rules).map(([rule, { module }]) => [rule, module])),
+  rules: Object.fromEntries(RULE_DEFINITIONS.map((rule) => [rule.name, createRuleModule(rule)])),
   configs: {
     recommended: config('recommended'),
     strict: config('strict'),
@@ -136,7 +86,7 @@ const plugin: Plugin = {
 
 /** A warning, such as a dropped reply, leaves the lock as safe as it was. */
 const isError = ({ ruleId }: Linter.LintMessage): boolean =>
-  rules[ruleId?.replace('lockproof/', '') ?? '']?.docs.level !== 'warn';
+  RULE_DEFINITIONS.find(({ name }) => RULE_PREFIX + name === ruleId)?.level !== 'warn';
 
 export type { LockOutline, LockParts, LockRace, LockStep, RaceCost, RaceDeed, RaceStep };
 export { plugin as default, plugin as 'module.exports' };

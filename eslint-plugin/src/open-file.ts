@@ -1,127 +1,115 @@
-/** The files that rules may speak about: decided on, read and judged once for all rules. */
-import type { Rule } from 'eslint';
+/** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
 import { parseAll, reparse } from './fixes/reparse.js';
 import { testerOf, type FixVerifier } from './fixes/trial.js';
-import { findLocks, type Locks } from './locks/index.js';
-import { takersOf } from './locks/takers.js';
-import { namesIn, mayContainLock } from './prefilter.js';
+import type { Language } from './frontends/traits.js';
+import { findLocks, type Lock, type Locks } from './locks/index.js';
 import { lazy } from './once.js';
-import { elsewhereFor, isTestFile, readSettings, type LockproofSettings } from './settings.js';
-import { JAVASCRIPT, type Language, type Traits } from './frontends/traits.js';
+import { findAnnotation } from './project/annotations.js';
+import { crossCheck } from './project/cross-check.js';
+import { describeLock } from './project/fragments.js';
 import { majorsFor } from './project/index.js';
-import { moduleReader } from './project/modules.js';
-import { parserOf } from './project/parser.js';
+import type { ProjectModel } from './project/model.js';
+import type { ParsedFile } from './project/parse/index.js';
+import { findCrossFileFacts } from './project/partners.js';
+import type { LockFragment } from './project/records.js';
+import type { LockproofSettings } from './settings.js';
 import { readFile, type FileFacts } from './syntax/file.js';
-import type { Calls, SourceCode } from './types.js';
+import type { Program } from './types.js';
 
 export interface OpenFile {
-  settings: LockproofSettings;
+  readonly path: string;
+  readonly project: ProjectView;
+  readonly settings: LockproofSettings;
   /** Null for JavaScript. */
-  language: Language | null;
-  /** Has the linter's own walk over the tree find the calls: for the first rule that asks, the others need none. */
-  listeners: () => Rule.RuleListener;
-  /** To be asked for at the end of that walk, both. */
-  facts: () => FileFacts;
-  locks: () => Locks;
-  /** Runs the file as a repair would leave it; null where the linter shows no parser, as oxlint does. */
-  tester: () => FixVerifier | null;
+  readonly language: Language | null;
+  readonly facts: () => FileFacts;
+  /** The analysis of this file and its imports, before other files' halves of its locks are known. */
+  readonly localLocks: () => Locks;
+  readonly locks: () => Locks;
+  readonly host: () => Host;
+  /** The lock with its uses and gaps in the whole repository. */
+  readonly recordOf: (lock: Lock) => LockFragment;
+  /** Parses an edited version of the file; null on a syntax error. */
+  readonly parse: (text: string) => Program | null;
+  /** Runs the file as a fix would leave it. */
+  readonly tester: () => FixVerifier;
 }
 
-interface Decision {
-  sourceCode: unknown;
-  given: unknown;
-  filename: string;
-  file: OpenFile | null;
+/** The repository around an open file. */
+interface ProjectView {
+  /** Ignores the prefilter. Null if the file cannot be read or parsed. */
+  readonly open: (path: string) => OpenFile | null;
+  readonly textOf: (path: string) => string | null;
+  readonly resolve: (from: string, specifier: string) => string | null;
+  /** Includes tests. `text` must not start or end in the middle of a word. */
+  readonly filesContaining: (text: string) => string[];
+  readonly isIndexComplete: () => boolean;
+  readonly isTest: (path: string) => boolean;
 }
 
-/** One is enough: a linter runs all rules on a file before it opens the next. */
-let last: Decision | null = null;
-
-/** Null for a file in which no rule has anything to say: most of them. */
-export function openFile(context: Rule.RuleContext): OpenFile | null {
-  const { sourceCode, settings: given, filename } = context;
-  if (last?.sourceCode === sourceCode && last.given === given && last.filename === filename) return last.file;
-  const settings = readSettings(given);
-  const matters =
-    // Other languages (JSON, CSS) come without scopes.
-    (sourceCode.scopeManager as unknown) &&
-    mayContainLock(sourceCode.text, namesIn(settings)) &&
-    (settings.tests || !isTestFile(filename, context.cwd));
-  const file = matters ? readerOf(sourceCode as unknown as SourceCode, settings, context) : null;
-  last = { sourceCode, given, filename, file };
+/** @param reads collects the inputs that the analysis depends on */
+export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: Set<string>): OpenFile {
+  const { path, sourceCode, traits } = parsed;
+  const settings = model.settingsFor(path);
+  const tracked = <T>(compute: () => T): (() => T) => {
+    const memoized = lazy(compute);
+    return () => model.workspace.inputs.track(reads, memoized);
+  };
+  const facts = lazy(() => readFile(sourceCode, parsed.calls, settings));
+  const localHost = lazy(() => createHost(model, parsed, settings));
+  const localLocks = tracked(() => findLocks(facts(), localHost()));
+  const host = tracked((): Host => {
+    const crossFile = findCrossFileFacts(model, file);
+    return crossFile ? { ...localHost(), crossFile } : localHost();
+  });
+  const locks = tracked(() => (host() === localHost() ? localLocks() : findLocks(facts(), host())));
+  const parse = (text: string): Program | null => model.parseEdited(path, text);
+  const file: OpenFile = {
+    path,
+    project: createView(model, path),
+    settings,
+    language: traits.language,
+    facts,
+    localLocks,
+    locks,
+    host,
+    recordOf: (lock) => crossCheck(model, describeLock(file, lock), path),
+    parse,
+    tester: lazy(() =>
+      testerOf(
+        () => locks().verdict,
+        host,
+        (edits) => (traits.language ? parseAll : reparse)(sourceCode, edits, parse),
+        // Without the runtime, no fix can stop the work when a renewal fails.
+        traits.language ? ['droppedRenewal'] : [],
+      ),
+    ),
+  };
   return file;
 }
 
-/** The file that was linted last; null where no rule had anything to say. */
-export const lastFile = (sourceCode: object): OpenFile | null =>
-  last?.sourceCode === sourceCode ? last.file : null;
-
-/** What the parser of another language says of that. */
-const traitsOf = ({ parserServices }: Rule.RuleContext['sourceCode']): Traits =>
-  (parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
-
-function hostOf(
-  context: Rule.RuleContext,
-  settings: LockproofSettings,
-  parser: ReturnType<typeof parserOf>,
-): Host {
-  const reader = settings.imports ? parser : null;
+function createHost(model: ProjectModel, { path, traits }: ParsedFile, settings: LockproofSettings): Host {
   return {
-    path: context.filename,
-    resolve: reader ? moduleReader(reader.parser, reader.parse) : () => null,
+    path,
+    resolve: (from: string, specifier: string) =>
+      settings.imports ? model.importModule(from, specifier) : null,
     names: settings,
-    crossFile: elsewhereFor(context.filename, settings),
-    throws: traitsOf(context.sourceCode).throws,
-    majors: traitsOf(context.sourceCode).language ? {} : majorsFor(context.filename),
+    throws: traits.throws,
+    majors: traits.language ? {} : majorsFor(path),
+    annotationAt: findAnnotation,
+    checkCancelled: model.checkCancelled,
   };
 }
 
-/** A file that gives back the lock of another one is judged again, with that in mind. */
-function judgeFile(facts: FileFacts, alone: Host, settings: LockproofSettings): { locks: Locks; host: Host } {
-  const locks = findLocks(facts, alone);
-  const isTold = alone.path in settings.elsewhere;
-  const taken = settings.imports && !isTold ? takersOf(locks, facts.sourceCode, alone) : null;
-  if (!taken?.size) return { locks, host: alone };
-  const host = { ...alone, crossFile: { taken, released: new Map() } };
-  return { locks: findLocks(facts, host), host };
-}
-
-function readerOf(sourceCode: SourceCode, settings: LockproofSettings, context: Rule.RuleContext): OpenFile {
-  const parser = lazy(() => parserOf(context));
-  const calls: Calls = [];
-  const add = (node: unknown): void => {
-    calls.push(node as Calls[number]);
-  };
-  let listening = false;
-  const facts = lazy(() => readFile(sourceCode, calls, settings));
-  const judged = lazy(() => judgeFile(facts(), hostOf(context, settings, parser()), settings));
-  const locks = (): Locks => judged().locks;
-  const host = (): Host => judged().host;
-  const tester = lazy(() => {
-    const parse = parser()?.parse;
-    const again = traitsOf(context.sourceCode).language ? parseAll : reparse;
-    // Without the runtime, no suggestion knows how to stop the work when a renewal fails.
-    const leaves = traitsOf(context.sourceCode).language ? (['droppedRenewal'] as const) : [];
-    return parse
-      ? testerOf(
-          () => locks().verdict,
-          host,
-          (edits) => again(sourceCode, edits, (text) => parse(text, context.filename)),
-          leaves,
-        )
-      : null;
-  });
+function createView(model: ProjectModel, from: string): ProjectView {
+  const { workspace } = model;
   return {
-    settings,
-    language: traitsOf(context.sourceCode).language,
-    listeners() {
-      if (listening) return {};
-      listening = true;
-      return { CallExpression: add, NewExpression: add };
-    },
-    facts,
-    locks,
-    tester,
+    open: (path) => model.open(path),
+    textOf: workspace.store.readText,
+    resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
+    filesContaining: (text) => workspace.search(from, [text]),
+    isIndexComplete: () => workspace.list(from).isComplete,
+    isTest: (path) => workspace.isTest(path),
   };
 }

@@ -1,14 +1,17 @@
-/** Where the page of a rule is, and that of a language. */
+/** The installed documentation page of a rule. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import installFolder from './install-folder.cjs';
+import { lazy } from './once.js';
 import type { Text } from './text.js';
 
-const ROOT = 'https://github.com/lockproof/lockproof/blob/main';
+/** The language server bundles the plugin and keeps the pages in `rules/`. */
+const findPages = lazy(() => {
+  const packaged = join(installFolder.path, '../docs/rules');
+  return pathToFileURL(existsSync(packaged) ? packaged : join(installFolder.path, 'rules')).href;
+});
 
-const endOf = (language: keyof Text): string => (language === 'zh' ? '.zh-CN.md' : '.md');
-
-/** @param rule its name without the prefix */
+/** Returns a `file:` URL. @param rule its name without the prefix */
 export const pageOf = (rule: string, language: keyof Text): string =>
-  `${ROOT}/eslint-plugin/docs/rules/${rule}${endOf(language)}`;
-
-/** What is right in code that is not JavaScript. */
-export const guideOf = (name: string, language: keyof Text): string =>
-  `${ROOT}/docs/${name}${endOf(language)}#right`;
+  `${findPages()}/${rule}${language === 'zh' ? '.zh-CN' : ''}.md`;

@@ -1,55 +1,41 @@
-/** `settings.lockproof`: what all rules need to know of a project. */
-import type { CrossFileFacts } from 'lockproof-engine';
+/** The settings that all rules share, from `settings.lockproof` and `lockproof.config.json`. */
+import type { Partners } from './project/pairing.js';
 import type { Text } from './text.js';
 import { readWrappers, type Wrapper } from './wrappers.js';
 
+/** `project/config-schema.ts` describes the settings that users write. */
 export interface LockproofSettings {
-  /** Further names to treat as Redis clients. */
   clients: readonly string[];
-  /** Parts of keys that are not looked at. */
   ignoreKeys: readonly string[];
-  /** `suggest-only` turns every automatic fix into a suggestion; `none` is for editors, which ask for repairs when they want them. */
+  lockKeys: readonly string[];
+  minConfidence: 'confirmed' | 'likely';
   fixes: 'safe' | 'suggest-only' | 'none';
-  /** Does whoever applies the fixes add the runtime to `package.json`? Then they may call it where it is not installed. */
-  addsRuntime: boolean;
-  /** Of the reports. */
   language: keyof Text;
-  /** The functions of a house's own lock helper. */
   wrappers: readonly Wrapper[];
-  /** Read the files that a file imports from, to see what they do to its locks. */
   imports: boolean;
-  /** Look at test files, too. */
   tests: boolean;
-  /** By file, what others do with its locks: from an editor, or from `lockproof check`, which see the whole project. */
-  elsewhere: Readonly<Record<string, Record<keyof CrossFileFacts, Readonly<Record<string, string>>>>>;
+  /** Set by a host that adds the runtime to `package.json` when a fix imports it. */
+  addsRuntime: boolean;
+  /** The result of the deprecated `elsewhereIn`. It replaces the search for the other half of a file's locks. */
+  elsewhere: Readonly<Record<string, Partners>>;
 }
 
 const strings = (value: unknown): string[] =>
-  Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string') : [];
+  Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string' && item !== '') : [];
 
-const DEFAULTS = readOwn({});
-
-export const readSettings = (settings: Readonly<Record<string, unknown>>): LockproofSettings =>
-  settings.lockproof ? readOwn(settings.lockproof as Record<string, unknown>) : DEFAULTS;
-
-function readOwn(given: Readonly<Record<string, unknown>>): LockproofSettings {
-  return {
-    clients: strings(given.clients),
-    ignoreKeys: strings(given.ignoreKeys),
-    fixes: given.fixes === 'suggest-only' || given.fixes === 'none' ? given.fixes : 'safe',
-    addsRuntime: given.addsRuntime === true,
-    language: given.language === 'zh-CN' ? 'zh' : 'en',
-    wrappers: readWrappers(given.wrappers),
-    imports: given.imports !== false,
-    tests: given.tests === true,
-    elsewhere: (given.elsewhere ?? {}) as LockproofSettings['elsewhere'],
-  };
-}
-
-export const elsewhereFor = (filename: string, { elsewhere }: LockproofSettings): CrossFileFacts => {
-  const { taken, released } = elsewhere[filename] ?? { taken: {}, released: {} };
-  return { taken: new Map(Object.entries(taken)), released: new Map(Object.entries(released)) };
-};
+export const readSettings = (given: Readonly<Record<string, unknown>>): LockproofSettings => ({
+  clients: strings(given.clients),
+  ignoreKeys: strings(given.ignoreKeys),
+  lockKeys: strings(given.lockKeys),
+  minConfidence: given.minConfidence === 'likely' ? 'likely' : 'confirmed',
+  fixes: given.fixes === 'suggest-only' || given.fixes === 'none' ? given.fixes : 'safe',
+  language: given.language === 'zh-CN' ? 'zh' : 'en',
+  wrappers: readWrappers(given.wrappers),
+  imports: given.imports !== false,
+  tests: given.tests === true,
+  addsRuntime: given.addsRuntime === true,
+  elsewhere: (given.elsewhere ?? {}) as LockproofSettings['elsewhere'],
+});
 
 const TEST_FILE =
   /(?:^|[\\/])(?:__tests__|__mocks__|tests?|spec|e2e)[\\/]|(?:^|[\\/._-])(?:test|tests|spec|e2e|mock)\.(?:[cm]?[jt]sx?|go)$|(?:^|[\\/])(?:test_\w+|\w+_test|tests|conftest)\.py$|(?:^|[\\/])scripts[\\/]test-/i;

@@ -11,7 +11,29 @@ export type FunctionNode =
   TSESTree.ArrowFunctionExpression | TSESTree.FunctionDeclaration | TSESTree.FunctionExpression;
 export type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
 export type Program = TSESTree.Program;
-export type SourceCode = TSESLint.SourceCode;
+/** The members that the project model also provides without ESLint. */
+export type SourceCode = Pick<
+  TSESLint.SourceCode,
+  | 'ast'
+  | 'getAllComments'
+  | 'getCommentsBefore'
+  | 'getCommentsInside'
+  | 'getDeclaredVariables'
+  | 'getFirstToken'
+  | 'getIndexFromLoc'
+  | 'getLastToken'
+  | 'getLocFromIndex'
+  | 'getNodeByRangeIndex'
+  | 'getScope'
+  | 'getText'
+  | 'getTokenAfter'
+  | 'getTokenBefore'
+  | 'lines'
+  | 'parserServices'
+  | 'scopeManager'
+  | 'text'
+  | 'visitorKeys'
+>;
 export type Scope = TSESLint.Scope.Scope;
 export type Variable = TSESLint.Scope.Variable;
 export type Range = readonly [number, number];

@@ -216,6 +216,7 @@ test.each<[string, string, string, string, 'fix' | 'none']>([
   ],
 ])('--fix hands the runtime a client only where it is one: %s', (_, imports, parameter, client, repair) => {
   write('node_modules/lockproof/package.json', '{ "name": "lockproof", "version": "1.0.0" }');
+  write('package.json', '{ "dependencies": { "lockproof": "*" } }');
   write(
     'src/types.ts',
     `export interface RedisStore {

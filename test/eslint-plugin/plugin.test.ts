@@ -30,7 +30,12 @@ test.each(['recommended', 'strict', 'all'])(
   '%s is one plain object without files, with rules that exist',
   (name) => {
     const config = configs[name];
-    expect(Object.keys(config ?? {}).sort()).toEqual(['name', 'plugins', 'rules']);
+    expect(Object.keys(config ?? {}).sort()).toEqual([
+      'name',
+      'plugins',
+      'rules',
+      ...(name === 'recommended' ? [] : ['settings']),
+    ]);
     expect(config?.plugins?.lockproof).toBe(plugin);
     for (const rule of Object.keys(config?.rules ?? {}))
       expect(rules[rule.replace('lockproof/', '')]).toBeDefined();
@@ -40,7 +45,11 @@ test.each(['recommended', 'strict', 'all'])(
 test.each(['recommended', 'strict', 'all'])(
   'legacy-%s has the same rules, as an .eslintrc takes them',
   (name) => {
-    expect(configs[`legacy-${name}`]).toEqual({ plugins: ['lockproof'], rules: configs[name]?.rules });
+    expect(configs[`legacy-${name}`]).toEqual({
+      plugins: ['lockproof'],
+      rules: configs[name]?.rules,
+      settings: configs[name]?.settings,
+    });
   },
 );
 

@@ -48,7 +48,15 @@ export interface Act extends KeyNames {
   readonly library: Client;
 }
 
+/** A command of some trace, with one of its keys. */
+export interface TracedCommand {
+  readonly command: Command;
+  readonly key: KeyState['key'];
+}
+
 export interface Lock {
+  readonly confidence: 'confirmed' | 'likely' | 'undecided';
+  readonly commands: readonly TracedCommand[];
   /** Null where another file takes it. */
   readonly acquire: Act | null;
   readonly token: Token;
@@ -89,6 +97,8 @@ interface Halves {
 
 export interface Locks {
   readonly verdict: AnalysisResult;
+  readonly commands: readonly TracedCommand[];
+  readonly isTraced: (call: Node) => boolean;
   readonly halves: Halves;
   readonly locks: readonly Lock[];
   /** Of some kinds, in the order of the text. */
@@ -101,7 +111,8 @@ export interface Locks {
   readonly at: (node: Node) => Lock | null;
 }
 
-interface Found extends Pick<Lock, 'acquire' | 'token' | 'ttl' | 'elsewhere'> {
+interface Found extends Pick<Lock, 'acquire' | 'token' | 'ttl' | 'elsewhere' | 'confidence'> {
+  readonly commands: TracedCommand[];
   isRenewed: boolean;
   readonly releases: Set<Act>;
   readonly renewals: Set<Act>;
@@ -147,7 +158,9 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   for (const { keyState, uses: done, ttl, renewed } of analysis.locks) {
     const start = startOf(keyState, done);
     lockOf.set(keyState, start);
-    const lock = found.get(start) ?? {
+    const lock: Found = found.get(start) ?? {
+      confidence: 'confirmed',
+      commands: [],
       acquire: isAcquiredElsewhere(keyState) ? null : actOf(keyState.acquire),
       token: tokenOf(keyState),
       ttl,
@@ -159,6 +172,8 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     };
     found.set(start, lock);
     lock.isRenewed ||= renewed;
+    const sent = [...(lock.acquire ? [keyState.acquire] : []), ...done.map(({ command }) => command)];
+    lock.commands.push(...sent.map((command) => ({ command, key: keyState.key })));
     for (const { command, effect } of done) {
       if (keyState.expiry === command) continue;
       const act = actOf(command);
@@ -195,8 +210,15 @@ export function findLocks(file: FileFacts, host: Host): Locks {
       },
     ];
   });
+  const traced = [
+    ...[...found.values()].flatMap((lock) => lock.commands),
+    ...commands.flatMap((command) => command.effects.map(({ key }) => ({ command, key }))),
+  ];
+  const tracedCalls = new Set(traced.flatMap(({ command }) => [command.site, localSite(command)]));
   return {
     verdict: analysis,
+    commands: traced,
+    isTraced: (call) => tracedCalls.has(call),
     halves: {
       taken: analysis.summary.acquiredOnly.map(({ keyState, ttl }) => ({
         act: actOf(keyState.acquire, blameSite(keyState.acquire, keyState.key)),

@@ -1,4 +1,4 @@
-/** The only module of the plugin that touches the file system. A browser build takes `files.browser.ts` in its place. */
+/** Uncached access to the disk. Source files are read through the `FileStore`. */
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 

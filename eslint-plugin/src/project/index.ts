@@ -6,7 +6,7 @@ import { jsonAt, type JsonFile } from './json.js';
 type Filename = string | null | undefined;
 
 /** The nearest `package.json` above a file. */
-export function nearestManifest(filename: Filename): JsonFile | null {
+function nearestManifest(filename: Filename): JsonFile | null {
   for (const folder of foldersAbove(filename)) {
     const manifest = jsonAt(`${folder}/package.json`);
     if (manifest) return manifest;
@@ -41,15 +41,6 @@ export function canResolve(filename: Filename, name: string): boolean {
   if (installed(filename, name)) return true;
   const own = nearestManifest(filename)?.json;
   return own?.name === name && 'exports' in own;
-}
-
-/** True if the file's own package lists `name` among the dependencies that a production install keeps. */
-export function isProductionDependency(filename: Filename, name: string): boolean {
-  // A manifest such as `{ "type": "module" }` only sets the module format of a folder.
-  const manifest = foldersAbove(filename)
-    .map((folder) => jsonAt(`${folder}/package.json`)?.json)
-    .find((json) => json && ['name', ...DEPENDENCIES].some((field) => field in json));
-  return typeof (manifest?.dependencies as Record<string, unknown> | null | undefined)?.[name] === 'string';
 }
 
 /** The version of a package that is installed for a file; null when there is none. */

@@ -1,4 +1,5 @@
-/** JSON files of a project, read again only when they have changed. */
+/** Package manifests, read again only when they have changed. */
+import { stripBom } from './encoding.js';
 import { changedAt, readText } from './files.js';
 
 export interface JsonFile {
@@ -6,50 +7,60 @@ export interface JsonFile {
   json: Readonly<Record<string, unknown>>;
 }
 
-interface Kept {
+interface Entry {
   file: JsonFile | null;
-  /** Of the file, when it was read; null while there is none. */
-  changed: number | null;
-  /** When the file was looked at last. */
-  seen: number;
+  /** Null while the file is missing. */
+  changedAt: number | null;
+  checkedAt: number;
 }
 
-/** What was seen in this time still holds: one file asks many times, and an editor's session must see every install. */
-const LIFETIME_MS = 2_000;
+/** How long a long-lived ESLint process trusts what it read from the disk. */
+export const REVALIDATE_MS = 2_000;
 
-/** Characters; no manifest and no configuration that a person writes is longer, and a longer one may take all memory. */
-const LONGEST = 1_000_000;
+/** No hand-written manifest is longer, and parsing a longer one may exhaust the heap. */
+const MAX_CHARS = 1_000_000;
 
-const files = new Map<string, Kept>();
+const entries = new Map<string, Entry>();
 
-/** Null where there is none, and for one that holds no object. Comments are passed over, as TypeScript does. */
+/** Null if the file is missing or does not hold a JSON object. */
 export function jsonAt(path: string): JsonFile | null {
   const now = performance.now();
-  const kept = files.get(path);
-  if (kept && now - kept.seen < LIFETIME_MS) return kept.file;
+  const cached = entries.get(path);
+  if (cached && now - cached.checkedAt < REVALIDATE_MS) return cached.file;
   const changed = changedAt(path);
-  const file = kept?.changed === changed ? kept.file : parse(path);
-  files.set(path, { file, changed, seen: now });
+  const file = cached?.changedAt === changed ? cached.file : changed === null ? null : readJsonFile(path);
+  entries.set(path, { file, changedAt: changed, checkedAt: now });
   return file;
 }
 
-function parse(path: string): JsonFile | null {
-  const text = readText(path);
-  if (text === null || text.length > LONGEST) return null;
-  const json = parsed(text.replace(/^\uFEFF/, '')) ?? parsed(withoutComments(text));
-  return typeof json === 'object' && json !== null ? { path, json: json as JsonFile['json'] } : null;
+export function forgetManifests(): void {
+  entries.clear();
 }
 
-function parsed(text: string): unknown {
+function readJsonFile(path: string): JsonFile | null {
+  const json = parseJsonObject(readText(path));
+  return json && { path, json };
+}
+
+export function parseJsonObject(text: string | null): JsonFile['json'] | null {
+  if (text === null || text.length > MAX_CHARS) return null;
   try {
-    return JSON.parse(text);
+    const json = parseJsonc(text);
+    return isObject(json) ? json : null;
   } catch {
     return null;
   }
 }
 
-/** Comments and commas behind the last item go; texts stay. */
-const withoutComments = (text: string): string =>
-  text
-    .replaceAll(/("(?:\\.|[^"\\])*")|\/\/.*|\/\*[\s\S]*?\*\//g, '$1')
-    .replaceAll(/("(?:\\.|[^"\\])*")|,(?=\s*[}\]])/g, '$1');
+export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Accepts comments and trailing commas. They are blanked, so that positions in a syntax error stay right. */
+export function parseJsonc(text: string): unknown {
+  const blank = (match: string): string => (match.startsWith('"') ? match : match.replaceAll(/./g, ' '));
+  return JSON.parse(
+    stripBom(text)
+      .replaceAll(/"(?:\\.|[^"\\])*"|\/\/.*|\/\*[\s\S]*?\*\//g, blank)
+      .replaceAll(/"(?:\\.|[^"\\])*"|,(?=\s*[}\]])/g, blank),
+  );
+}

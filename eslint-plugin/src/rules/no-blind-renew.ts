@@ -1,17 +1,14 @@
 import { defineRule } from '../define-rule.js';
-import { giveOwnToken } from '../fixes/own-token.js';
-import { actOnWhatWasRead } from '../fixes/read-value.js';
 import { lineOf, quote } from '../messages.js';
 
 export default defineRule<'blindRenew' | 'compareThenRenew'>({
   name: 'no-blind-renew',
-  docs: {
-    description:
-      'disallow EXPIRE, PEXPIRE or SET XX of a held lock without comparing the token in the same step',
-    descriptionZh: '禁止续期（EXPIRE、PEXPIRE、SET XX）时不在同一步内比较令牌',
-    config: 'recommended',
+  description: {
+    en: 'disallow EXPIRE, PEXPIRE or SET XX of a held lock without comparing the token in the same step',
+    zh: '禁止续期（EXPIRE、PEXPIRE、SET XX）时不在同一步内比较令牌',
   },
-  repair: 'suggestion',
+  preset: 'recommended',
+  fix: 'suggestion',
   messages: {
     blindRenew: {
       en: "This extends {{key}} without checking who owns it: if request A has lost the lock to B, A keeps B's lock alive here and both work at the same time.",
@@ -22,7 +19,7 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
       zh: '在第 {{get}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
     },
   },
-  check({ file, sourceCode, filename, locks, report }) {
+  check({ locks, report }) {
     for (const { defect, act, lock, other, finding } of locks.told('blindRenew', 'compareThenRenew')) {
       report({
         node: act.call,
@@ -30,10 +27,6 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
         messageId: defect === 'compareThenRenew' ? 'compareThenRenew' : 'blindRenew',
         data: { key: quote(act.key), get: other ? lineOf(other.call) : '' },
         finding,
-        repairs: () => [
-          ...actOnWhatWasRead({ sourceCode, filename }, act, other),
-          ...giveOwnToken({ sourceCode, filename, commands: file.commands, locks, lock }),
-        ],
       });
     }
   },

@@ -1,22 +1,21 @@
 import { defineRule } from '../define-rule.js';
-import { keepLostLock } from '../fixes/statement.js';
 import { lineOf, quote } from '../messages.js';
 
 export default defineRule<'deleteAfterLost'>({
   name: 'no-delete-after-lost',
-  docs: {
-    description: 'disallow DEL of a lock because, or after, its release answered 0',
-    descriptionZh: '禁止在释放返回 0 之后再对锁执行 DEL',
-    config: 'recommended',
+  description: {
+    en: 'disallow DEL of a lock because, or after, its release answered 0',
+    zh: '禁止在释放返回 0 之后再对锁执行 DEL',
   },
-  repair: 'fix',
+  preset: 'recommended',
+  fix: 'fix',
   messages: {
     deleteAfterLost: {
       en: 'The release on line {{line}} compares the token, but this DEL of {{key}} does not: when that release returns 0, request B may hold the lock, and A deletes it here.',
       zh: '第 {{line}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放返回 0 时，锁可能已经归请求 B，A 会在这里把它删掉。',
     },
   },
-  check({ sourceCode, locks, report }) {
+  check({ locks, report }) {
     for (const { act, lock, other, finding } of locks.told('deleteAfterLost')) {
       report({
         node: act.call,
@@ -24,7 +23,6 @@ export default defineRule<'deleteAfterLost'>({
         messageId: 'deleteAfterLost',
         data: { key: quote(act.key), line: other ? lineOf(other.call) : '' },
         finding,
-        repairs: () => [keepLostLock(sourceCode, act)],
       });
     }
   },

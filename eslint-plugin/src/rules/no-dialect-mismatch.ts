@@ -1,6 +1,5 @@
 import { replacementMethod } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
-import { inArray, keepNewLock, keysAsFor, rename, respell } from '../fixes/dialect.js';
 import { lineOf, quote } from '../messages.js';
 import {
   clientWithoutScripts,
@@ -14,12 +13,12 @@ export default defineRule<
   'foreignClient' | 'missingMethod' | 'otherDialect' | 'otherScriptKeys' | 'onlyFirstKey' | 'outdatedLock'
 >({
   name: 'no-dialect-mismatch',
-  docs: {
-    description: "disallow SET options in another library's spelling, which the client ignores or refuses",
-    descriptionZh: '禁止使用其他客户端库的 SET 选项写法（会被忽略或拒绝）',
-    config: 'recommended',
+  description: {
+    en: "disallow SET options in another library's spelling, which the client ignores or refuses",
+    zh: '禁止使用其他客户端库的 SET 选项写法（会被忽略或拒绝）',
   },
-  repair: 'fix',
+  preset: 'recommended',
+  fix: 'fix',
   messages: {
     foreignClient: {
       en: 'redlock needs an ioredis client: {{client}} of {{library}} has no `evalsha()`, so every acquire fails.',
@@ -59,7 +58,6 @@ export default defineRule<
         lock,
         messageId: 'missingMethod',
         data: { library, missing, present, key: quote((lock.acquire ?? act).key) },
-        repairs: () => [rename(method, present)],
       });
     }
     for (const { act, lock, other, finding } of locks.told('outdatedLock')) {
@@ -73,7 +71,6 @@ export default defineRule<
           key: quote((lock.acquire ?? act).key),
           line: lineOf(extension),
         },
-        repairs: () => [keepNewLock(sourceCode, extension)],
       });
     }
     for (const made of file.made) {
@@ -83,19 +80,13 @@ export default defineRule<
         node: made,
         messageId: 'foreignClient',
         data: { library: foreign.library, client: quote(sourceCode.getText(foreign.client)) },
-        repairs: () => [],
       });
     }
     for (const command of file.commands) {
       const forgotten = forgottenKeys(sourceCode, filename, command);
       if (forgotten) {
         const data = { library: forgotten.library, first: quote(sourceCode.getText(forgotten.first)) };
-        report({
-          node: command.call,
-          messageId: 'onlyFirstKey',
-          data,
-          repairs: () => [inArray(sourceCode, command)],
-        });
+        report({ node: command.call, messageId: 'onlyFirstKey', data });
       }
       const library = foreignScriptCall(sourceCode, filename, command, locks);
       if (library) {
@@ -103,7 +94,6 @@ export default defineRule<
           node: command.call,
           messageId: 'otherScriptKeys',
           data: { library, right: quote(SCRIPT_CALLS[library]?.(['key'], ['…']) ?? '') },
-          repairs: () => [keysAsFor(sourceCode, command, library)],
         });
       }
       const mismatch = mismatchOf(sourceCode, filename, command, locks);
@@ -117,7 +107,6 @@ export default defineRule<
           effect: mismatch.effect,
           key: quote(command.keys[0] ? sourceCode.getText(command.keys[0]) : ''),
         },
-        repairs: () => [respell(sourceCode, command, mismatch)],
       });
     }
   },

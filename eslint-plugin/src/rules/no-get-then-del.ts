@@ -1,16 +1,14 @@
 import { defineRule } from '../define-rule.js';
-import { actOnWhatWasRead } from '../fixes/read-value.js';
-import { repairComparedRelease } from '../fixes/release.js';
 import { describeRelease, lineOf } from '../messages.js';
 
 export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
   name: 'no-get-then-del',
-  docs: {
-    description: 'disallow GET, compare in the client, then DEL as the release of a lock',
-    descriptionZh: '禁止用“GET、在客户端比较、再 DEL”来释放锁',
-    config: 'recommended',
+  description: {
+    en: 'disallow GET, compare in the client, then DEL as the release of a lock',
+    zh: '禁止用“GET、在客户端比较、再 DEL”来释放锁',
   },
-  repair: 'fix',
+  preset: 'recommended',
+  fix: 'fix',
   options: {
     checkSharedWatch: {
       schema: {
@@ -35,7 +33,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
       zh: '在第 {{get}} 行的 GET 和这里的 DEL 之间，{{key}} 可能过期：请求 A 看到的是自己的令牌，随后 B 拿到锁，A 在这里删掉 B 的锁。',
     },
   },
-  check({ sourceCode, filename, language, locks, options, report }) {
+  check({ sourceCode, language, locks, options, report }) {
     for (const { act, lock, other, finding } of locks.told('compareInClient')) {
       report({
         node: act.call,
@@ -43,20 +41,10 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
         messageId: language?.comparesBytes(sourceCode.text, finding) ? 'comparesBytes' : 'compareInClient',
         data: { ...describeRelease(lock, act), get: other ? lineOf(other.call) : '' },
         finding,
-        repairs: () => [
-          ...repairComparedRelease({ sourceCode, filename, lock, release: act }, other),
-          ...actOnWhatWasRead({ sourceCode, filename }, act, other),
-        ],
       });
     }
     if (options.checkSharedWatch !== true) return;
     for (const { act, lock } of locks.told('sharedWatch'))
-      report({
-        node: act.call,
-        lock,
-        messageId: 'sharedWatch',
-        data: describeRelease(lock, act),
-        repairs: () => ['largerEdit'],
-      });
+      report({ node: act.call, lock, messageId: 'sharedWatch', data: describeRelease(lock, act) });
   },
 });

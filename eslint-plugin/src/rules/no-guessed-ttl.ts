@@ -1,18 +1,17 @@
 import type { TimeToLive } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
-import { rightUnit } from '../fixes/unit.js';
 import { quote } from '../messages.js';
 import { isRuntimeCall } from '../syntax/runtime-calls.js';
 import type { Text } from '../text.js';
 
 export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
   name: 'no-guessed-ttl',
-  docs: {
-    description: 'disallow TTLs in the wrong unit, too long without renewal, or below the measured P99',
-    descriptionZh: '禁止单位写错、无续期却过长、或低于实测 P99 的 TTL',
-    config: 'strict',
+  description: {
+    en: 'disallow TTLs in the wrong unit, too long without renewal, or below the measured P99',
+    zh: '禁止单位写错、无续期却过长、或低于实测 P99 的 TTL',
   },
-  repair: 'suggestion',
+  preset: 'strict',
+  fix: 'suggestion',
   options: {
     maxTtlMs: {
       schema: {
@@ -56,18 +55,16 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
       const data = { key: quote(acquire.key), ms: String(ms), max: String(max), p99: String(p99) };
       if (inWrongUnit.has(lock)) {
         const unit = isRuntimeCall(acquire.command) ? 'ttlMs' : ttl.unit;
-        const right = ttl.unit === 'EX' ? ttl.amount / 1000 : ttl.amount * 1000;
         report({
           node,
           lock,
           messageId: 'wrongUnit',
           data: { ...data, ttl: sourceCode.getText(node), unit, ...slipIn(ttl, unit) },
-          repairs: () => [rightUnit(node, right)],
         });
         continue;
       }
       const messageId = p99 > 0 && ms < p99 ? 'tooShort' : ms > max && !isRenewed ? 'tooLong' : null;
-      if (messageId) report({ node, lock, messageId, data, repairs: () => ['unknownDuration'] });
+      if (messageId) report({ node, lock, messageId, data });
     }
   },
 });

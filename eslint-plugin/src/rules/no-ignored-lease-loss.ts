@@ -1,6 +1,4 @@
 import { defineRule } from '../define-rule.js';
-import { obstacleAt } from '../fixes/compare.js';
-import { askInLoops, awaitWork, stopRenewal, throwWhenLost } from '../fixes/loss.js';
 import { lineOf, quote } from '../messages.js';
 import { workLeftBehind } from '../syntax/unawaited.js';
 import type { Node } from '../types.js';
@@ -9,12 +7,12 @@ type MessageId = 'droppedRenewal' | 'earlyRelease' | 'endlessRenewal' | 'swallow
 
 export default defineRule<MessageId>({
   name: 'no-ignored-lease-loss',
-  docs: {
-    description: "require work to stop when its lease can't be renewed",
-    descriptionZh: '要求续期失败时停止工作',
-    config: 'recommended',
+  description: {
+    en: "require work to stop when its lease can't be renewed",
+    zh: '要求续期失败时停止工作',
   },
-  repair: 'suggestion',
+  preset: 'recommended',
+  fix: 'suggestion',
   options: {
     checkLoops: {
       schema: {
@@ -50,21 +48,10 @@ export default defineRule<MessageId>({
   },
   check({ sourceCode, locks, options, report }) {
     for (const { defect, act, lock, finding } of locks.told('droppedRenewal', 'swallowedLoss')) {
-      report({
-        node: act.call,
-        lock,
-        messageId: defect,
-        data: { what: quote(act.key) },
-        finding,
-        repairs: () => [
-          throwWhenLost(sourceCode, act.call, defect === 'swallowedLoss'),
-          obstacleAt(sourceCode, act),
-        ],
-      });
+      report({ node: act.call, lock, messageId: defect, data: { what: quote(act.key) }, finding });
     }
     for (const { act, lock, finding } of locks.told('endlessRenewal')) {
-      const repairs = () => [stopRenewal(sourceCode, act.call, lock.releases)];
-      report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding, repairs });
+      report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
     const told = new Set<Node>();
     for (const lock of locks.locks)
@@ -74,13 +61,12 @@ export default defineRule<MessageId>({
           if (told.has(work)) continue;
           told.add(work);
           const data = { what: quote(release.key), line: lineOf(release.call) };
-          report({ node: work, lock, messageId: 'earlyRelease', data, repairs: () => [awaitWork(work)] });
+          report({ node: work, lock, messageId: 'earlyRelease', data });
         }
     if (options.checkLoops !== true) return;
     for (const { act, lock, finding } of locks.told('deafLoop')) {
-      const repairs = () => [askInLoops(sourceCode, act.call, finding.keyState.acquire.library)];
       const data = { line: lineOf(act.call) };
-      report({ node: act.call, lock, messageId: 'deafLoop', data, finding, repairs });
+      report({ node: act.call, lock, messageId: 'deafLoop', data, finding });
     }
   },
 });

@@ -1,16 +1,14 @@
 import { defineRule } from '../define-rule.js';
-import { acquireBeforeTry } from '../fixes/order.js';
-import { giveOwnToken } from '../fixes/own-token.js';
 import { describeRelease } from '../messages.js';
 
 export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing'>({
   name: 'no-release-without-acquire',
-  docs: {
-    description: 'disallow releasing a lock that was not acquired, as in a `finally`',
-    descriptionZh: '禁止在没有拿到锁时也会执行释放的 finally',
-    config: 'recommended',
+  description: {
+    en: 'disallow releasing a lock that was not acquired, as in a `finally`',
+    zh: '禁止在没有拿到锁时也会执行释放的 finally',
   },
-  repair: 'suggestion',
+  preset: 'recommended',
+  fix: 'suggestion',
   messages: {
     releaseWithoutAcquire: {
       en: "This release also runs when the acquire on line {{line}} did not get {{key}}: request A was refused, yet it deletes B's lock.",
@@ -21,21 +19,9 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing'>({
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：没有锁可以释放，它会抛出异常。',
     },
   },
-  check({ file, sourceCode, filename, locks, report }) {
+  check({ locks, report }) {
     for (const { defect, act, lock, finding } of locks.told('releaseWithoutAcquire', 'releaseOfNothing')) {
-      report({
-        node: act.call,
-        lock,
-        messageId: defect,
-        data: describeRelease(lock, act),
-        finding,
-        repairs: () => [
-          lock.acquire && acquireBeforeTry(sourceCode, lock.acquire, act),
-          'takenUnknown',
-          // Who compares a token harms nobody by a release too many.
-          ...giveOwnToken({ sourceCode, filename, commands: file.commands, locks, lock }),
-        ],
-      });
+      report({ node: act.call, lock, messageId: defect, data: describeRelease(lock, act), finding });
     }
   },
 });

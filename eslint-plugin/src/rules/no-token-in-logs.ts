@@ -1,32 +1,29 @@
 import { defineRule } from '../define-rule.js';
-import { hashLogged } from '../fixes/logs.js';
 import { quote } from '../messages.js';
 
 export default defineRule<'loggedToken'>({
   name: 'no-token-in-logs',
-  docs: {
-    description: 'disallow a full lock token in a log',
-    descriptionZh: '禁止把完整的锁令牌写进日志',
-    config: 'strict',
+  description: {
+    en: 'disallow a full lock token in a log',
+    zh: '禁止把完整的锁令牌写进日志',
   },
-  repair: 'fix',
+  preset: 'strict',
+  fix: 'fix',
   messages: {
     loggedToken: {
       en: "Anyone who reads this log can release {{key}} with {{token}}. Log `hashToken({{token}})` instead: it identifies the token but can't release the lock.",
       zh: '看到这条日志的人都能用 {{token}} 释放 {{key}}。请改为记录 `hashToken({{token}})`：它能识别令牌，但不能用来释放锁。',
     },
   },
-  check({ sourceCode, filename, locks, report }) {
+  check({ sourceCode, locks, report }) {
     for (const { finding, lock } of locks.told('loggedToken')) {
       const node = finding.site;
-      const isNamed = node.type === 'Identifier' || node.type === 'MemberExpression';
       report({
         node,
         lock,
         messageId: 'loggedToken',
         data: { key: quote(lock.acquire?.key ?? ''), token: sourceCode.getText(node) },
         finding,
-        repairs: () => [isNamed ? hashLogged(sourceCode, filename, node) : null],
       });
     }
   },

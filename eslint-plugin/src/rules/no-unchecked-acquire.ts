@@ -1,7 +1,5 @@
 import type { ReplyComparison } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
-import { addNx } from '../fixes/dialect.js';
-import { throwWhenBusy } from '../fixes/statement.js';
 import { lineOf, quote } from '../messages.js';
 import type { Act } from '../locks/index.js';
 import type { Text } from '../text.js';
@@ -12,12 +10,12 @@ type MessageId = (typeof DEFECTS)[number];
 
 export default defineRule<MessageId>({
   name: 'no-unchecked-acquire',
-  docs: {
-    description: 'require the result of an acquire to be checked, with a check that can fail',
-    descriptionZh: '要求检查加锁的返回值，并且检查要有可能失败',
-    config: 'recommended',
+  description: {
+    en: 'require the result of an acquire to be checked, with a check that can fail',
+    zh: '要求检查加锁的返回值，并且检查要有可能失败',
   },
-  repair: 'suggestion',
+  preset: 'recommended',
+  fix: 'suggestion',
   messages: {
     uncheckedAcquire: {
       en: 'The result of this acquire of {{key}} is ignored: if request B holds the lock, A works anyway{{harm}}.',
@@ -40,7 +38,7 @@ export default defineRule<MessageId>({
       zh: '这条 SET 没有带 NX，对谁都会成功：A 还在工作时，请求 B 也能拿到 {{key}}。',
     },
   },
-  check({ sourceCode, language, locks, report }) {
+  check({ language, locks, report }) {
     for (const { defect, act, lock, other, finding } of locks.told(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;
@@ -55,11 +53,6 @@ export default defineRule<MessageId>({
           reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',
         },
         finding,
-        repairs: () => [
-          isUnchecked ? throwWhenBusy(sourceCode, act) : null,
-          defect === 'setWithoutNx' ? addNx(sourceCode, act) : null,
-          defect === 'checkThenSet' ? 'largerEdit' : 'whenBusy',
-        ],
       });
     }
   },

@@ -1,6 +1,5 @@
 import { defineRule } from '../define-rule.js';
 import { findingsInFile } from '../lua-language/findings.js';
-import { guardScriptRelease } from '../fixes/release.js';
 import { effectName, isBuilt, keyName, type Effect } from 'lockproof-engine/lua';
 import { quote } from '../messages.js';
 import { unguardedEffects } from '../locks/scripts.js';
@@ -24,12 +23,12 @@ const messageOf = (effect: Effect): MessageId => (isBuilt(effect) ? 'builtKey' :
 
 export default defineRule<MessageId>({
   name: 'no-unguarded-script',
-  docs: {
-    description: 'disallow Lua lock scripts that delete or extend without comparing the owner',
-    descriptionZh: '禁止不比较持有者就删除或续期的 Lua 锁脚本',
-    config: 'recommended',
+  description: {
+    en: 'disallow Lua lock scripts that delete or extend without comparing the owner',
+    zh: '禁止不比较持有者就删除或续期的 Lua 锁脚本',
   },
-  repair: 'suggestion',
+  preset: 'recommended',
+  fix: 'suggestion',
   messages: {
     unguardedScript: {
       en: "This script runs {{command}} on {{key}} without checking who owns it: if request A has lost the lock to B, A {{effect}} B's lock.",
@@ -40,19 +39,14 @@ export default defineRule<MessageId>({
       zh: '这段脚本没有检查归属就对 {{key}} 执行 {{command}}，所以 A 会{{effect}} B 的锁。而且键是在脚本里拼出来的，没有通过 KEYS 传入，集群可能在错误的节点上执行它。',
     },
   },
-  check({ sourceCode, filename, file, locks, report }) {
-    for (const { node, loc, effect, command, lock, isAlone } of unguardedEffects(file, locks)) {
-      const isRelease = isAlone && effectName(effect) === 'deletes' && !isBuilt(effect);
-      const release = lock?.releases.find(({ call }) => call === command.call);
-      const repairs = () =>
-        isRelease && lock && release ? guardScriptRelease({ sourceCode, filename, lock, release }) : [];
+  check({ sourceCode, file, locks, report }) {
+    for (const { node, loc, effect, lock } of unguardedEffects(file, locks)) {
       report({
         node,
-        loc,
-        ...(lock ? { lock } : {}),
+        range: [sourceCode.getIndexFromLoc(loc.start), sourceCode.getIndexFromLoc(loc.end)],
+        lock: lock ?? undefined,
         messageId: messageOf(effect),
         data: describe(effect),
-        repairs,
       });
     }
   },

@@ -1,23 +1,22 @@
 import { defineRule } from '../define-rule.js';
-import { repairLock } from '../fixes/lease.js';
 import { describeAcquire } from '../messages.js';
 
 export default defineRule<'handWritten'>({
   name: 'prefer-runtime',
-  docs: {
-    description: 'prefer the runtime to a correct hand-written lock',
-    descriptionZh: '优先使用运行时，而不是手写的（正确的）锁',
-    config: 'all',
-    level: 'warn',
+  description: {
+    en: 'prefer the runtime to a correct hand-written lock',
+    zh: '优先使用运行时，而不是手写的（正确的）锁',
   },
-  repair: 'suggestion',
+  preset: 'all',
+  level: 'warn',
+  fix: 'suggestion',
   messages: {
     handWritten: {
       en: 'This hand-written lock on {{key}} compares its token, but nothing stops the work when the lease expires. `withLock` from lockproof renews the lease and aborts the work when it is lost.',
       zh: '{{key}} 的这把手写锁会比较令牌，但租约到期时没有什么能让工作停下来。lockproof 的 `withLock` 会自动续期，并在丢锁时中止工作。',
     },
   },
-  check({ sourceCode, filename, locks, report }) {
+  check({ sourceCode, locks, report }) {
     for (const { act, lock, finding } of locks.told('handWritten')) {
       report({
         node: act.call,
@@ -25,7 +24,6 @@ export default defineRule<'handWritten'>({
         messageId: 'handWritten',
         data: describeAcquire(sourceCode, lock),
         finding,
-        repairs: () => [repairLock({ sourceCode, filename, locks, lock })],
       });
     }
   },

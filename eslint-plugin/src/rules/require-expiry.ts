@@ -1,16 +1,14 @@
 import { defineRule } from '../define-rule.js';
-import { obstacleAt } from '../fixes/compare.js';
-import { setWithExpiry, setWithLimit } from '../fixes/expiry.js';
 import { lineOf, quote } from '../messages.js';
 
 export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   name: 'require-expiry',
-  docs: {
-    description: 'require a TTL on each lock, set by the command that takes it',
-    descriptionZh: '要求每把锁都有 TTL，并由加锁的那条命令一起设置',
-    config: 'recommended',
+  description: {
+    en: 'require a TTL on each lock, set by the command that takes it',
+    zh: '要求每把锁都有 TTL，并由加锁的那条命令一起设置',
   },
-  repair: 'fix',
+  preset: 'recommended',
+  fix: 'fix',
   messages: {
     missingExpiry: {
       en: '{{key}} is locked without a TTL: if the process dies before the release on line {{line}}, nobody can ever take this lock again.',
@@ -21,26 +19,15 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
       zh: '{{key}} 在这里加锁，TTL 却由第 {{line}} 行的另一条命令设置：进程如果在两者之间崩溃，就再也没有人能拿到这把锁。',
     },
   },
-  check({ sourceCode, locks, report }) {
-    for (const { defect, act, lock, other, otherAt, finding } of locks.told(
-      'missingExpiry',
-      'nonAtomicExpiry',
-    )) {
+  check({ locks, report }) {
+    for (const { defect, act, lock, otherAt, finding } of locks.told('missingExpiry', 'nonAtomicExpiry')) {
       report({
         node: act.call,
         lock,
-        ...(otherAt ? { until: otherAt } : {}),
+        range: [act.call.range[0], Math.max(act.call.range[1], otherAt?.range[1] ?? 0)],
         messageId: defect === 'nonAtomicExpiry' ? 'nonAtomicExpiry' : 'missingExpiry',
         data: { key: quote(act.key), line: lineOf(otherAt ?? (lock.releases[0] ?? act).call) },
         finding,
-        repairs: () =>
-          other
-            ? [
-                setWithExpiry(sourceCode, act, other),
-                obstacleAt(sourceCode, act),
-                obstacleAt(sourceCode, other),
-              ]
-            : [setWithLimit(sourceCode, act), 'unknownDuration'],
       });
     }
   },

@@ -1,15 +1,14 @@
 import { defineRule } from '../define-rule.js';
-import { releaseInFinally } from '../fixes/finally.js';
 import { lineOf, quote } from '../messages.js';
 
 export default defineRule<'leavesLocked' | 'neverSent' | 'throwsLocked'>({
   name: 'require-release',
-  docs: {
-    description: 'require every exit of a function to release the lock that it acquired',
-    descriptionZh: '要求在同一函数内加锁和释放时，每条退出路径都释放锁',
-    config: 'strict',
+  description: {
+    en: 'require every exit of a function to release the lock that it acquired',
+    zh: '要求在同一函数内加锁和释放时，每条退出路径都释放锁',
   },
-  repair: 'suggestion',
+  preset: 'strict',
+  fix: 'suggestion',
   messages: {
     leavesLocked: {
       en: 'This exit leaves {{key}} locked; only the path through line {{line}} releases it. Every other request has to wait for the TTL.',
@@ -24,9 +23,9 @@ export default defineRule<'leavesLocked' | 'neverSent' | 'throwsLocked'>({
       zh: '如果第 {{line}} 行之前的代码抛错，{{key}} 就不会释放：其他请求都要等到 TTL 结束。请在 `finally` 里释放。',
     },
   },
-  check({ sourceCode, locks, report }) {
+  check({ locks, report }) {
     for (const { defect, finding, lock, other } of locks.told('leavesLocked', 'neverSent', 'throwsLocked')) {
-      const { acquire, releases } = lock;
+      const { acquire } = lock;
       if (!acquire) continue;
       report({
         node: finding.site,
@@ -34,7 +33,6 @@ export default defineRule<'leavesLocked' | 'neverSent' | 'throwsLocked'>({
         messageId: defect,
         data: { key: quote(acquire.key), line: lineOf((other ?? acquire).call) },
         finding,
-        repairs: () => [releaseInFinally(sourceCode, acquire, releases)],
       });
     }
   },

@@ -1,5 +1,4 @@
 import { defineRule } from '../define-rule.js';
-import { giveOwnToken } from '../fixes/own-token.js';
 import { releaseIn } from '../locks/race.js';
 import { describeAcquire, lineOf, quote } from '../messages.js';
 import { unwrap } from '../syntax/ast.js';
@@ -25,12 +24,12 @@ const valueInScript = (value: KeyState['value']): string | Text =>
 
 export default defineRule<MessageId>({
   name: 'require-unique-token',
-  docs: {
-    description: 'require a new random token for each acquisition of a lock',
-    descriptionZh: '要求每次加锁使用自己的随机令牌',
-    config: 'recommended',
+  description: {
+    en: 'require a new random token for each acquisition of a lock',
+    zh: '要求每次加锁使用自己的随机令牌',
   },
-  repair: 'fix',
+  preset: 'recommended',
+  fix: 'fix',
   messages: {
     fixedValue: {
       en: "Every request stores the same value {{value}} in {{key}}: if request A outlives the TTL and B takes the lock, A's release {{release}} deletes B's lock.",
@@ -49,7 +48,7 @@ export default defineRule<MessageId>({
       zh: '{{value}} 只在第 {{made}} 行生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
     },
   },
-  check({ file, sourceCode, filename, locks, report }) {
+  check({ sourceCode, locks, report }) {
     for (const { defect, act, lock, finding } of locks.told(...DEFECTS)) {
       const value = finding.part ?? act.command?.value;
       const made = value && resolve(sourceCode, value);
@@ -71,8 +70,6 @@ export default defineRule<MessageId>({
           made: made ? lineOf(made) : '',
         },
         finding,
-        repairs: () =>
-          giveOwnToken({ sourceCode, filename, commands: file.commands, locks, lock, value: finding.part }),
       });
     }
   },

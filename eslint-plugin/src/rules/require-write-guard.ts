@@ -3,12 +3,12 @@ import { lineOf, quote } from '../messages.js';
 
 export default defineRule<'unguardedWrite'>({
   name: 'require-write-guard',
-  docs: {
-    description: 'require database writes under a lock to have their own condition',
-    descriptionZh: '要求锁内的数据库写操作自带条件（条件更新、版本号或防护序号）',
-    config: 'strict',
+  description: {
+    en: 'require database writes under a lock to have their own condition',
+    zh: '要求锁内的数据库写操作自带条件（条件更新、版本号或防护序号）',
   },
-  repair: 'none',
+  preset: 'strict',
+  fix: 'none',
   messages: {
     unguardedWrite: {
       en: 'Only the lock on {{key}} (line {{line}}) protects this write: a request that has lost the lock can overwrite what the next holder wrote. Add a condition on stock, version or fencing token.',
@@ -22,7 +22,6 @@ export default defineRule<'unguardedWrite'>({
         lock,
         messageId: 'unguardedWrite',
         data: { key: quote(lock.acquire?.key ?? ''), line: lock.acquire ? lineOf(lock.acquire.call) : '' },
-        repairs: () => ['yourData'],
       });
     }
   },

@@ -2,8 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import * as browser from '../../../eslint-plugin/dist/project/files.browser.js';
-import * as node from '../../../eslint-plugin/dist/project/files.js';
 import { canResolve, installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/project/index.js';
 
 let folder: string;
@@ -192,9 +190,4 @@ describe.each([
     expect(canResolve(filename, 'lockproof')).toBe(false);
     expect(installedMajor(filename, 'redis')).toBe(null);
   });
-});
-
-test('the browser has the same questions, and no answers', () => {
-  expect(Object.keys(browser).sort()).toEqual(Object.keys(node).sort());
-  expect([browser.readText(), browser.changedAt(), browser.foldersAbove()]).toEqual([null, null, []]);
 });

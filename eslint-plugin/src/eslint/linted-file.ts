@@ -1,0 +1,139 @@
+/** ESLint's view of the project model: the linted text is an open buffer, and ESLint's tree is reused. */
+import type { Rule } from 'eslint';
+import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
+import type { OpenFile } from '../open-file.js';
+import { presetSettings } from '../presets.js';
+import type { ProjectConfig } from '../project/config.js';
+import { attempt } from '../project/errors.js';
+import { REVALIDATE_MS } from '../project/json.js';
+import { languageOfFile, needsFrontend } from '../project/languages.js';
+import { passesPrefilter, ProjectModel } from '../project/model.js';
+import { adaptParser, javascriptFrontend, registerFile, type EslintParser } from '../project/parse/index.js';
+import { parseJavaScript } from '../project/parse/javascript.js';
+import { LineMap } from '../project/parse/lines.js';
+import { Workspace } from '../project/workspace.js';
+import { readSettings, type LockproofSettings } from '../settings.js';
+import type { Calls, SourceCode } from '../types.js';
+
+export interface LintedFile {
+  readonly config: ProjectConfig;
+  readonly settings: LockproofSettings;
+  /** Null for a `.lua` file. It may be analysed only after the linter's traversal. */
+  readonly file: OpenFile | null;
+  /** Collects the calls during that traversal. The first rule takes the listeners. */
+  listeners: Rule.RuleListener;
+  hasFailed: boolean;
+}
+
+interface Session {
+  readonly workspace: Workspace;
+  /** One for each parser and settings in use, the latest first. */
+  models: { id: string; parser: EslintParser | undefined; model: ProjectModel }[];
+  buffer?: string;
+}
+
+const MAX_MODELS = 3;
+
+/** A linter runs all rules on one file before it opens the next, so one entry is enough. */
+let last: { sourceCode: object; given: object; filename: string; linted: LintedFile | null } | undefined;
+let session: Session | undefined;
+
+/** Null if no rule can have a finding, as in most files. */
+export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
+  const { sourceCode, settings: given, filename } = context;
+  if (last?.sourceCode !== sourceCode || last.given !== given || last.filename !== filename)
+    last = { sourceCode, given, filename, linted: prepareFile(context) };
+  return last.linted;
+}
+
+export const findLintedFile = (sourceCode: object): OpenFile | null =>
+  last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.file ?? null) : null;
+
+const mergeSettings = ({ preset, settings }: ProjectConfig, given: unknown): LockproofSettings =>
+  readSettings({ ...presetSettings(preset), ...settings, ...(given as object | undefined) });
+
+function prepareFile(context: Rule.RuleContext): LintedFile | null {
+  const { filename: path, cwd } = context;
+  const sourceCode = context.sourceCode as unknown as SourceCode;
+  if (session?.workspace.root !== cwd) session = { workspace: new Workspace(cwd), models: [] };
+  const { workspace } = session;
+  workspace.poll(REVALIDATE_MS);
+  const config = workspace.configOf(path);
+  if (config.excludes(path)) return null;
+  const settings = mergeSettings(config, context.settings.lockproof);
+  if ('isLua' in sourceCode) return { config, settings, file: null, listeners: {}, hasFailed: false };
+  // Other languages, such as JSON and CSS, have no scopes.
+  if (!passesPrefilter(sourceCode.text, settings) || !sourceCode.scopeManager) return null;
+  if (!settings.tests && workspace.isTest(path)) return null;
+
+  setBuffer(session, path, sourceCode.text);
+  const calls: Calls = [];
+  const collect = (node: unknown): void => void calls.push(node as Calls[number]);
+  const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
+  const parsed = registerFile({ path, sourceCode, calls, traits, lines: new LineMap(sourceCode.text) });
+  const file = findModel(session, context, traits).adopt(parsed);
+  const listeners = { CallExpression: collect, NewExpression: collect };
+  return { config, settings, file, listeners, hasFailed: false };
+}
+
+function setBuffer(current: Session, path: string, text: string): void {
+  const { store } = current.workspace;
+  if (current.buffer !== undefined && current.buffer !== path) store.setText(current.buffer, null);
+  store.setText((current.buffer = path), text);
+}
+
+interface LanguageOptions {
+  parser?: EslintParser;
+  parserOptions?: object;
+  ecmaVersion?: unknown;
+  sourceType?: unknown;
+}
+
+/** Type information is slow, and is not needed. */
+const SYNTAX_ONLY = {
+  range: true,
+  loc: true,
+  comment: true,
+  project: undefined,
+  projectService: undefined,
+  programs: undefined,
+  EXPERIMENTAL_useProjectService: undefined,
+};
+
+function findModel(current: Session, context: Rule.RuleContext, traits: Traits): ProjectModel {
+  const { parser } = (context.languageOptions as LanguageOptions | undefined) ?? {};
+  const id = JSON.stringify(context.settings.lockproof ?? {});
+  const entry = current.models.find((each) => each.id === id && each.parser === parser) ?? {
+    id,
+    parser,
+    model: createModel(current.workspace, context, traits),
+  };
+  current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
+  entry.model.trim();
+  return entry.model;
+}
+
+function createModel(workspace: Workspace, context: Rule.RuleContext, traits: Traits): ProjectModel {
+  const {
+    parser = {},
+    parserOptions,
+    ecmaVersion,
+    sourceType,
+  } = (context.languageOptions as LanguageOptions | undefined) ?? {};
+  const given = context.settings.lockproof;
+  const ownLanguage = languageOfFile(context.filename);
+  const options = { ecmaVersion, sourceType, ...parserOptions, ...SYNTAX_ONLY };
+  const parse = adaptParser(parser, traits.language ? { files: workspace.store } : options);
+  // Other files are parsed as `check` parses them. The linter's parser reads the dialects that oxc rejects.
+  const javascript = javascriptFrontend((text, path) => {
+    const program = attempt(() => parseJavaScript(text, path));
+    return program instanceof Error ? parse(text, path) : program;
+  });
+  return new ProjectModel(workspace, {
+    settingsFor: (path) => mergeSettings(workspace.configOf(path), given),
+    frontendFor(language) {
+      if (traits.language && language === ownLanguage) return { parse, traits };
+      return needsFrontend(language) ? null : javascript;
+    },
+  });
+}

@@ -1,0 +1,68 @@
+/** Finds the lock behind one of ESLint's messages, which have no room for it. */
+import type { Linter } from 'eslint';
+import type { Report } from '../define-rule.js';
+import { partsOf, partsOfTaking } from '../fixes/apart.js';
+import { groupCommands } from '../locks/groups.js';
+import type { Lock } from '../locks/index.js';
+import { outlineOf } from '../locks/outline.js';
+import { raceOf } from '../locks/race.js';
+import { once } from '../once.js';
+import type { OpenFile } from '../open-file.js';
+import type { LockOutline, LockParts } from '../outline.js';
+import type { FileLocks } from '../deprecated.js';
+import type { LockRace } from '../race.js';
+import type { SourceCode } from '../types.js';
+import { findLintedFile } from './linted-file.js';
+
+type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;
+
+const reportsOf = once<object, Map<string, Report & { file: OpenFile }>>(() => new Map());
+
+const idOf = ({ ruleId, line, column }: Message): string => `${ruleId ?? ''} ${line} ${column}`;
+
+export function rememberReport(ruleId: string, file: OpenFile, report: Report): void {
+  const { sourceCode } = file.facts();
+  const { line, column } = sourceCode.getLocFromIndex(report.range[0]);
+  reportsOf(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
+}
+
+function findReport(sourceCode: object, message: Message): (Report & { lock: Lock }) | null {
+  const report = reportsOf(sourceCode).get(idOf(message));
+  const lock = report && (report.lock ?? report.file.locks().at(report.node));
+  return lock ? { ...report, lock } : null;
+}
+
+export function lockBehind(sourceCode: object, message: Message): LockOutline | null {
+  const report = findReport(sourceCode, message);
+  return report && outlineOf(report.lock);
+}
+
+export function raceBehind(sourceCode: object, message: Message): LockRace | null {
+  const report = findReport(sourceCode, message);
+  return report?.finding ? raceOf(report.finding, report.lock) : null;
+}
+
+export function partsBehind(sourceCode: object, message: Message, filename: string): LockParts | null {
+  const report = findReport(sourceCode, message);
+  return report && partsOf({ sourceCode: sourceCode as SourceCode, filename, lock: report.lock });
+}
+
+export function partsOfKey(sourceCode: object, pattern: string, filename: string): LockParts | null {
+  const file = findLintedFile(sourceCode);
+  if (!file) return null;
+  const { halves, locks } = file.locks();
+  const kept = locks.flatMap(({ acquire, releases }) => (acquire && releases.length === 0 ? [acquire] : []));
+  const acquire = [...halves.taken.map(({ act }) => act), ...kept].find((act) => act.pattern === pattern);
+  return acquire ? partsOfTaking(file.facts().sourceCode, filename, acquire) : null;
+}
+
+export function locksIn(sourceCode: object, messages: readonly Linter.LintMessage[]): FileLocks | null {
+  const file = findLintedFile(sourceCode);
+  if (!file) return null;
+  const reported = messages.flatMap((message) => reportsOf(sourceCode).get(idOf(message)) ?? []);
+  const groups = groupCommands(
+    file.locks(),
+    reported.map(({ range }) => range),
+  );
+  return groups.length > 0 ? { groups, calls: [], keys: {} } : null;
+}

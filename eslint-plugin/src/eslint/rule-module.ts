@@ -1,0 +1,111 @@
+/** Adapts a rule definition to ESLint. */
+import type { Rule } from 'eslint';
+import {
+  collectOptions,
+  meetsConfidence,
+  runLuaRule,
+  runRule,
+  type Message,
+  type RuleDefinition,
+  type RuleOptions,
+} from '../define-rule.js';
+import { byHand, offerFix, SUGGESTIONS } from '../fixes/index.js';
+import type { OpenFile } from '../open-file.js';
+import { pageOf } from '../page.js';
+import { optionsSchema } from '../project/config-schema.js';
+import { resolveRule } from '../project/config.js';
+import { attempt } from '../project/errors.js';
+import { OUTCOMES } from '../project/texts.js';
+import { fill, inLanguage, localize, type Text } from '../text.js';
+import { openLintedFile } from './linted-file.js';
+import { rememberReport } from './reports.js';
+
+/** Ends each message: the reason why the finding has no fix, or nothing. */
+const ADVICE = '{{byHand}}';
+
+export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
+  const messages = Object.entries(rule.messages).map(([id, { en }]) => [id, en + ADVICE] as const);
+  // ESLint knows three of these fields; the rule tables and the editor read the others.
+  const docs = {
+    description: rule.description.en,
+    descriptionZh: rule.description.zh,
+    config: rule.preset,
+    level: rule.level ?? 'error',
+    recommended: rule.preset === 'recommended',
+    url: pageOf(rule.name, 'en'),
+  };
+  return {
+    meta: {
+      type: 'problem',
+      docs,
+      ...(rule.fix === 'fix' && { fixable: 'code' }),
+      hasSuggestions: rule.fix !== 'none',
+      schema: rule.options ? [optionsSchema(rule) as object] : [],
+      defaultOptions: rule.options ? [collectOptions(rule, 'default')] : [],
+      messages: { ...Object.fromEntries(messages), ...localize(SUGGESTIONS, 'en') },
+    },
+    create: (context) => createListeners(rule, context),
+  };
+}
+
+/** Shared by all rules, so that the JIT optimizes it after a few files. */
+function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.RuleListener {
+  const linted = openLintedFile(context);
+  if (!linted) return {};
+  const { file, listeners, config, settings } = linted;
+  const { severity, options } = resolveRule(rule, [config.rules]);
+  if (severity === 'off') return {};
+  const check = (): void => {
+    if (linted.hasFailed) return;
+    const descriptors = attempt(() =>
+      file
+        ? checkCode(rule, context, file, { ...(context.options[0] as RuleOptions | undefined), ...options })
+        : checkLua(rule, context, settings.language),
+    );
+    if (descriptors instanceof Error) {
+      linted.hasFailed = true;
+      const message = fill(OUTCOMES.internal[settings.language], { detail: descriptors.message });
+      context.report({ loc: { line: 1, column: 0 }, message });
+    } else for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
+  };
+  linted.listeners = {};
+  return file ? { ...listeners, 'Program:exit': check } : { Chunk: check };
+}
+
+function checkCode(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  file: OpenFile,
+  options: RuleOptions,
+): object[] {
+  return runRule(rule, file, options)
+    .filter((report) => meetsConfidence(report, file))
+    .map((report) => {
+      rememberReport(context.id, file, report);
+      const { reason, ...offer } = offerFix({ ...report, file, filename: file.path }, rule.fix === 'fix');
+      const data = { ...report.data, byHand: reason ? byHand(reason, rule.name) : '' };
+      return {
+        node: report.node,
+        ...describe(rule, context, { ...report, data }, file.settings.language),
+        ...offer,
+      };
+    });
+}
+
+const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: keyof Text): object[] =>
+  runLuaRule(rule, context.sourceCode.text, context.filename).map((message) => {
+    const data = { ...message.data, byHand: byHand('callersToken', rule.name) };
+    return describe(rule, context, { ...message, data }, language);
+  });
+
+/** ESLint knows the English messages by their ids. */
+const describe = (
+  { messages }: RuleDefinition,
+  { sourceCode }: Rule.RuleContext,
+  { range, messageId, data }: Message,
+  language: keyof Text,
+): object => ({
+  loc: { start: sourceCode.getLocFromIndex(range[0]), end: sourceCode.getLocFromIndex(range[1]) },
+  ...(language === 'en' ? { messageId } : { message: (messages[messageId]?.[language] ?? '') + ADVICE }),
+  data: inLanguage(data, language),
+});

@@ -1,0 +1,20 @@
+/** What `recommended`, `strict` and `all` turn on. */
+import { collectOptions, PRESETS, type Preset, type RuleOptions } from './define-rule.js';
+import { RULE_DEFINITIONS } from './rules/index.js';
+
+type Level = 'error' | 'warn';
+
+export const RULE_PREFIX = 'lockproof/';
+
+/** Returns entries in ESLint's format. */
+export const presetRules = (preset: Preset): Record<string, Level | [Level, RuleOptions]> =>
+  Object.fromEntries(
+    RULE_DEFINITIONS.filter((rule) => PRESETS.indexOf(rule.preset) <= PRESETS.indexOf(preset)).map((rule) => {
+      const level = rule.level ?? 'error';
+      const options = preset === 'recommended' ? {} : collectOptions(rule, 'strict');
+      return [RULE_PREFIX + rule.name, Object.keys(options).length > 0 ? [level, options] : level];
+    }),
+  );
+
+export const presetSettings = (preset: Preset): { minConfidence: 'likely' } | null =>
+  preset === 'recommended' ? null : { minConfidence: 'likely' };

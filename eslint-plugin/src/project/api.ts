@@ -1,0 +1,36 @@
+/** `eslint-plugin-lockproof/project`: the project model for command lines and editors. It needs neither ESLint nor TypeScript. */
+import { pageOf } from '../page.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import type { Program } from '../types.js';
+import { javascriptFrontend, parseFile } from './parse/index.js';
+import { parseJavaScript } from './parse/javascript.js';
+import { Project, type ProjectOptions } from './project.js';
+
+export type { Preset } from '../define-rule.js';
+export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
+export { annotationFor, type Annotation } from './annotations.js';
+export { CONFIG_FILE } from './config.js';
+export { buildConfigSchema } from './config-schema.js';
+export { decode, encode, type FileContent, type FileEncoding } from './encoding.js';
+export { CancelledError, ConfigError, ParseError } from './errors.js';
+export { foldersAbove } from './files.js';
+export { languageOfFile, LANGUAGES, needsFrontend, type FrontendId, type LanguageId } from './languages.js';
+export { MAX_FILE_BYTES } from './model.js';
+export type { HostConfig, Project, ProjectOptions, RequestOptions } from './project.js';
+export type * from './records.js';
+export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from './walk.js';
+export { pageOf };
+
+export const createProject = (options: ProjectOptions): Project => new Project(options);
+
+/** Parses JavaScript or TypeScript to ESTree with parents, comments and tokens. @throws ParseError */
+export const parse = (path: string, text: string): Program =>
+  parseFile(javascriptFrontend(parseJavaScript), path, text).sourceCode.ast;
+
+/** By name, without the prefix. */
+export const RULES = Object.fromEntries(
+  RULE_DEFINITIONS.map(({ name, description, preset, level = 'error', fix }) => [
+    name,
+    { description, preset, level, fix, url: pageOf(name, 'en') },
+  ]),
+);

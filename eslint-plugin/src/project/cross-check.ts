@@ -1,0 +1,120 @@
+/**
+ * Execution explores only some paths, so it cannot show that a lock's uses are complete. Here every call in the repository that
+ * receives the key must be explained by a command; what is left is a gap.
+ */
+import { keyNamesOf } from 'lockproof-engine';
+import { isForcedName } from 'lockproof-engine/vocabulary';
+import { addTo } from '../groups.js';
+import type { OpenFile } from '../open-file.js';
+import { unwrap } from '../syntax/ast.js';
+import type { RedisCommand } from '../syntax/commands.js';
+import { placeOf } from '../syntax/place.js';
+import type { Node } from '../types.js';
+import { attempt } from './errors.js';
+import { isHarmlessCall } from './escapes.js';
+import { describeUse, mergeFragments } from './fragments.js';
+import { createKeyEvaluator } from './key-patterns.js';
+import { findKeyFiles, importedKeysOf, listKeyImports, literalPartsOf } from './key-search.js';
+import type { ProjectModel } from './model.js';
+import { locate } from './parse/index.js';
+import { LineMap } from './parse/lines.js';
+import { isOperatorScript } from './partners.js';
+import type { Gap, LockFragment, Role, Use } from './records.js';
+import { createGap } from './texts.js';
+
+/** By key pattern. */
+type References = Map<string, (Use | Gap)[]>;
+
+/** @param from a file of the lock */
+export function crossCheck(model: ProjectModel, lock: LockFragment, from: string): LockFragment {
+  const {
+    keyPattern,
+    uses: [firstUse],
+  } = lock;
+  if (keyPattern === null || !firstUse) return lock;
+  const { imports, language } = model.settingsFor(from);
+  const files = imports ? findKeyFiles(model, keyPattern, from) : [from];
+  const found = files.flatMap((path) => findReferences(model, path, keyPattern));
+  if (imports && !model.workspace.list(from).isComplete)
+    found.push(createGap('indexIncomplete', firstUse, language));
+  return mergeFragments(lock, [
+    { ...lock, uses: found.filter((each) => 'role' in each), gaps: found.filter((each) => 'kind' in each) },
+  ]);
+}
+
+export function findReferences(model: ProjectModel, path: string, pattern: string): readonly (Use | Gap)[] {
+  const imports = listKeyImports(model, path, pattern);
+  const references = model.derive('references', [path, ...imports].join('\n'), () => {
+    const file = model.open(path);
+    return file && attempt(() => listReferences(model, file, imports));
+  });
+  if (references instanceof Map) return references.get(pattern) ?? [];
+  const text = model.readCode(path);
+  const offset = Math.max(text.indexOf(literalPartsOf(pattern)[0] ?? ''), 0);
+  const location = new LineMap(text).locate(path, [offset, offset]);
+  return [createGap('keyMentioned', location, model.settingsFor(path).language)];
+}
+
+function listReferences(model: ProjectModel, file: OpenFile, imports: readonly string[]): References {
+  const references: References = new Map();
+  const locks = model.mayContainLock(file.path) ? file.locks() : null;
+  for (const traced of locks?.commands ?? []) {
+    const { command, key } = traced;
+    const { pattern } = keyNamesOf({
+      ...command,
+      effects: command.effects.filter((each) => each.key === key),
+    });
+    if (pattern !== null) for (const use of describeUse(file, traced)) addTo(references, pattern, use);
+  }
+  const { sourceCode, calls, commandOf } = file.facts();
+  const evaluate = createKeyEvaluator(sourceCode, importedKeysOf(model, imports));
+  for (const call of calls) {
+    if (locks?.isTraced(call) || isHarmlessCall(call)) continue;
+    const command = commandOf.get(call);
+    for (const argument of call.arguments.flatMap(flattenArgument)) {
+      const pattern = evaluate(argument);
+      if (!/\w/.test(pattern) || evaluate(call) === pattern) continue;
+      for (const each of describeCall(file, call, command?.keys.includes(argument) ? command : null))
+        addTo(references, pattern, each);
+    }
+  }
+  return references;
+}
+
+function flattenArgument(argument: Node | null): Node[] {
+  if (!argument) return [];
+  const node = unwrap(argument);
+  if (node.type === 'ArrayExpression') return node.elements.flatMap(flattenArgument);
+  if (node.type === 'ObjectExpression') return node.properties.flatMap(flattenArgument);
+  if (node.type === 'SpreadElement') return flattenArgument(node.argument);
+  return node.type === 'Property' ? flattenArgument(node.value) : [argument];
+}
+
+const UNTRACED_ROLES: Partial<Record<RedisCommand['op'], Role>> = {
+  del: 'release',
+  delex: 'release',
+  exists: 'testExists',
+  expire: 'renew',
+  get: 'readValue',
+  mget: 'readValue',
+  set: 'overwrite',
+  setex: 'overwrite',
+  watch: 'testExists',
+};
+
+/** Roles that cannot break a lock by accident, so they need no checker. */
+const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
+
+function describeCall({ path, settings }: OpenFile, call: Node, command: RedisCommand | null): (Use | Gap)[] {
+  const location = locate(call);
+  if (!location) return [];
+  if (!command) return [createGap('keyEscapes', location, settings.language)];
+  const isForced = command.op === 'del' && (isOperatorScript(path) || placeOf(call).names.some(isForcedName));
+  const role = isForced
+    ? 'forceRelease'
+    : command.options.nx
+      ? 'acquire'
+      : (UNTRACED_ROLES[command.op] ?? 'unknown');
+  const use = { ...location, role, callStack: [location] };
+  return SAFE_ROLES.has(role) ? [use] : [use, createGap('commandNotReached', location, settings.language)];
+}

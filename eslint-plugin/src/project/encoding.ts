@@ -1,0 +1,40 @@
+/** Decodes source files so that encoding the text again restores every byte. */
+import { isUtf8 } from 'node:buffer';
+
+export interface FileEncoding {
+  /** `latin1` stands for any legacy encoding, such as GBK: its ASCII code is readable and its other bytes are preserved. */
+  readonly encoding: 'latin1' | 'utf8' | 'utf16be' | 'utf16le';
+  readonly hasBom: boolean;
+}
+
+export interface FileContent extends FileEncoding {
+  /** Without the byte order mark. */
+  readonly text: string;
+}
+
+const BOM = '\uFEFF';
+
+export const stripBom = (text: string): string => (text.startsWith(BOM) ? text.slice(1) : text);
+
+/** Returns null for UTF-32 and for truncated UTF-16. */
+export function decode(bytes: Buffer): FileContent | null {
+  const encoding = detectEncoding(bytes);
+  if (encoding === null || (encoding.startsWith('utf16') && bytes.length % 2 === 1)) return null;
+  const text =
+    encoding === 'utf16be' ? Buffer.from(bytes).swap16().toString('utf16le') : bytes.toString(encoding);
+  return { text: stripBom(text), encoding, hasBom: text.startsWith(BOM) };
+}
+
+export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8Array {
+  const whole = hasBom ? BOM + text : text;
+  return encoding === 'utf16be' ? Buffer.from(whole, 'utf16le').swap16() : Buffer.from(whole, encoding);
+}
+
+/** Source code starts with ASCII, so zero bytes reveal UTF-16 that has no byte order mark. */
+function detectEncoding(bytes: Buffer): FileEncoding['encoding'] | null {
+  const [a, b, c, d] = bytes;
+  if ((a === 0 && b === 0) || (c === 0 && d === 0)) return null;
+  if ((a === 0xff && b === 0xfe) || (b === 0 && d === 0)) return 'utf16le';
+  if ((a === 0xfe && b === 0xff) || (a === 0 && c === 0)) return 'utf16be';
+  return isUtf8(bytes) ? 'utf8' : 'latin1';
+}

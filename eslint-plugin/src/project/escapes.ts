@@ -1,0 +1,44 @@
+/** Finds references to a lock's key and value that no traced command explains. */
+import type { Lock } from '../locks/index.js';
+import type { OpenFile } from '../open-file.js';
+import { calleeName, unwrap, wrapped } from '../syntax/ast.js';
+import { variableOf } from '../syntax/values.js';
+import type { Node } from '../types.js';
+import { locate } from './parse/index.js';
+import type { Gap } from './records.js';
+import { createGap } from './texts.js';
+
+/** Heuristic: logging, errors and conversions send nothing to Redis. */
+const HARMLESS =
+  /^(?:log|trace|debug|verbose|info|warn(?:ing)?|error|fatal|print|format|string|stringify)(?:f|ln)?$/i;
+
+export const isHarmlessCall = (call: Node): boolean =>
+  call.type !== 'CallExpression' || HARMLESS.test(calleeName(call) ?? '');
+
+export function findEscapes(file: OpenFile, { acquire }: Lock): Gap[] {
+  const { sourceCode, commandOf } = file.facts();
+  const { isTraced } = file.locks();
+  const follow = (argument: Node | null | undefined, kind: 'keyEscapes' | 'valueEscapes'): Gap[] => {
+    const node = argument && unwrap(argument);
+    const references = node?.type === 'Identifier' ? variableOf(sourceCode, node)?.references : null;
+    return (references ?? []).flatMap(({ identifier }) => {
+      const call = findReceivingCall(identifier);
+      if (!call || isTraced(call) || isHarmlessCall(call)) return [];
+      // The cross-check by pattern gives such a command its role.
+      if (kind === 'keyEscapes' && acquire?.pattern && commandOf.has(call)) return [];
+      const location = locate(call);
+      return location ? [createGap(kind, location, file.settings.language)] : [];
+    });
+  };
+  return [...follow(acquire?.keyNode, 'keyEscapes'), ...follow(acquire?.command?.value, 'valueEscapes')];
+}
+
+/** The call that receives a value as an argument, directly or inside an array or object literal. */
+function findReceivingCall(value: Node): Node | null {
+  const node = wrapped(value);
+  const { parent } = node;
+  if (parent?.type === 'CallExpression') return parent.callee === node ? null : parent;
+  return parent && /^(?:Property|SpreadElement|(?:Array|Object)Expression)$/.test(parent.type)
+    ? findReceivingCall(parent)
+    : null;
+}

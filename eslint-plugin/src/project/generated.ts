@@ -1,0 +1,19 @@
+/** Heuristics for the output of bundlers and minifiers, which is slow to analyse and is never fixed in place. */
+
+const BUNDLER_RUNTIME =
+  /__webpack_(?:require|modules)__|__commonJS(?:Min)?\b|\bparcelRequire\b|\bdefine\.amd\b/;
+const LONG_LINE = 1_000;
+/** Minified code has a statement or a block at least this often; a long constant does not. */
+const MAX_CHARS_PER_STATEMENT = 200;
+
+export const isGenerated = (path: string, text: string): boolean =>
+  /\.[cm]?js$/.test(path) && (/\.min\.\w+$/.test(path) || BUNDLER_RUNTIME.test(text) || isMinified(text));
+
+function isMinified(text: string): boolean {
+  const minified = text.split('\n').filter((line) => {
+    if (line.length < LONG_LINE) return false;
+    const code = line.replaceAll(/"[^"]*"|'[^']*'|`[^`]*`/g, '');
+    return code.split(/;|\)\s?\{|=>/).length * MAX_CHARS_PER_STATEMENT > Math.max(code.length, LONG_LINE);
+  });
+  return minified.join('').length > text.length / 2;
+}

@@ -1,0 +1,53 @@
+/** Joins the fragments of file summaries into one record per lock. */
+import { distinct, groupBy } from '../groups.js';
+import { once } from '../once.js';
+import { crossCheck } from './cross-check.js';
+import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
+import type { ProjectModel } from './model.js';
+import type { FileSummary, Lock, LockFragment } from './records.js';
+import { isAdvisory } from './texts.js';
+
+const indexOf = once(({ findings, locks }: FileSummary) => ({
+  findings: groupBy(findings, ({ lockId }) => lockId),
+  fragments: groupBy(locks, ({ id }) => id),
+  byUse: groupBy(
+    locks.flatMap((lock) => lock.uses.map((use) => ({ use, lock }))),
+    ({ use }) => idOfLocation(use),
+  ),
+}));
+
+/** @param summaryOf also asked for the lock's files that the caller did not select */
+export function joinLock(
+  model: ProjectModel,
+  fragments: readonly LockFragment[],
+  summaryOf: (path: string) => FileSummary,
+): Lock | null {
+  const [first, ...others] = fragments;
+  const selected = first && mergeFragments(first, others);
+  if (!selected?.uses[0]) return null;
+  const checked = crossCheck(model, selected, selected.uses[0].path);
+  const files = [...new Set(checked.uses.map(({ path }) => path))].map((path) => indexOf(summaryOf(path)));
+  const lock = mergeFragments(
+    checked,
+    files.flatMap((file) => file.fragments.get(checked.id) ?? []),
+  );
+  const findings = distinct(
+    [...files.flatMap((file) => file.findings.get(lock.id) ?? []), ...findHelperFindings(lock, summaryOf)],
+    (finding) => finding,
+  ).sort(compareLocations);
+  const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
+  return { ...lock, findings, verdict: findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided' };
+}
+
+/** A helper's defects are reported once, in its own file, but they affect every lock that goes through it. */
+const findHelperFindings = (
+  { uses }: LockFragment,
+  summaryOf: (path: string) => FileSummary,
+): Lock['findings'] =>
+  uses.flatMap((use) =>
+    use.callStack.flatMap((call) => {
+      if (call.path === use.path) return [];
+      const { byUse, findings } = indexOf(summaryOf(call.path));
+      return (byUse.get(idOfLocation(call)) ?? []).flatMap(({ lock }) => findings.get(lock.id) ?? []);
+    }),
+  );

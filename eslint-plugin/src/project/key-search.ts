@@ -1,0 +1,106 @@
+/** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
+import { calleeName, stringValue } from '../syntax/ast.js';
+import { attempt } from './errors.js';
+import { listKeyDefinitions, type ImportedKeys } from './key-patterns.js';
+import type { ProjectModel } from './model.js';
+
+/** Maximum chain of modules between a key's definition and its use. */
+const MAX_IMPORT_DEPTH = 3;
+
+export const literalPartsOf = (pattern: string): string[] =>
+  pattern.split('*').filter((part) => /\w/.test(part));
+
+const escape = (text: string): string => text.replaceAll(/[^\w\s]/g, String.raw`\$&`);
+
+/** The files with a string that spells the key, whole or as a list of its segments. */
+export function findLiteralFiles(model: ProjectModel, pattern: string, from: string): string[] {
+  const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
+  const parts = literalPartsOf(pattern).map((part) => {
+    const text = part.replaceAll(/^:|:$/g, '').split(':').map(escape).join(`(?::|['"], ?['"])`);
+    // A single word is common in other strings, so it needs its separator.
+    const end = /^\w+:$/.test(part) ? `(?::|['"][^\\n]*['"]:['"])` : ':?';
+    return new RegExp(`(?:['"\`}]|%[sdv]):?${text}${end}['"\`$%{*]?(?![\\w :-])`);
+  });
+  return model.derive('literal', `${model.workspace.repositoryOf(from) ?? ''} ${pattern}`, () =>
+    model.workspace
+      .search(from, segments)
+      .filter(
+        (path) => parts.every((part) => part.test(model.readCode(path))) && model.isApplicationCode(path),
+      ),
+  );
+}
+
+export function findKeyFiles(model: ProjectModel, pattern: string, from: string): string[] {
+  const files = new Set([from, ...findLiteralFiles(model, pattern, from)]);
+  const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
+  for (const definer of definers)
+    for (const name of findNamesOfKey(model, definer, pattern))
+      for (const path of model.workspace.search(from, [name])) {
+        if (files.has(path) || !model.isApplicationCode(path)) continue;
+        if (
+          path !== definer &&
+          (declares(model.readCode(path), name) || !listImports(model, path).includes(definer))
+        )
+          continue;
+        files.add(path);
+        definers.add(path);
+      }
+  return [...files];
+}
+
+/** Saves parsing the many files that have a `lockKey` of their own. */
+const declares = (text: string, name: string): boolean =>
+  new RegExp(`\\b(?:const|let|function) ${escape(name)}\\b`).test(text) && !text.includes(`.${name}`);
+
+/** A prefix and the key that is built from it have the same stem. */
+const stemOf = (pattern: string): string => pattern.replace(/[\W_]+$/, '');
+
+function findNamesOfKey(model: ProjectModel, path: string, pattern: string): string[] {
+  const stems = [pattern, literalPartsOf(pattern)[0] ?? ''].map(stemOf);
+  return [...readDefinitions(model, path)]
+    .filter(([, patterns]) => patterns.some((each) => stems.includes(stemOf(each))))
+    .map(([name]) => name);
+}
+
+/** The imported files that may define a key. One built from a prefix constant is spelled out nowhere, but its last word is. */
+export function listKeyImports(model: ProjectModel, path: string, pattern: string): string[] {
+  const word = pattern.match(/[\p{L}\d]+/gu)?.at(-1) ?? '';
+  const inKey = new RegExp(`['"\`:_.}-]${word}[:_.-]*['"\`$%{]`);
+  return model.settingsFor(path).imports
+    ? listImports(model, path).filter((each) => inKey.test(model.readCode(each)))
+    : [];
+}
+
+export function importedKeysOf(model: ProjectModel, imports: readonly string[]): ImportedKeys {
+  const tables = imports.map((each) => readDefinitions(model, each));
+  return (name) => {
+    const [pattern = null, another] = new Set(tables.flatMap((table) => table.get(name) ?? []));
+    return another === undefined ? pattern : null;
+  };
+}
+
+const readDefinitions = (model: ProjectModel, path: string): ReadonlyMap<string, string[]> =>
+  model.derive('definitions', path, () => {
+    const parsed = model.parse(path);
+    const found =
+      parsed instanceof Error ? parsed : attempt(() => listKeyDefinitions(parsed.sourceCode, () => null));
+    return found instanceof Error ? new Map() : found;
+  });
+
+const RE_EXPORT = /\bexport\s+(?:\*|\{[^}]*\}\s*from)|(?:exports\S*\s*=|\.\.\.)\s*require\(/;
+
+/** The files that a file imports, also through modules that re-export them. */
+const listImports = (model: ProjectModel, path: string, depth = MAX_IMPORT_DEPTH): string[] =>
+  model.derive(`imports${depth}`, path, () => {
+    const parsed = model.parse(path);
+    if (parsed instanceof Error) return [];
+    const specifiers = [
+      ...parsed.sourceCode.ast.body.map((node) => ('source' in node ? node.source : null)),
+      ...parsed.calls.map((call) =>
+        call.type === 'CallExpression' && calleeName(call) === 'require' ? call.arguments[0] : null,
+      ),
+    ].flatMap((node) => stringValue(node) ?? []);
+    const direct = specifiers.flatMap((specifier) => model.workspace.resolver.resolve(path, specifier) ?? []);
+    const barrels = depth > 1 ? direct.filter((each) => RE_EXPORT.test(model.readCode(each))) : [];
+    return [...new Set([...direct, ...barrels.flatMap((each) => listImports(model, each, depth - 1))])];
+  });

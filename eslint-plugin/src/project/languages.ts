@@ -1,0 +1,37 @@
+/** The supported languages. */
+export const LANGUAGES = {
+  javascript: {
+    name: 'JavaScript',
+    extensions: ['js', 'jsx', 'mjs', 'cjs', 'vue', 'svelte', 'astro'],
+    comment: '//',
+  },
+  typescript: { name: 'TypeScript', extensions: ['ts', 'tsx', 'mts', 'cts'], comment: '//' },
+  go: { name: 'Go', extensions: ['go'], comment: '//' },
+  java: { name: 'Java', extensions: ['java'], comment: '//' },
+  python: { name: 'Python', extensions: ['py'], comment: '#' },
+  lua: { name: 'Lua', extensions: ['lua'], comment: '--' },
+} as const;
+
+export type LanguageId = keyof typeof LANGUAGES;
+
+/** The languages that a frontend lowers to the engine's tree. */
+export type FrontendId = 'go' | 'java' | 'python';
+
+export const needsFrontend = (language: LanguageId | null): language is FrontendId =>
+  language === 'go' || language === 'java' || language === 'python';
+
+const BY_EXTENSION = new Map<string, LanguageId>(
+  Object.entries(LANGUAGES).flatMap(([id, { extensions }]) =>
+    extensions.map((extension) => [extension, id as LanguageId] as const),
+  ),
+);
+
+export const extensionOf = (path: string): string => /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? '';
+
+/** Decides by the extension or, for a file without one, by the `#!` line of `text`. */
+export function languageOfFile(path: string, text = ''): LanguageId | null {
+  const extension = extensionOf(path);
+  if (extension !== '') return BY_EXTENSION.get(extension) ?? null;
+  if (/^#!.*\b(?:node|bun|deno|tsx|zx)\b/.test(text)) return 'javascript';
+  return /^#!.*\bpython/.test(text) ? 'python' : null;
+}

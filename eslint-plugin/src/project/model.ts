@@ -1,0 +1,139 @@
+/** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
+import { namesIn, mayContainLock } from '../prefilter.js';
+import { createOpenFile, type OpenFile } from '../open-file.js';
+import type { LockproofSettings } from '../settings.js';
+import type { Program } from '../types.js';
+import { hasAnnotation } from './annotations.js';
+import { Cache } from './cache.js';
+import { attempt } from './errors.js';
+import { isGenerated } from './generated.js';
+import { languageOfFile, type LanguageId } from './languages.js';
+import { extractScripts, isComponent } from './parse/components.js';
+import { parseFile, type Frontend, type ParsedFile } from './parse/index.js';
+import { LAYOUT } from './store.js';
+import type { Workspace } from './workspace.js';
+
+/** The largest file that is parsed. */
+export const MAX_FILE_BYTES = 4 * 1024 * 1024;
+const MAX_IMPORTED_CHARS = 300_000;
+
+/** Cache sizes, in characters of source. A tree takes about 40 bytes per character; traces add to that. */
+const PARSED_CAPACITY = 1_500_000;
+const OPEN_CAPACITY = 600_000;
+const OPEN_OVERHEAD = 10_000;
+const DERIVED_ENTRIES = 20_000;
+
+/** Heuristic for imports worth executing: they may lead to Redis, or hold the constants and re-exports that keys are made of. */
+const RELEVANT_IMPORT =
+  /lock|mutex|lease|leader|redis|valkey|nx\b|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])/i;
+
+interface ModelOptions {
+  /** Null if this view cannot parse the language. */
+  readonly frontendFor: (language: LanguageId | null) => Frontend | null;
+  readonly settingsFor: (path: string) => LockproofSettings;
+  /** Throws to abandon the running request. */
+  readonly checkCancelled?: () => void;
+}
+
+/** The prefilter, widened by what the user has declared to be a lock. */
+export const passesPrefilter = (text: string, settings: LockproofSettings): boolean =>
+  mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) || hasAnnotation(text);
+
+export class ProjectModel {
+  readonly workspace: Workspace;
+  readonly settingsFor: ModelOptions['settingsFor'];
+  readonly checkCancelled: () => void;
+  private readonly frontendFor: ModelOptions['frontendFor'];
+  private readonly parsed: Cache<ParsedFile | Error>;
+  private readonly opened: Cache<OpenFile | null>;
+  private readonly derived: Cache<unknown>;
+  private adopted: { parsed: ParsedFile; file: OpenFile } | null = null;
+
+  constructor(workspace: Workspace, options: ModelOptions) {
+    const { inputs, store } = workspace;
+    this.workspace = workspace;
+    this.frontendFor = options.frontendFor;
+    this.settingsFor = options.settingsFor;
+    this.checkCancelled = options.checkCancelled ?? (() => undefined);
+    const sizeOf = (file: { path: string } | Error | null): number =>
+      file && 'path' in file ? (store.readText(file.path)?.length ?? 0) : 1;
+    this.parsed = new Cache<ParsedFile | Error>(inputs, PARSED_CAPACITY, sizeOf);
+    this.opened = new Cache(inputs, OPEN_CAPACITY, (file) => sizeOf(file) + OPEN_OVERHEAD);
+    this.derived = new Cache(inputs, DERIVED_ENTRIES);
+  }
+
+  /** Uses a tree that the linter has already parsed, until the next one is adopted. */
+  adopt(parsed: ParsedFile): OpenFile {
+    this.adopted = { parsed, file: createOpenFile(this, parsed, new Set([parsed.path, LAYOUT])) };
+    return this.adopted.file;
+  }
+
+  parse(path: string): ParsedFile | Error {
+    this.workspace.inputs.markRead(path);
+    if (this.adopted?.parsed.path === path) return this.adopted.parsed;
+    return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path)));
+  }
+
+  parseEdited(path: string, text: string): Program | null {
+    const parsed = this.parseText(path, text);
+    return parsed instanceof Error ? null : parsed.sourceCode.ast;
+  }
+
+  open(path: string): OpenFile | null {
+    this.workspace.inputs.markRead(path);
+    if (this.adopted?.parsed.path === path) return this.adopted.file;
+    return this.opened.get(path, (reads) => {
+      const parsed = this.parse(path);
+      return parsed instanceof Error ? null : createOpenFile(this, parsed, reads.add(LAYOUT));
+    });
+  }
+
+  importModule(from: string, specifier: string): { path: string; program: Program } | null {
+    const path = this.workspace.resolver.resolve(from, specifier);
+    if (path === null) return null;
+    const isRelevant = this.derive('relevant', path, () => {
+      const code = this.readCode(path);
+      return code.length <= MAX_IMPORTED_CHARS && RELEVANT_IMPORT.test(code);
+    });
+    const parsed = isRelevant ? this.parse(path) : null;
+    return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
+  }
+
+  /** Caches plain data, which outlives the trees that it came from. Each `kind` has one type. */
+  derive<T>(kind: string, key: string, compute: (reads: ReadonlySet<string>) => T): T {
+    return this.derived.get(`${kind} ${key}`, compute) as T;
+  }
+
+  /** The text of a file, without a component's markup; empty if it cannot be read. */
+  readCode(path: string): string {
+    const text = this.workspace.store.readText(path) ?? '';
+    return isComponent(path) ? (extractScripts(text) ?? '') : text;
+  }
+
+  mayContainLock(path: string): boolean {
+    return this.derive('prefilter', path, () => passesPrefilter(this.readCode(path), this.settingsFor(path)));
+  }
+
+  /** False for tests and generated files, whose commands are no part of the application's locks. */
+  isApplicationCode(path: string): boolean {
+    return this.derive(
+      'application',
+      path,
+      () =>
+        (!this.workspace.isTest(path) || this.settingsFor(path).tests) &&
+        !isGenerated(path, this.readCode(path)),
+    );
+  }
+
+  trim(): void {
+    for (const cache of [this.parsed, this.opened, this.derived]) cache.trim();
+  }
+
+  private parseText(path: string, text: string | null): ParsedFile | Error {
+    this.checkCancelled();
+    const language = languageOfFile(path, text ?? '');
+    const frontend = language === 'lua' ? null : this.frontendFor(language);
+    if (!frontend || text === null || text.length > MAX_FILE_BYTES) return new Error(`Cannot parse ${path}`);
+    return attempt(() => parseFile(frontend, path, text));
+  }
+}

@@ -1,0 +1,80 @@
+/** Pairs an acquire in one file with a release of the same key in another. */
+import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
+
+type Offsets = readonly [start: number, end: number];
+
+/** The commands of one lock, or a single command that may be half of one. */
+export interface CommandGroup<Range = Offsets> {
+  readonly isLock: boolean;
+  /** Such as `order:lock:*`; null if the key has no literal part. */
+  readonly pattern: string | null;
+  readonly acts: readonly GroupedCommand<Range>[];
+}
+
+export interface GroupedCommand<Range = Offsets> {
+  readonly role: 'acquire' | 'release' | 'renewal';
+  readonly range: Range;
+  /** The key expression as written. */
+  readonly key: string;
+  readonly ttlMs: number | null;
+  /** True if a rule reports it. */
+  readonly isUnsafe: boolean;
+  /** True if it compares the owner atomically. */
+  readonly compares: boolean;
+  /** The enclosing functions, innermost first. */
+  readonly names: readonly string[];
+  /** The names and strings that the key is made of. */
+  readonly words: string;
+}
+
+export interface FileGroup<Range = unknown> extends CommandGroup<Range> {
+  readonly file: string;
+}
+
+/** By key pattern, the other file that acquires a lock, or releases it after comparing the owner. */
+export interface Partners {
+  readonly taken: Readonly<Record<string, string>>;
+  readonly released: Readonly<Record<string, string>>;
+}
+
+const isAcquire = ({ role }: GroupedCommand<unknown>): boolean => role === 'acquire';
+
+/** @param candidatesFor the groups of other files that have a pattern; asked only for half a lock */
+export function pairGroups(
+  groups: readonly FileGroup[],
+  candidatesFor: (pattern: string, group: FileGroup) => readonly FileGroup[],
+): Partners | null {
+  const taken = new Map<string, string>();
+  const released = new Map<string, string>();
+  for (const group of groups) {
+    const { pattern, acts } = group;
+    const acquires = acts.some(isAcquire);
+    if (pattern === null || (acquires && !acts.every(isAcquire))) continue;
+    const partner = findPartner(group, candidatesFor(pattern, group));
+    if (!partner) continue;
+    if (!acquires) taken.set(pattern, partner.file);
+    // If the release compares nothing, the defect is there and not in the stored value.
+    else if (partner.acts.every((act) => isAcquire(act) || act.compares)) released.set(pattern, partner.file);
+  }
+  if (taken.size + released.size === 0) return null;
+  return { taken: Object.fromEntries(taken), released: Object.fromEntries(released) };
+}
+
+/** Prefers another half to a lock that is complete without this one. */
+export function findPartner(
+  { file, acts: [own] }: FileGroup,
+  candidates: readonly FileGroup[],
+): FileGroup | undefined {
+  if (!own) return undefined;
+  const complements = (other: GroupedCommand<unknown>): boolean =>
+    isAcquire(own) !== isAcquire(other) && (isAcquire(own) ? namesLock(own, other) : namesLock(other, own));
+  const matching = candidates.filter((other) => other.file !== file && other.acts.some(complements));
+  return matching.find(({ isLock }) => !isLock) ?? matching[0];
+}
+
+/** Heuristic: no trace connects the two files, so a lock word or a pair of names such as `take…` and `free…` must. */
+function namesLock(acquire: GroupedCommand<unknown>, release: GroupedCommand<unknown>): boolean {
+  const words = [acquire.words, release.words, ...acquire.names, ...release.names].join(' ');
+  if (hasLockWord(words)) return true;
+  return !isMarkerWord(words) && acquire.names.some(isAcquireName) && release.names.some(isReleaseName);
+}

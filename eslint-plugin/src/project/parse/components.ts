@@ -1,0 +1,23 @@
+/** Script blocks of Vue, Svelte and Astro components. */
+
+export const isComponent = (path: string): boolean => /\.(?:vue|svelte|astro)$/i.test(path);
+
+/** An HTML comment, Astro's front matter, or a script element with its attributes. */
+const BLOCK =
+  /<!--.*?(?:-->|$)|^\s*---(?<matter>\r?\n.*?\n)---|<script(?<attributes>\s(?:"[^"]*"|'[^']*'|[^"'<>])*)?(?<!\/)>(?<script>.*?)(?:<\/script\s*>|$)/dgis;
+const DATA_TYPE = /(?:^|\s)type\s*=\s*(?!["']?(?:module|\w+\/(?:java|type)script|text\/babel))\S/i;
+
+/** Blanks everything but the scripts, so that offsets and lines stay the same. Null if there is no script. */
+export function extractScripts(text: string): string | null {
+  let code = '';
+  for (const { groups, indices } of text.matchAll(BLOCK)) {
+    const range = indices?.groups?.matter ?? indices?.groups?.script;
+    if (!range || DATA_TYPE.test(groups?.attributes ?? '')) continue;
+    const markup = blank(text.slice(code.length, range[0]));
+    // The semicolon keeps a statement from running on into the next block.
+    code += (code === '' ? markup : `${markup.slice(0, -1)};`) + text.slice(...range);
+  }
+  return code === '' ? null : code + blank(text.slice(code.length));
+}
+
+const blank = (text: string): string => text.replaceAll(/.+/g, (line) => ' '.repeat(line.length));

@@ -1,0 +1,177 @@
+/** The project model for hosts other than ESLint. Requests are asynchronous only because frontends load on demand. */
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Preset } from '../define-rule.js';
+import { groupBy } from '../groups.js';
+import installFolder from '../install-folder.cjs';
+import { presetRules, presetSettings } from '../presets.js';
+import { readSettings, type LockproofSettings } from '../settings.js';
+import type { Text } from '../text.js';
+import type { RuleEntries } from './config.js';
+import type { FileContent } from './encoding.js';
+import { CancelledError, Interruption } from './errors.js';
+import { joinLock } from './join.js';
+import { needsFrontend, type FrontendId, type LanguageId } from './languages.js';
+import { ProjectModel } from './model.js';
+import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from './parse/index.js';
+import { parseJavaScript } from './parse/javascript.js';
+import type { FileSummary, Lock } from './records.js';
+import { summarizeFile, type SummaryRequest } from './summarize.js';
+import { Workspace } from './workspace.js';
+
+/** The part of a host's own configuration that applies to one file. */
+export interface HostConfig {
+  /** In the format of `settings.lockproof`. Each key overrides that of `lockproof.config.json`. */
+  readonly settings?: Readonly<Record<string, unknown>> | undefined;
+  readonly rules?: RuleEntries | undefined;
+}
+
+export interface ProjectOptions {
+  readonly root: string;
+  /** Overrides the preset of `lockproof.config.json`. */
+  readonly preset?: Preset | undefined;
+  readonly language?: keyof Text | undefined;
+  /** Asked for every file, because settings widen the prefilter. Create a new project when its answers change. */
+  readonly configFor?: ((path: string) => HostConfig | undefined) | undefined;
+  /** Replaces oxc for JavaScript and TypeScript. */
+  readonly parser?: Parse;
+  /** Returns the result of `loadGo`, `loadJava` or `loadPython`, for hosts that bundle the grammars. */
+  readonly loadFrontend?: (language: FrontendId) => Promise<object>;
+  /** Polls the disk for changes at this interval. Without it, the host reports them by `invalidate`. */
+  readonly revalidateMs?: number;
+}
+
+export interface RequestOptions {
+  /** Polled during the analysis; true rejects the request with a `CancelledError`. */
+  readonly isCancelled?: (() => boolean) | undefined;
+}
+
+class FrontendNeeded extends Interruption {
+  readonly language: FrontendId;
+
+  constructor(language: FrontendId) {
+    super(language);
+    this.language = language;
+  }
+}
+
+async function loadPackagedFrontend(language: FrontendId): Promise<object> {
+  const { href } = pathToFileURL(join(installFolder.path, `${language}.js`));
+  return ((await import(href)) as { default: object }).default;
+}
+
+/** Paths are absolute. Every request may reject with a `ConfigError`. */
+export class Project {
+  private readonly options: ProjectOptions;
+  private readonly workspace: Workspace;
+  private readonly model: ProjectModel;
+  private readonly frontends = new Map<FrontendId, Frontend>();
+  private request: RequestOptions = {};
+
+  constructor(options: ProjectOptions) {
+    this.options = options;
+    this.workspace = new Workspace(resolve(options.root));
+    this.model = new ProjectModel(this.workspace, {
+      frontendFor: (language) => this.frontendFor(language),
+      settingsFor: (path) => this.settingsFor(path),
+      checkCancelled: () => {
+        if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');
+      },
+    });
+  }
+
+  /** Returns the same object until the file or a dependency changes. `explicit` also analyses a generated file. */
+  summarize(
+    path: string,
+    options: RequestOptions & { readonly explicit?: boolean } = {},
+  ): Promise<FileSummary> {
+    return this.run(options, () => summarizeFile(this.requestFor(path, options.explicit)));
+  }
+
+  /** The locks that the summarized files take part in, with their uses and findings in all other files. */
+  async locks(summaries: Iterable<FileSummary>, options: RequestOptions = {}): Promise<Lock[]> {
+    const byPath = new Map(Array.from(summaries, (summary) => [summary.path, summary]));
+    const summaryOf = (path: string): FileSummary => byPath.get(path) ?? summarizeFile(this.requestFor(path));
+    const fragments = [...byPath.keys()].sort().flatMap((path) => summaryOf(path).locks);
+    const locks: Lock[] = [];
+    for (const group of groupBy(fragments, ({ id }) => id).values()) {
+      const lock = await this.run(options, () => joinLock(this.model, group, summaryOf));
+      if (lock) locks.push(lock);
+    }
+    return locks;
+  }
+
+  /** Overlays a file with unsaved text; null returns to the text on disk. */
+  setText(path: string, text: string | null): void {
+    this.workspace.store.setText(path, text);
+  }
+
+  /** Reports that a file was created, changed or deleted on disk. Without a path, everything is compared again. */
+  invalidate(path?: string): void {
+    this.workspace.invalidate(path);
+  }
+
+  read(path: string): FileContent | null {
+    const content = this.workspace.store.read(path);
+    return 'text' in content ? content : null;
+  }
+
+  isExcluded(path: string): boolean {
+    return this.workspace.configOf(path).excludes(path);
+  }
+
+  /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */
+  private async run<T>(options: RequestOptions, compute: () => T): Promise<T> {
+    for (;;) {
+      try {
+        this.request = options;
+        this.workspace.poll(this.options.revalidateMs ?? Infinity);
+        this.model.trim();
+        this.model.checkCancelled();
+        return compute();
+      } catch (error) {
+        if (!(error instanceof FrontendNeeded)) throw error;
+        this.frontends.set(error.language, await this.loadFrontend(error.language));
+      }
+    }
+  }
+
+  /** A frontend that cannot be loaded fails the files of its language, and no others. */
+  private async loadFrontend(language: FrontendId): Promise<Frontend> {
+    const { loadFrontend = loadPackagedFrontend } = this.options;
+    try {
+      return languageFrontend(await loadFrontend(language), this.workspace.store);
+    } catch (error) {
+      return javascriptFrontend(() => {
+        throw error;
+      });
+    }
+  }
+
+  private frontendFor(language: LanguageId | null): Frontend {
+    if (!needsFrontend(language)) return javascriptFrontend(this.options.parser ?? parseJavaScript);
+    const frontend = this.frontends.get(language);
+    if (!frontend) throw new FrontendNeeded(language);
+    return frontend;
+  }
+
+  private settingsFor(path: string): LockproofSettings {
+    const config = this.workspace.configOf(path);
+    const { preset = config.preset, language, configFor } = this.options;
+    const settings = readSettings({
+      ...presetSettings(preset),
+      ...config.settings,
+      ...configFor?.(path)?.settings,
+    });
+    return language ? { ...settings, language } : settings;
+  }
+
+  private requestFor(path: string, explicit = false): SummaryRequest {
+    const rules = (): RuleEntries[] => {
+      const config = this.workspace.configOf(path);
+      const { preset = config.preset, configFor } = this.options;
+      return [presetRules(preset), config.rules, configFor?.(path)?.rules ?? {}];
+    };
+    return { model: this.model, path, explicit, rules };
+  }
+}

@@ -1,0 +1,113 @@
+/** The results of the project model. All of them are plain data, so they can be cached and sent between threads. */
+import type { LockOutline } from '../outline.js';
+import type { LockRace } from '../race.js';
+
+/** Lines and columns start at 1. `range` holds UTF-16 offsets into the decoded text, without its byte order mark. */
+export interface Location {
+  readonly path: string;
+  readonly range: readonly [start: number, end: number];
+  readonly line: number;
+  readonly column: number;
+  readonly endLine: number;
+  readonly endColumn: number;
+}
+
+export type SkipReason = 'excluded' | 'generated' | 'test' | 'unsupported';
+export type FailureReason = 'encoding' | 'internal' | 'syntax' | 'tooLarge' | 'unreadable';
+
+/** A file that the prefilter rules out counts as analysed. A file fails only if it may contain a lock. */
+export type Outcome =
+  | { readonly status: 'analysed' }
+  | OutcomeWithReason<'partial', string>
+  | OutcomeWithReason<'skipped', SkipReason>
+  | OutcomeWithReason<'failed', FailureReason>;
+
+interface OutcomeWithReason<Status, Reason> {
+  readonly status: Status;
+  /** For a partly analysed file, the kind of its first gap. */
+  readonly reason: Reason;
+  readonly message: string;
+  readonly line: number | null;
+}
+
+export interface Finding extends Location {
+  /** With its prefix: `lockproof/no-blind-release`. */
+  readonly rule: string;
+  readonly messageId: string;
+  readonly severity: 'error' | 'warning';
+  /** Without advice on fixing, which depends on a fix plan. */
+  readonly message: string;
+  /** Null for a finding about a single command or script. */
+  readonly lockId: string | null;
+  /** The lock's commands in this file. */
+  readonly outline: LockOutline | null;
+  readonly race: LockRace | null;
+}
+
+export type Confidence = 'confirmed' | 'likely' | 'undecided';
+
+export type Role =
+  | 'acquire'
+  | 'compareOwner'
+  | 'forceRelease'
+  | 'overwrite'
+  | 'readValue'
+  | 'release'
+  | 'renew'
+  | 'testExists'
+  | 'unknown';
+
+/** A command on a lock's key, located in the file that names the key. */
+export interface Use extends Location {
+  readonly role: Role;
+  /** The call that sends the command, then its callers. */
+  readonly callStack: readonly Location[];
+}
+
+/** One of the classifier's reasons. */
+export interface Evidence {
+  readonly name: string;
+  readonly message: string;
+  readonly location: Location | null;
+}
+
+/** A place that the analysis could not finish or explain. */
+export interface Gap extends Location {
+  readonly kind: string;
+  readonly message: string;
+}
+
+/** One file's share of a lock. */
+export interface LockFragment {
+  /** Equal for the same key in every file. */
+  readonly id: string;
+  /** Such as `order:lock:*`; null if the key has no literal part. */
+  readonly keyPattern: string | null;
+  /** The key expression as written. */
+  readonly key: string;
+  readonly ttlMs: number | null;
+  readonly confidence: Confidence;
+  readonly evidence: readonly Evidence[];
+  /** Acquires first. */
+  readonly uses: readonly Use[];
+  readonly gaps: readonly Gap[];
+}
+
+export interface Lock extends LockFragment {
+  /** `wrong`: it has a finding. `undecided`: it may not be a lock, or was not fully checked. */
+  readonly verdict: 'pass' | 'undecided' | 'wrong';
+  /** Includes the findings of helpers that the lock goes through; their `lockId` names the helper's own record. */
+  readonly findings: readonly Finding[];
+}
+
+export interface FileSummary {
+  readonly path: string;
+  readonly outcome: Outcome;
+  /** In source order, after rule levels and disable comments. */
+  readonly findings: readonly Finding[];
+  readonly locks: readonly LockFragment[];
+  /** Gaps that belong to no lock. */
+  readonly gaps: readonly Gap[];
+  /** The other source files that the result depends on. */
+  readonly dependencies: readonly string[];
+}

@@ -1,0 +1,137 @@
+/** Resolves imports to the project's own source files. Installed packages are never followed. */
+import fs from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, isAbsolute, join, relative } from 'node:path';
+import { lazy } from '../once.js';
+import { Cache, type Inputs } from './cache.js';
+import { foldersAbove, realPath } from './files.js';
+import { parseJsonObject } from './json.js';
+import { languageOfFile, LANGUAGES, needsFrontend } from './languages.js';
+import type { FileStore } from './store.js';
+import { readAliases, type AliasMatcher } from './tsconfig.js';
+import vendor from './vendor.cjs';
+
+const EXTENSIONS = [...LANGUAGES.typescript.extensions, ...LANGUAGES.javascript.extensions];
+const OUTPUT_FOLDER = /^(?:dist|build|lib|out)(?:[\\/](?:esm|cjs|es|src))?(?=[\\/]|$)/;
+
+const packageResolver = lazy(() =>
+  vendor.resolve().ResolverFactory.createResolver({
+    fileSystem: fs,
+    useSyncFileSystemCalls: true,
+    conditionNames: ['source', 'node', 'import', 'require'],
+    mainFields: ['source', 'module', 'main'],
+    extensions: ['.js'],
+    modules: [],
+  }),
+);
+
+export class ModuleResolver {
+  private readonly store: FileStore;
+  private readonly listPackages: (from: string) => readonly string[];
+  private readonly resolved: Cache<string | null>;
+  private readonly aliases: Cache<AliasMatcher>;
+  private readonly manifests: Cache<Readonly<Record<string, unknown>>>;
+
+  /** @param listPackages the package folders of a file's repository */
+  constructor(store: FileStore, inputs: Inputs, listPackages: (from: string) => readonly string[]) {
+    this.store = store;
+    this.listPackages = listPackages;
+    this.resolved = new Cache(inputs, 10_000);
+    this.aliases = new Cache(inputs, Infinity);
+    this.manifests = new Cache(inputs, Infinity);
+  }
+
+  resolve(from: string, specifier: string): string | null {
+    if (!isAbsolute(from) || specifier.startsWith('node:')) return null;
+    const isRelative = /^\.\.?(?:\/|$)/.test(specifier);
+    // Frontends resolve their own imports, and name each file by its relative path.
+    if (!isRelative && needsFrontend(languageOfFile(from))) return null;
+    const folder = dirname(from);
+    this.resolved.trim();
+    return this.resolved.get(`${folder}\n${specifier}`, () =>
+      isRelative
+        ? this.resolvePath(join(folder, specifier))
+        : (this.resolveAlias(from, specifier) ?? this.resolvePackage(from, specifier)),
+    );
+  }
+
+  private resolvePath(path: string): string | null {
+    const isPackage = (): boolean => this.store.isFile(join(path, 'package.json'));
+    return this.findSource([path]) ?? (isPackage() ? this.resolveInPackage(path, '.') : null);
+  }
+
+  private resolveAlias(from: string, specifier: string): string | null {
+    const config = this.findNearest(from, ['tsconfig.json', 'jsconfig.json']);
+    if (config === null) return null;
+    const match = this.aliases.get(config, () => readAliases(this.store, config));
+    return this.findSource(match(specifier).map((path) => join(path)));
+  }
+
+  private resolvePackage(from: string, specifier: string): string | null {
+    if (specifier.startsWith('#')) {
+      const manifest = this.findNearest(from, ['package.json']);
+      return manifest && this.resolveInPackage(dirname(manifest), specifier);
+    }
+    const [, name, subpath = ''] = /^((?:@[^/]+\/)?[^/]+)(\/.*)?$/.exec(specifier) ?? [];
+    const home = name === undefined || isBuiltin(name) ? null : this.findWorkspacePackage(from, name);
+    if (home === null) return null;
+    const manifest = this.readManifest(home);
+    const request = 'exports' in manifest ? `${String(manifest.name)}${subpath}` : `.${subpath}`;
+    const conventional = ['src/', './', 'lib/'].map((folder) => join(home, folder, subpath));
+    return this.resolveInPackage(home, request) ?? this.findSource(conventional);
+  }
+
+  /** A workspace package is linked into `node_modules`. Before an install it is found by the name in its manifest. */
+  private findWorkspacePackage(from: string, name: string): string | null {
+    const link = this.findNearest(from, [`node_modules/${name}`]);
+    if (link !== null) {
+      const home = realPath(link);
+      return home === null || /[\\/]node_modules[\\/]/.test(home) ? null : home;
+    }
+    const above = foldersAbove(from);
+    const isWorkspace =
+      above.some((folder) => 'workspaces' in this.readManifest(folder)) ||
+      this.findNearest(from, ['pnpm-workspace.yaml', 'lerna.json', 'rush.json']) !== null;
+    const candidates = isWorkspace
+      ? this.listPackages(from)
+      : above.filter((folder) => 'exports' in this.readManifest(folder));
+    return candidates.find((folder) => this.readManifest(folder).name === name) ?? null;
+  }
+
+  /** Applies `exports`, `imports` and `main`. They often name build output, which may be missing; its source is preferred. */
+  private resolveInPackage(home: string, request: string): string | null {
+    const tried = new Set<string>();
+    packageResolver().resolve({}, home, request, { missingDependencies: tried }, (_, found) => {
+      if (found) tried.add(found);
+    });
+    const targets = [...tried].map((path) => relative(home, path)).filter((path) => /^[^.]/.test(path));
+    const sources = targets.map((path) => path.replace(OUTPUT_FOLDER, 'src'));
+    return this.findSource([...sources, ...targets].map((path) => join(home, path)));
+  }
+
+  /** Tries each path as it is, as the output of a TypeScript file, with an extension, and as a folder. */
+  private findSource(paths: readonly string[]): string | null {
+    for (const path of paths) {
+      const stem = path.replace(/\.[cm]?jsx?$/, '');
+      const found = [
+        ...(languageOfFile(path) ? [path] : []),
+        ...EXTENSIONS.map((extension) => `${stem}.${extension}`),
+        ...EXTENSIONS.map((extension) => join(path, `index.${extension}`)),
+      ].find((candidate) => this.store.isFile(candidate));
+      if (found !== undefined) return found;
+    }
+    return null;
+  }
+
+  private findNearest(from: string, names: readonly string[]): string | null {
+    const paths = foldersAbove(from).flatMap((folder) => names.map((name) => join(folder, name)));
+    return paths.find(this.store.exists) ?? null;
+  }
+
+  private readManifest(folder: string): Readonly<Record<string, unknown>> {
+    return this.manifests.get(folder, () => {
+      const path = join(folder, 'package.json');
+      return (this.store.isFile(path) ? parseJsonObject(this.store.readText(path)) : null) ?? {};
+    });
+  }
+}

@@ -1,0 +1,190 @@
+/** Runs the rules on one file without ESLint, and gives the file its outcome. */
+import {
+  meetsConfidence,
+  runLuaRule,
+  runRule,
+  type Message,
+  type Report,
+  type RuleDefinition,
+  type RuleOptions,
+} from '../define-rule.js';
+import { groupBy } from '../groups.js';
+import { outlineOf } from '../locks/outline.js';
+import { raceOf } from '../locks/race.js';
+import { luaLanguage } from '../lua-language/language.js';
+import type { OpenFile } from '../open-file.js';
+import { RULE_PREFIX } from '../presets.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { fill, inLanguage, type Text } from '../text.js';
+import { resolveRule, type RuleEntries } from './config.js';
+import { findReferences } from './cross-check.js';
+import { readDirectives, type Comment } from './directives.js';
+import { attempt } from './errors.js';
+import { compareLocations, describeLock, idOfLock } from './fragments.js';
+import { isGenerated } from './generated.js';
+import { languageOfFile } from './languages.js';
+import { MAX_FILE_BYTES, type ProjectModel } from './model.js';
+import { LineMap } from './parse/lines.js';
+import type { FailureReason, FileSummary, Finding, SkipReason } from './records.js';
+import { createGap, OUTCOMES } from './texts.js';
+
+export interface SummaryRequest {
+  readonly model: ProjectModel;
+  readonly path: string;
+  /** The layers of rule configuration, weakest first. */
+  readonly rules: () => readonly RuleEntries[];
+  readonly explicit: boolean;
+}
+
+type Result = Omit<FileSummary, 'dependencies' | 'path'>;
+
+const CLEAN: Result = { outcome: { status: 'analysed' }, findings: [], locks: [], gaps: [] };
+const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
+
+export function summarizeFile(request: SummaryRequest): FileSummary {
+  const { model, path, explicit } = request;
+  return model.derive(explicit ? 'explicitSummary' : 'summary', path, (reads) => {
+    const result = attempt(() => analyzeFile(request));
+    return {
+      path,
+      ...(result instanceof Error ? fail(request, 'internal', result.message) : result),
+      dependencies: [...reads].filter(
+        (input) => input !== path && !input.startsWith('<') && languageOfFile(input),
+      ),
+    };
+  });
+}
+
+function analyzeFile(request: SummaryRequest): Result {
+  const { model, path, explicit } = request;
+  const { workspace } = model;
+  if (workspace.configOf(path).excludes(path)) return skip(request, 'excluded');
+  const content = workspace.store.read(path);
+  const isSkippedTest = (): boolean => workspace.isTest(path) && !model.settingsFor(path).tests;
+  if ('failure' in content) {
+    if (isSkippedTest()) return skip(request, 'test');
+    return fail(request, content.failure, content.failure === 'tooLarge' ? MAX_MEGABYTES : content.detail);
+  }
+  const { text } = content;
+  const language = languageOfFile(path, text);
+  if (language === null) return skip(request, 'unsupported');
+  if (language !== 'lua' && isSkippedTest()) return skip(request, 'test');
+  if (!model.mayContainLock(path)) return CLEAN;
+  if (!explicit && isGenerated(path, text)) return skip(request, 'generated');
+  if (text.length > MAX_FILE_BYTES) return fail(request, 'tooLarge', MAX_MEGABYTES);
+  if (language === 'lua') return analyzeLua(request, text);
+  const file = model.open(path);
+  if (file) return analyzeCode(request, file);
+  const { message, lineNumber } = model.parse(path) as Error & { lineNumber?: number | null };
+  return fail(request, lineNumber === undefined ? 'internal' : 'syntax', message, lineNumber);
+}
+
+const languageFor = ({ model, path }: SummaryRequest): keyof Text => model.settingsFor(path).language;
+
+const skip = (request: SummaryRequest, reason: SkipReason): Result => ({
+  ...CLEAN,
+  outcome: { status: 'skipped', reason, message: OUTCOMES[reason][languageFor(request)], line: null },
+});
+
+const fail = (
+  request: SummaryRequest,
+  reason: FailureReason,
+  detail: string,
+  line: number | null = null,
+): Result => ({
+  ...CLEAN,
+  outcome: {
+    status: 'failed',
+    reason,
+    message: fill(OUTCOMES[reason][languageFor(request)], { detail }),
+    line,
+  },
+});
+
+function analyzeLua(request: SummaryRequest, text: string): Result {
+  const parsed = luaLanguage.parse({ body: text });
+  if (!parsed.ok) return fail(request, 'syntax', parsed.errors[0]?.message ?? '', parsed.errors[0]?.line);
+  const reported = runRules(request, text, parsed.ast.comments, (rule) =>
+    runLuaRule(rule, text, request.path),
+  );
+  return { ...CLEAN, findings: reported.map(({ finding }) => finding) };
+}
+
+function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
+  const reported = listReports(request, file);
+  const withheld = groupBy(
+    reported.filter(({ report }) => !meetsConfidence(report, file)),
+    ({ report }) => report.lock,
+  );
+  const locks = file.locks().locks.map((lock) => {
+    const fragment = describeLock(file, lock);
+    const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
+      createGap('unconfirmed', finding, file.settings.language),
+    );
+    // Cached now, while the file is open; the join would otherwise have to analyse it again.
+    if (fragment.keyPattern !== null) findReferences(request.model, file.path, fragment.keyPattern);
+    return { ...fragment, gaps: [...fragment.gaps, ...doubts] };
+  });
+  const findings = reported
+    .filter(({ report }) => meetsConfidence(report, file))
+    .map((each) => attachLock(file, each));
+  return { ...CLEAN, findings, locks };
+}
+
+function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
+  const lock = report.lock ?? file.locks().at(report.node);
+  if (!lock) return finding;
+  const race = report.finding ? raceOf(report.finding, lock) : null;
+  return { ...finding, lockId: idOfLock(file, lock), outline: outlineOf(lock), race };
+}
+
+interface Reported<Kind extends Message> {
+  readonly report: Kind;
+  readonly finding: Finding;
+}
+
+const reportsByFile = new WeakMap<OpenFile, Reported<Report>[]>();
+
+/** The findings of a file, each with the live report that a fix is planned from. */
+export function listReports(request: SummaryRequest, file: OpenFile): Reported<Report>[] {
+  const { text, ast } = file.facts().sourceCode;
+  const reported =
+    reportsByFile.get(file) ??
+    runRules(request, text, ast.comments, (rule, options) => runRule(rule, file, options));
+  reportsByFile.set(file, reported);
+  return reported;
+}
+
+function runRules<Kind extends Message>(
+  request: SummaryRequest,
+  text: string,
+  comments: readonly Comment[],
+  run: (rule: RuleDefinition, options: RuleOptions) => Kind[],
+): Reported<Kind>[] {
+  const { model, path } = request;
+  const language = languageFor(request);
+  const lines = new LineMap(text);
+  const directives = readDirectives(comments, lines);
+  const layers = [...request.rules(), directives.rules];
+  return RULE_DEFINITIONS.flatMap((rule) => {
+    const { severity = 'off', options } = resolveRule(rule, layers);
+    // The configuration file has the last word on what a rule can also obey under ESLint.
+    const configured = resolveRule(rule, [model.workspace.configOf(path).rules]);
+    if (severity === 'off' || configured.severity === 'off') return [];
+    return run(rule, { ...options, ...configured.options }).map((report) => ({
+      report,
+      finding: {
+        ...lines.locate(path, report.range),
+        rule: RULE_PREFIX + rule.name,
+        messageId: report.messageId,
+        severity,
+        message: fill(rule.messages[report.messageId]?.[language] ?? '', inLanguage(report.data, language)),
+        lockId: null,
+        outline: null,
+        race: null,
+      },
+    }));
+  })
+    .filter(({ finding }) => !directives.isDisabled(finding))
+    .sort((a, b) => compareLocations(a.finding, b.finding));
+}

@@ -1,0 +1,48 @@
+/** Messages for file outcomes and gaps. */
+import type { Text, Texts } from '../text.js';
+import type { FailureReason, Gap, Location, SkipReason } from './records.js';
+
+export const OUTCOMES: Texts<FailureReason | SkipReason> = {
+  encoding: { en: 'The file is neither UTF-8 nor UTF-16 text', zh: '文件不是 UTF-8 或 UTF-16 文本' },
+  excluded: { en: 'Excluded by lockproof.config.json', zh: '已被 lockproof.config.json 排除' },
+  generated: { en: 'Written by a bundler or minifier', zh: '由打包或压缩工具生成' },
+  internal: {
+    en: 'Lockproof could not analyse this file: {{detail}}',
+    zh: 'Lockproof 无法分析该文件：{{detail}}',
+  },
+  syntax: { en: 'Parsing error: {{detail}}', zh: '语法错误：{{detail}}' },
+  test: { en: 'A test file; the `tests` setting includes it', zh: '测试文件，可用 `tests` 配置项纳入检查' },
+  tooLarge: { en: 'The file exceeds the limit of {{detail}} MB', zh: '文件超过 {{detail}} MB 的上限' },
+  unreadable: { en: 'The file cannot be read: {{detail}}', zh: '无法读取文件：{{detail}}' },
+  unsupported: { en: 'Not a supported language', zh: '不支持该语言' },
+};
+
+const GAPS = {
+  commandNotReached: {
+    en: 'No analysed path reaches this command on the key',
+    zh: '分析过的路径都没有执行到这条操作该键的命令',
+  },
+  indexIncomplete: { en: 'Not every file could be searched for the key', zh: '未能在所有文件中查找该键' },
+  keyEscapes: { en: 'The key is passed to code that was not analysed', zh: '键被传给了未经分析的代码' },
+  keyMentioned: {
+    en: 'This file contains the key, but could not be analysed',
+    zh: '该文件包含这个键，但无法分析',
+  },
+  unconfirmed: {
+    en: 'This is a defect if the key is a lock; `strict` reports it',
+    zh: '如果该键是锁，这里就有缺陷；`strict` 会报告它',
+  },
+  valueEscapes: {
+    en: 'The stored value is passed to code that was not analysed',
+    zh: '锁的值被传给了未经分析的代码',
+  },
+} satisfies Texts<string>;
+
+export function createGap(kind: keyof typeof GAPS, location: Location, language: keyof Text): Gap {
+  const { path, range, line, column, endLine, endColumn } = location;
+  return { path, range, line, column, endLine, endColumn, kind, message: GAPS[kind][language] };
+}
+
+/** Gaps that limit what a fix may assume. The lock's own commands were still checked. */
+export const isAdvisory = (kind: string): boolean =>
+  /^(?:indexIncomplete|keyEscapes|keyMentioned|valueEscapes)$/.test(kind);

@@ -1,0 +1,88 @@
+/** What is known of a project without parsing code: files, imports, configuration and the text index. */
+import { dirname, join, sep } from 'node:path';
+import { isTestFile } from '../settings.js';
+import { Cache, Inputs } from './cache.js';
+import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
+import { foldersAbove } from './files.js';
+import { forgetManifests } from './json.js';
+import { ModuleResolver } from './resolver.js';
+import { FileStore } from './store.js';
+import { TextIndex } from './text-index.js';
+import { findRepository, listRepository, type Listing } from './walk.js';
+
+const NO_FILES: Listing = { sources: [], packages: [], isComplete: true };
+
+/** Keeps polling a large repository to a small share of the time. */
+const POLL_INTERVAL_FACTOR = 20;
+
+export class Workspace {
+  readonly root: string;
+  readonly inputs = new Inputs();
+  readonly store = new FileStore(this.inputs);
+  readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
+  private index: TextIndex | undefined;
+  private readonly indexed = new WeakMap<Listing, ReadonlySet<string>>();
+  private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
+  private readonly listings = new Cache<Listing>(this.inputs, Infinity);
+  private readonly configs = new Cache<ProjectConfig>(this.inputs, Infinity);
+  private polledAt = performance.now();
+  private pollDuration = 0;
+
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  /** Lists the repository of a file. */
+  list(from: string): Listing {
+    const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
+    if (repository === null) return NO_FILES;
+    return this.listings.get(repository, () => listRepository(this.store, repository));
+  }
+
+  /** The source files in the repository of `from` that contain every needle. The first search builds the index. */
+  search(from: string, needles: readonly string[]): string[] {
+    const listing = this.list(from);
+    if (listing.sources.length === 0) return [];
+    this.index ??= new TextIndex(this.store, this.inputs);
+    let members = this.indexed.get(listing);
+    if (!members) {
+      this.index.add(listing.sources);
+      this.indexed.set(listing, (members = new Set(listing.sources)));
+    }
+    return this.index.search(needles).filter((path) => members.has(path));
+  }
+
+  /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
+  configOf(path: string): ProjectConfig {
+    return this.configs.get(dirname(path), () => {
+      const [folder] = foldersAbove(path);
+      if (folder === undefined || folder === path) return NO_CONFIG;
+      const file = join(folder, CONFIG_FILE);
+      return this.store.isFile(file) ? readConfig(file, this.store.readText(file)) : this.configOf(folder);
+    });
+  }
+
+  /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
+  isTest(path: string): boolean {
+    return isTestFile(path, path.startsWith(this.root + sep) ? this.root : (this.repositoryOf(path) ?? ''));
+  }
+
+  invalidate(path?: string): void {
+    forgetManifests();
+    this.store.refresh(path);
+  }
+
+  /** Looks for changes on disk, for hosts that have no file watcher. */
+  poll(intervalMs: number): void {
+    this.index?.trim();
+    const now = performance.now();
+    if (now - this.polledAt < Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR)) return;
+    this.invalidate();
+    this.polledAt = performance.now();
+    this.pollDuration = this.polledAt - now;
+  }
+
+  repositoryOf(path: string): string | null {
+    return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.root));
+  }
+}

@@ -1,0 +1,38 @@
+import type { RuleDefinition } from '../define-rule.js';
+import noBlindRelease from './no-blind-release.js';
+import noBlindRenew from './no-blind-renew.js';
+import noDeleteAfterLost from './no-delete-after-lost.js';
+import noDialectMismatch from './no-dialect-mismatch.js';
+import noGetThenDel from './no-get-then-del.js';
+import noGuessedTtl from './no-guessed-ttl.js';
+import noIgnoredLeaseLoss from './no-ignored-lease-loss.js';
+import noReleaseWithoutAcquire from './no-release-without-acquire.js';
+import noTokenInLogs from './no-token-in-logs.js';
+import noUncheckedAcquire from './no-unchecked-acquire.js';
+import noUncheckedRelease from './no-unchecked-release.js';
+import noUnguardedScript from './no-unguarded-script.js';
+import preferRuntime from './prefer-runtime.js';
+import requireExpiry from './require-expiry.js';
+import requireRelease from './require-release.js';
+import requireUniqueToken from './require-unique-token.js';
+import requireWriteGuard from './require-write-guard.js';
+
+export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
+  noBlindRelease,
+  noBlindRenew,
+  noDeleteAfterLost,
+  noDialectMismatch,
+  noGetThenDel,
+  noGuessedTtl,
+  noIgnoredLeaseLoss,
+  noReleaseWithoutAcquire,
+  noTokenInLogs,
+  noUncheckedAcquire,
+  noUncheckedRelease,
+  noUnguardedScript,
+  preferRuntime,
+  requireExpiry,
+  requireRelease,
+  requireUniqueToken,
+  requireWriteGuard,
+];
