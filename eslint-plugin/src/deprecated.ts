@@ -1,6 +1,7 @@
 /** Released names that have been replaced. This file is also the `eslint-plugin-lockproof/map` sub-path. */
 import { addTo } from './groups.js';
 import { mayContainLock } from './prefilter.js';
+import { LANGUAGES as SUPPORTED, type FrontendId } from './project/languages.js';
 import {
   findPartner,
   pairGroups,
@@ -12,6 +13,18 @@ import {
 
 /** @deprecated Use `mayContainLock`. */
 export const textMatters = mayContainLock;
+
+const describeLanguage = (id: FrontendId) => ({
+  name: SUPPORTED[id].name,
+  ending: SUPPORTED[id].extensions[0],
+});
+
+/** @deprecated Use `LANGUAGES` of `eslint-plugin-lockproof/project`. */
+export const LANGUAGES = {
+  go: describeLanguage('go'),
+  java: describeLanguage('java'),
+  python: describeLanguage('python'),
+};
 
 /** What `plugin.locksIn` returns. */
 export interface FileLocks<Range = GroupedCommand['range']> {

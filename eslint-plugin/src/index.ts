@@ -31,26 +31,26 @@ const config = (name: ConfigName): Linter.Config => ({
 /** For `.eslintrc` files. */
 const legacy = (name: ConfigName): Linter.LegacyConfig => ({ plugins: ['lockproof'], ...presetConfig(name) });
 
-/** Types of `eslint` alone: what a user's project has. This file's types are the only ones in the package. */
+/** Refers only to the types of `eslint`, which the user's project has. */
 interface Plugin {
   meta: { name: string; version: string; namespace: string };
   rules: Record<string, Rule.RuleModule>;
   configs: Record<ConfigName | 'lua', Linter.Config> & Record<`legacy-${ConfigName}`, Linter.LegacyConfig>;
   languages: Languages;
-  /** For editors: the lock that a message is about. `sourceCode` is what `linter.getSourceCode()` gives after the lint. */
+  /** For editors: the lock that a message is about. `sourceCode` is what `linter.getSourceCode()` returns after the lint. */
   lockBehind: (sourceCode: SourceCode, message: Linter.LintMessage) => LockOutline | null;
-  /** For those who show in a place of its own why a finding has no repair. */
+  /** Separates a message from the reason why it has no fix. */
   splitMessage: (text: string) => {
     message: string;
     byHand: { advice: string; reason: string; page: string } | null;
   };
   /** For editors: the race that a message warns of; null where there is none to draw. */
   raceBehind: (sourceCode: SourceCode, message: Linter.LintMessage) => LockRace | null;
-  /** For a repair over files: the lock behind a message, where one function takes it and another gives it back. */
+  /** For a cross-file fix: the lock behind a message, if one function acquires it and another releases it. */
   partsBehind: (sourceCode: SourceCode, message: Linter.LintMessage, filename: string) => LockParts | null;
   /** The other half of such a lock, from the file that `takenIn` names, after its lint. */
   partsOfKey: (sourceCode: SourceCode, pattern: string, filename: string) => LockParts | null;
-  /** For a map of all locks, which `mapLocks` of `eslint-plugin-lockproof/map` puts together: those of one file, after its lint. */
+  /** The locks of the file that was linted last, for `eslint-plugin-lockproof/map`. */
   locksIn: (sourceCode: SourceCode, messages: readonly Linter.LintMessage[]) => FileLocks | null;
 }
 

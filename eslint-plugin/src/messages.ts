@@ -4,40 +4,40 @@ import { unwrap } from './syntax/ast.js';
 import type { Text, TextData } from './text.js';
 import type { Node, SourceCode } from './types.js';
 
-const LONGEST = 60;
+const MAX_QUOTE_LENGTH = 60;
 
 /** The source text of an expression in backticks, on one line and cut to a readable length. */
 export function quote(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
-  // A template literal brings its own, and what holds one shows by it that it is code.
+  // Code that contains a template literal already has backticks.
   const code = /^`[^`]*`$/.test(line) ? line.slice(1, -1) : line;
-  const shown = code.length > LONGEST ? `${code.slice(0, LONGEST - 1)}…` : code;
+  const shown = code.length > MAX_QUOTE_LENGTH ? `${code.slice(0, MAX_QUOTE_LENGTH - 1)}…` : code;
   return code.includes('`') ? shown : `\`${shown}\``;
 }
 
 export const lineOf = (node: Node): string => String(node.loc.start.line);
 
-/** Where a lock is released, or taken. */
-const placeOf = (act: Act | null | undefined, { elsewhere }: Lock): Text | null => {
+/** Where a lock is released or acquired. */
+const describePlace = (act: Act | null | undefined, { elsewhere }: Lock): Text | null => {
   if (act) return { en: `on line ${lineOf(act.call)}`, zh: `第 ${lineOf(act.call)} 行` };
   const name = elsewhere?.replace(/.*[\\/]/, '');
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };
 
-/** @param release the one that the message speaks of, where there are several */
+/** @param release the one that the message names, if there are several */
 export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lock.releases[0]): TextData {
   const { acquire } = lock;
   const value = acquire?.command?.value;
   return {
     key: quote(acquire?.key ?? ''),
     value: value ? quote(sourceCode.getText(unwrap(value))) : '',
-    release: placeOf(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
+    release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
   };
 }
 
 export const describeRelease = (lock: Lock, release: Act): TextData => {
   const { acquire } = lock;
-  const place = placeOf(acquire, lock);
+  const place = describePlace(acquire, lock);
   return {
     key: quote(release.key),
     line: acquire ? lineOf(acquire.call) : '',

@@ -1,4 +1,4 @@
-/** Looks at a whole file or scope once; asked again at each repair, a lint would take quadratic time. */
+/** Memoizes a function by the identity of its argument. */
 export function once<K extends object, T>(compute: (key: K) => T): (key: K) => T {
   const known = new WeakMap<K, { value: T }>();
   return (key) => {
@@ -8,7 +8,7 @@ export function once<K extends object, T>(compute: (key: K) => T): (key: K) => T
   };
 }
 
-/** Works it out when somebody first asks. */
+/** Computes a value on first use. */
 export function lazy<T>(compute: () => T): () => T {
   let known: { value: T } | null = null;
   return () => (known ??= { value: compute() }).value;

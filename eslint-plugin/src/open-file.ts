@@ -8,11 +8,12 @@ import { lazy } from './once.js';
 import { findAnnotation } from './project/annotations.js';
 import { crossCheck } from './project/cross-check.js';
 import { describeLock } from './project/fragments.js';
-import { majorsFor } from './project/index.js';
+import { majorsFor } from './project/packages.js';
 import type { ProjectModel } from './project/model.js';
 import type { ParsedFile } from './project/parse/index.js';
 import { findCrossFileFacts } from './project/partners.js';
 import type { LockFragment } from './project/records.js';
+import type { FileStore } from './project/store.js';
 import type { LockproofSettings } from './settings.js';
 import { readFile, type FileFacts } from './syntax/file.js';
 import type { Program } from './types.js';
@@ -40,6 +41,7 @@ export interface OpenFile {
 interface ProjectView {
   /** Ignores the prefilter. Null if the file cannot be read or parsed. */
   readonly open: (path: string) => OpenFile | null;
+  readonly files: Pick<FileStore, 'exists' | 'listFolder' | 'readText'>;
   readonly textOf: (path: string) => string | null;
   readonly resolve: (from: string, specifier: string) => string | null;
   /** Includes tests. `text` must not start or end in the middle of a word. */
@@ -106,6 +108,7 @@ function createView(model: ProjectModel, from: string): ProjectView {
   const { workspace } = model;
   return {
     open: (path) => model.open(path),
+    files: workspace.store,
     textOf: workspace.store.readText,
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
     filesContaining: (text) => workspace.search(from, [text]),

@@ -1,13 +1,13 @@
 /** A lock of one file as plain data: for related places in an editor, a picture of the race, a map of all locks. */
 
 export interface LockOutline {
-  /** The same for the same key in every file, with `*` for what callers fill in; null where only this file can tell it. */
+  /** The same for the same key in every file, with `*` for what callers fill in; null if the key has no literal part. */
   pattern: string | null;
   /** The key as the user wrote it. */
   key: string;
   /** Null where there is none, and where it can't be read. */
   ttlMs: number | null;
-  /** In the order of the text. */
+  /** In source order. */
   steps: readonly LockStep[];
 }
 
@@ -19,16 +19,16 @@ export interface LockStep {
 }
 
 /**
- * A lock that one function takes and another gives back, in the words of a repair: `lease = await acquire.text`. Where these functions
+ * A lock that one function acquires and another releases, as a fix would write it: `lease = await acquire.text`. Where these functions
  * stand in two files, each has parts of its own.
  */
 export interface LockParts {
   file: string;
   /** The same after other locks were repaired. */
   id: string;
-  /** Does the runtime surely serve its client, and take its TTL? */
+  /** True if the runtime is known to support its client and TTL. */
   isSafe: boolean;
-  /** Null where another file takes it. */
+  /** Null where another file acquires it. */
   acquire: { range: readonly [start: number, end: number]; text: string } | null;
   /** Where the rest of the lock is; null where all of it is here. */
   takenIn: { file: string; pattern: string } | null;

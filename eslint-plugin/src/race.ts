@@ -19,7 +19,7 @@ export interface RaceStep {
   within: string | null;
   /** Offsets of the code that does it; null where no line of this file does. */
   range: readonly [start: number, end: number] | null;
-  /** What Redis is asked where the harm is done, and what it answers; null where that can't be seen, and for other steps. */
+  /** The harmful command and its reply; null if unknown, and for other steps. */
   redis: { command: string; reply: string } | null;
   /** Whose lock it is afterwards; null when it is free. */
   holder: Contender | null;
@@ -28,25 +28,25 @@ export interface RaceStep {
 
 export type RaceDeed =
   | 'takes'
-  /** Takes it and stores the value that the other one stored. */
+  /** Acquires with the same value as the other request. */
   | 'takesAlike'
-  /** Takes a lock that never runs out. */
+  /** Acquires without a TTL. */
   | 'takesForever'
-  /** Asks for the lock and does not get it. */
+  /** Fails to acquire. */
   | 'isRefused'
   /** Sees that the lock is its own. */
   | 'reads'
-  /** Is still at work when the lock runs out. */
+  /** Is still working when the lock expires. */
   | 'outlives'
-  /** Looks, and takes the lock of the other one for its own. */
+  /** Reads the other request's value and treats it as its own. */
   | 'mistakes'
-  /** Hears that its lock is gone. */
+  /** Learns that its lease is lost. */
   | 'isTold'
   | 'deletes'
   | 'extends'
   /** Does not get the lock, and works all the same. */
   | 'ignoresRefusal'
-  /** Hears that its lock is gone, and does not act on it. */
+  /** Learns that its lease is lost, and does not act on it. */
   | 'ignoresLoss'
   | 'writes'
   /** The process ends before this line. */
@@ -62,5 +62,5 @@ export type RaceCost =
   | 'overwritten'
   /** The lock stays for ever. */
   | 'lockedForever'
-  /** The lock stays until it runs out. */
+  /** The lock stays until it expires. */
   | 'lockedUntilExpiry';

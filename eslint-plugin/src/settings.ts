@@ -40,7 +40,7 @@ export const readSettings = (given: Readonly<Record<string, unknown>>): Lockproo
 const TEST_FILE =
   /(?:^|[\\/])(?:__tests__|__mocks__|tests?|spec|e2e)[\\/]|(?:^|[\\/._-])(?:test|tests|spec|e2e|mock)\.(?:[cm]?[jt]sx?|go)$|(?:^|[\\/])(?:test_\w+|\w+_test|tests|conftest)\.py$|(?:^|[\\/])scripts[\\/]test-/i;
 
-/** Is the file a test, told by its path below the working directory? */
+/** Heuristic on the part of the path below `cwd`. */
 export function isTestFile(filename: string, cwd: string): boolean {
   const path = filename.startsWith(cwd) ? filename.slice(cwd.length) : filename;
   return TEST_FILE.test(path);

@@ -1,4 +1,4 @@
-/** Short names for the AST and lint types that the whole plugin speaks of. Types only: nothing is imported at run time. */
+/** Short names for the AST and lint types that the plugin uses. Types only: nothing is imported at run time. */
 import type { TSESLint, TSESTree } from '@typescript-eslint/utils';
 
 export type Node = TSESTree.Node;

@@ -1,4 +1,4 @@
-/** `settings.lockproof.wrappers`: the acquire, release and renew functions of a house's own lock helper. */
+/** `settings.lockproof.wrappers`: the acquire, release and renew functions of a project's own lock helper. */
 
 type WrapperKind = 'acquire' | 'release' | 'renew';
 

@@ -1,4 +1,4 @@
-/** From a finding to its race: the runs of the engine, cut down to the steps that matter. */
+/** Reduces a finding's traces to the steps of its race. */
 import { localSite, type Command, type Defect, type Finding } from 'lockproof-engine';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
 import { placeOf as surroundings } from '../syntax/place.js';
@@ -6,7 +6,7 @@ import type { Node } from '../types.js';
 import type { Lock } from './index.js';
 import { outlineOf } from './outline.js';
 
-/** What goes wrong in the end. What is not here is no race: a token in a log, advice. */
+/** The harmful step of each defect. Other defects, such as a logged token, have no race. */
 const HARM: Partial<Record<Defect, RaceDeed>> = {
   blindDelete: 'deletes',
   blindRenew: 'extends',
@@ -32,8 +32,8 @@ const HARM: Partial<Record<Defect, RaceDeed>> = {
   weakToken: 'deletes',
 };
 
-/** Two requests store the same value: the release takes one lock for the other. */
-const ALIKE: ReadonlySet<Defect> = new Set(['businessValue', 'fixedValue', 'sharedToken', 'weakToken']);
+/** Two requests store the same value: the release cannot distinguish them. */
+const SAME_VALUE: ReadonlySet<Defect> = new Set(['businessValue', 'fixedValue', 'sharedToken', 'weakToken']);
 
 /** Null where nothing can be drawn. */
 export function raceOf(finding: Finding, lock: Lock): LockRace | null {
@@ -45,11 +45,11 @@ export function raceOf(finding: Finding, lock: Lock): LockRace | null {
   return steps && { key, ttlMs, steps, cost: costOf(deed, keyState.expiry !== null) };
 }
 
-function costOf(deed: RaceDeed, runsOut: boolean): RaceCost {
+function costOf(deed: RaceDeed, expires: boolean): RaceCost {
   if (deed === 'deletes') return 'thirdEnters';
   if (deed === 'writes') return 'overwritten';
   if (deed === 'dies') return 'lockedForever';
-  if (deed === 'leaves' || deed === 'throws') return runsOut ? 'lockedUntilExpiry' : 'lockedForever';
+  if (deed === 'leaves' || deed === 'throws') return expires ? 'lockedUntilExpiry' : 'lockedForever';
   return 'bothWork';
 }
 
@@ -61,25 +61,25 @@ const deedInScript = ({ faultTrace, range }: Finding): RaceDeed =>
     : 'deletes';
 
 function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
-  if (deed === 'dies' || deed === 'leaves' || deed === 'throws') return leftBehind(deed, finding);
+  if (deed === 'dies' || deed === 'leaves' || deed === 'throws') return leakSteps(deed, finding);
   return finding.faultTrace?.plan.interleaving?.when === 'alreadyHeld'
-    ? refused(deed, finding)
-    : outlived(deed, finding);
+    ? contentionSteps(deed, finding)
+    : expirySteps(deed, finding);
 }
 
-/** A never gives the lock back, and B asks for it in vain. */
-function leftBehind(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceStep[] | null {
+/** A never releases, so B is refused. */
+function leakSteps(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceStep[] | null {
   const { keyState } = finding;
   const place = endOf(deed, finding);
   if (!place) return null;
   return [
-    sent('A', deed === 'dies' || !keyState.expiry ? 'takesForever' : 'takes', keyState.acquire, 'A'),
+    commandStep('A', deed === 'dies' || !keyState.expiry ? 'takesForever' : 'takes', keyState.acquire, 'A'),
     { ...at(place), who: 'A', deed, holder: 'A', isHarm: true },
-    sent('B', 'isRefused', keyState.acquire, 'A'),
+    commandStep('B', 'isRefused', keyState.acquire, 'A'),
   ];
 }
 
-/** The last line that A comes to, or the first one that it does not. */
+/** The last line that A executes or, after a crash, the first that it skips. */
 function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | null {
   if (deed === 'leaves') return finding.site;
   if (deed === 'throws') return failureIn(finding);
@@ -88,49 +88,49 @@ function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | nul
 }
 
 /** B has the lock, and A acts as if it had it. */
-function refused(deed: RaceDeed, finding: Finding): RaceStep[] {
+function contentionSteps(deed: RaceDeed, finding: Finding): RaceStep[] {
   const { keyState, faultTrace } = finding;
-  const asking = faultTrace?.commands[keyState.acquire.number] ?? keyState.acquire;
+  const attempt = faultTrace?.commands[keyState.acquire.number] ?? keyState.acquire;
   return [
-    sent('B', 'takes', keyState.acquire, 'B'),
-    ...(deed === 'ignoresRefusal' ? [] : [sent('A', 'isRefused', asking, 'B')]),
-    harmful(deed, finding, deed === 'ignoresRefusal' ? asking : commandAt(finding)),
+    commandStep('B', 'takes', keyState.acquire, 'B'),
+    ...(deed === 'ignoresRefusal' ? [] : [commandStep('A', 'isRefused', attempt, 'B')]),
+    harmStep(deed, finding, deed === 'ignoresRefusal' ? attempt : commandAt(finding)),
   ];
 }
 
-/** The lock runs out while A works, B takes it, and A acts as if it still had it. */
-function outlived(deed: RaceDeed, finding: Finding): RaceStep[] | null {
+/** The lock expires while A works, B acquires it, and A acts as if it still had it. */
+function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   const { defect, keyState, faultTrace, related } = finding;
-  const isAlike = ALIKE.has(defect);
+  const isAlike = SAME_VALUE.has(defect);
   const harm = isAlike ? releaseOf(finding) : commandAt(finding);
   if (!harm && deed !== 'writes') return null;
-  const strike = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
+  const takeover = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
   const read = related === keyState.acquire ? null : related;
-  const isEarly = !!read && read.number < strike;
+  const isEarly = !!read && read.number < takeover;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';
   return [
-    sent('A', 'takes', keyState.acquire, 'A'),
-    ...(read && isEarly ? [sent('A', 'reads', read, 'A')] : []),
+    commandStep('A', 'takes', keyState.acquire, 'A'),
+    ...(read && isEarly ? [commandStep('A', 'reads', read, 'A')] : []),
     {
-      ...at(workBetween(finding, isEarly ? read : keyState.acquire, strike)),
+      ...at(workBetween(finding, isEarly ? read : keyState.acquire, takeover)),
       who: 'A',
       deed: 'outlives',
       holder: null,
       isHarm: false,
     },
-    sent('B', isAlike ? 'takesAlike' : 'takes', keyState.acquire, 'B'),
-    ...(read && !isEarly ? [sent('A', late, read, 'B')] : []),
-    harmful(deed, finding, harm),
+    commandStep('B', isAlike ? 'takesAlike' : 'takes', keyState.acquire, 'B'),
+    ...(read && !isEarly ? [commandStep('A', late, read, 'B')] : []),
+    harmStep(deed, finding, harm),
   ];
 }
 
-function harmful(deed: RaceDeed, finding: Finding, command: Command | null): RaceStep {
+function harmStep(deed: RaceDeed, finding: Finding, command: Command | null): RaceStep {
   const { defect, site, range } = finding;
-  const place = ALIKE.has(defect) && command ? at(siteOf(command)) : at(site);
+  const place = SAME_VALUE.has(defect) && command ? at(siteOf(command)) : at(site);
   return {
     ...place,
     ...(range && { range }),
-    redis: command && exchange(command),
+    redis: command && describeExchange(command),
     who: 'A',
     deed,
     holder: deed === 'deletes' ? null : 'B',
@@ -138,7 +138,7 @@ function harmful(deed: RaceDeed, finding: Finding, command: Command | null): Rac
   };
 }
 
-/** The command of the run with B that the finding speaks of: its site is the call itself, or one that leads to it. */
+/** The command of the fault trace that has the finding's site on its call stack. */
 function commandAt({ site, faultTrace, baselineTrace }: Finding): Command | null {
   const { commands, plan } = faultTrace ?? baselineTrace;
   const isThere = (command: Command): boolean => {
@@ -151,7 +151,7 @@ function commandAt({ site, faultTrace, baselineTrace }: Finding): Command | null
   );
 }
 
-/** Where A gives the lock back when nobody is in its way. */
+/** The release in the baseline trace. */
 export function releaseIn(finding: Finding): Node | null {
   const release = releaseOf(finding);
   return release && siteOf(release);
@@ -162,10 +162,10 @@ const releaseOf = ({ baselineTrace, keyState }: Finding): Command | null =>
     effects.some((effect) => effect.keyState === keyState && effect.kind === 'delete'),
   ) ?? null;
 
-/** What A waits for while its lock runs out: its last call before B strikes. */
-function workBetween({ baselineTrace, site: late }: Finding, last: Command, strike: number): Node | null {
+/** The last call that A awaits before B acquires. */
+function workBetween({ baselineTrace, site: late }: Finding, last: Command, takeover: number): Node | null {
   const { events, commands } = baselineTrace;
-  const end = commands[strike]?.eventIndex ?? events.findIndex(({ site }) => site === late);
+  const end = commands[takeover]?.eventIndex ?? events.findIndex(({ site }) => site === late);
   const work = events.slice(last.eventIndex + 1, end).filter((event) => {
     const { kind, site, scope } = event;
     const isAwaited = kind === 'call' && site.parent?.type === 'AwaitExpression';
@@ -187,7 +187,7 @@ const isHere = ({ scope }: Finding['baselineTrace']['events'][number]): boolean 
 
 const siteOf = (command: Command): Node | null => (command.number < 0 ? null : localSite(command));
 
-const sent = (
+const commandStep = (
   who: RaceStep['who'],
   deed: RaceDeed,
   command: Command,
@@ -206,8 +206,8 @@ const at = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => 
   redis: null,
 });
 
-/** A library words its commands itself. */
-function exchange({ name, reply, library, number }: Command): RaceStep['redis'] {
+/** Null for a lock library, whose real commands are not modelled. */
+function describeExchange({ name, reply, library, number }: Command): RaceStep['redis'] {
   const answer =
     reply?.kind === 'reply' ? reply.variants[0] : reply?.kind === 'constant' ? reply.value : undefined;
   if (library !== null || number < 0 || answer === undefined) return null;

@@ -1,4 +1,4 @@
-/** Which client library a module of the project brings, also through modules that pass it on. */
+/** Finds the client library behind a module or a type of the project, also through re-exports. */
 import { childrenOf, type Host } from 'lockproof-engine';
 import { fieldType, importedType, namedType, type ImportedType } from '../syntax/annotations.js';
 import { propertyName, unwrap } from '../syntax/ast.js';
@@ -10,8 +10,8 @@ import type { Node, Program, SourceCode } from '../types.js';
 const DEPTH = 4;
 
 /**
- * Null where it can't be seen, and where there are several.
- * @param method of the client; a module that writes its own `eval` hands out something else
+ * Null if it is unknown or ambiguous.
+ * @param method of the client; a module that defines its own `eval` exports an adapter
  */
 export function libraryBehind(
   { path, resolve }: Pick<Host, 'path' | 'resolve'>,
@@ -22,7 +22,7 @@ export function libraryBehind(
   const known = libraryOfPackage(source);
   const file = known || depth === 0 ? null : resolve(path, source);
   if (!file) return known;
-  if (method !== null && writes(file.program, method)) return null;
+  if (method !== null && definesMethod(file.program, method)) return null;
   const libraries = new Set(
     file.program.body.flatMap((statement) => {
       const passed = /^Export(?:All|Named)Declaration$/.test(statement.type);
@@ -38,15 +38,15 @@ export function libraryBehind(
 }
 
 /** Does a class, an object or a type in a part of a program have a method of this name? */
-const writes = (part: Node, method: string): boolean =>
+const definesMethod = (part: Node, method: string): boolean =>
   ((part.type === 'Property' || part.type === 'MethodDefinition' || part.type === 'TSMethodSignature') &&
     propertyName(part.key) === method) ||
-  childrenOf(part).some((child) => writes(child, method));
+  childrenOf(part).some((child) => definesMethod(child, method));
 
 type Files = Pick<Host, 'path' | 'resolve'>;
 type File = Files & { readonly program: Program };
 
-/** What an imported type says of a client: its library, false for a cache or a shape of the house, null where it can't be seen. */
+/** The library of an imported type; false for a cache or the project's own interface, null if unknown. */
 export function clientOfType(
   { path, resolve }: Files,
   { source, name, field }: ImportedType,
@@ -69,7 +69,7 @@ function clientOfName(file: File, name: string, field: string | null, depth: num
   const known = base ? clientOfName(file, base, null, depth - 1) : null;
   if (known !== null || !type) return known;
   if (type.type === 'ClassDeclaration') return type.superClass ? null : false;
-  // Where its file brings a client, one may stand behind an interface.
+  // An interface may describe a real client if its file imports one.
   const isShape = type.type === 'TSInterfaceDeclaration' || type.type === 'TSTypeLiteral';
   return isShape && !onlyLibrary(file.program) ? false : null;
 }
@@ -100,7 +100,7 @@ function declarationOf({ body }: Program, name: string): Node | null {
   return found ?? null;
 }
 
-/** The module that brings a name into a file, and its name there. */
+/** The module that a name is imported from, and its name there. */
 function importOf({ body }: Program, name: string): { source: string; name: string } | null {
   for (const statement of body) {
     if (statement.type !== 'ImportDeclaration') continue;

@@ -38,7 +38,7 @@ export function foldersAbove(filename: string | null | undefined): string[] {
   }
 }
 
-/** The names of what is in a folder. */
+/** The entries of a folder. */
 export function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);
@@ -47,7 +47,7 @@ export function namesIn(folder: string): string[] {
   }
 }
 
-/** Where a link leads; null where nothing is. */
+/** Resolves symbolic links; null if the path does not exist. */
 export function realPath(path: string): string | null {
   try {
     return realpathSync(path);

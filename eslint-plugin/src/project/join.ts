@@ -51,3 +51,18 @@ const findHelperFindings = (
       return (byUse.get(idOfLocation(call)) ?? []).flatMap(({ lock }) => findings.get(lock.id) ?? []);
     }),
   );
+
+/** A helper that receives its key is no lock of its own if its callers' locks cover it and it has nothing to report. */
+export function omitHelpers(locks: readonly Lock[]): Lock[] {
+  const named = locks.filter(({ keyPattern }) => keyPattern !== null);
+  const covered = new Set(
+    named.flatMap(({ uses }) => uses.flatMap(({ callStack }) => callStack.map(idOfLocation))),
+  );
+  return locks.filter(
+    ({ keyPattern, findings, uses, gaps }) =>
+      keyPattern !== null ||
+      findings.length > 0 ||
+      gaps.some(({ kind }) => !isAdvisory(kind)) ||
+      !uses.every((use) => covered.has(idOfLocation(use))),
+  );
+}

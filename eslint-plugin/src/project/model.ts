@@ -27,6 +27,10 @@ const DERIVED_ENTRIES = 20_000;
 const RELEVANT_IMPORT =
   /lock|mutex|lease|leader|redis|valkey|nx\b|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])/i;
 
+/** A small module is also executed if it may build a key or a token. */
+const MAX_BUILDER_CHARS = 4_000;
+const BUILDS_STRING = /(?:\breturn|=>|(?<![=!])=)\s*['"`]|Date\.now|process\.pid|hostname|random|uuid/i;
+
 interface ModelOptions {
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
@@ -93,6 +97,7 @@ export class ProjectModel {
     if (path === null) return null;
     const isRelevant = this.derive('relevant', path, () => {
       const code = this.readCode(path);
+      if (code.length <= MAX_BUILDER_CHARS && BUILDS_STRING.test(code)) return true;
       return code.length <= MAX_IMPORTED_CHARS && RELEVANT_IMPORT.test(code);
     });
     const parsed = isRelevant ? this.parse(path) : null;

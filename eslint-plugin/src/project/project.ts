@@ -10,7 +10,7 @@ import type { Text } from '../text.js';
 import type { RuleEntries } from './config.js';
 import type { FileContent } from './encoding.js';
 import { CancelledError, Interruption } from './errors.js';
-import { joinLock } from './join.js';
+import { joinLock, omitHelpers } from './join.js';
 import { needsFrontend, type FrontendId, type LanguageId } from './languages.js';
 import { ProjectModel } from './model.js';
 import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from './parse/index.js';
@@ -98,7 +98,7 @@ export class Project {
       const lock = await this.run(options, () => joinLock(this.model, group, summaryOf));
       if (lock) locks.push(lock);
     }
-    return locks;
+    return omitHelpers(locks);
   }
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */

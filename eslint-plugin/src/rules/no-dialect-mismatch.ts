@@ -3,6 +3,7 @@ import { defineRule } from '../define-rule.js';
 import { lineOf, quote } from '../messages.js';
 import {
   clientWithoutScripts,
+  findMixedDialects,
   foreignScriptCall,
   forgottenKeys,
   mismatchOf,
@@ -10,7 +11,13 @@ import {
 } from '../syntax/dialects.js';
 
 export default defineRule<
-  'foreignClient' | 'missingMethod' | 'otherDialect' | 'otherScriptKeys' | 'onlyFirstKey' | 'outdatedLock'
+  | 'foreignClient'
+  | 'missingMethod'
+  | 'mixedDialects'
+  | 'otherDialect'
+  | 'otherScriptKeys'
+  | 'onlyFirstKey'
+  | 'outdatedLock'
 >({
   name: 'no-dialect-mismatch',
   description: {
@@ -28,12 +35,16 @@ export default defineRule<
       en: 'The installed {{library}} has no `{{missing}}()`: this call throws, and {{key}} stays locked until its TTL ends. Call `{{present}}()`.',
       zh: '已安装的 {{library}} 没有 `{{missing}}()`：这次调用会抛出异常，{{key}} 会一直锁到 TTL 结束。请调用 `{{present}}()`。',
     },
+    mixedDialects: {
+      en: 'This script call is written for {{scriptLibrary}}, but the SET on line {{line}} is written for {{setLibrary}}: one of them fails with either client.',
+      zh: '这次脚本调用是 {{scriptLibrary}} 的写法，第 {{line}} 行的 SET 却是 {{setLibrary}} 的写法：无论传入哪种客户端，总有一处会失败。',
+    },
     onlyFirstKey: {
       en: '{{library}} takes several keys as an array: this call deletes only {{first}} and silently keeps the rest.',
       zh: '{{library}} 的多个键要用数组传入：这次调用只会删除 {{first}}，其余的键会被悄悄留下。',
     },
     outdatedLock: {
-      en: 'This extends {{key}} by an old lock: the installed {{library}} brought a new one on line {{line}}. The call throws, and the lock runs out during the work. Keep what `extend()` brings.',
+      en: 'This extends {{key}} through a stale handle: the installed {{library}} returned a new one on line {{line}}. The call throws, and the lock expires during the work. Keep what `extend()` returns.',
       zh: '这里用旧的锁对象给 {{key}} 续期：已安装的 {{library}} 在第 {{line}} 行续期时返回了新的锁对象。这次调用会抛出异常，锁会在工作期间过期。请保留 `extend()` 返回的锁对象。',
     },
     otherDialect: {
@@ -72,6 +83,21 @@ export default defineRule<
           line: lineOf(extension),
         },
       });
+    }
+    for (const lock of locks.locks) {
+      const acquire = lock.acquire?.command;
+      if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(sourceCode, filename, acquire, locks))
+        continue;
+      for (const { call, command } of [...lock.releases, ...lock.renewals]) {
+        const mixed = command && findMixedDialects(file, acquire, command);
+        if (mixed)
+          report({
+            node: call,
+            lock,
+            messageId: 'mixedDialects',
+            data: { ...mixed, line: lineOf(acquire.call) },
+          });
+      }
     }
     for (const made of file.made) {
       const foreign = clientWithoutScripts(sourceCode, filename, made, locks);

@@ -13,7 +13,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
     checkSharedWatch: {
       schema: {
         type: 'boolean',
-        description: 'Also report WATCH, GET, MULTI, DEL, EXEC on a connection that others use as well.',
+        description: 'Also report WATCH, GET, MULTI, DEL, EXEC on a connection that other requests share.',
       },
       default: false,
       strict: true,
@@ -25,7 +25,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
       zh: '对 {{key}} 的 WATCH 作用于整条连接，而其他请求也在用这条连接：它们的 EXEC 或 UNWATCH 会清除监视，A 就可能在这里删掉 B 的锁。请用 `duplicate()` 另开一条连接。',
     },
     comparesBytes: {
-      en: '{{key}} is never released here: without `decode_responses`, the GET on line {{get}} answers bytes, which never equal a `str`. Decoding leaves a race: compare and delete in one script.',
+      en: '{{key}} is never released here: without `decode_responses`, the GET on line {{get}} returns bytes, which never equal a `str`. Decoding leaves a race: compare and delete in one script.',
       zh: '{{key}} 永远不会在这里释放：没有 `decode_responses` 时，第 {{get}} 行的 GET 返回 bytes，永远不等于 `str`。只解码仍有竞态：请用一段脚本完成比较和删除。',
     },
     compareInClient: {

@@ -59,7 +59,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
           node,
           lock,
           messageId: 'wrongUnit',
-          data: { ...data, ttl: sourceCode.getText(node), unit, ...slipIn(ttl, unit) },
+          data: { ...data, ttl: sourceCode.getText(node), unit, ...describeWrongUnit(ttl, unit) },
         });
         continue;
       }
@@ -69,14 +69,14 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
   },
 });
 
-/** What a number in the wrong unit says, and what comes of it. */
-function slipIn({ unit, amount }: TimeToLive, option: string): { meant: Text; consequence: Text } {
+/** The duration that a TTL in the wrong unit really has, and its consequence. */
+function describeWrongUnit({ unit, amount }: TimeToLive, option: string): { meant: Text; consequence: Text } {
   if (unit === 'EX') {
     const [hours, seconds] = [String(Math.round(amount / 360) / 10), String(amount / 1000)];
     return {
       meant: { en: `${hours} hours, not ${seconds} seconds`, zh: `${hours} 小时，不是 ${seconds} 秒` },
       consequence: {
-        en: 'when the holder dies, every other request waits that long',
+        en: 'if the holder crashes, every other request waits that long',
         zh: '持有者崩溃后，其他请求都要等这么久',
       },
     };
@@ -87,8 +87,8 @@ function slipIn({ unit, amount }: TimeToLive, option: string): { meant: Text; co
       option === 'PX'
         ? { en: 'the lock is gone before any work is done', zh: '还没开始工作，锁就没了' }
         : {
-            en: 'the runtime refuses so short a TTL, and nobody gets the lock',
-            zh: '运行时不接受这么短的 TTL，谁也拿不到锁',
+            en: 'the runtime rejects so short a TTL, so every acquire fails',
+            zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
           },
   };
 }

@@ -34,7 +34,7 @@ export default defineRule<MessageId>({
       zh: '没有代码停掉这个定时器：锁释放或丢失之后，它还会继续续期。',
     },
     earlyRelease: {
-      en: '{{what}} is released on line {{line}} while this is still running, because nothing waits for it here: B can take the lock and work at the same time. Write `return await`.',
+      en: '{{what}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
       zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{what}}：请求 B 可以拿到锁，同时工作。请写成 `return await`。',
     },
     swallowedLoss: {
@@ -53,13 +53,13 @@ export default defineRule<MessageId>({
     for (const { act, lock, finding } of locks.told('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    const told = new Set<Node>();
+    const reported = new Set<Node>();
     for (const lock of locks.locks)
       for (const release of lock.releases)
         for (const work of workLeftBehind(sourceCode, release.call)) {
-          // One `finally` may have two ways to release.
-          if (told.has(work)) continue;
-          told.add(work);
+          // One `finally` may contain two releases.
+          if (reported.has(work)) continue;
+          reported.add(work);
           const data = { what: quote(release.key), line: lineOf(release.call) };
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }

@@ -26,7 +26,7 @@ export default defineRule<MessageId>({
       zh: '这个判断分不出是否拿到了 {{key}}（第 {{line}} 行）：{{reason}}。',
     },
     checkThenSet: {
-      en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Look and set in one command, with NX.',
+      en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Check and set in one command, with NX.',
       zh: '两个请求可能都在第 {{line}} 行看到 {{key}} 空闲，然后都在这里写入：这样两个都拿到了锁。请用带 NX 的一条命令完成检查和写入。',
     },
     invertedReply: {
@@ -34,7 +34,7 @@ export default defineRule<MessageId>({
       zh: '加了 GET 选项后，对 {{key}} 加锁成功时返回 null，失败时返回持有者的值：这个判断放行的恰恰是没拿到锁的请求。',
     },
     setWithoutNx: {
-      en: 'Without NX, this SET succeeds for everybody: request B takes {{key}} while A is still at work.',
+      en: 'Without NX, this SET always succeeds: request B acquires {{key}} while A still holds it.',
       zh: '这条 SET 没有带 NX，对谁都会成功：A 还在工作时，请求 B 也能拿到 {{key}}。',
     },
   },
@@ -75,17 +75,17 @@ function reasonOf(
   const [never] = compared.filter((value) => !replies.includes(value));
   if (compared.length === 0)
     return {
-      en: 'redis 3 and older answer true to every call without a callback',
+      en: 'redis 3 and older return true from every call without a callback',
       zh: 'redis 3 及更早版本在没有回调时，每次调用都返回 true',
     };
-  const told = replies.map(shown);
+  const spellings = replies.map(shown);
   if (never === undefined)
     return {
-      en: `it accepts ${told.join(' and ')} alike`,
-      zh: `它把 ${told.join(' 和 ')} 同样放行`,
+      en: `it accepts ${spellings.join(' and ')} alike`,
+      zh: `它把 ${spellings.join(' 和 ')} 同样放行`,
     };
   return {
-    en: `the reply is ${told.join(' or ')}, never ${shown(never)}`,
-    zh: `返回值是 ${told.join(' 或 ')}，从不是 ${shown(never)}`,
+    en: `the reply is ${spellings.join(' or ')}, never ${shown(never)}`,
+    zh: `返回值是 ${spellings.join(' 或 ')}，从不是 ${shown(never)}`,
   };
 }

@@ -11,12 +11,12 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   fix: 'fix',
   messages: {
     missingExpiry: {
-      en: '{{key}} is locked without a TTL: if the process dies before the release on line {{line}}, nobody can ever take this lock again.',
-      zh: '{{key}} 加锁时没有设置 TTL：进程如果在第 {{line}} 行释放之前崩溃，就再也没有人能拿到这把锁。',
+      en: '{{key}} is locked without a TTL: if the process crashes before the release on line {{line}}, the lock is held forever.',
+      zh: '{{key}} 加锁时没有设置 TTL：进程如果在第 {{line}} 行释放之前崩溃，这把锁就永远不会释放。',
     },
     nonAtomicExpiry: {
-      en: '{{key}} is locked here, but gets its TTL from a separate command on line {{line}}: if the process dies in between, nobody can ever take this lock again.',
-      zh: '{{key}} 在这里加锁，TTL 却由第 {{line}} 行的另一条命令设置：进程如果在两者之间崩溃，就再也没有人能拿到这把锁。',
+      en: '{{key}} is locked here, but gets its TTL from a separate command on line {{line}}: if the process crashes in between, the lock is held forever.',
+      zh: '{{key}} 在这里加锁，TTL 却由第 {{line}} 行的另一条命令设置：进程如果在两者之间崩溃，这把锁就永远不会释放。',
     },
   },
   check({ locks, report }) {

@@ -18,7 +18,7 @@ const SOURCE: Texts<NonNullable<Token['weak']>> = {
   counter: { en: 'a counter', zh: '计数器' },
 };
 
-/** What a script or a counter stores stands in no argument. */
+/** A value that a script or a counter stores has no argument to quote. */
 const valueInScript = (value: KeyState['value']): string | Text =>
   value.kind === 'constant' ? quote(String(value.value) || "''") : { en: 'The token', zh: '令牌' };
 
@@ -53,7 +53,7 @@ export default defineRule<MessageId>({
       const value = finding.part ?? act.command?.value;
       const made = value && resolve(sourceCode, value);
       const release = releaseIn(finding);
-      // On another way, the lock may store something else.
+      // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);
       report({
         node: act.call,

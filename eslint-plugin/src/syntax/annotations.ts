@@ -1,4 +1,4 @@
-/** What the text itself says of the type of an expression. */
+/** Reads type annotations without a type checker. */
 import type { Node, SourceCode, TSESTree } from '../types.js';
 import { classOf, propertyName, unwrap } from './ast.js';
 import { originOf, resolve, variableOf } from './values.js';
@@ -37,14 +37,14 @@ export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | nul
     : null;
 }
 
-/** Does the text name a type for it? */
+/** True if the expression has a type annotation. */
 export function isTyped(sourceCode: SourceCode, expression: Node): boolean {
   const node = resolve(sourceCode, expression);
-  const isNamed = node.type === 'Identifier' && node.typeAnnotation !== undefined;
+  const isNamed = node.type === 'Identifier' && !!node.typeAnnotation;
   return isNamed || annotationOf(sourceCode, node) !== null;
 }
 
-/** Is it declared with a shape of the house, such as an interface with a few methods? No client fits where only that is known. */
+/** True if its type is the project's own, such as a small interface, which the runtime's parameter type would reject. */
 export function hasOwnShape(sourceCode: SourceCode, expression: Node): boolean {
   const outer = expression.type === 'TSAsExpression' ? expression.typeAnnotation : null;
   return isOwnShape(sourceCode, outer ?? annotationOf(sourceCode, unwrap(expression)));
@@ -93,7 +93,7 @@ function declaredType(sourceCode: SourceCode, type: TypeNode | null): Node | nul
   return name && ((variableOf(sourceCode, name)?.defs[0]?.node as Node | undefined) ?? null);
 }
 
-/** What an alias, an interface, a class or a type that is written out says of a field. */
+/** The type of a field in an alias, interface, class or type literal. */
 export function fieldType(declared: Node | null, field: string): TypeNode | null {
   if (declared?.type === 'TSTypeAliasDeclaration') return fieldType(declared.typeAnnotation, field);
   for (const member of membersOf(declared)) {

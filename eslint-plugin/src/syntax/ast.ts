@@ -11,7 +11,7 @@ import type {
   Variable,
 } from '../types.js';
 
-/** Visits every node below `root` once, parents first; a visitor that answers `false` keeps out of the node's inside. */
+/** Visits every node below `root` once, parents first; a visitor that returns `false` skips the node's children. */
 export function walk(
   root: Node,
   visitorKeys: SourceCode['visitorKeys'],

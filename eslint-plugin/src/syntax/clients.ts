@@ -8,7 +8,7 @@ import { calledFunction, originOf, returnedExpression, variableOf } from './valu
 
 export type Client = Library | false | null;
 
-/** Methods of a client that answer a client. */
+/** Methods of a client that return a client. */
 const SAME_CLIENT = new Set([
   'duplicate',
   'connect',

@@ -28,7 +28,7 @@ type Op =
   | 'expire'
   | 'watch'
   | 'script'
-  /** Functions of a house's own helper, named in the settings. */
+  /** Functions of a project's own helper, named in the settings. */
   | 'acquireHelper'
   | 'releaseHelper'
   | 'renewHelper'
@@ -93,13 +93,13 @@ const commandName = (method: string): string => method.replace(/(?:Async|Buffer)
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
   OPS[commandName(method)] !== undefined || RAW.test(method) || scripts.has(method);
 
-/** What the settings say of clients and helpers. */
+/** The settings that name clients and helpers. */
 export interface CommandSettings {
   clients: readonly string[];
   wrappers: readonly Wrapper[];
 }
 
-/** Tells which command a call sends, if any: of the calls of one file. */
+/** Returns a function that decodes the command of a call in this file. */
 export function commandReader(
   sourceCode: SourceCode,
   calls: readonly CallExpression[],
@@ -130,9 +130,9 @@ function readCommand(
   const rest = raw ? raw.args : args;
   const custom = customScript(scripts, called.method);
   const op = OPS[commandName(method)] ?? (custom ? 'script' : null);
-  // `expire({ … })` is somebody else's method.
+  // `expire({ … })` is not the Redis command.
   if (!op || (rest[0] && unwrap(rest[0]).type === 'ObjectExpression')) return null;
-  // The dearest question comes last: few calls get here.
+  // The most expensive test comes last: few calls get here.
   if (called.receiver && isNoClient(sourceCode, called.receiver, clients)) return null;
   const base = {
     call,

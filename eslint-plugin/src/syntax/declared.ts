@@ -1,4 +1,4 @@
-/** What the type checker knows of a call, where the parser brings one. Nothing needs it. */
+/** Identifies a client by type information, if the parser provides it. */
 import type { Node, SourceCode } from '../types.js';
 import { unwrap } from './ast.js';
 import { libraryOfPackage, type Library } from './libraries.js';

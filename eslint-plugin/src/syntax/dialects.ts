@@ -1,13 +1,15 @@
 /** Options that a client silently ignores or refuses, since they are spelled for another library. */
 import type { Text } from '../text.js';
 import { moduleOf } from '../project/client-modules.js';
-import type { NewExpression, Node, SourceCode } from '../types.js';
-import { installedMajor } from '../project/index.js';
-import { isFunction, unwrap } from './ast.js';
+import type { NewExpression, Node, SourceCode, Variable } from '../types.js';
+import { installedMajor } from '../project/packages.js';
+import { annotationOf } from './annotations.js';
+import { calleeName, isFunction, unwrap } from './ast.js';
 import { clientOf } from './clients.js';
 import type { RedisCommand } from './commands.js';
+import type { FileFacts } from './file.js';
 import type { Library } from './libraries.js';
-import { resolve, variableOf } from './values.js';
+import { originOf, resolve } from './values.js';
 import type { Locks } from '../locks/index.js';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
@@ -60,29 +62,29 @@ export function mismatchOf(
   switch (
     clientOf(sourceCode, receiver) ??
     locks.libraryAt(call) ??
-    (spelling === 'positional' ? handedIn(sourceCode, filename, receiver) : null)
+    (spelling === 'positional' ? onlyInstalledLibrary(sourceCode, filename, receiver) : null)
   ) {
     case 'node-redis':
-      return nodeRedis(filename, spelling);
+      return nodeRedisMismatch(filename, spelling);
     case 'ioredis':
       return spelling === 'positional' || spelling === 'none'
         ? null
         : {
             library: 'ioredis',
-            spelling: shown(spelling),
+            spelling: exampleOf(spelling),
             effect: { en: 'a syntax error at run time', zh: '运行时的语法错误' },
             right: 'positional',
           };
     case 'upstash':
       return spelling === 'upper'
-        ? { library: '@upstash/redis', spelling: shown(spelling), effect: PLAIN_SET, right: 'lower' }
+        ? { library: '@upstash/redis', spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'lower' }
         : null;
     case 'redis-mock':
       return {
         library: 'redis-mock',
         spelling: 'NX',
         effect: {
-          en: 'always OK, so a test of this lock passes for nothing',
+          en: 'always OK, so a test of this lock proves nothing',
           zh: '永远返回 OK 的假命令，所以对这把锁的测试通过了也说明不了什么',
         },
         right: null,
@@ -90,13 +92,13 @@ export function mismatchOf(
     case 'glide':
       return spelling === 'glide'
         ? null
-        : { library: '@valkey/valkey-glide', spelling: shown(spelling), effect: PLAIN_SET, right: null };
+        : { library: '@valkey/valkey-glide', spelling: exampleOf(spelling), effect: PLAIN_SET, right: null };
     default:
       return null;
   }
 }
 
-/** How the libraries are handed the keys and the arguments of a script. */
+/** How each library receives the keys and the arguments of a script. */
 export const SCRIPT_CALLS: Readonly<
   Partial<Record<Library, (keys: readonly string[], args: readonly string[]) => string>>
 > = {
@@ -105,35 +107,79 @@ export const SCRIPT_CALLS: Readonly<
   upstash: (keys, args) => `[${keys.join(', ')}], [${args.join(', ')}]`,
 };
 
-/** What the second argument of `eval` is then. */
+/** The library that each type of second argument of `eval` indicates. */
 const SHAPES: Readonly<Record<string, Library>> = {
   Literal: 'ioredis',
   ObjectExpression: 'node-redis',
   ArrayExpression: 'upstash',
 };
 
-/** The library of an `eval` or `evalSha` that hands over its keys as another one wants them; null where that is not sure. */
+/** The library whose form an `eval` or `evalSha` call has. */
+function scriptDialectOf({ op, call, queued }: RedisCommand): Library | null {
+  const [, second] = call.arguments;
+  if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
+  // `eval(script, 0)` has no keys in any form.
+  if (call.arguments.length === 2 && second.type === 'Literal') return null;
+  return SHAPES[unwrap(second).type] ?? null;
+}
+
+/** The client's library, if a script call passes its keys in another library's form. */
 export function foreignScriptCall(
   sourceCode: SourceCode,
   filename: string,
-  { op, call, receiver, queued }: RedisCommand,
+  command: RedisCommand,
   locks: Pick<Locks, 'libraryAt'>,
 ): Library | null {
-  const { callee } = call;
-  const [, second] = call.arguments;
-  if (op !== 'script' || queued || !second || !receiver || callee.type !== 'MemberExpression') return null;
-  // `eval(script, 0)` has no keys in any spelling.
-  if (call.arguments.length === 2 && second.type === 'Literal') return null;
-  if (callee.property.type !== 'Identifier' || !/^eval(?:sha)?$/i.test(callee.property.name)) return null;
-  const library = clientOf(sourceCode, receiver) ?? locks.libraryAt(call);
+  const written = scriptDialectOf(command);
+  if (!written || !command.receiver) return null;
+  const library = clientOf(sourceCode, command.receiver) ?? locks.libraryAt(command.call);
   if (!library || !SCRIPT_CALLS[library]) return null;
   if (library === 'node-redis' && (nodeRedisMajor(filename) ?? 0) < 4) return null;
-  const fitting = SHAPES[unwrap(second).type];
-  return fitting && fitting !== library ? library : null;
+  return written === library ? null : library;
+}
+
+const SET_DIALECTS: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
+  condition: 'node-redis',
+  lower: 'upstash',
+  positional: 'ioredis',
+  upper: 'node-redis',
+};
+
+const dialectOf = (command: RedisCommand): Library | null =>
+  calleeName(command.call) === 'set'
+    ? (SET_DIALECTS[command.options.spelling] ?? null)
+    : scriptDialectOf(command);
+
+/**
+ * Finds a script call in another library's form than the SET on the same client. One of them fails, whichever library that is.
+ * Only for an untyped parameter: any other client may be an adapter with forms of its own.
+ */
+export function findMixedDialects(
+  { sourceCode, commands }: FileFacts,
+  acquire: RedisCommand,
+  script: RedisCommand,
+): { setLibrary: Library; scriptLibrary: Library } | null {
+  const [setLibrary, scriptLibrary] = [dialectOf(acquire), scriptDialectOf(script)];
+  if (!setLibrary || !scriptLibrary || setLibrary === scriptLibrary) return null;
+  const [client, other] = [acquire, script].map(
+    ({ receiver }) => receiver && untypedParameter(sourceCode, receiver),
+  );
+  // Code that has one command in two forms chooses between them at run time.
+  const adapts = [acquire, script].some(
+    ({ op }) => new Set(commands.flatMap((each) => (each.op === op ? (dialectOf(each) ?? []) : []))).size > 1,
+  );
+  return client && client === other && !adapts ? { setLibrary, scriptLibrary } : null;
+}
+
+function untypedParameter(sourceCode: SourceCode, receiver: Node): Variable | null {
+  const client = resolve(sourceCode, receiver);
+  const origin = originOf(sourceCode, client);
+  const type = annotationOf(sourceCode, client)?.type ?? 'TSAnyKeyword';
+  return origin.kind === 'parameter' && !origin.fallback && type === 'TSAnyKeyword' ? origin.variable : null;
 }
 
 /**
- * `new Redlock([client])` of node-redis 4 or later: that has no `evalsha()`, which redlock calls, so no lock is ever taken.
+ * `new Redlock([client])` of node-redis 4 or later: that has no `evalsha()`, which redlock calls, so every acquire fails.
  * Null for other clients, and where that is not sure.
  */
 export function clientWithoutScripts(
@@ -152,33 +198,30 @@ export function clientWithoutScripts(
   return client ? { library: `node-redis ${String(major)}`, client } : null;
 }
 
-/** Where a project has one client library, a client that is handed in without a type comes from it. */
-function handedIn(sourceCode: SourceCode, filename: string, receiver: Node): Library | null {
+/** Where a project has one client library, a client that is passed without a type comes from it. */
+function onlyInstalledLibrary(sourceCode: SourceCode, filename: string, receiver: Node): Library | null {
   const client = resolve(sourceCode, receiver);
   if (client.type !== 'Identifier' || !/redis/i.test(client.name)) return null;
-  const [declared] = variableOf(sourceCode, client)?.defs ?? [];
-  const isPlain =
-    declared?.type === ('Parameter' as never) &&
-    !('typeAnnotation' in declared.name && declared.name.typeAnnotation);
+  const isPlain = untypedParameter(sourceCode, client) !== null && !annotationOf(sourceCode, client);
   const isOnly = OTHER_CLIENTS.every((name) => installedMajor(filename, name) === null);
   return isPlain && isOnly && nodeRedisMajor(filename) !== null ? 'node-redis' : null;
 }
 
 const OTHER_CLIENTS = ['ioredis', 'iovalkey', '@upstash/redis', '@valkey/valkey-glide'];
 
-function nodeRedis(filename: string, spelling: string): Mismatch | null {
+function nodeRedisMismatch(filename: string, spelling: string): Mismatch | null {
   const major = nodeRedisMajor(filename);
   if (major === null || major < 4) return null;
   const library = `node-redis ${String(major)}`;
   if (spelling === 'positional' || spelling === 'lower') {
-    return { library, spelling: shown(spelling), effect: PLAIN_SET, right: 'upper' };
+    return { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' };
   }
   return spelling === 'condition' && major === 4
-    ? { library, spelling: shown(spelling), effect: PLAIN_SET, right: 'upper' }
+    ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' }
     : null;
 }
 
-function shown(spelling: string): string {
+function exampleOf(spelling: string): string {
   switch (spelling) {
     case 'positional':
       return "'NX', 'PX', ms";

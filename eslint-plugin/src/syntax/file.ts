@@ -1,4 +1,4 @@
-/** What one file sends to Redis, as it is written: read once for each file. */
+/** The Redis commands of a file as they are written, including those on no analysed path. */
 import type { CallExpression, Calls, NewExpression, Node, SourceCode } from '../types.js';
 import { commandReader, type CommandSettings, type RedisCommand } from './commands.js';
 import { readRuntimeCall } from './runtime-calls.js';
@@ -7,7 +7,7 @@ import { collectScripts } from './scripts.js';
 export interface FileFacts {
   sourceCode: SourceCode;
   calls: readonly CallExpression[];
-  /** What is made with `new`. */
+  /** The `new` expressions. */
   made: readonly NewExpression[];
   commands: readonly RedisCommand[];
   commandOf: ReadonlyMap<Node, RedisCommand>;
@@ -17,9 +17,9 @@ export interface FileFacts {
 export function readFile(sourceCode: SourceCode, found: Calls, settings: CommandSettings): FileFacts {
   const calls = found.filter((call) => call.type === 'CallExpression');
   const readCommand = commandReader(sourceCode, calls, collectScripts(sourceCode, found), settings);
-  const speaksOfRuntime = sourceCode.text.includes('lockproof');
+  const mentionsRuntime = sourceCode.text.includes('lockproof');
   const commands = calls.flatMap(
-    (call) => (speaksOfRuntime ? readRuntimeCall(sourceCode, call) : null) ?? readCommand(call) ?? [],
+    (call) => (mentionsRuntime ? readRuntimeCall(sourceCode, call) : null) ?? readCommand(call) ?? [],
   );
   return {
     sourceCode,

@@ -14,17 +14,16 @@ export interface Place {
 
 const known = new WeakMap<Node, Place>();
 
-/** Told once for each node. */
 export function placeOf(node: Node): Place {
   let place = known.get(node);
   if (!place) {
-    place = tellPlace(node);
+    place = describePlace(node);
     known.set(node, place);
   }
   return place;
 }
 
-function tellPlace(node: Node): Place {
+function describePlace(node: Node): Place {
   const functions = functionsAround(node);
   const cls = classOf(node);
   const names = functions.map(functionName).filter((name) => name !== null);

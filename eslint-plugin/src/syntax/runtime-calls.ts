@@ -33,9 +33,9 @@ export const isRuntimeCall = ({ op }: RedisCommand): boolean => OPS.has(op);
 
 interface Sent {
   op: RuntimeOp;
-  /** For a lease, the key of the call that took it. */
+  /** For a lease, the key of the call that acquired it. */
   key: Node;
-  /** What stands behind the key: options, a token, the work. */
+  /** The arguments after the key: options, a token, the work. */
   rest: readonly Node[];
 }
 

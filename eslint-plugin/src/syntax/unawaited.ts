@@ -24,7 +24,7 @@ function triedBefore(node: Node): TSESTree.BlockStatement | null {
   return null;
 }
 
-/** Surely: it is given an async function, or calls one. */
+/** True if the call receives an async function or calls one. */
 function isAsync(sourceCode: SourceCode, { callee, arguments: args }: CallExpression): boolean {
   const called = calledFunction(sourceCode, callee);
   const type = annotationOf(sourceCode, unwrap(callee));

@@ -35,8 +35,8 @@ const UNKNOWN: Origin = { kind: 'unknown' };
 export const variableOf = (sourceCode: SourceCode, identifier: Identifier): Variable | null =>
   variableNamed(sourceCode, identifier, identifier.name);
 
-/** What a variable holds until it gets its value. */
-const isNothing = (node: Node): boolean =>
+/** A placeholder that a variable holds until its real assignment. */
+const isPlaceholder = (node: Node): boolean =>
   (node.type === 'Literal' && (node.value === null || node.value === '')) ||
   (node.type === 'Identifier' && node.name === 'undefined');
 
@@ -50,7 +50,7 @@ function assignedValue(reference: { identifier: Node; writeExpr?: Node | null })
   return up?.type === 'VariableDeclarator' && up.id === reference.identifier ? value : null;
 }
 
-/** `promise.then((value) => …)`: the value is what the promise brings. */
+/** `promise.then((value) => …)`: the value is the promise's result. */
 function promiseOf(fn: FunctionNode, parameter: Node): Node | null {
   const call = parentOf(fn);
   if (call?.type !== 'CallExpression' || call.arguments[0] !== fn || fn.params[0] !== parameter) return null;
@@ -79,12 +79,12 @@ const originOfVariable = once((variable: Variable): Origin => {
   for (const write of writes) {
     const node = assignedValue(write);
     if (!node) return UNKNOWN;
-    if (!isNothing(node)) values.push({ node, site: write.identifier });
+    if (!isPlaceholder(node)) values.push({ node, site: write.identifier });
   }
   return values.length === 1 && values[0] ? { kind: 'value', ...values[0] } : UNKNOWN;
 });
 
-/** What an import specifier or `import x = require('m')` brings. */
+/** The origin of an import specifier or of `import x = require('m')`. */
 function importedBy(specifier: Node): Origin {
   if (specifier.type === 'TSImportEqualsDeclaration') {
     const reference = specifier.moduleReference as Node;
@@ -148,7 +148,7 @@ function declarationsOf(cls: ClassNode, name: string): FieldWrite[] {
   });
 }
 
-/** Where a text writes `this.name = …`, by name: walking through large classes took a fifth of a lint. */
+/** Where a text writes `this.name = …`, by name: much cheaper than walking a large class. */
 const assignmentsIn = once((sourceCode: SourceCode) => {
   const places = new Map<string, number[]>();
   for (const { 1: name = '', index } of sourceCode.text.matchAll(
@@ -171,7 +171,7 @@ function assignmentsTo(sourceCode: SourceCode, cls: ClassNode, name: string): Fi
 }
 
 function originOfField(sourceCode: SourceCode, cls: ClassNode, name: string): Origin {
-  const writes = writesOf(sourceCode, cls, name).filter((write) => !isNothing(write.node));
+  const writes = writesOf(sourceCode, cls, name).filter((write) => !isPlaceholder(write.node));
   if (writes.length !== 1 || !writes[0]) return UNKNOWN;
   return { kind: 'value', ...writes[0] };
 }

@@ -4,6 +4,7 @@ import { lazy } from '../../once.js';
 import type { Program } from '../../types.js';
 import { ParseError } from '../errors.js';
 import vendor from '../vendor.cjs';
+import { isTooDeep } from './depth.js';
 import { LineMap } from './lines.js';
 
 const loadOxc = lazy(() => {
@@ -43,26 +44,4 @@ export function parseJavaScript(text: string, path: string): Program {
     }
   const { line } = new LineMap(text).positionAt(firstError?.labels[0]?.start ?? 0);
   throw new ParseError(firstError?.message ?? '', line);
-}
-
-/** oxc recurses on the native stack, where an overflow ends the process. */
-const MAX_DEPTH = 4_000;
-const BRACKET_DEPTH = 4;
-
-const COMMENT_STRING_OR_NESTING =
-  /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\\n]|\\.){0,9999}"|'(?:[^'\\\n]|\\.){0,9999}'|[()[\]{},;]|\b(?:const|let|export|else|new|await|typeof|void)\b|[-+*/%&|^<?.=!~]/g;
-
-/** Estimates the depth of the tree from open brackets and from the operators of the expressions around them. */
-function isTooDeep(text: string): boolean {
-  if (text.length < MAX_DEPTH / BRACKET_DEPTH) return false;
-  const open: number[] = [];
-  let depth = 0;
-  for (const token of text.match(COMMENT_STRING_OR_NESTING) ?? []) {
-    if ('([{'.includes(token)) open.push((depth += BRACKET_DEPTH));
-    else if (')]}'.includes(token)) depth = (open.pop() ?? BRACKET_DEPTH) - BRACKET_DEPTH;
-    else if (/^(?:[,;]|const|let|export)$/.test(token)) depth = open.at(-1) ?? 0;
-    else depth += 1;
-    if (depth > MAX_DEPTH) return true;
-  }
-  return false;
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { canResolve, installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/project/index.js';
+import { canResolve, installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/project/packages.js';
 
 let folder: string;
 

@@ -1,0 +1,97 @@
+/** Facts from the package manifests around a file. Unknown facts are null or false. */
+import { foldersAbove } from './files.js';
+import { jsonAt, type JsonFile } from './json.js';
+
+/** As the linter gives it: a path, or `<input>`, or nothing at all. */
+type Filename = string | null | undefined;
+
+/** The nearest `package.json` above a file. */
+function nearestManifest(filename: Filename): JsonFile | null {
+  for (const folder of foldersAbove(filename)) {
+    const manifest = jsonAt(`${folder}/package.json`);
+    if (manifest) return manifest;
+  }
+  return null;
+}
+
+/** How Node reads a file, by its extension and its package; null when there is no package around it. */
+export function moduleTypeOf(filename: Filename): 'module' | 'commonjs' | null {
+  const extension = /\.([cm])[jt]s$/.exec(filename ?? '')?.[1];
+  if (extension) return extension === 'm' ? 'module' : 'commonjs';
+  const manifest = nearestManifest(filename);
+  if (!manifest) return null;
+  return manifest.json.type === 'module' ? 'module' : 'commonjs';
+}
+
+/** The manifest of a package as it is installed for a file. */
+function installed(filename: Filename, name: string): JsonFile | null {
+  for (const folder of foldersAbove(filename)) {
+    const manifest = jsonAt(`${folder}/node_modules/${name}/package.json`);
+    if (manifest) return manifest;
+  }
+  return null;
+}
+
+/**
+ * Can a file import a package: is it installed above the file, or is it the file's own package and has `exports`
+ * (https://nodejs.org/api/packages.html#self-referencing-a-package-using-its-name)? False for what Yarn keeps in
+ * archives: nothing shows from outside.
+ */
+export function canResolve(filename: Filename, name: string): boolean {
+  if (installed(filename, name)) return true;
+  const own = nearestManifest(filename)?.json;
+  return own?.name === name && 'exports' in own;
+}
+
+/** The version of a package that is installed for a file; null when there is none. */
+function installedVersion(filename: Filename, name: string): string | null {
+  const version = installed(filename, name)?.json.version;
+  return typeof version === 'string' ? version : null;
+}
+
+const DEPENDENCIES = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
+
+/** The range of a package's versions that a manifest asks for. */
+function rangeIn(manifest: JsonFile | null, name: string): string | null {
+  for (const field of DEPENDENCIES) {
+    const range = (manifest?.json[field] as Record<string, unknown> | null | undefined)?.[name];
+    if (typeof range === 'string') return range;
+  }
+  return null;
+}
+
+/** The major version of a package for a file: as installed, else as the nearest manifests ask for it; null when unknown. */
+export function installedMajor(filename: Filename, name: string): number | null {
+  const version = installedVersion(filename, name);
+  if (version !== null) return majorOf(version);
+  for (const folder of foldersAbove(filename)) {
+    const range = rangeIn(jsonAt(`${folder}/package.json`), name);
+    if (range !== null) return majorOf(range);
+  }
+  return null;
+}
+
+/** Packages that behave differently from each other, or from one major version to the next. */
+const VERSIONED = [
+  'redis',
+  '@redis/client',
+  'ioredis',
+  '@upstash/redis',
+  'redlock',
+  '@sesamecare-oss/redlock',
+];
+
+/** The known major versions of these packages. */
+export const majorsFor = (filename: Filename): Readonly<Record<string, number>> =>
+  Object.fromEntries(
+    VERSIONED.flatMap((name) => {
+      const major = installedMajor(filename, name);
+      return major === null ? [] : [[name, major] as const];
+    }),
+  );
+
+/** `^4.6.0` -> 4; null for tags, urls and ranges over several majors. */
+function majorOf(range: string): number | null {
+  const plain = /^\s*(?:npm:[^@]+@)?[\^~=v]*(\d+)(?:\.[\dx*]+)*(?:-[\w.-]+)?\s*$/.exec(range);
+  return plain?.[1] ? Number(plain[1]) : null;
+}
