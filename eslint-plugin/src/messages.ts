@@ -42,7 +42,7 @@ export const describeRelease = (lock: Lock, release: Act): TextData => {
     key: quote(release.key),
     line: acquire ? lineOf(acquire.call) : '',
     lock: place
-      ? { en: `the lock taken ${place.en}`, zh: `${place.zh}那把锁` }
+      ? { en: `the lock acquired ${place.en}`, zh: `${place.zh}那把锁` }
       : { en: 'the lock', zh: '这把锁' },
   };
 };

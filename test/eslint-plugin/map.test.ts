@@ -94,7 +94,7 @@ it('the half that is wrong is reported, with the file of the other', () => {
     [],
     [
       expect.stringMatching(
-        /^lockproof\/no-blind-release: .* outlives the TTL of the lock taken in `start.ts`/,
+        /^lockproof\/no-blind-release: .* outlives the TTL of the lock acquired in `start.ts`/,
       ),
     ],
   ]);
@@ -274,13 +274,13 @@ it.each(ways)(
     expect(taken.messages['finish.ts']).toMatchObject([
       {
         ruleId: 'lockproof/no-blind-release',
-        message: expect.stringContaining(`taken in \`${take}\``) as string,
+        message: expect.stringContaining(`acquired in \`${take}\``) as string,
       },
     ]);
     expect(deleted.messages[end]).toMatchObject([
       {
         ruleId: 'lockproof/no-blind-release',
-        message: expect.stringContaining('taken in `start.ts`') as string,
+        message: expect.stringContaining('acquired in `start.ts`') as string,
       },
     ]);
   },

@@ -179,7 +179,7 @@ it('finds what only two files together show, also when one of them comes, change
   expect(both.files.get(finish)?.diagnostics).toMatchObject([
     {
       code: 'lockproof/no-blind-release',
-      message: expect.stringContaining('the lock taken in `start.js`') as string,
+      message: expect.stringContaining('the lock acquired in `start.js`') as string,
       relatedInformation: [{ message: 'The lock is taken here.', location: { uri: start } }],
     },
   ]);
@@ -249,7 +249,7 @@ it('tells the same of open documents, in any editor: it asks again when another 
   const start = await server.open(project.folder, 'start.js', 'javascript', START);
   await server.refreshedBy(() => start.diagnostics());
   const [finding] = await finish.diagnostics();
-  expect(finding?.message).toContain('the lock taken in `start.js`');
+  expect(finding?.message).toContain('the lock acquired in `start.js`');
   await start.change(REDIS);
   await server.refreshedBy(() => start.diagnostics());
   expect(await finish.diagnostics()).toEqual([]);

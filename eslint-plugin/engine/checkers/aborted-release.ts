@@ -1,4 +1,4 @@
-/** A release whose signal was aborted before: it never gets to Redis, and the lock stays. */
+/** A release whose signal was aborted before: it never reaches Redis, and the lock stays. */
 import { hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkAbortedRelease({ uses, report }: LockContext): void {

@@ -11,7 +11,7 @@ export default defineRule<'blindDelete'>({
   fix: 'fix',
   messages: {
     blindDelete: {
-      en: "This deletes {{key}} without checking who owns it: if request A outlives the TTL of {{lock}} and B takes it, A deletes B's lock here.",
+      en: "This deletes {{key}} without checking who owns it: if request A outlives the TTL of {{lock}} and B acquires it, A deletes B's lock here.",
       zh: '这里没有检查归属就删除 {{key}}：如果请求 A 的执行时间超过{{lock}}的 TTL，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
     },
   },

@@ -4,7 +4,7 @@ import { lineOf, quote } from '../messages.js';
 export default defineRule<'deleteAfterLost'>({
   name: 'no-delete-after-lost',
   description: {
-    en: 'disallow DEL of a lock because, or after, its release answered 0',
+    en: 'disallow DEL of a lock because, or after, its release returned 0',
     zh: '禁止在释放返回 0 之后再对锁执行 DEL',
   },
   preset: 'recommended',

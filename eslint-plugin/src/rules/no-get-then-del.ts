@@ -29,7 +29,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
       zh: '{{key}} 永远不会在这里释放：没有 `decode_responses` 时，第 {{get}} 行的 GET 返回 bytes，永远不等于 `str`。只解码仍有竞态：请用一段脚本完成比较和删除。',
     },
     compareInClient: {
-      en: "{{key}} can expire between the GET on line {{get}} and this DEL: request A has seen its own token, B takes the lock, and A deletes B's lock here.",
+      en: "{{key}} can expire between the GET on line {{get}} and this DEL: request A has seen its own token, B acquires the lock, and A deletes B's lock here.",
       zh: '在第 {{get}} 行的 GET 和这里的 DEL 之间，{{key}} 可能过期：请求 A 看到的是自己的令牌，随后 B 拿到锁，A 在这里删掉 B 的锁。',
     },
   },

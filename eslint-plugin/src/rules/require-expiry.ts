@@ -4,7 +4,7 @@ import { lineOf, quote } from '../messages.js';
 export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   name: 'require-expiry',
   description: {
-    en: 'require a TTL on each lock, set by the command that takes it',
+    en: 'require a TTL on each lock, set by the command that acquires it',
     zh: '要求每把锁都有 TTL，并由加锁的那条命令一起设置',
   },
   preset: 'recommended',

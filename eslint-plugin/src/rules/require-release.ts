@@ -15,7 +15,7 @@ export default defineRule<'leavesLocked' | 'neverSent' | 'throwsLocked'>({
       zh: '从这里退出时 {{key}} 仍然锁着，只有经过第 {{line}} 行才会释放：其他请求都要等到 TTL 结束。',
     },
     neverSent: {
-      en: 'This release of {{key}} never gets to Redis, because its context has ended by then: every other request has to wait for the TTL. Give it a context that is still open.',
+      en: 'This release of {{key}} never reaches Redis, because its context has ended by then: every other request has to wait for the TTL. Give it a context that is still open.',
       zh: '执行到这里时 context 已经结束，对 {{key}} 的释放根本不会发到 Redis：其他请求都要等到 TTL 结束。请给它一个仍然有效的 context。',
     },
     throwsLocked: {

@@ -32,7 +32,7 @@ export default defineRule<MessageId>({
   fix: 'fix',
   messages: {
     fixedValue: {
-      en: "Every request stores the same value {{value}} in {{key}}: if request A outlives the TTL and B takes the lock, A's release {{release}} deletes B's lock.",
+      en: "Every request stores the same value {{value}} in {{key}}: if request A outlives the TTL and B acquires the lock, A's release {{release}} deletes B's lock.",
       zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 在{{release}}释放时删掉的就是 B 的锁。',
     },
     businessValue: {

@@ -40,7 +40,7 @@ export interface Mismatch {
 }
 
 const PLAIN_SET = {
-  en: 'a plain SET with no NX and no TTL, which answers OK to everybody and never expires',
+  en: 'a plain SET with no NX and no TTL, which always returns OK and never expires',
   zh: '一条普通的 SET：没有 NX，没有 TTL，对谁都返回 OK，而且永不过期',
 };
 

@@ -218,7 +218,7 @@ expectMarked(['uncheckedAcquire', 'setWithoutNx'], {
     export function start(jobs) {
       for (const name of ['mail', 'bills', 'stock']) void run(name, jobs[name]);
     }`,
-  'a plain SET answers OK to everybody': `${START}
+  'a plain SET always returns OK': `${START}
     export async function exclusive(name, work) {
       const token = randomUUID();
       if (!(await redis.set('lock:' + name, token, 'PX', 5000))) throw new Error('busy'); // ! setWithoutNx

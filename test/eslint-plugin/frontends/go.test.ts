@@ -128,7 +128,7 @@ test('a script that compares is right; its answer 0 has to be heard', () => {
   ]);
 });
 
-describe('a release on a context that has ended never gets to Redis', () => {
+describe('a release on a context that has ended never reaches Redis', () => {
   const taking = (body: string): string => `
 func lockOrder(ctx context.Context, rdb *redis.Client, key string) (func(), error) {
 	${body}
