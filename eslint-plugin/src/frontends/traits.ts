@@ -2,6 +2,8 @@
 import type { Finding } from 'lockproof-engine';
 import type { Reason } from '../fixes/by-hand.js';
 import type { Repair } from '../fixes/repair.js';
+import type { Candidate } from '../fixes/plan/draft.js';
+import type { OpenFile } from '../open-file.js';
 import type { Lock } from '../locks/index.js';
 
 export interface FixContext {
@@ -21,6 +23,8 @@ export interface Language {
   readonly replies: Readonly<Record<string, string>>;
   /** Does the GET before a DEL bring bytes, which are compared with a text and never equal it? */
   readonly comparesBytes: (text: string, finding: Finding) => boolean;
+  /** Unverified drafts, best first. */
+  readonly fix?: (context: { file: OpenFile; lock: Lock; finding: Finding }) => readonly Candidate[];
   /** The best one first. */
   readonly repair: (wrong: FixContext) => readonly (Repair | Reason)[];
 }
