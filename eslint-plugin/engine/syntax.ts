@@ -225,3 +225,25 @@ export function inferredName(node: Node, child: Node): string | null {
       return null;
   }
 }
+
+const sortedCopies = new WeakMap<object, readonly Node[]>();
+
+/** The nodes that lie in a range, in source order. The collection is indexed once, so it must not change. */
+export function nodesBetween(nodes: readonly Node[] | ReadonlySet<Node>, start: number, end: number): Node[] {
+  const sorted = sortedCopies.get(nodes) ?? [...nodes].sort((a, b) => a.range[0] - b.range[0]);
+  sortedCopies.set(nodes, sorted);
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle]?.range[0] ?? start) < start) low = middle + 1;
+    else high = middle;
+  }
+  const found: Node[] = [];
+  for (let node = sorted[low]; node && node.range[0] <= end; node = sorted[++low])
+    if (node.range[1] <= end) found.push(node);
+  return found;
+}
+
+/** The nodes of some fixed collections that belong to a subtree. */
+export const nodesWithin = (root: Node, ...collections: (readonly Node[] | ReadonlySet<Node>)[]): Node[] =>
+  collections.flatMap((nodes) => nodesBetween(nodes, ...root.range)).filter((node) => isWithin(root, node));

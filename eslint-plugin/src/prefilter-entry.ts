@@ -1,4 +1,4 @@
 /** The `eslint-plugin-lockproof/gate` sub-path. */
 // eslint-disable-next-line @typescript-eslint/no-deprecated -- released name
-export { textMatters } from './deprecated.js';
-export { LANGUAGES, mayContainLock, namesIn } from './prefilter.js';
+export { LANGUAGES, textMatters } from './deprecated.js';
+export { mayContainLock, namesIn } from './prefilter.js';

@@ -15,6 +15,7 @@ import {
   functionName,
   isFunction,
   isWithin,
+  nodesWithin,
   routeOf,
   unwrapExpression,
   type FunctionNode,
@@ -111,7 +112,7 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
   };
 
   const addExpression = (name: string, node: Node): void => {
-    if (seen.has(node) || !holds(node, leading, seen)) return;
+    if (seen.has(node) || !hasUncoveredFunction(node, leading, seen)) return;
     seen.add(node);
     entries.push({
       name,
@@ -123,6 +124,8 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
   };
 
   for (const statement of module.program.body) {
+    // Each statement has the whole step limit, so a long file does not hide its last entries.
+    module.run.resetSteps();
     ignoreAborts(() => {
       for (const name of namesOf(statement)) explore(name, module.read(name), (inside) => inside.read(name));
       const exported = defaultOf(statement);
@@ -237,10 +240,11 @@ function expressionsOf(statement: Node): { name: string; node: Node }[] {
   });
 }
 
-/** Is there a function in it that leads to a lock, and that no other way in has reached? */
-function holds(node: Node, leading: ReadonlySet<Node>, seen: ReadonlySet<Node>): boolean {
-  return [...leading].some((fn) => isWithin(node, fn) && ![...seen].some((entered) => isWithin(entered, fn)));
-}
+/** True if a node contains a lock function that no other entry covers. */
+const hasUncoveredFunction = (node: Node, leading: ReadonlySet<Node>, seen: ReadonlySet<Node>): boolean =>
+  nodesWithin(node, leading).some(
+    (fn) => !seen.has(fn) && ![...seen].some((entered) => isWithin(entered, fn)),
+  );
 
 function ignoreAborts(explore: () => void): void {
   try {

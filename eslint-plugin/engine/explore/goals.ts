@@ -1,39 +1,43 @@
 /** Ways to the calls that no usual way has got to, and no turned one. */
-import { isFunction, isWithin, type Node } from '../syntax.js';
+import { isFunction, isWithin, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
-import { unreachedBy, type Path } from './path.js';
+import { reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
 import { receivesLockKey } from './prescan/named-keys.js';
 import { localSite } from './sites.js';
-import { execute, type AnalysisContext, type Plan, type Trace } from './trace.js';
+import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
 /** Calls of one entry that are tried. One that names a lock counts only if no way gets there. */
 const MAX_TRIES = 3;
 /** Conditions that are turned for one call. */
 const MAX_DETOURS = 6;
+const STEPS_FOR_DETOURS = 6_000;
 
 export function* pathsToUnreached(known: readonly Path[], context: AnalysisContext): Generator<Path> {
-  const { acquireCalls, releaseCalls } = prescan(context.program);
-  let missed = unreachedBy(known, [...acquireCalls, ...releaseCalls]);
-  for (const { entry, trace } of known.filter(({ trace: { plan } }) => !plan.branchOverrides)) {
-    const takes = trace.commands.some(({ effects }) => effects.some(({ kind }) => kind === 'acquire'));
-    // Whoever takes a lock may give it back in several places.
-    const inside = missed.filter((call) => isWithin(entry.node, call));
-    const named = acquireCalls.some((call) => isWithin(entry.node, call)) ? inside.filter(namesLock) : [];
+  const { acquireCalls, releaseCalls, lockCalls } = prescan(context.program);
+  const unreached = new Set(unreachedBy(known, [...acquireCalls, ...releaseCalls]));
+  for (const path of known.filter(({ trace }) => !trace.plan.branchOverrides)) {
+    const { entry, trace } = path;
+    const holdsLock = trace.commands.some(({ effects }) => effects.some(({ kind }) => kind === 'acquire'));
+    const acquires = nodesWithin(entry.node, acquireCalls);
+    const calls = [...acquires, ...nodesWithin(entry.node, releaseCalls)];
+    const preferred =
+      acquires.length > 0 ? calls.filter((call) => lockCalls.has(call) || namesLock(call)) : [];
     let tries = 0;
-    for (const goal of new Set([
-      ...named,
-      ...inside.filter((call) => takes || acquireCalls.includes(call)),
-    ])) {
-      if (context.budget.steps < 0 || tries >= MAX_TRIES) break;
-      if (!missed.includes(goal)) continue;
-      // A branch that deletes a key without having taken it is for others: `if (mode === 'reset') …`.
-      const counts = (trace: Trace | null): Trace | null =>
-        trace && (acquireCalls.includes(goal) || releasesAt(trace, goal)) ? trace : null;
-      const found = counts(failTo(goal, trace, context)) ?? counts(steerTo(goal, trace.plan, context));
-      if (!found || !named.includes(goal)) tries++;
+    for (const goal of new Set([...preferred, ...(holdsLock ? calls : acquires)])) {
+      if (tries >= MAX_TRIES) break;
+      if (!unreached.has(goal)) continue;
+      // A branch that deletes a key without having acquired it serves another purpose: `if (mode === 'reset') …`.
+      const accept = (found: Trace | null): Trace | null =>
+        found && (acquires.includes(goal) || releasesAt(found, goal)) ? found : null;
+      const found = withEntryBudget(
+        path,
+        'goals',
+        () => accept(failTo(goal, trace, context)) ?? accept(steerTo(goal, trace.plan, context)),
+      );
+      if (!found || !preferred.includes(goal)) tries++;
       if (!found) continue;
-      missed = unreachedBy([{ trace: found }], missed);
+      for (const call of reachedBy(found)) unreached.delete(call);
       yield { entry, trace: found };
     }
   }
@@ -55,9 +59,9 @@ function* triesFor(goal: Node, usual: Plan, context: AnalysisContext): Generator
   const failing = failTo(goal, straight, context);
   if (failing) yield failing;
   const branches = straight.run.branches.filter(({ loading }) => !loading);
-  for (const { id, value } of branches.slice(-MAX_DETOURS).reverse())
-    if (context.budget.steps > 0)
-      yield execute(context, { ...straight.plan, branchOverrides: new Map([[id, !value]]) });
+  const detours = Math.min(MAX_DETOURS, Math.ceil(STEPS_FOR_DETOURS / straight.run.steps));
+  for (const branch of branches.slice(-detours).reverse())
+    yield execute(context, flipBranch(straight.plan, branch));
 }
 
 /** What follows the outermost `if` around a call in its function: a run that gets there has made the call, or missed it. */

@@ -1,32 +1,21 @@
 /** The ways through a program that may take a lock: each entry by itself, with each unknown condition turned, and two in a row. */
 import type { Branch } from '../interpreter/run.js';
-import { derivesFrom, type Value } from '../interpreter/values.js';
+import { derivesFrom } from '../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { exitsBlock, isFunction, isWithin, type Node } from '../syntax.js';
+import { exitsBlock, isFunction, isWithin, nodesBetween, nodesWithin, type Node } from '../syntax.js';
 import { mayBeLock } from './candidates.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
 import { pathsToUnreached } from './goals.js';
 import { blockEntries, enclosingLockMethods } from './inner-entries.js';
 import { callStack, comparesToken } from './key-context.js';
 import { explorePairs } from './pairs.js';
-import { callSitesOf, forwardsCommand, unreachedBy, type Path } from './path.js';
+import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { prescan, type Prescan } from './prescan/index.js';
-import {
-  execute,
-  startRun,
-  type AnalysisContext,
-  type Plan,
-  type ReturnedStep,
-  type Trace,
-} from './trace.js';
+import { returnedBy } from './returned.js';
+import { execute, flipBranch, startRun, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
 /** Conditions of one entry that are turned, one at a time. */
 const MAX_FLIPS = 10;
-const STEPS_FOR_PATHS = 20_000;
-/** Kept for the locks that are left in a long file. */
-const STEPS_FOR_FLIPS = 2_000;
-const STEPS_FOR_GOALS = 10_000;
-const STEPS_FOR_MIDDLES = 5_000;
 
 export interface Paths {
   readonly single: readonly Path[];
@@ -42,10 +31,7 @@ export function explore(context: AnalysisContext): Paths {
     ...(acquiresAtTopLevel ? [topLevelEntry(context.program)] : []),
   ].sort((a, b) => distance(a, acquireCalls) - distance(b, acquireCalls) || sizeOf(a) - sizeOf(b));
   const through = (some: readonly Entry[]): Path[] => some.flatMap((entry) => defaultPaths(entry, context));
-  const keep = (steps: number): void => {
-    context.budget.steps = Math.max(context.budget.steps, steps);
-  };
-  keep(STEPS_FOR_PATHS);
+
   const single = through(entries);
   single.push(...through(enclosingHandlers(unreachedBy(single, acquireCalls))));
   single.push(
@@ -53,20 +39,19 @@ export function explore(context: AnalysisContext): Paths {
       enclosingLockMethods([...acquireCalls, ...releaseCalls]).filter((entry) => !isEntered(entry, single)),
     ),
   );
-  keep(STEPS_FOR_FLIPS);
+
   single.push(...flippedPaths(single, context));
-  keep(STEPS_FOR_GOALS);
+
   single.push(...pathsToUnreached(single, context));
   // What was given up on the way has not seen how the lock ends.
   const ended = single.filter(({ trace }) => trace.stopped === null);
-  keep(STEPS_FOR_MIDDLES);
+
   single.push(...through(blockEntries(unreachedBy(ended, acquireCalls), releaseCalls)));
   return { single, pairs: () => explorePairs(context, single) };
 }
 
 /** The usual way through an entry, and through what it returns. */
 function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
-  if (context.budget.steps < 0) return [];
   const { lockFunctions } = prescan(context.program);
   const after = (trace: Trace): Trace[] =>
     returnedBy(trace, lockFunctions).map((step) =>
@@ -82,9 +67,9 @@ function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
 /** Other files may keep a run from the commands of this one: they take too long, or hand out a stand-in. Then it does without them. */
 function firstRun(entry: Entry, context: AnalysisContext): Trace {
   const { acquireCalls, releaseCalls } = prescan(context.program);
-  const own = [...acquireCalls, ...releaseCalls].filter((call) => isWithin(entry.node, call));
+  const own = nodesWithin(entry.node, acquireCalls, releaseCalls);
   const sent = ({ commands }: Trace): number =>
-    own.filter((call) => commands.some((command) => callSitesOf(command).includes(call))).length;
+    own.filter((call) => commands.some((command) => command.callStack.includes(call))).length;
   const whole = execute(context, { steps: [{ entry }] });
   if (whole.run.modules.size === 1 || own.length === 0 || (!whole.stopped && sent(whole) > 0)) return whole;
   const isolated = execute(context, { ...whole.plan, isolated: true });
@@ -102,33 +87,31 @@ const isEntered = ({ node }: Entry, paths: readonly Path[]): boolean =>
       ),
   );
 
-/** The usual ways with one condition turned. Each entry has its turn before one has its second. */
-function* flippedPaths(usual: readonly Path[], context: AnalysisContext): Generator<Path> {
-  const { acquireCalls, keyedCalls } = prescan(context.program);
-  const turned = usual
-    .filter(
-      ({ entry, trace }) =>
-        trace.plan.steps.length === 1 &&
-        !trace.stopped &&
-        containsCall(entry, [...acquireCalls, ...(trace.commands.length > 0 ? keyedCalls : [])]) &&
-        !forwardsCommand({ entry, trace }, acquireCalls) &&
-        !onlyCaches({ entry, trace }, [...acquireCalls, ...keyedCalls]),
-    )
-    .map(({ entry, trace }) => ({ entry, plan: trace.plan, turns: branchesToFlip(trace, context) }));
-  for (let turn = 0; turn < MAX_FLIPS; turn++)
-    for (const { entry, plan, turns } of turned) {
-      const branch = turns[turn];
-      if (branch && context.budget.steps > 0)
-        yield {
-          entry,
-          trace: execute(context, { ...plan, branchOverrides: new Map([[branch.id, !branch.value]]) }),
-        };
+/** The default paths with one branch flipped. Every entry gets its first flip before any gets its second. */
+function* flippedPaths(defaults: readonly Path[], context: AnalysisContext): Generator<Path> {
+  const flips = defaults
+    .filter(isWorthFlipping)
+    .map((path) => ({ path, branches: branchesToFlip(path.trace, context) }));
+  for (let index = 0; index < MAX_FLIPS; index++)
+    for (const { path, branches } of flips) {
+      const branch = branches[index];
+      const trace =
+        branch && withEntryBudget(path, 'flips', () => execute(context, flipBranch(path.trace.plan, branch)));
+      if (trace) yield { entry: path.entry, trace };
     }
+}
+
+function isWorthFlipping(path: Path): boolean {
+  const { entry, trace } = path;
+  if (trace.plan.steps.length > 1 || trace.stopped) return false;
+  const { acquireCalls, keyedCalls } = prescan(trace.context.program);
+  const calls = nodesWithin(entry.node, acquireCalls, trace.commands.length > 0 ? keyedCalls : []);
+  return calls.length > 0 && !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
 }
 
 /** Has it made all calls that could take a lock, and were they all about a cache? */
 function onlyCaches(path: Path, calls: readonly Node[]): boolean {
-  const { entry, trace } = path;
+  const { trace } = path;
   const { acquired } = trace.server;
   if (
     acquired.length === 0 ||
@@ -136,7 +119,7 @@ function onlyCaches(path: Path, calls: readonly Node[]): boolean {
     trace.commands.some(comparesToken)
   )
     return false;
-  return !unreachedBy([path], calls).some((call) => isWithin(entry.node, call));
+  return unreachedBy([path], calls).length === 0;
 }
 
 /** Ways that are known already. */
@@ -169,7 +152,7 @@ export function branchesToFlip(
   });
   // `if (isDone) { await redis.del(lockKey); return }`: where a lock is given back, there is most to see.
   const isTelling = ({ site }: Branch): boolean =>
-    site?.type === 'IfStatement' && scan.releaseCalls.some((call) => isWithin(site, call));
+    site?.type === 'IfStatement' && nodesWithin(site, scan.releaseCalls).length > 0;
   return [...turns.filter(isTelling), ...turns.filter((turn) => !isTelling(turn))];
 }
 
@@ -185,66 +168,11 @@ function isEarlyReturn(
   if (site.type !== 'IfStatement' || !exitsBlock(site.consequent)) return false;
   if (!isFunction(node) || node.body.type !== 'BlockStatement' || !node.body.body.includes(site))
     return false;
-  return ![...transitiveAcquireCalls, ...releaseCalls].some((call) => isWithin(site, call));
+  return nodesWithin(site, transitiveAcquireCalls, releaseCalls).length === 0;
 }
 
-/** Entries that hold a taking call themselves come first: they show a lock with the least around it. */
-function distance({ node }: Entry, taking: readonly Node[]): number {
-  const inside = taking.filter(({ range }) => range[0] >= node.range[0] && range[1] <= node.range[1]);
-  return inside.length > 0 ? node.range[1] - node.range[0] : Number.MAX_SAFE_INTEGER;
-}
+/** Entries that contain an acquire come first, because they show the lock with the least code around it. */
+const distance = ({ node }: Entry, acquireCalls: readonly Node[]): number =>
+  nodesBetween(acquireCalls, ...node.range).length > 0 ? 0 : 1;
 
 const sizeOf = ({ node: { range } }: Entry): number => range[1] - range[0];
-
-const containsCall = (entry: Entry, taking: readonly Node[]): boolean =>
-  distance(entry, taking) < Number.MAX_SAFE_INTEGER;
-
-/** Functions that an entry hands back for later: `const release = await acquire(key)`. */
-function returnedBy(
-  { plan, stepResults, events, commands, run }: Trace,
-  leading: ReadonlySet<Node>,
-): ReturnedStep[] {
-  const result = stepResults[plan.steps.length - 1]?.result;
-  // `return this`, `return new Client(options)`: where it holds no lock yet, its methods are entries by themselves.
-  const isServed = [...run.services.values()].some(
-    (service) => service === result || (commands.length === 0 && isAlike(service, result)),
-  );
-  if (isServed) return [];
-  // `return [release, error]`
-  if (result?.kind === 'list')
-    return result.items.flatMap((value, item) =>
-      within(value, events, leading).map((step) => ({ ...step, item })),
-    );
-  return within(result, events, leading);
-}
-
-/** Are both made by the same class? */
-const isAlike = (a: Value, b: Value | undefined): boolean =>
-  a.kind === 'object' && b?.kind === 'object' && a.proto !== null && a.proto === b.proto;
-
-function within(
-  result: Value | undefined,
-  events: Trace['events'],
-  leading: ReadonlySet<Node>,
-): ReturnedStep[] {
-  const isLeading = (value: Value | undefined): boolean =>
-    value?.kind === 'function' && leading.has(value.node);
-  // `release.extend = () => …; return release`
-  if (result?.kind === 'function')
-    return [[null, result] as const, ...result.properties].flatMap(([returned, value]) =>
-      isLeading(value) ? [{ returned }] : [],
-    );
-  // `descriptor.value = async function () { … }; return descriptor`
-  if (result?.kind === 'unknown')
-    return events.flatMap(({ kind, id, name, values }) =>
-      kind === 'write' && id.startsWith(`${result.id}.${name}=`) && isLeading(values[0])
-        ? [{ returned: name }]
-        : [],
-    );
-  // `module.exports = (app) => class extends app.Controller { … }`
-  const made = result?.kind === 'class' ? result.prototype : result;
-  if (made?.kind !== 'object') return [];
-  // `return new Handle(key, token)`: its methods know the key and the token of this lock.
-  const { properties } = made === result && made.proto?.kind === 'object' ? made.proto : made;
-  return [...properties].flatMap(([name, value]) => (isLeading(value) ? [{ returned: name }] : []));
-}

@@ -1,8 +1,8 @@
 /** One lock of one way through a program, and the means to run that way again. */
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
+import { commandSpec } from '../knowledge/commands.js';
 import type { Defect } from '../knowledge/defects.js';
-import { VALUE_AT } from '../models/redis/arguments.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -61,10 +61,8 @@ export const usesOf = (trace: Trace, keyState: KeyState): KeyUse[] =>
 export const stepIndexOf = ({ stepResults }: Trace, { number }: Command): number =>
   stepResults.findIndex(({ commands: [start, end] }) => number >= start && number < end);
 
-/** Commands that act only if a token matches. */
-const COMPARING = new Set(['eval', 'delifeq', 'delex', 'cad']);
-
-export const comparesToken = ({ name, library }: Command): boolean => library !== null || COMPARING.has(name);
+export const comparesToken = ({ name, library }: Command): boolean =>
+  library !== null || name === 'eval' || commandSpec(name)?.condition === 'equal';
 
 export const hasEffect = ({ effect }: KeyUse, ...kinds: readonly EffectKind[]): boolean =>
   kinds.includes(effect.kind);
@@ -143,14 +141,15 @@ export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, numbe
 }
 
 /** What a command is given to store. */
-export const valueArgument = ({ args, name }: Command): Value | undefined => args[VALUE_AT[name] ?? 1];
+export const valueArgument = ({ args, name }: Command): Value | undefined =>
+  args[commandSpec(name)?.valueAt ?? 1];
 
 /** What was stored when the key was taken; it may hold something else by now. */
 export const initialValue = ({ acquire, value }: KeyState): Value =>
   (acquire.name.startsWith('set') ? valueArgument(acquire) : undefined) ?? value;
 
 /** Does a command find keys by a pattern? */
-export const scansKeys = ({ name }: Command): boolean => name === 'keys' || name === 'scan';
+export const scansKeys = ({ name }: Command): boolean => commandSpec(name)?.kind === 'scan';
 
 /** How a key came to be. */
 export const creationKind = (keyState: KeyState): EffectKind | undefined =>

@@ -9,48 +9,69 @@ import {
 } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, mayAlias, patternOf } from '../models/redis/keys.js';
 import type { Effect, KeyState } from '../models/redis/server.js';
-import { isWithin, type Node } from '../syntax.js';
+import { nodesWithin, type Node } from '../syntax.js';
+import { withLockBudget } from './budget.js';
 import { isToken, mayBeLock } from './candidates.js';
 import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { isCalledLockKey } from './names.js';
 import { forwardsCommand, lastSegment, unreachedBy, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
-import { execute, type AnalysisContext, type Step, type Trace } from './trace.js';
+import { localSite } from './sites.js';
+import { execute, type AnalysisContext, type Plan, type Step, type Trace } from './trace.js';
 
-const MAX_PAIRS = 24;
+/** Limits for the pairs that are not essential to any lock. */
+const MAX_OTHER_PAIRS = 24;
+const STEPS_FOR_OTHER_PAIRS = 15_000;
+const MAX_GOALS = 6;
 
 export function* explorePairs(context: AnalysisContext, single: readonly Path[]): Generator<Trace> {
   const { acquireCalls, releaseCalls } = prescan(context.program);
-  const missed = new Set(unreachedBy(single, [...acquireCalls, ...releaseCalls]));
-  for (const { trace, partner } of likeliestFirst(single, acquireCalls).slice(0, MAX_PAIRS)) {
-    if (context.budget.steps < 0) return;
-    const branchOverrides = new Map([
-      ...(trace.plan.branchOverrides ?? []),
-      ...(partner.trace.plan.branchOverrides ?? []),
-    ]);
-    const isolated = [trace, partner.trace].some(({ plan }) => plan.isolated);
-    const plan = { ...trace.plan, steps: [...trace.plan.steps, partner.step], branchOverrides, isolated };
-    const pair = execute(context, plan);
-    yield pair;
-    // Some calls are made only where the key is held already: its owner comes again.
-    for (const goal of unreachedBy([{ trace: pair }], [...missed])) {
-      if (!('entry' in partner.step && isWithin(partner.step.entry.node, goal))) continue;
-      missed.delete(goal);
-      if (context.budget.steps > 0) yield execute(context, { ...plan, goal });
-    }
+  const unreached = new Set(unreachedBy(single, [...acquireCalls, ...releaseCalls]));
+  const covered = new Set<string>();
+  for (const [index, pair] of rankPairs(single, acquireCalls).entries()) {
+    const { lock, partner } = pair;
+    const run = (): Trace[] => runPair(pair, unreached);
+    // A pair is essential if it is the first to show this lock together with one of the partner's commands.
+    const { size } = covered;
+    if (lock && pair.score > 1)
+      for (const command of partner.trace.commands)
+        if (command.effects.some(({ key }) => mayAlias(lock.pattern, patternOf(key))))
+          covered.add([lock.acquire, command].map((each) => localSite(each).range[0]).join());
+    if (lock && covered.size > size) yield* withLockBudget(context, lock, run) ?? [];
+    else if (index < MAX_OTHER_PAIRS) yield* context.budget.spend('pairs', STEPS_FOR_OTHER_PAIRS, run) ?? [];
   }
+}
+
+function runPair({ trace: { context, plan: first }, partner }: Pair, unreached: Set<Node>): Trace[] {
+  const second = partner.trace.plan;
+  const plan: Plan = {
+    ...first,
+    steps: [...first.steps, partner.step],
+    branchOverrides: new Map([...(first.branchOverrides ?? []), ...(second.branchOverrides ?? [])]),
+    isolated: [first, second].some(({ isolated }) => isolated),
+  };
+  const trace = execute(context, plan);
+  const { acquireCalls, releaseCalls } = prescan(context.program);
+  const calls =
+    'entry' in partner.step ? nodesWithin(partner.step.entry.node, acquireCalls, releaseCalls) : [];
+  // Some calls run only while the key is held, as when its owner re-enters.
+  const goals = unreachedBy([{ trace }], calls).filter((call) => unreached.delete(call));
+  return [trace, ...goals.slice(0, MAX_GOALS).map((goal) => execute(context, { ...plan, goal }))];
 }
 
 interface Pair {
   readonly trace: Trace;
   readonly partner: Partner;
-  /** How many signs of a lock the two have. */
-  readonly signs: number;
+  /** The key that the first step acquires conditionally and leaves held. */
+  readonly lock: KeyState | undefined;
+  /** The number of signs that the two form a lock. */
+  readonly score: number;
 }
 
 /** A service with fifty methods has more pairs than can be run, and most of them are about its cache. */
-function likeliestFirst(single: readonly Path[], direct: readonly Node[]): Pair[] {
+function rankPairs(single: readonly Path[], direct: readonly Node[]): Pair[] {
+  const candidatesFor = indexPartners(single);
   const pairs = new Map<string, Pair>();
   for (const path of single) {
     const { trace } = path;
@@ -61,9 +82,9 @@ function likeliestFirst(single: readonly Path[], direct: readonly Node[]): Pair[
     if (left.length === 0 || trace.stopped !== null || forwardsCommand(path, direct)) continue;
     const name = nameOf(path);
     const held = left.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
-    const isTaken = left.some(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
+    const lock = left.find(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
     const remembers = trace.events.some(({ kind }) => kind === 'write');
-    for (const partner of partnersOf(path, single)) {
+    for (const partner of partnersOf(path, candidatesFor(left))) {
       const id = `${name} ${partner.id} ${held}`;
       if (pairs.has(id)) continue;
       const effects = partner.trace.commands.flatMap((command) => command.effects);
@@ -79,10 +100,10 @@ function likeliestFirst(single: readonly Path[], direct: readonly Node[]): Pair[
       const ends = effects.some(
         ({ kind, key }) => kind === 'miss' && left.some(({ pattern }) => pattern === patternOf(key)),
       );
-      pairs.set(id, { trace, partner, signs: [isTaken, follows, ends].filter(Boolean).length });
+      pairs.set(id, { trace, partner, lock, score: [lock, follows, ends].filter(Boolean).length });
     }
   }
-  return [...pairs.values()].sort((a, b) => b.signs - a.signs);
+  return [...pairs.values()].sort((a, b) => b.score - a.score);
 }
 
 /** `this.held.key`: it comes from what an earlier call has left. */
@@ -99,16 +120,36 @@ interface Partner {
   readonly shares: boolean;
 }
 
+/** Returns a lookup of the paths that may touch some keys, so that unrelated entries are never compared in detail. */
+function indexPartners(single: readonly Path[]): (held: readonly KeyState[]) => Path[] {
+  const sent = new Set<Node>();
+  const byPattern = new Map<string, number[]>();
+  for (const [index, { trace }] of single.entries()) {
+    const { size } = sent;
+    for (const { site } of trace.commands) sent.add(site);
+    // A flipped path counts only if it sends something new, as `release(key, token)` may without a token.
+    if (trace.plan.branchOverrides && sent.size === size) continue;
+    const patterns = trace.commands.flatMap(({ effects }) =>
+      effects.map(({ key }) => (isKept(key) ? '*' : patternOf(key))),
+    );
+    for (const pattern of new Set(patterns.length > 0 ? patterns : ['*']))
+      if (!byPattern.get(pattern)?.push(index)) byPattern.set(pattern, [index]);
+  }
+  const patterns = [...byPattern.keys()];
+  return (held) => {
+    const aliases = held.flatMap(({ pattern }) => patterns.filter((other) => mayAlias(pattern, other)));
+    const indexes = new Set(aliases.flatMap((pattern) => byPattern.get(pattern) ?? []));
+    return [...indexes].sort((a, b) => a - b).flatMap((index) => single[index] ?? []);
+  };
+}
+
 function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] {
   const made = trace.plan.steps.slice(0, -1);
-  const sent = new Set<Node>();
+
   return single.flatMap((path): Partner[] => {
     const { steps, branchOverrides } = path.trace.plan;
     const last = steps.at(-1);
-    // `release(key, token)` may do something else without a token.
-    const isNew = path.trace.commands.some(({ site }) => !sent.has(site));
-    for (const { site } of path.trace.commands) sent.add(site);
-    if ((branchOverrides && !isNew) || !last) return [];
+    if (!last) return [];
     const name = nameOf(path);
     const partner = {
       id: `${name}@${path.entry.node.range[0]}${[...(branchOverrides?.keys() ?? [])].join()}`,

@@ -1,9 +1,11 @@
 /** One way through an entry, and the calls that it gets to. */
 import { canonicalName } from '../knowledge/command-aliases.js';
-import type { Command } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import { hasLockWord } from '../knowledge/vocabulary.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { nodesWithin, type Node } from '../syntax.js';
 import type { Entry } from './entries.js';
-import { callStack } from './key-context.js';
+import { creationKind } from './key-context.js';
+import { prescan } from './prescan/index.js';
 import type { Trace } from './trace.js';
 
 export interface Path {
@@ -23,20 +25,40 @@ export function forwardsCommand(path: Path, direct: readonly Node[]): boolean {
   return path.trace.commands.every(isPassed) && unreachedBy([path], direct).length < direct.length;
 }
 
-/** The calls that none of the ways has got to. */
-export function unreachedBy(ways: readonly Pick<Path, 'trace'>[], calls: readonly Node[]): Node[] {
-  const reached = new Set(
-    ways.flatMap(({ trace }) => [...trace.commands.flatMap(callSitesOf), ...unnamedIn(trace)]),
-  );
+/** The calls that a run made. `client.call(...words)` counts, although only its callers can name the command. */
+export const reachedBy = ({ commands, events }: Trace): Node[] => [
+  ...commands.flatMap(({ callStack }) => callStack),
+  ...events.filter(({ kind }) => kind === 'call').map(({ site }) => site),
+];
+
+export function unreachedBy(paths: readonly Pick<Path, 'trace'>[], calls: readonly Node[]): Node[] {
+  const reached = new Set(paths.flatMap(({ trace }) => reachedBy(trace)));
   return calls.filter((call) => !reached.has(call));
 }
 
-/** `client.call(...words)` sends a command that only its callers can name. */
-const unnamedIn = ({ events }: Trace): Node[] =>
-  events.flatMap(({ kind, site }) => (kind === 'call' ? [site] : []));
+export const callSitesOf = ({ callStack }: Command): readonly Node[] => callStack;
 
-/** Where a command is sent, and the calls that led there. */
-export const callSitesOf = (command: Command): Node[] => [
-  command.site,
-  ...callStack(command).flatMap(({ site }) => site ?? []),
-];
+const STEPS_PER_ENTRY = 12_000;
+const STEPS_FOR_OTHER_ENTRIES = 8_000;
+
+/**
+ * Runs optional exploration of an entry. An entry that visibly acquires a lock has its own budget for each phase; all other entries
+ * of the file, which mostly fill caches, share one.
+ */
+export function withEntryBudget<Result>(
+  { entry, trace }: Path,
+  phase: 'flips' | 'goals',
+  work: () => Result,
+): Result | undefined {
+  const { budget, program } = trace.context;
+  const acquires =
+    nodesWithin(entry.node, prescan(program).lockCalls).length > 0 ||
+    trace.server.acquired.some(isLockCandidate);
+  return acquires
+    ? budget.spend(`${phase} ${entry.node.range.join()}`, STEPS_PER_ENTRY, work)
+    : budget.spend(phase, STEPS_FOR_OTHER_ENTRIES, work);
+}
+
+/** True if a key was written conditionally, or is named as a lock. */
+export const isLockCandidate = (keyState: KeyState): boolean =>
+  creationKind(keyState) === 'acquire' || hasLockWord(keyState.pattern);

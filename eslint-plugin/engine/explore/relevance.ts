@@ -1,10 +1,12 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
 import { identifiersIn } from '../interpreter/facts.js';
-import type { Externals } from '../interpreter/run.js';
+import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
-import type { Class, Function } from '../interpreter/values.js';
+import type { Class, Function, Value } from '../interpreter/values.js';
 import { Environment, type EnvironmentOptions } from '../models/index.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
+import type { Command } from '../models/redis/server.js';
 import {
   boundNames,
   calledName,
@@ -12,7 +14,8 @@ import {
   endsWithThrow,
   functionName,
   isFunction,
-  isWithin,
+  nodesBetween,
+  nodesWithin,
   type ClassNode,
   type FunctionNode,
   type Node,
@@ -20,12 +23,38 @@ import {
 } from '../syntax.js';
 import { prescan } from './prescan/index.js';
 
+/** A lock operation whose code or script comes from a module that was not read. */
+export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
+  readonly source: string;
+  readonly pattern: string | null;
+}
+
 export class GuidedEnvironment extends Environment implements Externals {
+  readonly opaqueCalls: OpaqueCall[] = [];
   private readonly isolated: boolean;
 
   constructor(options: EnvironmentOptions & { readonly isolated: boolean }) {
     super(options);
     this.isolated = options.isolated;
+  }
+
+  override call(call: ExternalCall): Value | undefined {
+    const { length } = this.server.commands;
+    const result = super.call(call);
+    const {
+      site,
+      scope: { activation },
+    } = call;
+    const command = this.server.commands[length];
+    const origin = opaquePartOf(call, command);
+    if (origin?.kind === 'unknown' && origin.module !== null)
+      this.opaqueCalls.push({
+        site,
+        activation,
+        source: origin.module,
+        pattern: command?.effects[0]?.keyState?.pattern ?? null,
+      });
+    return result;
   }
 
   reachesLock({ node, scope }: Function): boolean {
@@ -61,7 +90,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   shouldInstantiate({ node, scope }: Class): boolean {
     const [start, end] = node.range;
     const { acquireCalls } = prescan(scope.activation.module.program);
-    return acquireCalls.some(({ range }) => range[0] >= start && range[1] <= end);
+    return nodesBetween(acquireCalls, start, end).length > 0;
   }
 
   prefersBranch(node: Node, { activation }: Scope): boolean {
@@ -73,12 +102,14 @@ export class GuidedEnvironment extends Environment implements Externals {
     const { parent } = node;
     const [, end] = (parent?.type === 'IfStatement' ? parent : node).range;
     const leadsTo = (calls: readonly Node[]): boolean =>
-      calls.some((call) => isWithin(node, call)) &&
-      !calls.some(({ range }) => range[0] >= end && range[1] <= last);
+      nodesWithin(node, calls).length > 0 && nodesBetween(calls, end, last).length === 0;
     if (leadsTo(transitiveAcquireCalls)) return true;
     // `if (redis) { await redis.del(key); return; }` is all that a release does.
-    const takes = transitiveAcquireCalls.some(({ range }) => range[0] >= first && range[1] <= last);
-    return !takes && !endsWithThrow(node) && leadsTo(releaseCalls);
+    return (
+      nodesBetween(transitiveAcquireCalls, first, last).length === 0 &&
+      !endsWithThrow(node) &&
+      leadsTo(releaseCalls)
+    );
   }
 }
 
@@ -152,3 +183,15 @@ const calls = (node: Node): boolean =>
   (node.type === 'CallExpression' && !/^(?:freeze|require)$/.test(calledName(node))) ||
   node.type === 'NewExpression' ||
   (!isFunction(node) && [...childrenOf(node)].some(calls));
+
+/** The script or callee of a lock operation that the models could only guess at. */
+function opaquePartOf(
+  { site, scope, callee, args }: ExternalCall,
+  command: Command | undefined,
+): Value | undefined {
+  if (command?.name === 'eval') return command.effects.some(({ keyState }) => keyState) ? args[0] : undefined;
+  const isOpaque = command
+    ? command.library === OPAQUE_WRAPPER
+    : prescan(scope.activation.module.program).lockCalls.has(site);
+  return isOpaque ? callee : undefined;
+}

@@ -2,6 +2,7 @@
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
+import { isModelledCommand } from '../knowledge/commands.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -9,7 +10,6 @@ import {
   isReleaseName,
   isStoringName,
 } from '../knowledge/vocabulary.js';
-import { isCommand } from '../models/redis/commands.js';
 import { isSuffixOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
@@ -38,7 +38,10 @@ export function blameSite(command: Command, key: Value): Node {
     (isReleaseName(name) || isAcquireName(name)) &&
     (owner === '' || last.args.length > 1 || hasLockWord(`${owner} ${name}`));
   const isPlain =
-    isGenericName(name) || isCommand(canonicalName(name)) || endsInCommand(name) || isStoringName(name);
+    isGenericName(name) ||
+    isModelledCommand(canonicalName(name)) ||
+    endsInCommand(name) ||
+    isStoringName(name);
   const passesOn = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
@@ -47,7 +50,7 @@ export function blameSite(command: Command, key: Value): Node {
 
 /** `cacheDel(prefix, key)`, `cacheSetNx(prefix, key)` */
 const endsInCommand = (name: string): boolean =>
-  [...name.matchAll(/[A-Z]/g)].some(({ index }) => isCommand(name.slice(index).toLowerCase()));
+  [...name.matchAll(/[A-Z]/g)].some(({ index }) => isModelledCommand(name.slice(index).toLowerCase()));
 
 /** `const delKey = (client, key) => client.del(key)`: what it is called with decides what it means. */
 function isNamedAfter({ fn, args }: Activation, { name: command }: Command, key: Value): boolean {

@@ -234,7 +234,7 @@ function callExternal(call: ExternalCall): Value {
   const { run } = scope;
   if (callee.kind === 'constant' && (!call.self || !isBuiltIn(call.self) || lacks(call.self, call.name)))
     raise(typeError(`${call.name || 'it'} is not a function`, scope));
-  const known = callGlobal(call) ?? run.externals.call(call);
+  const known = callGlobal(call) ?? run.externals.call({ ...call, written: args });
   if (known) return known;
   const wrapped = wrappedCallback(call);
   if (wrapped) return wrapped;

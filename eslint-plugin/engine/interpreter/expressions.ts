@@ -142,6 +142,7 @@ const EVALUATORS: Evaluators = {
   *CallExpression(node, scope) {
     const callee = unwrapExpression(node.callee);
     const { run } = scope;
+    run.reachedCalls.add(node);
     if (callee.type === 'Super')
       return callValue(
         readVariable(PARENT_CONSTRUCTOR, scope),

@@ -2,21 +2,23 @@
 import type { Program } from '../syntax.js';
 import type { Value } from './values.js';
 
-interface File {
+export interface SourceFile {
   readonly path: string;
   readonly program: Program;
 }
 
 /** Finds the file behind an import; null for packages, and where none can be read. */
-export type Resolve = (from: string, source: string) => File | null;
+export type Resolve = (from: string, source: string) => SourceFile | null;
 
 /** Values that stay as they are, whatever is done with them. */
 const LASTING: ReadonlySet<Value['kind']> = new Set(['constant', 'template', 'unknown']);
 
 export class Files {
-  private readonly found = new Map<string, File | null>();
+  private readonly found = new Map<string, SourceFile | null>();
   private readonly tags = new Map<string, string>();
   private readonly exports = new Map<string, Value>();
+  /** For each specifier that led to no file, the files that import it. */
+  private readonly importers = new Map<string, string[]>();
   private loading = false;
   private readonly resolve: Resolve;
 
@@ -25,11 +27,17 @@ export class Files {
   }
 
   /** Looking for a file on a disk takes longer than running it. */
-  find(from: string, source: string): File | null {
+  find(from: string, source: string): SourceFile | null {
     const id = `${from} ${source}`;
     let file = this.found.get(id);
-    if (file === undefined) this.found.set(id, (file = this.resolve(from, source)));
+    if (file !== undefined) return file;
+    this.found.set(id, (file = this.resolve(from, source)));
+    if (!file) this.importers.set(source, [...this.importersOf(source), from]);
     return file;
+  }
+
+  importersOf(source: string): readonly string[] {
+    return this.importers.get(source) ?? [];
   }
 
   /** A short name for a file; nothing for the first one, which is the program itself. */

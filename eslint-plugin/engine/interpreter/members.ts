@@ -12,6 +12,7 @@ import type { Scope } from './scope.js';
 import {
   constant,
   fingerprint,
+  MAX_LIST_LENGTH,
   plainObject,
   UNDEFINED,
   unknown,
@@ -116,8 +117,6 @@ function intrinsicProperty(of: Holder, name: string): Value | undefined {
   return undefined;
 }
 
-const MAX_ITEMS = 1_000;
-
 /** Writes a property. What outlives the request can be seen by others. */
 export function setProperty(of: Value, name: string, value: Value, site: Node, scope: Scope): void {
   const { run, activation } = scope;
@@ -175,7 +174,7 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
 function setItem(list: List, name: string, value: Value): void {
   const { items } = list;
   const index = name === 'length' ? (value.kind === 'constant' ? Number(value.value) : NaN) : Number(name);
-  if (!(index >= 0 && index <= MAX_ITEMS)) {
+  if (!(index >= 0 && index <= MAX_LIST_LENGTH)) {
     list.open = true;
     return;
   }

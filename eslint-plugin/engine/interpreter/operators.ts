@@ -10,7 +10,10 @@ import {
   bool,
   concat,
   constant,
+  isNullish,
+  isOversized,
   leavesOf,
+  somePart,
   TRUE,
   UNDEFINED,
   unknown,
@@ -49,6 +52,8 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   const [a, b] = [run.refine(left), run.refine(right)];
   if (EQUALITY.has(operator)) {
     if (a.kind === 'reply' || b.kind === 'reply') run.comparisons.push([a, b]);
+    if (!isNullish(a) && !isNullish(b))
+      run.equalityTests.push({ operands: [left, right], eventIndex: run.events.length });
     const loose = operator.length === 2;
     const same = loose ? equalLoosely(a, b, scope) : equal(a, b);
     const negated = operator.startsWith('!');
@@ -67,7 +72,7 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   const compute = ON_CONSTANTS[operator];
   // `round % 50 === 0` comes true some time, though not in the few rounds of a run.
   if (operator === '%' && run.steering.goal) return known(null, a, operator, b);
-  if (x && y && compute) return calculate(compute, x, y, scope);
+  if (x && y && compute && !isHugeBigInt(operator, x, y)) return calculate(compute, x, y, scope);
   if (operator === '<=') return not(binary('<', b, a, site, scope));
   if (operator === '>=') return not(binary('<', a, b, site, scope));
   if (operator === '+' && (isString(a) || isString(b)))
@@ -97,6 +102,14 @@ function calculate(compute: Compute, left: Constant, right: Constant, scope: Sco
     return raise(typeError((error as Error).message, scope));
   }
 }
+
+const MAX_BIGINT_DIGITS = 100;
+
+/** BigInt arithmetic is the only kind whose cost grows with its operands. */
+const isHugeBigInt = (operator: string, left: Constant, right: Constant): boolean =>
+  typeof left.value === 'bigint' &&
+  (left.id.length + right.id.length > MAX_BIGINT_DIGITS ||
+    (/^(?:\*\*|<<|>>)$/.test(operator) && Math.abs(Number(right.value)) > 256));
 
 const GLOBAL_CLASS: Partial<Record<Value['kind'], string>> = {
   class: 'Function',
@@ -141,7 +154,7 @@ export function asString(value: Value, scope: Scope, depth = 10): Value {
     case 'constant':
       return constant(String(is.value));
     case 'list': {
-      if (is.open) break;
+      if (is.open || isOversized(is)) break;
       const items = is.items.map((item) =>
         scope.run.isMissing(item) === true ? constant('') : asString(item, scope, depth - 1),
       );
@@ -229,20 +242,17 @@ const withoutConversions = (value: Value): Value =>
 const sameFresh = (a: Fresh, b: Fresh): boolean | null =>
   a.source === 'unique' || b.source === 'unique' || a.by !== b.by ? false : null;
 
-/** What another request made and only Redis can tell. */
-const isFromCompetitor = (value: Value): boolean => {
-  switch (value.kind) {
-    case 'fresh':
-      return value.by === 'B';
-    case 'template':
-      return value.parts.some(isFromCompetitor);
-    case 'unknown':
-      if (value.name === 'JSON.stringify') return value.from.flatMap(leavesOf).some(isFromCompetitor);
-      return (value.origin === 'computed' || value.origin === 'member') && value.from.some(isFromCompetitor);
-    default:
-      return false;
-  }
-};
+/** True if the value contains something that request B generated. */
+const isFromCompetitor = (value: Value): boolean =>
+  somePart(
+    value,
+    (part) => part.kind === 'fresh' && part.by === 'B',
+    (part) => {
+      if (part.kind !== 'unknown') return part.kind === 'template' ? part.parts : null;
+      if (part.name === 'JSON.stringify') return part.from.flatMap(leavesOf);
+      return part.origin === 'computed' || part.origin === 'member' ? part.from : null;
+    },
+  );
 
 function sameText(a: Value, b: Value): boolean | null {
   const [x, y] = [a, b].map((value) => (value.kind === 'template' ? value.parts : [value]));

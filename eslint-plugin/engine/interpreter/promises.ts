@@ -1,7 +1,7 @@
 /** Promises as values: they settle when what they stand for has happened, and what waits for them goes on then. */
 import { Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
-import type { Run } from './run.js';
+import { TOO_DEEP, type Run } from './run.js';
 import type { Activation } from './scope.js';
 import { UNDEFINED, type Promised, type Value } from './values.js';
 
@@ -136,5 +136,4 @@ export function finish(run: Run, flow: Flow): Value {
 }
 
 /** A program that nests too deeply for this interpreter ends the run, not the linter. */
-const stopping = (error: unknown): unknown =>
-  error instanceof RangeError ? new Stopped('nested too deeply') : error;
+const stopping = (error: unknown): unknown => (error instanceof RangeError ? new Stopped(TOO_DEEP) : error);

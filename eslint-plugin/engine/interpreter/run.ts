@@ -28,6 +28,8 @@ export interface ExternalCall {
   /** The last name: that of the method or function. */
   readonly name: string;
   readonly args: readonly Value[];
+  /** The arguments as the program passed them, before a model rewrote `args`. */
+  readonly written?: readonly Value[];
   readonly isNew: boolean;
   /** Was it given a signal that is aborted already? */
   readonly isAborted?: boolean;
@@ -104,6 +106,7 @@ const MAX_STEPS = 4_000;
 /** For what still runs when the work has been cut short: the `catch` and `finally` around it. */
 const STEPS_TO_LEAVE = 500;
 const TOO_LONG = 'too many steps';
+export const TOO_DEEP = 'nested too deeply';
 const CUT_SHORT = unknown('error of long work', 'member', { name: 'Error' });
 
 /** What a function makes of something that B stored is there, as that is; null for what says nothing of it. */
@@ -141,6 +144,10 @@ export class Run {
   widenings: (() => void)[] | null = null;
   /** Replies that clients spell differently, and what they were compared with. */
   readonly comparisons: (readonly [Value, Value])[] = [];
+  /** The operands of equality tests against something other than null, with the number of events before each. */
+  readonly equalityTests: { readonly operands: readonly Value[]; readonly eventIndex: number }[] = [];
+  /** The call expressions that were evaluated. */
+  readonly reachedCalls: Set<Node> = new Set<Node>();
   /** The places that started timers which nobody stopped. */
   readonly activeIntervals: Set<Node> = new Set<Node>();
   /** The functions that have nothing to do with Redis. */
@@ -177,6 +184,16 @@ export class Run {
     if (this.stopped) return;
     this.stopped = TOO_LONG;
     raise(CUT_SHORT);
+  }
+
+  /** True if a limit of the interpreter, not the program, ended the run. */
+  get isTruncated(): boolean {
+    return this.stopped === TOO_LONG || this.stopped === TOO_DEEP;
+  }
+
+  resetSteps(): void {
+    this.steps = this.hiddenSteps = 0;
+    this.stopped = null;
   }
 
   record(event: TraceEvent): void {

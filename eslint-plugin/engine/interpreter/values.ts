@@ -232,12 +232,19 @@ export const plainObject = (
   proto: Value | null = null,
 ): Instance => ({ kind: 'object', id, properties: new Map(properties), proto, open: false });
 
-export const listOf = (id: string, items: Iterable<Value>, open = false): List => ({
-  kind: 'list',
-  id,
-  items: [...items],
-  open,
-});
+export const MAX_LIST_LENGTH = 1_000;
+
+/** Cuts an overlong list; its remaining items then stand for the rest. */
+export function boundList(list: List): List {
+  if (list.items.length > MAX_LIST_LENGTH) {
+    list.items.length = MAX_LIST_LENGTH;
+    list.open = true;
+  }
+  return list;
+}
+
+export const listOf = (id: string, items: Iterable<Value>, open = false): List =>
+  boundList({ kind: 'list', id, items: [...items], open });
 
 /** Joins parts to one text; constants next to each other become one. */
 export function concat(parts: readonly Value[]): Value {
@@ -265,16 +272,47 @@ export const unwrapTemplate = (value: Value): Value =>
 
 const spellingOf = (value: Value): string | null => (value.kind === 'constant' ? String(value.value) : null);
 
-/** What decides what a value is: the parts of a text, what a computed value was made from. */
-export function leavesOf(value: Value): Value[] {
-  const found: Value[] = [];
-  const gather = (whole: Value, depth: number): void => {
-    const parts = partsOf(whole);
-    if (!parts) found.push(whole);
-    else if (depth > 1) for (const part of parts) gather(part, depth - 1);
+/** Values share their parts, so a walk without this limit can take exponential time. */
+const MAX_VISITS = 2_000;
+
+/** Tests a value and its parts, depth first, until one passes or a limit is reached. */
+export function somePart(
+  value: Value,
+  test: (part: Value) => boolean,
+  childrenOf: (part: Value) => Iterable<Value> | null,
+  maxDepth = MAX_PARTS,
+): boolean {
+  let visits = 0;
+  const visit = (part: Value, depth: number): boolean => {
+    if (test(part)) return true;
+    for (const child of (depth < maxDepth ? childrenOf(part) : null) ?? NONE) {
+      if (++visits > MAX_VISITS) return false;
+      if (visit(child, depth + 1)) return true;
+    }
+    return false;
   };
-  gather(value, 6);
-  return found;
+  return visit(value, 0);
+}
+
+/** True if a structure is too large to copy or print. */
+export function isOversized(value: Value): boolean {
+  let size = 0;
+  return somePart(
+    value,
+    () => ++size > MAX_VISITS,
+    (part) => (part.kind === 'collection' ? [...part.entries.values()].flat() : partsOf(part)),
+  );
+}
+
+/** The atoms of a value: the parts of a template or structure, and the inputs of a computed value. */
+export function leavesOf(value: Value): Value[] {
+  const leaves: Value[] = [];
+  const collect = (part: Value): boolean => {
+    if (!partsOf(part)) leaves.push(part);
+    return false;
+  };
+  somePart(value, collect, partsOf, 5);
+  return leaves;
 }
 
 function partsOf(value: Value): Iterable<Value> | null {
@@ -333,38 +371,30 @@ export function isNullish(value: Value): boolean | null {
   }
 }
 
-/** What a value looks like from outside, with its contents: for comparing what two runs hand to somebody else. */
-export function fingerprint(value: Value, depth = 3): string {
-  if (depth === 0) return '…';
+/** Identifies a value by its contents, to compare what two runs pass to external code. */
+export function fingerprint(value: Value, depth = 3, budget = { visits: MAX_VISITS }): string {
+  if (depth === 0 || --budget.visits < 0) return '…';
+  let text = '';
   switch (value.kind) {
-    case 'object': {
-      const items = [...value.properties].map(([name, item]) => `${name}:${fingerprint(item, depth - 1)}`);
-      return boundedId(`{${items.join()}}`);
-    }
+    case 'object':
+      for (const [name, item] of value.properties)
+        text += `${text && ','}${name}:${fingerprint(item, depth - 1, budget)}`;
+      return boundedId(`{${text}}`);
     case 'list':
-      return boundedId(`[${value.items.map((item) => fingerprint(item, depth - 1)).join()}]`);
+      for (const item of value.items) text += (text && ',') + fingerprint(item, depth - 1, budget);
+      return boundedId(`[${text}]`);
     case 'promise':
-      // Whoever gets it can't know yet what it will bring.
+      // The receiver cannot see the result yet.
       return '~';
     default:
       return value.id;
   }
 }
 
-/** Was a value made from another one? */
-export function derivesFrom(value: Value, source: Value, depth = 8): boolean {
-  if (value.id === source.id) return true;
-  if (depth === 0) return false;
-  const inside = (parts: Iterable<Value>): boolean =>
-    [...parts].some((part) => derivesFrom(part, source, depth - 1));
-  switch (value.kind) {
-    case 'unknown':
-      return inside(value.from);
-    case 'template':
-      return inside(value.parts);
-    case 'object':
-      return inside(value.properties.values());
-    default:
-      return false;
-  }
+export const derivesFrom = (value: Value, source: Value): boolean =>
+  somePart(value, ({ id }) => id === source.id, inputsOf, 8);
+
+function inputsOf(value: Value): Iterable<Value> | null {
+  if (value.kind === 'unknown') return value.from;
+  return value.kind === 'template' || value.kind === 'object' ? partsOf(value) : null;
 }

@@ -1,4 +1,5 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
+import { NotConcrete } from '../interpreter/built-in/regexp.js';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
 import { rangeOf, type lua } from './ast.js';
 import { LuaError, TooLong } from './interpreter/errors.js';
@@ -45,7 +46,7 @@ export function runScript(
     return toReply(at(end === null || end === 'break' ? [] : end, 0));
   } catch (error) {
     if (error instanceof LuaError) return refuseWith(error.value);
-    if (!(error instanceof TooLong)) throw error;
+    if (!(error instanceof TooLong || error instanceof NotConcrete)) throw error;
     return unknown(`script(${[script, ...given.flat()].map(({ id }) => id).join()})`, 'result');
   }
 }

@@ -1,210 +1,143 @@
-/** A quick look at a file before it runs: which functions can lead to a lock, and which scripts were given names. */
+/** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
 import { canonicalName } from '../../knowledge/command-aliases.js';
+import { commandSpec } from '../../knowledge/commands.js';
 import type { Wrapper } from '../../models/wrappers.js';
+import { boundNames, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
-  calledName,
-  childrenOf,
-  inferredName,
-  isFunction,
-  propertyName,
-  protectedBlockOf,
-  unwrapExpression,
-  type Node,
-  type Program,
-  type TSESTree,
-} from '../../syntax.js';
-import { isNamedKey } from './named-keys.js';
+  buildCallGraph,
+  MAP_METHODS,
+  mayCallLocal,
+  regionsReaching,
+  type CallGraph,
+  type Region,
+  type ScannedCall,
+} from './call-graph.js';
 import {
   isBareRelease,
   isNamedLikeRedis,
-  renamedBy,
-  renamedIn,
-  roleOf,
+  isVisibleAcquire,
   rolesOf,
-  sendsDataCommand,
   type CallRole,
   type CallRoles,
 } from './roles.js';
 
 export interface Prescan {
-  /** The functions that send something to Redis that locks are made of, or call one that does. */
+  /** Functions that send a command that locks are made of, directly or through a callee. */
   readonly lockFunctions: ReadonlySet<Node>;
-  /** The functions that read a key, or just write it. */
+  /** Functions that read a key or write it unconditionally. */
   readonly keyFunctions: ReadonlySet<Node>;
-  /** The calls that may take a lock. */
+  /** Calls that may acquire a lock. Most are cache writes. */
   readonly acquireCalls: readonly Node[];
-  /** Does it take one outside of all functions? */
+  /** The subset that visibly acquires: a conditional write, or a call of a lock helper. */
+  readonly lockCalls: ReadonlySet<Node>;
   readonly acquiresAtTopLevel: boolean;
-  /** These, and those of functions that hold them, in the order of the text. */
+  /** `acquireCalls` and the calls of functions that contain them. */
   readonly transitiveAcquireCalls: readonly Node[];
-  /** The calls that give a lock back or extend it. */
+  /** Calls that may release or renew a lock. */
   readonly releaseCalls: readonly Node[];
-  /** Other calls that are handed the key of a lock. */
+  /** Other calls that receive a lock-like key. */
   readonly keyedCalls: readonly Node[];
-  /** Each `catch`, also of a promise, that sends something to Redis, or calls a function that does: it runs only when something fails. */
+  /** Catch clauses and rejection handlers that lead to Redis. They run only under an injected failure. */
   readonly catches: readonly Node[];
+  /** Script definitions, by the name of the custom command. */
   readonly scripts: ReadonlyMap<string, Node>;
+  /** Functions that acquire or release on behalf of their caller, by name. */
+  readonly helpers: CallRoles;
 }
 
-const scans = new WeakMap<Program, Prescan>();
+const scans = new WeakMap<Program, { readonly roles: CallRoles; scan?: Prescan }>();
 
-/** @param wrappers for whoever asks first: functions that take locks or give them back, told by the settings */
+/** Sets the roles of a file's imported and configured helpers. The file is scanned again only if they changed. */
+export function declareRoles(program: Program, roles: CallRoles): void {
+  const before = scans.get(program)?.roles;
+  if (!before || [...before].join() !== [...roles].join()) scans.set(program, { roles });
+}
+
 export function prescan(program: Program, wrappers: readonly Wrapper[] = []): Prescan {
-  let scan = scans.get(program);
-  if (!scan)
-    scans.set(program, (scan = scanProgram(program, new Map([...renamedIn(program), ...rolesOf(wrappers)]))));
-  return scan;
+  let entry = scans.get(program);
+  if (!entry) scans.set(program, (entry = { roles: rolesOf(wrappers) }));
+  return (entry.scan ??= scanProgram(program, entry.roles));
 }
 
-const TOUCHES = new Set(['get', 'mget', 'set']);
-
-interface ScannedCall {
-  readonly node: TSESTree.CallExpression;
-  readonly name: string;
-  readonly role: CallRole;
-}
-
-const isTouching = ({ name, node }: ScannedCall): boolean =>
-  TOUCHES.has(canonicalName(name)) && isNamedLikeRedis(node);
-
-/** Any map has these: `adapter.set` of this file is not what `cache.set(key, value)` calls. */
-const METHODS_OF_MAPS = new Set(['get', 'set', 'has', 'add', 'delete', 'clear']);
-
-/** The name of a function of this file that may be called; empty where it is surely another one, or leads to no lock. */
-function ownName({ name, node }: ScannedCall): string {
-  const { callee } = node;
-  const isForeign =
-    callee.type === 'MemberExpression' && unwrapExpression(callee.object).type !== 'ThisExpression';
-  return (isForeign && METHODS_OF_MAPS.has(name)) || sendsDataCommand(node) ? '' : name;
-}
-
-interface Region {
-  readonly calls: ScannedCall[];
-  role: CallRole;
-}
-
-function scanProgram(program: Program, named: CallRoles): Prescan {
-  const own = new Map(named);
-  const scripts = new Map<string, Node>();
-  const places = new Map<Node, Region>();
-  const names = new Map<Node, string>();
-  const keys = new Set<string>();
-  let acquiresAtTopLevel = false;
-
-  const visit = (node: Node, around: readonly Region[], name: string | null): void => {
-    let inside = around;
-    if (isFunction(node) || node === program || node.type === 'CatchClause') {
-      const region: Region = { calls: [], role: null };
-      places.set(node, region);
-      const own = isFunction(node) && 'id' in node && node.id ? node.id.name : name;
-      if (own) names.set(node, own);
-      inside = [...around, region];
-    }
-    if (node.type === 'CallExpression') {
-      noteScripts(node, scripts);
-      const called = calledName(node);
-      const role = roleOf(node, called, { program, own, keys });
-      acquiresAtTopLevel ||= role === 'acquire' && inside.length === 1;
-      const call = { node, name: called, role };
-      for (const region of inside) {
-        if (called) region.calls.push(call);
-        if (role && region.role !== 'acquire') region.role = role;
-      }
-    } else if (node.type === 'Property' && propertyName(node) === 'scripts') noteOptions(node.value, scripts);
-    else if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {
-      if ('id' in node && node.id.type === 'Identifier' && node.init && isNamedKey(node.init, keys))
-        keys.add(node.id.name);
-      for (const [renamed, role] of renamedBy(node)) if (!own.has(renamed)) own.set(renamed, role);
-    }
-    for (const child of childrenOf(node)) visit(child, inside, inferredName(node, child));
-  };
-  visit(program, [], null);
-  // The body of the file holds all calls.
-  const all = places.get(program);
-  // Anything has a `release()`: by itself, without a key and a token, it says nothing of a lock.
-  const isSilent =
-    all?.role !== 'acquire' && !all?.calls.some(({ name, role, node }) => role && !isBareRelease(name, node));
-  if (isSilent && scripts.size === 0)
-    return {
-      lockFunctions: new Set(),
-      keyFunctions: new Set(),
-      acquireCalls: [],
-      transitiveAcquireCalls: [],
-      releaseCalls: [],
-      keyedCalls: [],
-      acquiresAtTopLevel,
-      catches: [],
-      scripts,
-    };
-  propagateRoles(places, names, new Set(scripts.keys()));
-
-  const taking = (all?.calls ?? []).filter(({ role }) => role === 'acquire');
-  const takers = new Set(
-    [...places].flatMap(([fn, { role }]) => (role === 'acquire' ? [names.get(fn)] : [])),
+function scanProgram(program: Program, helpers: CallRoles): Prescan {
+  const graph = buildCallGraph(program, helpers);
+  const { scripts } = graph;
+  // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock.
+  const isRelevant =
+    scripts.size > 0 || graph.calls.some(({ name, role, node }) => role && !isBareRelease(name, node));
+  const { calls, regions } = isRelevant ? graph : { calls: [], regions: [] };
+  const callsWhere = (test: (call: ScannedCall) => unknown): Node[] =>
+    calls.filter(test).map(({ node }) => node);
+  const reaching = (test: (call: ScannedCall) => unknown): Region[] => [
+    ...regionsReaching(graph, calls.filter(test)),
+  ];
+  const relevant = new Set(reaching(({ role, name }) => role ?? scripts.has(name)));
+  const relevantNodes = regions.filter((region) => relevant.has(region)).map(({ node }) => node);
+  const acquirers = new Set(
+    reaching(({ role, name }) => role === 'acquire' || scripts.has(name)).map(({ name }) => name),
   );
-  const calls = (all?.calls ?? []).filter((call) => takers.has(call.name) && ownName(call) !== '');
-  return {
-    lockFunctions: new Set([...places].flatMap(([fn, { role }]) => (role && isFunction(fn) ? [fn] : []))),
-    keyFunctions: new Set([...places].flatMap(([fn, { calls }]) => (calls.some(isTouching) ? [fn] : []))),
-    acquireCalls: taking.map(({ node }) => node),
-    acquiresAtTopLevel,
-    catches: [...places].flatMap(([node, { role }]) => (role && protectedBlockOf(node) ? [node] : [])),
-    transitiveAcquireCalls: [...new Set([...taking, ...calls].map(({ node }) => node))].sort(
-      (a, b) => a.range[0] - b.range[0],
+  const lockCalls = new Set(
+    callsWhere(
+      ({ node, name, role }) => role === 'acquire' && (helpers.has(name) || isVisibleAcquire(node, name)),
     ),
-    releaseCalls: (all?.calls ?? []).filter(({ role }) => role === 'release').map(({ node }) => node),
-    keyedCalls: (all?.calls ?? []).filter(({ role }) => role === 'receivesKey').map(({ node }) => node),
+  );
+  return {
+    lockFunctions: new Set(relevantNodes.filter(isFunction)),
+    keyFunctions: new Set(
+      calls.filter(accessesKey).flatMap(({ enclosing }) => enclosing.map(({ node }) => node)),
+    ),
+    acquireCalls: callsWhere(({ role }) => role === 'acquire'),
+    lockCalls,
+    acquiresAtTopLevel: calls.some(({ role, enclosing }) => role === 'acquire' && enclosing.length === 0),
+    transitiveAcquireCalls: callsWhere(
+      (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),
+    ),
+    releaseCalls: callsWhere(({ role }) => role === 'release'),
+    keyedCalls: callsWhere(({ role }) => role === 'receivesKey'),
+    catches: relevantNodes.filter((node) => protectedBlockOf(node)),
     scripts,
+    helpers: findHelpers(graph, lockCalls),
   };
 }
 
-/** Whoever calls a function that leads to Redis leads there, too. */
-function propagateRoles(
-  places: ReadonlyMap<Node, Region>,
-  names: ReadonlyMap<Node, string>,
-  scripts: ReadonlySet<string>,
-): void {
-  for (let grew = true; grew;) {
-    grew = false;
-    const roles = new Map<string, CallRole>();
-    for (const name of scripts) roles.set(name, 'acquire');
-    for (const [fn, { role }] of places) {
-      const name = names.get(fn);
-      if (name && role && roles.get(name) !== 'acquire') roles.set(name, role);
-    }
-    for (const region of places.values()) {
-      if (region.role === 'acquire') continue;
-      const found = region.calls
-        .filter(({ name }) => roles.has(name))
-        .map((call) => roles.get(ownName(call)));
-      const role = found.includes('acquire') ? 'acquire' : found.some(Boolean) ? 'release' : region.role;
-      if (role === region.role) continue;
-      region.role = role;
-      grew = true;
-    }
-  }
+const accessesKey = ({ name, node }: ScannedCall): boolean =>
+  isNamedLikeRedis(node) &&
+  (canonicalName(name) === 'set' || commandSpec(canonicalName(name))?.kind === 'read');
+
+/** A function that acquires and releases around its own work is no helper: its callers cannot misuse the lock. */
+function findHelpers(graph: CallGraph, lockCalls: ReadonlySet<Node>): CallRoles {
+  const helpers = new Map<string, CallRole>();
+  if (lockCalls.size === 0) return helpers;
+  const releases = graph.calls.filter(({ name, role }) => {
+    const kind = role && commandSpec(canonicalName(name))?.kind;
+    return kind ? kind === 'delete' || kind === 'script' : role === 'release';
+  });
+  const acquiring = regionsReaching(
+    graph,
+    graph.calls.filter(({ node }) => lockCalls.has(node)),
+  );
+  const releasing = regionsReaching(graph, releases);
+  const add = ({ node, name }: Region, role: CallRole): void => {
+    if (node.parent?.type === 'ExportDefaultDeclaration' || name === 'exports') helpers.set('default', role);
+    else if (name && !commandSpec(canonicalName(name)) && !MAP_METHODS.has(name)) helpers.set(name, role);
+  };
+  for (const region of acquiring) if (!releasing.has(region) || lendsLock(region)) add(region, 'acquire');
+  if (helpers.size > 0)
+    for (const region of releases.flatMap(({ enclosing }) => enclosing))
+      if (!acquiring.has(region)) add(region, 'release');
+  return helpers;
 }
 
-/** `defineCommand('release', { numberOfKeys: 1, lua })` */
-function noteScripts(
-  { callee, arguments: [name, definition] }: TSESTree.CallExpression,
-  scripts: Map<string, Node>,
-): void {
-  if (
-    callee.type !== 'MemberExpression' ||
-    propertyName({ key: callee.property, computed: callee.computed }) !== 'defineCommand'
-  )
-    return;
-  if (name?.type === 'Literal' && definition) scripts.set(String(name.value), definition);
-}
-
-/** `new Redis({ scripts: { release: { lua } } })`, `createClient({ scripts: { release: defineScript(…) } })` */
-function noteOptions(options: Node, scripts: Map<string, Node>): void {
-  if (options.type !== 'ObjectExpression') return;
-  for (const property of options.properties) {
-    if (property.type !== 'Property') continue;
-    const value = unwrapExpression(property.value);
-    const definition = value.type === 'CallExpression' ? value.arguments[0] : value;
-    if (definition) scripts.set(propertyName(property), definition);
-  }
+/** True if a function calls one of its parameters, or returns the function that releases. */
+function lendsLock({ node: fn, calls }: Region): boolean {
+  const parameters = isFunction(fn) ? fn.params.flatMap(boundNames).filter((name) => name !== 'next') : [];
+  return calls.some(
+    ({ node, name, role, enclosing }) =>
+      (node.callee.type === 'Identifier' && parameters.includes(name)) ||
+      (role &&
+        enclosing.some(
+          (inner) =>
+            inner.node !== fn && /^(?:ReturnStatement|Property)$/.test(inner.node.parent?.type ?? ''),
+        )),
+  );
 }

@@ -1,5 +1,6 @@
 /** Files that send commands to Redis, and of which the text alone shows that they hold no lock. */
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
+import { commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
 import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
 import {
@@ -13,6 +14,7 @@ import {
   type Program,
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
+import { createLinker } from './imports.js';
 import { prescan, type Prescan } from './index.js';
 import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES } from './roles.js';
 
@@ -44,15 +46,19 @@ const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Presc
   scripts.size + keyedCalls.length === 0 &&
   acquireCalls.length > 0 &&
   acquireCalls.every(isPlainWrite) &&
-  releaseCalls.every((call) => sends(call, /^(?:del|unlink|p?expire)$/));
+  releaseCalls.every((call) =>
+    sends(call, ({ kind, condition }) => (kind === 'delete' || kind === 'expire') && !condition),
+  );
 
 const isPlainWrite = (call: Node): boolean =>
-  sends(call, /^(?:set|p?setex)$/) && call.parent?.parent?.type === 'ExpressionStatement';
+  sends(call, ({ kind, reply }) => kind === 'write' && reply === 'status') &&
+  call.parent?.parent?.type === 'ExpressionStatement';
 
 /** Is it one of some commands, in a function that reads no key and has no word of locking? */
-function sends(call: Node, commands: RegExp): boolean {
+function sends(call: Node, matches: (spec: CommandSpec) => boolean): boolean {
   const fn = ancestorsOf(call).findLast(isFunction);
-  if (!fn || call.type !== 'CallExpression' || !commands.test(canonicalName(calledName(call)))) return false;
+  const spec = call.type === 'CallExpression' && commandSpec(canonicalName(calledName(call)));
+  if (!fn || !spec || !matches(spec)) return false;
   return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !mayAskForLock(fn);
 }
 
@@ -69,6 +75,7 @@ function mayAskForLock(node: Node): boolean {
 
 /** True if the syntax alone shows that the file has no lock of its own. */
 export function isLockFree(program: Program, host: Host): boolean {
-  const scan = prescan(program, host.names.wrappers);
+  createLinker(host)({ path: host.path, program });
+  const scan = prescan(program);
   return (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel) || isAdapter(scan) || isPlainStore(scan);
 }

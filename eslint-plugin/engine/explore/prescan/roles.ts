@@ -1,14 +1,17 @@
 /** What a call could do to a lock, told from its text alone. */
 import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
+import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
+import { hasLockWord, isClientName } from '../../knowledge/vocabulary.js';
 import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
 import { delegatedMethod } from '../../models/redis/arguments.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import {
   calledName,
+  childrenOf,
   inferredName,
+  isFunction,
   lastName,
   propertyName,
   receiverName,
@@ -19,9 +22,10 @@ import {
 } from '../../syntax.js';
 import { receivesLockKey } from './named-keys.js';
 
-const ACTS = new Set([
-  ...['set', 'setnx', 'setex', 'psetex', 'getset', 'getdel', 'del', 'unlink', 'delex', 'delifeq', 'cad'],
-  ...['expire', 'pexpire', 'expireat', 'pexpireat', 'persist', 'eval', 'evalsha', 'incr', 'exists'],
+/** The role that a command can play in a lock. */
+const COMMAND_ROLES: CallRoles = new Map([
+  ...commandsOfKind('write', 'increment', 'script').map((name) => [name, 'acquire'] as const),
+  ...commandsOfKind('delete', 'expire', 'persist', 'exists').map((name) => [name, 'release'] as const),
 ]);
 
 export const LIBRARY_RELEASES = new Set(
@@ -31,10 +35,13 @@ export const LIBRARY_ACQUIRES = new Set(LIBRARIES.flatMap(({ acquires }) => Obje
 
 export const rolesOf = (wrappers: readonly Wrapper[]): CallRoles =>
   new Map(
-    wrappers.map(({ kind, name }) => [name.split('.').at(-1), kind === 'acquire' ? 'acquire' : 'release']),
+    wrappers.map(({ kind, name }) => [
+      name.slice(name.lastIndexOf('.') + 1),
+      kind === 'acquire' ? 'acquire' : 'release',
+    ]),
   );
 
-export type CallRoles = ReadonlyMap<string | undefined, CallRole>;
+export type CallRoles = ReadonlyMap<string, CallRole>;
 
 export const isBareRelease = (name: string, call: Node): boolean =>
   LIBRARY_RELEASES.has(name) && call.type === 'CallExpression' && call.arguments.length < 2;
@@ -49,8 +56,11 @@ interface Named {
   readonly keys: ReadonlySet<string>;
 }
 
-export function roleOf(call: TSESTree.CallExpression, name: string, { program, own, keys }: Named): CallRole {
-  if (name === '') return null;
+export function roleOfCall(
+  call: TSESTree.CallExpression,
+  name: string,
+  { program, own, keys }: Named,
+): CallRole {
   if (name === 'fetch') return roleOfFetch(call, program);
   return (
     roleOfCommand(call, name, own) ?? (!isLogging(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
@@ -73,7 +83,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   const [first] = call.arguments;
   const word = firstWord(call);
   if (word && namesCommand(isRawMethod(name) ? word.toUpperCase() : word, name))
-    return /^(?:get|del|unlink|p?expire)$/i.test(word) ? 'release' : 'acquire';
+    return roleOfName(word) ?? 'release';
   // `put(key, value, 'NX')`: SET under another name
   const words = call.arguments.map((arg) => (arg.type === 'Literal' ? arg.value : null));
   if (words.includes('NX', 2) && !words.includes('SET') && !/add|expire/i.test(name)) return 'acquire';
@@ -85,7 +95,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (/setnx$/i.test(name)) return 'acquire';
   if (/^(?:add|put|putIfAbsent)$/.test(name) && length > 2 && (name.length > 3 || isNamedLikeRedis(call)))
     return 'receivesKey';
-  if (!ACTS.has(plain)) return null;
+
   switch (plain) {
     case 'set':
       // `map.set(key, value)` is everywhere; an option makes it a command.
@@ -94,16 +104,8 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
         : null;
     case 'del':
       return /^(?:delete|remove)$/.test(name) && !isNamedLikeRedis(call) ? null : 'release';
-    case 'setnx':
-    case 'setex':
-    case 'psetex':
-    case 'getset':
-    case 'incr':
-    case 'eval':
-    case 'evalsha':
-      return 'acquire';
     default:
-      return 'release';
+      return roleOfName(name);
   }
 }
 
@@ -137,11 +139,26 @@ function roleOfMethod({ callee, arguments: [given] }: TSESTree.CallExpression): 
   return roleOfName(lastName(method));
 }
 
-function roleOfName(method: string): CallRole {
-  const name = canonicalName(method);
-  if (name === 'set' || name === 'setnx' || name === 'eval') return 'acquire';
-  return ACTS.has(name) ? 'release' : null;
+const roleOfName = (method: string): CallRole => COMMAND_ROLES.get(canonicalName(method)) ?? null;
+
+/** True for a conditional write, and for a call that is named as acquiring a lock and receives a key. */
+export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): boolean {
+  if (commandSpec(canonicalName(firstWord(call) ?? ''))?.condition === 'absent') return true;
+  const spec = commandSpec(canonicalName(name));
+  if (spec?.condition === 'absent' || call.arguments.some(mentionsNx)) return true;
+  const [key] = call.arguments;
+  return (
+    !spec &&
+    call.parent.type !== 'Decorator' &&
+    !!key &&
+    !isFunction(key) &&
+    hasLockWord(`${receiverName(call)} ${name}`)
+  );
 }
+
+const mentionsNx = (node: Node): boolean =>
+  /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName({ key: node, computed: false })) ||
+  (!isFunction(node) && childrenOf(node).some(mentionsNx));
 
 /** Commands that a file calls by a name of its own. */
 export function renamedIn({ body }: Program): CallRoles {
@@ -178,7 +195,7 @@ const isLogging = (name: string): boolean => /^(?:require|log|info|warn|error|de
 /** `this.send(['HSET', key, field])`: it names a command, and none that locks are made of. */
 export function sendsDataCommand(call: TSESTree.CallExpression): boolean {
   const word = firstWord(call) ?? '';
-  return /^[A-Z]{3,}$/.test(word) && !ACTS.has(word.toLowerCase());
+  return /^[A-Z]{3,}$/.test(word) && !COMMAND_ROLES.has(word.toLowerCase());
 }
 
 /** `send('SET', …)`, `send(['SET', …])` */

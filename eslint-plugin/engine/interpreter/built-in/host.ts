@@ -7,6 +7,7 @@ import { raise, Stopped } from '../flow.js';
 import { ownEntries } from '../members.js';
 import {
   constant,
+  isOversized,
   listOf,
   MAX_STRING_LENGTH,
   plainObject,
@@ -17,6 +18,7 @@ import {
 import { itemsOfCollection } from './collections.js';
 import { errorPrototype } from './errors.js';
 import type { CallSite } from './index.js';
+import { compileRegExp, NotConcrete } from './regexp.js';
 
 /** Answered for what can't be known. */
 const UNKNOWN = Symbol('unknown');
@@ -26,17 +28,13 @@ export const REGEXP_PROTOTYPE = plainObject('RegExp.prototype');
 
 const MAX_DEPTH = 6;
 
-/** Groups that repeat what repeats can take for ever. */
-const SLOW_PATTERN = /[+*}]\)[+*{]/;
-
 export function toRegExp(value: Value): RegExp | null {
   if (value.kind !== 'object' || value.proto !== REGEXP_PROTOTYPE) return null;
-  const source = textOf(value, 'source');
-  return SLOW_PATTERN.test(source) ? null : new RegExp(source, textOf(value, 'flags'));
+  return compileRegExp(textOf(value, 'source'), textOf(value, 'flags'));
 }
 
 function toHost(value: Value, callSite: CallSite, depth = 0): unknown {
-  if (depth > MAX_DEPTH) return UNKNOWN;
+  if (depth > MAX_DEPTH || (depth === 0 && isOversized(value))) return UNKNOWN;
   switch (value.kind) {
     case 'constant':
       return value.value;
@@ -67,9 +65,6 @@ function toHost(value: Value, callSite: CallSite, depth = 0): unknown {
       return UNKNOWN;
   }
 }
-
-/** Ends a real function that needs what can't be known. */
-class NotConcrete extends Error {}
 
 /** A function of the program that a real one calls. */
 function callBack(fn: Function, args: readonly unknown[], callSite: CallSite): unknown {

@@ -81,7 +81,8 @@ export function builtInProperty(self: Value, name: string, scope: Scope): Value 
       kind: 'native',
       id: `${self.kind}.${name}`,
       call: (args, site, of) =>
-        method(of, args, { site, scope }) ??
+        // `[].slice.call(value)` borrows the method for a receiver of any kind.
+        (of.kind === self.kind ? method : builtInMethod(of, name))?.(of, args, { site, scope }) ??
         unknown(scope.activation.idAt(site), 'computed', { name, from: [of, ...args] }),
     }
   );

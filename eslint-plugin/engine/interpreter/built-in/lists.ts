@@ -4,9 +4,11 @@ import { itemsOf } from '../iteration.js';
 import { asString, equal } from '../operators.js';
 import {
   bool,
+  boundList,
   concat,
   constant,
   FALSE,
+  isOversized,
   isUndefined,
   listOf,
   TRUE,
@@ -75,7 +77,9 @@ const changing =
   (change: Method<List>): Method<List> =>
   (self, args, callSite) => {
     callSite.scope.run.widenings?.push(() => (self.open = true));
-    return change(self, args, callSite);
+    const result = change(self, args, callSite);
+    boundList(self);
+    return result;
   };
 
 function flat(items: readonly Value[], depth: number): Value[] {
@@ -171,7 +175,9 @@ export const LIST: Methods<List> = {
   findLast: find((item) => item, UNDEFINED, true),
   findLastIndex: find((_, index) => constant(index), constant(-1), true),
   flat: (self, [depth = constant(1)], callSite) =>
-    newList(callSite, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
+    isOversized(self)
+      ? undefined
+      : newList(callSite, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
   flatMap: (self, [fn = UNDEFINED], callSite) => {
     const made: Value[] = [];
     visit(self, fn, callSite, (answer) => {
@@ -239,7 +245,7 @@ export const LIST: Methods<List> = {
   unshift: changing(({ items }, args) => constant(items.unshift(...args))),
   values: (self) => self,
   with: (self, [index = UNDEFINED, value = UNDEFINED], callSite) => {
-    if (self.open || index.kind !== 'constant') return undefined;
+    if (self.open || index.kind !== 'constant' || !self.items.at(Number(index.value))) return undefined;
     return newList(callSite, self.items.with(Number(index.value), value));
   },
 };

@@ -11,6 +11,7 @@ import {
 } from '../values.js';
 import { callHost } from './host.js';
 import type { CallSite, Method } from './index.js';
+import { compileRegExp } from './regexp.js';
 
 /** Their answer depends on the text and the arguments alone. */
 const PURE = new Set(
@@ -64,6 +65,12 @@ function workOut(of: Value, name: string, args: readonly Value[], callSite: Call
       .map((spelling) => workOut(constant(spelling), name, args, callSite));
     const known = made.flatMap((value) => (value?.kind === 'constant' ? [value.value] : []));
     return known.length > 0 && known.length === made.length ? clientReply(of.success, known) : null;
+  }
+  // These methods compile a string argument as a pattern.
+  const [pattern] = args;
+  if ((name === 'match' || name === 'search') && pattern?.kind === 'constant') {
+    const regExp = compileRegExp(String(pattern.value ?? ''));
+    return regExp && (callHost((subject: string) => subject[name](regExp), null, [of], callSite) ?? null);
   }
   const real = of.kind === 'constant' && (Object(of.value) as Record<string, unknown>)[name];
   return typeof real === 'function' ? (callHost(real as () => unknown, of, args, callSite) ?? null) : null;

@@ -82,19 +82,22 @@ export class Libraries {
     const asked = library.queries[name];
     if (asked) return bool(this.isHeld(library, asked, call));
     if (library.forces.includes(name)) return this.force(library, call);
-    const deed = library.releases.includes(name)
+    const operation = library.releases.includes(name)
       ? 'delete'
       : library.extends.includes(name)
         ? 'extend'
         : null;
-    if (!deed) return undefined;
+    if (!operation) return undefined;
     const lease =
       [args[0], self].map((of) => of && this.leases.get(of.id)).find(Boolean) ??
       (library.isThreadOwned ? this.leaseAt(this.server.find(keyOf(library, call))) : undefined);
-    if (lease) return lease.perform(deed, call);
+    if (lease) return lease.perform(operation, call);
+    // The runtime accepts the null of a refused acquire, and sends nothing for it.
+    const held = library.clientFirst && !self ? args[args.length > 2 ? 2 : 0] : undefined;
+    if (held && scope.run.isMissing(held)) return operationResult(library, operation, false, call);
     const key = self && this.refused.get(self.id);
-    if (key && deed === 'delete') return this.releaseNothing(library, key, call);
-    return library.clientFirst && args.length > 2 ? this.byToken(library, deed, call) : undefined;
+    if (key && operation === 'delete') return this.releaseNothing(library, key, call);
+    return library.clientFirst && args.length > 2 ? this.byToken(library, operation, call) : undefined;
   }
 
   /** A property of the signal that tells of a lost lock; undefined for anything else. */
@@ -125,7 +128,7 @@ export class Libraries {
     const ttl = read(library.ttl, library, call);
     if (ttl || library.expires) server.expire(keyState, command, ttl ? { unit: 'PX', value: ttl } : null);
     keyState.renews = isRenewed(library, method, call);
-    server.recordEffect(command, 'acquire', key, keyState, null);
+    server.recordEffect(command, 'acquire', key, keyState, null, keyState.ttl);
     const major = library.packages.test(self?.kind === 'unknown' ? (self.module ?? '') : '')
       ? this.majors[library.name]
       : undefined;

@@ -177,7 +177,7 @@ export class Lease {
         kind: 'native',
         id: `${name} of ${keyState.symbolicKey}`,
         call: (args, site, self, scope) =>
-          this.perform(kind, { ...acquireCall, scope, self, site, args, name }),
+          this.perform(kind, { ...acquireCall, scope, self, site, args, written: args, name }),
       },
     ];
     if (library.token) yield [library.token, keyState.value];
@@ -206,7 +206,15 @@ export class Lease {
       kind: 'native',
       id: `no ${name}`,
       call: (args, site, self, scope) => {
-        const command = beginCommand(server, library, { ...acquireCall, scope, self, site, args, name });
+        const command = beginCommand(server, library, {
+          ...acquireCall,
+          scope,
+          self,
+          site,
+          args,
+          written: args,
+          name,
+        });
         server.recordEffect(command, 'missingMethod', keyState.key, keyState, null);
         return raise(errorAt(site));
       },

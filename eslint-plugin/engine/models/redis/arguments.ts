@@ -4,9 +4,9 @@
  */
 import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { commandSpec, isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
 import { lastName, type Node } from '../../syntax.js';
-import { isCommand } from './commands.js';
 
 export interface RawCommand {
   readonly name: string;
@@ -31,18 +31,11 @@ const flatten = (args: readonly Value[]): Value[] =>
     arg.kind === 'list' ? flatten(arg.items) : arg.kind === 'object' ? optionWords(arg) : [arg],
   );
 
-/** Where commands have what they store. */
-export const VALUE_AT: Readonly<Record<string, number>> = {
-  set: 1,
-  setnx: 1,
-  getset: 1,
-  setex: 2,
-  psetex: 2,
-};
-
 /** The same for one command. Some clients store an object as it is: that one holds no options. */
 export const wireArguments = (name: string, args: readonly Value[]): Value[] =>
-  args.flatMap((arg, index) => (index === VALUE_AT[name] && arg.kind === 'object' ? [arg] : flatten([arg])));
+  args.flatMap((arg, index) =>
+    index === commandSpec(name)?.valueAt && arg.kind === 'object' ? [arg] : flatten([arg]),
+  );
 
 /** `set(key, value, { ifNotExists: true })`: no library spells it so, and a house's own client may answer in any way. */
 export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
@@ -152,5 +145,5 @@ export function delegatedMethod(call: Node): string | null {
     method?.type === 'Literal'
       ? String(method.value)
       : method?.type === 'MemberExpression' && lastName(method);
-  return client && name && isCommand(name) && isClientName(lastName(client)) ? name : null;
+  return client && name && isModelledCommand(name) && isClientName(lastName(client)) ? name : null;
 }

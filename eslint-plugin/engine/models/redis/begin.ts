@@ -1,5 +1,6 @@
 /** A command sets out: the server hears of it, and so does whoever watches the run. */
 import type { ExternalCall } from '../../interpreter/run.js';
+import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Value } from '../../interpreter/values.js';
 import { isClientPackage } from './packages.js';
 import type { Command, Server } from './server.js';
@@ -18,10 +19,15 @@ export function packageOf(client: Value | null | undefined, depth = 5): string |
 export function beginCommand(
   server: Server,
   library: { readonly name: string } | null,
-  { scope, site, name, args, self, isAborted = false }: ExternalCall,
+  { scope, site, name, args, written = [], self, isAborted = false }: ExternalCall,
 ): Command {
   const { run, activation } = scope;
+  const callStack = [site];
+  for (let at: Activation | null = activation; at; at = at.caller)
+    if (at.site && 'callee' in at.site && at.site !== callStack.at(-1)) callStack.push(at.site);
   const command = server.begin({
+    callStack,
+    written,
     name,
     site,
     activation,

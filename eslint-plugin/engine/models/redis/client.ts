@@ -16,6 +16,7 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
+import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
 import { receiverName, type Node } from '../../syntax.js';
 import { calleePath } from '../platform.js';
@@ -29,7 +30,7 @@ import {
   wireArguments,
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
-import { executeCommand, isCommand } from './commands.js';
+import { executeCommand } from './commands.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT } from './rest.js';
 import { runOnServer, type Scripts } from './scripts.js';
@@ -213,11 +214,11 @@ export class Clients {
     }
     if (isRawMethod(method) || (args[0]?.kind === 'constant' && namesCommand(args[0].value, method))) {
       const raw = readRaw(args);
-      return raw && (isCommand(raw.name) || raw.name.startsWith('eval'))
+      return raw && (isModelledCommand(raw.name) || raw.name.startsWith('eval'))
         ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
         : undefined;
     }
-    if (!isCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
+    if (!isModelledCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
     if (
       (args.length === 0 && name !== 'unwatch') ||
@@ -287,7 +288,8 @@ function sentBy(name: string, call: ExternalCall): ExternalCall {
       ? value.items.some(isName)
       : value.kind === 'constant' && String(value.value).toLowerCase() === name;
   for (let at: Activation = call.scope.activation; at.caller && at.site; at = at.caller)
-    if (at.args.some(isName)) sender = { ...call, site: at.site, scope: new Scope(call.scope, at.caller) };
+    if (at.args.some(isName))
+      sender = { ...call, site: at.site, written: at.args, scope: new Scope(call.scope, at.caller) };
   return sender;
 }
 

@@ -11,6 +11,12 @@ import {
   unwrapTemplate,
   type Value,
 } from '../../interpreter/values.js';
+import {
+  commandSpec,
+  isModelledCommand,
+  TTL_OPTIONS,
+  type ModelledCommand,
+} from '../../knowledge/commands.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
 import { patternOf } from './keys.js';
@@ -46,8 +52,6 @@ export interface SetOptions {
   expiry: Ttl | null;
 }
 
-const UNITS = new Set(['EX', 'PX', 'EXAT', 'PXAT', 'KEEPTTL']);
-
 function readOptions(words: readonly Value[]): SetOptions {
   const options: SetOptions = { condition: null, expected: null, get: false, expiry: null };
   const [only] = words;
@@ -62,7 +66,7 @@ function readOptions(words: readonly Value[]): SetOptions {
       options.condition = name === 'NX' ? 'nx' : 'xx';
     } else if (name === 'GET') options.get = true;
     else if (name === 'IFEQ') options.expected = words[++index] ?? null;
-    else if (UNITS.has(name))
+    else if (TTL_OPTIONS.has(name) || name === 'KEEPTTL')
       options.expiry = { unit: name, value: name === 'KEEPTTL' ? NULL : (words[++index] ?? NULL) };
   }
   return options;
@@ -92,7 +96,8 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
     server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
     return options.get ? old : NULL;
   }
-  if (keyState) {
+  if (keyState && isReleaseByOverwrite(keyState, value, options.expiry)) remove(key, context);
+  else if (keyState) {
     // Whoever stores the same again keeps the key.
     const isHandedBack = value.kind === 'unknown' && isTokenName(value.name) && hasFresh(keyState.value);
     const isSame =
@@ -103,6 +108,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
       key,
       keyState,
       range,
+      options.expiry,
     );
     keyState.value = stored(value);
     keyState.holder = 'A';
@@ -111,9 +117,28 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
   } else {
     const made = server.put(command, key, stored(value));
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(made, command, options.expiry);
-    server.recordEffect(command, options.condition === 'nx' ? 'acquire' : 'write', key, made, range);
+    server.recordEffect(
+      command,
+      options.condition === 'nx' ? 'acquire' : 'write',
+      key,
+      made,
+      range,
+      options.expiry,
+    );
   }
   return options.get ? old : OK;
+}
+
+const IMMEDIATE_MS = 10;
+
+const isImmediate = ({ unit, value }: Ttl): boolean =>
+  unit === 'PX' && value.kind === 'constant' && Number(value.value) <= IMMEDIATE_MS;
+
+/** Recognises `SET key 'free' PX 1`, which lets a lock that this run acquired expire at once. */
+function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Value, ttl: Ttl | null): boolean {
+  if (!ttl || !held || ttl.value.id === held.value.id) return false;
+  const isOtherFlag = value.kind === 'constant' && stored(value).id !== token.id;
+  return isImmediate(ttl) || (isOtherFlag && ttl.unit === 'EX' && stored(ttl.value).id === '"1"');
 }
 
 function remove(key: Value, context: CommandContext, expected?: Value): boolean {
@@ -150,9 +175,10 @@ const extend =
       server.recordEffect(command, 'miss', key, keyState, range);
       return ZERO;
     }
-    // A time that is over deletes the key.
-    if (length.kind === 'constant' && Number(length.value) <= 0) return remove(key, context) ? ONE : ZERO;
-    server.recordEffect(command, 'extend', key, keyState, range);
+    const isOver = length.kind === 'constant' && Number(length.value) <= 0;
+    if (isOver || (keyState.expires && !word && isImmediate({ unit, value: length })))
+      return remove(key, context) ? ONE : ZERO;
+    server.recordEffect(command, 'extend', key, keyState, range, { unit, value: length });
     const isLonger = keyState.expires && (word === 'GT' || word === 'LT');
     server.expire(keyState, command, { unit, value: length });
     return isLonger ? unknown(`extended(${key.id})#${command.number}`, 'result') : ONE;
@@ -262,7 +288,7 @@ function exists(key: Value, context: CommandContext): Value {
   return command.activation.run.steering.goal || wasDeleted(key, server) ? ZERO : found(key, context);
 }
 
-const COMMANDS: Readonly<Record<string, Handler>> = {
+const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   set: ([key = NULL, value = NULL, ...words], context) => set(key, value, readOptions(words), context),
   // A house's own client may take a time to live as well, in a unit that it alone knows. node-redis drops it.
   setnx: ([key = NULL, value = NULL, ttl], context) => {
@@ -337,12 +363,16 @@ const COMMANDS: Readonly<Record<string, Handler>> = {
   },
 };
 
-export const isCommand = (name: string): boolean => Object.hasOwn(COMMANDS, name);
+export const isCommand = (name: string): boolean => isModelledCommand(name);
 
 /** Runs a command. One that says nothing about locks answers something unknown. */
 export function executeCommand(name: string, args: readonly Value[], context: CommandContext): Value {
-  const handler = COMMANDS[name];
-  if (handler) return handler(args, context);
+  if (isModelledCommand(name)) {
+    const reply = HANDLERS[name](args, context);
+    for (const effect of context.command.effects)
+      if (effect.kind === 'miss') effect.attempted ??= commandSpec(name)?.kind;
+    return reply;
+  }
   return unknown(`${name}(${args.map(({ id }) => id).join()})#${context.command.number}`, 'result', {
     name,
     from: args,

@@ -1,19 +1,8 @@
 /** How clients hand on what the server answers. Some spell success as a number, some as a boolean. */
 import type { Run } from '../../interpreter/run.js';
 import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.js';
+import { commandSpec } from '../../knowledge/commands.js';
 import type { Command } from './server.js';
-
-/** Commands whose 1 and 0 some clients turn into true and false. */
-const YES_OR_NO = new Set([
-  'setnx',
-  'expire',
-  'pexpire',
-  'expireat',
-  'pexpireat',
-  'persist',
-  'exists',
-  'msetnx',
-]);
 
 /** A client library, where it can be seen which one it is, and its major version, where that is known. */
 export interface ClientVersion {
@@ -53,9 +42,9 @@ export function replyOf(
   value: Value,
   client: ClientVersion,
 ): Value {
-  if (value.kind !== 'constant' || name === 'get' || name === 'getdel' || name === 'getset') return value;
+  if (value.kind !== 'constant' || commandSpec(name)?.reply === 'value') return value;
   const { value: told } = value;
-  const booleans = YES_OR_NO.has(name) ? returnsBooleans(client) : false;
+  const booleans = commandSpec(name)?.reply === 'flag' ? returnsBooleans(client) : false;
   const spellings: Primitive[] = [];
   if (booleans !== true) spellings.push(told);
   if (booleans !== false) spellings.push(Boolean(told));

@@ -4,6 +4,7 @@
  */
 import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Request, type Value } from '../../interpreter/values.js';
+import type { CommandKind } from '../../knowledge/commands.js';
 import type { Node } from '../../syntax.js';
 import { competitorToken, competitorValue } from './competitor.js';
 import { isPartOf, mayAlias, patternOf, symbolicKeyOf } from './keys.js';
@@ -82,6 +83,10 @@ export type EffectKind =
 /** What a command did to a key. */
 export interface Effect {
   readonly kind: EffectKind;
+  /** The TTL that this command set. */
+  readonly ttl: Ttl | null;
+  /** For a miss, what the command would have done to a key that it found. */
+  attempted?: CommandKind | undefined;
   readonly key: Value;
   readonly keyState: KeyState | null;
   /** Whose key it was before. */
@@ -97,7 +102,12 @@ export interface Command {
   readonly name: string;
   readonly site: Node;
   readonly activation: Activation;
+  /** The call that sends the command, then the calls that led to it. */
+  readonly callStack: readonly Node[];
+  /** The arguments as the server receives them. */
   readonly args: readonly Value[];
+  /** The arguments as the program passed them at `site`. */
+  readonly written: readonly Value[];
   readonly effects: Effect[];
   /** How much others had seen before. */
   readonly eventIndex: number;
@@ -327,9 +337,10 @@ export class Server {
     key: Value,
     keyState: KeyState | null,
     range: Effect['range'],
+    ttl: Ttl | null = null,
   ): void {
     if (CHANGES.has(kind)) this.touch(key);
-    command.effects.push({ kind, key, keyState, holder: keyState?.holder ?? null, range });
+    command.effects.push({ kind, key, keyState, holder: keyState?.holder ?? null, range, ttl });
   }
 
   /** The key holds something else now. */

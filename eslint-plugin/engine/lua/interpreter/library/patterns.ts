@@ -1,4 +1,5 @@
 /** Lua's patterns as regular expressions. */
+import { compileRegExp } from '../../../interpreter/built-in/regexp.js';
 
 const CLASSES: Readonly<Record<string, string>> = {
   a: 'A-Za-z',
@@ -44,11 +45,7 @@ export function patternToRegExp(pattern: string, flags = ''): RegExp | null {
     if (part === null) return null;
     source += part;
   }
-  try {
-    return new RegExp(source, flags);
-  } catch {
-    return null;
-  }
+  return compileRegExp(source, flags);
 }
 
 function setAt(pattern: string, start: number): { source: string; end: number } | null {

@@ -1,6 +1,7 @@
 /** The table `redis`: commands, and replies on their way in and out. */
 import { Thrown } from '../../../interpreter/flow.js';
 import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
+import { commandSpec } from '../../../knowledge/commands.js';
 import { rangeOf } from '../../ast.js';
 import { messageOf, raiseReplyError } from '../../reply-error.js';
 import { LuaError, raise } from '../errors.js';
@@ -8,11 +9,6 @@ import type { Site } from '../script.js';
 import { asText, at, derived, itemsOf, sequence, table, type Lua, type Routine } from '../values.js';
 import { library } from './define.js';
 import { isJsonNull } from './json.js';
-
-/** Commands that answer with a status, which is a table in Lua: `{ ok = 'OK' }`. */
-const WITH_STATUS = new Set(
-  'SET SETEX PSETEX MSET HMSET LSET LTRIM RENAME RESTORE TYPE PING SELECT FLUSHDB FLUSHALL'.split(' '),
-);
 
 const status = (text: Lua): Lua => table(`status:${text.id}`, [[constant('ok'), text]]);
 const failure = (text: Lua): Lua => table(`error:${text.id}`, [[constant('err'), text]]);
@@ -27,7 +23,7 @@ function send(args: readonly Lua[], { script, node }: Site): Lua {
   const command = String(name.value).toUpperCase();
   const reply = script.host.send(command, texts, rangeOf(node));
   const isText = texts.some((text) => text.kind === 'constant' && String(text.value).toUpperCase() === 'GET');
-  return WITH_STATUS.has(command) &&
+  return commandSpec(command.toLowerCase())?.reply === 'status' &&
     !(command === 'SET' && isText) &&
     reply.kind === 'constant' &&
     reply.value !== null

@@ -110,7 +110,7 @@ function replacement(match: RegExpExecArray, by: Lua, site: Site): Value {
   );
 }
 
-const DIRECTIVE = /%([-+ #0]*)(\d*)(?:\.(\d*))?([a-zA-Z%])/g;
+const DIRECTIVE = /%([-+ #0]*)(\d{0,2})(?:\.(\d{0,2}))?([a-zA-Z%])/g;
 
 function format(args: readonly Lua[]): Value {
   const pattern = known(at(args, 0));

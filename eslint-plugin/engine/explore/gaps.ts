@@ -1,0 +1,70 @@
+/** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
+import type { KeyState } from '../models/redis/server.js';
+import { isWithin, type Node } from '../syntax.js';
+import { isLockCandidate } from './path.js';
+import { prescan } from './prescan/index.js';
+import { localSite } from './sites.js';
+import type { AnalysisContext, Trace } from './trace.js';
+
+export interface Gap {
+  readonly kind: 'budgetExhausted' | 'unreachedAcquire' | 'unresolvedImport';
+  /** Always in the analysed file. */
+  readonly site: Node;
+  /** The pattern of the affected key, if a run got far enough to see it. */
+  readonly pattern: string | null;
+  /** For an unresolved import, its specifier. */
+  readonly detail?: string;
+}
+
+/** Call this after the checkers have run. */
+export function findGaps(context: AnalysisContext): Gap[] {
+  const traces = [...context.runs.values()].flat();
+  const unfinished = [...context.budget.exhausted.filter(isLockCandidate), ...findTruncatedLocks(traces)];
+  const gaps: Gap[] = [
+    ...findUnreachedAcquires(context, traces),
+    ...unfinished.map(({ acquire, pattern }): Gap => ({
+      kind: 'budgetExhausted',
+      site: localSite(acquire),
+      pattern,
+    })),
+    ...traces.flatMap(findUnresolvedImports),
+  ];
+  return [...new Map(gaps.map((gap) => [gap.site, gap])).values()]
+    .filter(
+      ({ site, pattern }) =>
+        isWithin(context.program, site) && !context.names.ignoreKeys.some((part) => pattern?.includes(part)),
+    )
+    .filter(({ site }) => context.annotationAt?.(site) !== 'not-a-lock')
+    .sort((a, b) => a.site.range[0] - b.site.range[0]);
+}
+
+/** Finds the locks that were still held whenever a run through their acquire hit the step limit. */
+function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
+  const truncated: KeyState[] = [];
+  const finished = new Set<Node>();
+  for (const { plan, run, server } of traces) {
+    if (plan.interleaving ?? plan.outage ?? plan.failingCall ?? plan.until) continue;
+    for (const keyState of server.acquired.filter(isLockCandidate))
+      if (run.isTruncated && server.keyStates.includes(keyState)) truncated.push(keyState);
+      else finished.add(localSite(keyState.acquire));
+  }
+  return truncated.filter(({ acquire }) => !finished.has(localSite(acquire)));
+}
+
+function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const unreached = new Set(prescan(program).lockCalls);
+  for (const { run } of traces) for (const call of run.reachedCalls) unreached.delete(call);
+  return [...unreached].map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
+}
+
+const findUnresolvedImports = ({ context, opaqueCalls }: Trace): Gap[] =>
+  opaqueCalls
+    .filter(({ source }) =>
+      context.files.importersOf(source).some((path) => context.isUnresolved?.(path, source)),
+    )
+    .map((call) => ({
+      kind: 'unresolvedImport',
+      site: localSite(call),
+      pattern: call.pattern,
+      detail: call.source,
+    }));

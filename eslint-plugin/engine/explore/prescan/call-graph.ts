@@ -1,0 +1,113 @@
+/** A file's call graph, approximated by matching the names of calls with the names of functions. */
+import {
+  calledName,
+  childrenOf,
+  inferredName,
+  isFunction,
+  propertyName,
+  unwrapExpression,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../../syntax.js';
+import { isNamedKey } from './named-keys.js';
+import {
+  renamedBy,
+  renamedIn,
+  roleOfCall,
+  sendsDataCommand,
+  type CallRole,
+  type CallRoles,
+} from './roles.js';
+
+export interface ScannedCall {
+  readonly node: TSESTree.CallExpression;
+  readonly name: string;
+  readonly role: CallRole;
+  /** Outermost first. */
+  readonly enclosing: readonly Region[];
+}
+
+/** A function or a catch clause. */
+export interface Region {
+  readonly node: Node;
+  readonly name: string | null;
+  /** Includes the calls of nested regions. */
+  readonly calls: ScannedCall[];
+}
+
+export interface CallGraph {
+  readonly calls: ScannedCall[];
+  readonly regions: Region[];
+  readonly callsByName: Map<string | null, ScannedCall[]>;
+  readonly scripts: Map<string, Node>;
+}
+
+export function buildCallGraph(program: Program, helpers: CallRoles): CallGraph {
+  const graph: CallGraph = { calls: [], regions: [], callsByName: new Map(), scripts: new Map() };
+  const names = { program, own: new Map([...renamedIn(program), ...helpers]), keys: new Set<string>() };
+  const visit = (node: Node, parent: Node, outer: readonly Region[]): void => {
+    let enclosing = outer;
+    if (isFunction(node) || node.type === 'CatchClause') {
+      const region = {
+        node,
+        name: 'id' in node && node.id ? node.id.name : inferredName(parent, node),
+        calls: [],
+      };
+      graph.regions.push(region);
+      enclosing = [...outer, region];
+    } else if (node.type === 'CallExpression') {
+      const name = calledName(node);
+      if (name) addCall(graph, { node, name, role: roleOfCall(node, name, names), enclosing });
+    } else if (node.type === 'Property' && propertyName(node) === 'scripts')
+      addScriptOptions(graph, node.value);
+    else if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {
+      if ('id' in node && node.id.type === 'Identifier' && node.init && isNamedKey(node.init, names.keys))
+        names.keys.add(node.id.name);
+      for (const [alias, role] of renamedBy(node)) if (!names.own.has(alias)) names.own.set(alias, role);
+    }
+    for (const child of childrenOf(node)) visit(child, node, enclosing);
+  };
+  visit(program, program, []);
+  return graph;
+}
+
+function addCall({ calls, callsByName, scripts }: CallGraph, call: ScannedCall): void {
+  calls.push(call);
+  for (const region of call.enclosing) region.calls.push(call);
+  if (!callsByName.get(call.name)?.push(call)) callsByName.set(call.name, [call]);
+  // `defineCommand('release', { numberOfKeys: 1, lua })`
+  const [name, definition] = call.node.arguments;
+  if (call.name === 'defineCommand' && name?.type === 'Literal' && definition)
+    scripts.set(String(name.value), definition);
+}
+
+/** `new Redis({ scripts: { release: { lua } } })`, `createClient({ scripts: { release: defineScript(…) } })` */
+function addScriptOptions({ scripts }: CallGraph, options: Node): void {
+  for (const property of options.type === 'ObjectExpression' ? options.properties : []) {
+    if (property.type !== 'Property') continue;
+    const value = unwrapExpression(property.value);
+    const definition = value.type === 'CallExpression' ? value.arguments[0] : value;
+    if (definition) scripts.set(propertyName(property), definition);
+  }
+}
+
+/** Every Map has these, so `cache.set(…)` is not taken for a call of this file's own `set`. */
+export const MAP_METHODS: ReadonlySet<string> = new Set(['get', 'set', 'has', 'add', 'delete', 'clear']);
+
+/** False if the call surely goes to another file's function, or leads to no lock. */
+export function mayCallLocal({ name, node }: ScannedCall): boolean {
+  const { callee } = node;
+  const isForeign =
+    callee.type === 'MemberExpression' && unwrapExpression(callee.object).type !== 'ThisExpression';
+  return !(isForeign && MAP_METHODS.has(name)) && !sendsDataCommand(node);
+}
+
+/** The regions that contain one of the calls, and their transitive callers. */
+export function regionsReaching({ callsByName }: CallGraph, calls: readonly ScannedCall[]): Set<Region> {
+  const reached = new Set(calls.flatMap(({ enclosing }) => enclosing));
+  for (const { name } of reached)
+    for (const call of callsByName.get(name) ?? [])
+      if (mayCallLocal(call)) for (const region of call.enclosing) reached.add(region);
+  return reached;
+}

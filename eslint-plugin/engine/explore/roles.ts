@@ -1,0 +1,59 @@
+/** Derives the role of a command for one key from its effects in the Redis model. */
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { commandSpec } from '../knowledge/commands.js';
+import type { Command, Effect, EffectKind } from '../models/redis/server.js';
+import { ancestorsOf, unwrapExpression } from '../syntax.js';
+import { entryOf } from './key-context.js';
+
+/** Whether a release is forced is a question of intent, which the classifier answers. */
+export type Role =
+  'acquire' | 'compareOwner' | 'overwrite' | 'readValue' | 'release' | 'renew' | 'testExists' | 'unknown';
+
+/** @param effect one of the command's effects; a script's other effects on the same key count too */
+export function roleOf(command: Command, { key, keyState }: Effect): Role {
+  const has = (...kinds: readonly EffectKind[]): boolean =>
+    command.effects.some((effect) => effect.key.id === key.id && kinds.includes(effect.kind));
+  if (has('acquire', 'increment') || keyState?.acquire === command) return 'acquire';
+  if (has('delete')) return 'release';
+  if (has('extend'))
+    return keyState?.expiry === command && entryOf(command) === entryOf(keyState.acquire)
+      ? 'acquire'
+      : 'renew';
+  if (has('write')) return 'overwrite';
+  if (has('refused')) return 'acquire';
+  switch (
+    command.effects.findLast((effect) => effect.key.id === key.id)?.attempted ??
+    commandSpec(command.name)?.kind
+  ) {
+    case 'delete':
+      return 'release';
+    case 'expire':
+    case 'persist':
+    case 'write':
+      return 'renew';
+    case 'exists':
+    case 'ttl':
+      return 'testExists';
+    case 'read':
+      return roleOfRead(command);
+    default:
+      return 'unknown';
+  }
+}
+
+function roleOfRead({ reply, activation, eventIndex, site }: Command): Role {
+  const isCompared = activation.run.equalityTests.some(
+    (test) =>
+      reply && test.eventIndex > eventIndex && test.operands.some((operand) => isPartOfReply(operand, reply)),
+  );
+  if (isCompared) return 'compareOwner';
+  const user = ancestorsOf(site).find(
+    (node) => node.type !== 'AwaitExpression' && unwrapExpression(node) === node,
+  );
+  const isTested =
+    user?.type === 'IfStatement' || (user?.type === 'UnaryExpression' && user.operator === '!');
+  return isTested ? 'testExists' : 'readValue';
+}
+
+const isPartOfReply = (value: Value, reply: Value): boolean =>
+  derivesFrom(value, reply) || leavesOf(reply).includes(value);

@@ -1,0 +1,105 @@
+/** Runs the steps of a plan in order, as an outside caller would. */
+import { callValue } from '../interpreter/calls.js';
+import { serviceOf, widenClosure } from '../interpreter/classes.js';
+import { Stopped, Thrown } from '../interpreter/flow.js';
+import { propertyOf } from '../interpreter/members.js';
+import type { Module } from '../interpreter/module.js';
+import type { Run } from '../interpreter/run.js';
+import { fingerprint, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import { isLockName } from '../knowledge/vocabulary.js';
+import type { Environment } from '../models/index.js';
+import type { Server } from '../models/redis/server.js';
+import type { Entry } from './entries.js';
+import type { ReturnedStep, Step } from './trace.js';
+
+export interface StepResult {
+  /** How much had been seen, and sent, when it began and when it ended. */
+  readonly events: readonly [number, number];
+  readonly commands: readonly [number, number];
+  readonly result: Value;
+  readonly threw: boolean;
+}
+
+export function runSteps(steps: readonly Step[], module: Module, environment: Environment): StepResult[] {
+  const { run, scope, program } = module;
+  const { server } = environment;
+  const results: StepResult[] = [];
+  const [first] = steps;
+  const start = (step: Step): Value => {
+    if (!('entry' in step)) return callReturned(step, results, module, server);
+    const handle = results.findLast(({ result }) => environment.isLock(result))?.result;
+    const shared = first && 'entry' in first ? sharedArguments(first.entry, step.entry) : [];
+    return step.entry.enter(module, (handle && argumentsWithHandle(step.entry, handle)) ?? shared);
+  };
+  try {
+    for (const step of steps) {
+      const [events, commands] = [run.events.length, server.commands.length];
+      server.nextStep();
+      const { value, threw } = settle(() => start(step), run);
+      run.record({
+        kind: threw ? 'throw' : 'return',
+        site: run.events.at(-1)?.site ?? program,
+        name: '',
+        id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
+        scope,
+        values: [value],
+        self: null,
+      });
+      run.scheduler.runUntil();
+      results.push({
+        events: [events, run.events.length],
+        commands: [commands, server.commands.length],
+        result: value,
+        threw,
+      });
+    }
+  } catch (error) {
+    if (error instanceof Stopped) run.stopped = error.message;
+    else if (!(error instanceof Thrown)) throw error;
+  }
+  return results;
+}
+
+function callReturned(
+  step: ReturnedStep,
+  results: readonly StepResult[],
+  { scope, program }: Module,
+  server: Server,
+): Value {
+  const result = results.at(step.by ?? -1)?.result ?? UNDEFINED;
+  const item = step.item === undefined ? result : propertyOf(result, String(step.item), scope);
+  const self = item.kind === 'class' ? serviceOf(item, scope.activation) : item;
+  const fn = step.returned === null ? self : propertyOf(self, step.returned, scope);
+  // A factory that sent no command may have run long ago, and other requests may have changed its closure since.
+  if (fn.kind === 'function' && server.commands.length === 0) widenClosure(fn);
+  return callValue(fn, self, [], program, scope, { fromOutside: true });
+}
+
+/** Waits for what a step brings. */
+function settle(start: () => Value, run: Run): { value: Value; threw: boolean } {
+  try {
+    const value = start();
+    if (value.kind !== 'promise') return { value, threw: false };
+    run.scheduler.runUntil(() => value.state !== 'pending');
+    if (value.state === 'pending') throw new Stopped('waits for ever');
+    return { value: value.value, threw: value.state === 'rejected' };
+  } catch (error) {
+    if (!(error instanceof Thrown)) throw error;
+    return { value: error.value, threw: true };
+  }
+}
+
+/** `acquire(key)` and `release(lockName)` get the same thing, whatever they call it. */
+function sharedArguments(first: Entry, second: Entry): Value[] {
+  const [name] = first.parameters;
+  const [other] = second.parameters;
+  if (!name || !other || first.parameters.includes(other) || second.parameters.includes(name)) return [];
+  return [unknown(name, 'parameter', { name })];
+}
+
+/** `release(lock)` gets what `acquire(key)` brought. */
+function argumentsWithHandle({ parameters }: Entry, lock: Value): Value[] | null {
+  const at = parameters.findIndex(isLockName);
+  if (at < 0) return null;
+  return [...parameters.slice(0, at).map((name) => unknown(name, 'parameter', { name })), lock];
+}

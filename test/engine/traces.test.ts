@@ -1,0 +1,81 @@
+/** What a trace records about each command, and which imported helpers it follows. */
+import { describe, expect, test } from 'vitest';
+import { argumentsOf, roleOf, type Command } from '../../eslint-plugin/engine/dist/index.js';
+import { analyzeFiles, textOf } from './project.js';
+
+const inFunction = (body: string): string => `export async function ship(key, token, ms) { ${body} }`;
+
+const commandsOf = (main: string): readonly Command[] =>
+  analyzeFiles({ main }).traces.find(
+    ({
+      plan: {
+        steps: [step],
+      },
+    }) => step && 'entry' in step && step.entry.name === 'ship',
+  )?.commands ?? [];
+
+test.each([
+  ["redis.set(key, token, 'PX', ms * 2, 'NX')", 'key token ms * 2'],
+  ['redis.set(key, `${token}`, { NX: true, expiration: { type: "PX", value: ms } })', 'key `${token}` ms'],
+  ["redis.sendCommand(['SET', key, token, 'NX', 'EX', '9'])", "key token '9'"],
+  ['redis.multi().setnx(key, token).exec()', 'key token -'],
+  ["redis.set(key, 0x1, 'EX', 1, 'NX')", 'key 0x1 1'],
+  ["redis.set(key, ...[token, 'PX'], ms, 'NX')", 'key - -'],
+])('the argument nodes of %s', (call, expected) => {
+  const main = inFunction(`return ${call}`);
+  const found = commandsOf(main).map((command) => argumentsOf(command));
+  expect(
+    found.map(({ key, value, ttl }) => [key, value, ttl].map((node) => textOf(main, node)).join(' ')),
+  ).toEqual([expected]);
+});
+
+test('each call on the stack has its own argument nodes', () => {
+  const main = `const put = (v, { k }) => redis.setnx(k, v); ${inFunction('return put(token, { k: key })')}`;
+  const keys = commandsOf(main).flatMap((command) =>
+    command.callStack.map((call) => textOf(main, argumentsOf(command, call).key)),
+  );
+  expect(keys).toEqual(['k', 'key']);
+});
+
+test.each([
+  ['await redis.pexpire(key, ms)', 'renew'],
+  ['await redis.pexpire(key, 1)', 'release'],
+  ["await redis.set(key, 'free', 'PX', 1)", 'release'],
+  ["await redis.set(key, 'done', 'EX', 60)", 'overwrite'],
+  ['if ((await redis.get(key)) === token) await redis.del(key)', 'compareOwner release'],
+  ['show(await redis.get(key))', 'readValue'],
+  ['if (await redis.get(key)) show(await redis.exists(key))', 'testExists testExists'],
+  ["await redis.del('other'); await redis.expire('other', 9)", 'release renew'],
+])('the roles in %s', (body, roles) => {
+  const commands = commandsOf(inFunction(`await redis.set(key, token, 'PX', ms, 'NX'); ${body}`));
+  expect(
+    commands.flatMap((command) => command.effects.map((effect) => roleOf(command, effect))).join(' '),
+  ).toBe(`acquire ${roles}`);
+});
+
+describe('an imported helper is followed for what it sends', () => {
+  const files = {
+    desks: `export async function sit(id) { const reply = await redis.set('desk:' + id, '1', 'EX', 9, 'NX'); return reply === 'OK'; }
+      export async function stand(id) { await redis.del('desk:' + id); }`,
+    barrel: `export { sit as arrive } from './desks'; export * from './desks'; export * from './barrel';`,
+    facade: `import { sit, stand } from './desks';
+      export async function hello(id) { note(id); return sit(id); }
+      export async function bye(id) { note(id); await stand(id); }`,
+  };
+
+  test.each([
+    ["import { sit, stand } from './desks'", 'sit', 'stand'],
+    ["import { sit as a, stand as b } from './desks'", 'a', 'b'],
+    ["import * as desks from './desks'", 'desks.sit', 'desks.stand'],
+    ["const { sit: a, stand } = require('./desks')", 'a', 'stand'],
+    ["import { arrive, stand } from './barrel'", 'arrive', 'stand'],
+    ["import { hello, bye } from './facade'", 'hello', 'bye'],
+  ])('%s', (imports, acquire, release) => {
+    const defects = (wait: string): string[] => {
+      const main = `${imports}; ${inFunction(`if (!(${wait} ${acquire}(key))) return; await pack(key); await ${release}(key);`)}`;
+      return analyzeFiles({ main, ...files }).findings.map(({ defect }) => defect);
+    };
+    expect(defects('')).toContain('uncheckedAcquire');
+    expect(defects('await')).not.toContain('uncheckedAcquire');
+  });
+});
