@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { observe, startRedisServer, type ForeignLockError, type RedisServer } from 'lockproof/testing';
-import { createClient as createClient5 } from 'redis';
+import { createClient as createClient5, createClientPool } from 'redis';
 import { createClient as createClient4 } from 'redis-4';
 import { createClient as createClient6 } from 'redis-6';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -29,19 +29,19 @@ afterAll(async () => {
 /** A client as a service uses it. */
 interface Service {
   readonly client: object;
-  take(ttlMs: number): Promise<unknown>;
+  acquire(ttlMs: number): Promise<unknown>;
   del(): Promise<unknown>;
   extend(): Promise<unknown>;
 }
 
-function ioredis(): Service {
-  const redis = new Redis(server.url);
+function ioredis(enableAutoPipelining = false): Service {
+  const redis = new Redis(server.url, { enableAutoPipelining });
   onTestFinished(() => {
     redis.disconnect();
   });
   return {
     client: redis,
-    take: (ttlMs) => redis.set(KEY, 'locked', 'PX', ttlMs, 'NX'),
+    acquire: (ttlMs) => redis.set(KEY, 'locked', 'PX', ttlMs, 'NX'),
     del: () => redis.del(KEY),
     extend: () => redis.expire(KEY, 900),
   };
@@ -55,7 +55,7 @@ const nodeRedis = (createClient: typeof createClient5) => async (): Promise<Serv
   });
   return {
     client: redis,
-    take: (ttlMs) => redis.sendCommand(['SET', KEY, 'locked', 'PX', String(ttlMs), 'NX']),
+    acquire: (ttlMs) => redis.sendCommand(['SET', KEY, 'locked', 'PX', String(ttlMs), 'NX']),
     del: () => redis.del(KEY),
     extend: () => redis.expire(KEY, 900),
   };
@@ -63,21 +63,22 @@ const nodeRedis = (createClient: typeof createClient5) => async (): Promise<Serv
 
 const LIBRARIES: Readonly<Record<string, () => Service | Promise<Service>>> = {
   ioredis,
+  'ioredis with auto-pipelining': () => ioredis(true),
   'node-redis 4': nodeRedis(createClient4 as unknown as typeof createClient5),
   'node-redis 5': nodeRedis(createClient5),
   'node-redis 6': nodeRedis(createClient6 as unknown as typeof createClient5),
 };
 
-const heard: ForeignLockError[] = [];
+const reported: ForeignLockError[] = [];
 afterEach(async () => {
-  heard.length = 0;
+  reported.length = 0;
   await cleaner.flushall();
 });
 
 function watch({ client }: Service): void {
   // A set-up may run before each test: the last one counts.
   observe(client, { fail: true });
-  onTestFinished(observe(client, { report: (error) => heard.push(error) }));
+  onTestFinished(observe(client, { report: (error) => reported.push(error) }));
 }
 
 const gone = (): Promise<void> => until('the lease has ended', async () => (await cleaner.exists(KEY)) === 0);
@@ -85,7 +86,7 @@ const gone = (): Promise<void> => until('the lease has ended', async () => (awai
 /** Works, and gives back whatever is there. */
 async function order(service: Service, ttlMs: number, work: () => Promise<unknown>): Promise<void> {
   try {
-    if (await service.take(ttlMs)) await work();
+    if (await service.acquire(ttlMs)) await work();
   } finally {
     await service.del();
   }
@@ -103,8 +104,8 @@ test.each(Object.entries(LIBRARIES))(
     });
     await late;
     await next;
-    expect(heard.map(({ key }) => key)).toEqual([KEY]);
-    const [error] = heard;
+    expect(reported.map(({ key }) => key)).toEqual([KEY]);
+    const [error] = reported;
     expect(error?.message).toMatch(
       /^two requests sent DEL order:lock:1 from here, .* its lease had ended\. Change a lock only/,
     );
@@ -116,20 +117,22 @@ test('who was refused deletes the lock in a finally', async () => {
   const service = ioredis();
   watch(service);
   await order(service, LONG_MS, () => order(service, LONG_MS, () => Promise.resolve()));
-  expect(heard.map(({ message }) => message)).toEqual([expect.stringContaining('was refused the lock at')]);
+  expect(reported.map(({ message }) => message)).toEqual([
+    expect.stringContaining('was refused the lock at'),
+  ]);
 });
 
 test('two services: the DEL and the EXPIRE that hit the lock of the other one', async () => {
   const [orders, stock] = [ioredis(), ioredis()];
   watch(orders);
   watch(stock);
-  await orders.take(SHORT_MS);
+  await orders.acquire(SHORT_MS);
   await gone();
-  await stock.take(LONG_MS);
+  await stock.acquire(LONG_MS);
   await orders.extend();
-  await orders.take(LONG_MS);
+  await orders.acquire(LONG_MS);
   await (orders.client as Redis).getdel(KEY);
-  expect(heard.map(({ message }) => message)).toEqual([
+  expect(reported.map(({ message }) => message)).toEqual([
     expect.stringMatching(/^EXPIRE order:lock:1 hit the lock that was taken at .* its lease had ended/),
     expect.stringMatching(/^GETDEL order:lock:1 hit the lock that was taken at .* was refused the lock/),
   ]);
@@ -140,21 +143,21 @@ test('right locks, and a test that cleans up after itself, give no alarm', async
   watch(service);
   const clean = (): Promise<unknown> => service.del();
   // Before the client has connected; and nobody else is hit.
-  await service.take(LONG_MS);
+  await service.acquire(LONG_MS);
   for (let times = 0; times < 2; times += 1) await service.del();
   await createLocks(service.client as Redis).withLock(KEY, { ttlMs: LONG_MS }, () => Promise.resolve());
   // One gets it; the test gives it back, and cleans up twice.
-  await Promise.all([service.take(LONG_MS), service.take(LONG_MS)]);
+  await Promise.all([service.acquire(LONG_MS), service.acquire(LONG_MS)]);
   await service.del();
   await clean();
   await clean();
   // It runs out, and is taken and released anew.
-  await service.take(SHORT_MS);
+  await service.acquire(SHORT_MS);
   await gone();
-  await service.take(LONG_MS);
+  await service.acquire(LONG_MS);
   await service.extend();
   await service.del();
-  expect(heard).toEqual([]);
+  expect(reported).toEqual([]);
 });
 
 test("a pipeline gets its errors, and they are nobody else's", async () => {
@@ -181,4 +184,86 @@ test('{ fail: true } makes the test of a team fail, and names the line', async (
 
 test('another client is refused', () => {
   expect(() => observe(new Map())).toThrow('observe takes a client of ioredis or node-redis');
+});
+
+type NodeRedis = ReturnType<typeof createClient5>;
+
+const BATCHED_DELETES: Readonly<Record<string, (client: object) => Promise<unknown>>> = {
+  MULTI: (client) => (client as Redis).multi().set('result', '1').del(KEY).exec(),
+  'a pipeline': (client) =>
+    client instanceof Redis
+      ? client.pipeline().del(KEY).exec()
+      : (client as NodeRedis).multi().del(KEY).execAsPipeline(),
+  'a DEL of several keys': (client) => (client as Redis).del(['absent', KEY]),
+};
+
+test.each(
+  Object.entries(LIBRARIES).flatMap(([library, connect]) =>
+    Object.entries(BATCHED_DELETES).map(([batch, del]) => ({ library, connect, batch, del })),
+  ),
+)('$library: sees $batch', async ({ connect, del }) => {
+  const [holder, other] = [ioredis(), await connect()];
+  watch(holder);
+  watch(other);
+  await holder.acquire(LONG_MS);
+  await other.acquire(LONG_MS);
+  await del(other.client);
+  expect(reported.map(({ takenAt }) => takenAt)).toEqual([expect.stringContaining('observe.test.ts')]);
+});
+
+test('sees a pool of node-redis', async () => {
+  const [holder, pool] = [ioredis(), createClientPool({ url: server.url })];
+  await pool.connect();
+  onTestFinished(() => pool.close());
+  watch(holder);
+  observe(pool, { report: (error) => reported.push(error) });
+  await holder.acquire(LONG_MS);
+  await pool.setNX(KEY, 'locked');
+  await pool.del(KEY);
+  expect(reported).toHaveLength(1);
+});
+
+test.each(['release', 'acquire'])(
+  'a holder is not blamed when the reply to an earlier %s is read late',
+  async (delayed) => {
+    const [slow, fast] = [ioredis(), ioredis()];
+    watch(slow);
+    watch(fast);
+    const redis = slow.client as Redis;
+    await (delayed === 'release' ? slow.acquire(LONG_MS) : redis.ping());
+    redis.stream.pause();
+    const pending = delayed === 'release' ? slow.del() : slow.acquire(SHORT_MS);
+    await until('the reply is buffered', () => redis.stream.readableLength > 0);
+    await gone();
+    await fast.acquire(LONG_MS);
+    redis.stream.resume();
+    await pending;
+    expect(await fast.del()).toBe(1);
+    expect(reported).toEqual([]);
+  },
+);
+
+test('a holder is not blamed for a late release that deletes nothing', async () => {
+  const [late, holder] = [ioredis(), ioredis()];
+  watch(late);
+  watch(holder);
+  await order(late, SHORT_MS, async () => {
+    await gone();
+    await order(holder, LONG_MS, () => Promise.resolve());
+  });
+  expect(reported).toEqual([]);
+});
+
+test('an aborted transaction and a takeover by script are not blamed', async () => {
+  const [first, second] = [ioredis(), ioredis()];
+  watch(first);
+  watch(second);
+  const redis = second.client as Redis;
+  await redis.watch(KEY);
+  await first.acquire(LONG_MS);
+  await second.acquire(LONG_MS);
+  expect(await redis.multi().del(KEY).exec()).toBeNull();
+  await redis.eval("return redis.call('set', KEYS[1], 'mine')", 1, KEY);
+  await second.del();
+  expect(reported).toEqual([]);
 });

@@ -138,10 +138,10 @@ describe('a hand-written lock', () => {
       proof.verdict === 'not applicable' ? [[proof.timeline.name, proof.reason]] : [],
     );
     expect(Object.fromEntries(reasons)).toEqual({
-      'late-release': 'release answers nothing, so its caller cannot tell a late one',
+      'late-release': 'release returns nothing, so its caller cannot detect a lost lock',
       'overtaken-release':
-        'the functions do not go through a fault proxy, which stops a release between two commands',
-      ttl: 'the observer has no pttl to look at the TTL with',
+        'the release awaited no reply through a fault proxy, so it could not be paused between two commands',
+      ttl: 'the observer has no pttl to read the TTL',
       'own-renewal': 'no renew was given',
       'late-renewal': 'no renew was given',
       revival: 'no renew was given',

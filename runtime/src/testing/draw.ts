@@ -1,4 +1,4 @@
-/** Draws a report as a small timeline: who believes to hold the lock, and whose value the key has. */
+/** Draws a report as a timeline: which actors believe that they hold the lock, and whose value the key has. */
 import type { ObservedStep, TimelineReport } from './run.js';
 import type { Actor } from './timelines.js';
 
@@ -13,17 +13,17 @@ export function drawTimeline(report: TimelineReport, options: DrawOptions = {}):
   const room = Math.max(...times.map((time) => time.length));
   const lanes = new Lanes();
   const rows = report.steps.map((step, i) => {
-    const text = options.note?.(step, i) ?? textOf(step);
+    const text = options.note?.(step, i) ?? describeStep(step);
     return `${(times[i] ?? '').padStart(room)} ${step.ok ? ' ' : '!'} ${lanes.after(step)}  ${text}`;
   });
   return [`${report.key}  TTL ${String(report.ttlMs)} ms`, `${' '.repeat(room)}   A B Redis`, ...rows];
 }
 
-/** What each step leaves behind. */
+/** The state of the drawing's columns after each step. */
 class Lanes {
-  /** Who took the lock and has not given it back. */
+  /** The actors that have acquired and not yet released. */
   readonly #holders = new Set<Actor>();
-  /** Whose value the key has; blank when nobody has looked. */
+  /** Whose value the key has; blank until it is inspected. */
   #owner = '–';
 
   after({ step, observed }: ObservedStep): string {
@@ -61,21 +61,21 @@ class Lanes {
   }
 }
 
-function textOf({ step, observed, ok }: ObservedStep): string {
+export function describeStep({ step, observed, ok }: ObservedStep): string {
   const broken = ok ? '' : ` (expected: ${step.expected})`;
   switch (step.what) {
     case 'acquire':
-      return `${step.who} asks for the lock: ${observed}${broken}`;
+      return `${step.who} tries to acquire: ${observed}${broken}`;
     case 'pause':
-      return `${step.who} stands still past its TTL: the key has ${observed}${broken}`;
+      return `${step.who} pauses past its TTL: the key ${observed === 'expired' ? 'has expired' : 'remains'}${broken}`;
     case 'release':
-      return `${step.who} gives the lock back${step.expected === 'ended' ? '' : `: ${observed}${broken}`}`;
+      return `${step.who} releases${step.expected === 'ended' ? '' : `: ${observed}${broken}`}`;
     case 'overtaken':
-      return `${step.who} gives the lock back; between two commands it expires, and ${step.who === 'A' ? 'B' : 'A'} takes it${broken}`;
+      return `${step.who} releases; between two commands the lock expires, and ${step.who === 'A' ? 'B' : 'A'} acquires it${broken}`;
     case 'renew':
       return `${step.who} renews: ${observed}${broken}`;
     case 'race':
-      return `A and B ask for the lock at once: ${observed}${broken}`;
+      return `A and B try to acquire at once: ${observed}${broken}`;
     case 'ttl':
       return `the TTL of the key: ${observed}${broken}`;
     case 'values':

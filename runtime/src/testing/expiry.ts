@@ -1,42 +1,45 @@
-/** A holder that stops until its lock is gone, and what happens to it meanwhile. */
-import { leftMs, liveFor } from './observer.js';
+/** Pauses a holder until its lease has expired. */
+import { readTtl, writeTtl } from './observer.js';
 import type { RunOptions } from './run.js';
-import { soon, until, type Time } from './time.js';
+import { awaitWithin, until, type Time } from './time.js';
 import type { Actor } from './timelines.js';
 
 /** How much longer than its TTL a key may live before the timeline gives up on it. */
-const PATIENCE_MS = 5_000;
+const TIMEOUT_MS = 5_000;
 /** How long the next holder's lock lives at least while a late release is under way. */
 const LONG_MS = 60_000;
 
-type Watched = Pick<RunOptions<never>, 'observer' | 'key' | 'ttlMs' | 'early'>;
+type KeyOptions = Pick<RunOptions<never>, 'observer' | 'key' | 'ttlMs' | 'early'>;
 
 /**
- * The holder stands still, the whole process with it, until the key has expired.
+ * Blocks the whole process, including its renewal timers, until the key expires.
  *
- * @returns whether it has
+ * @returns false if the key did not expire
  */
-export async function expires({ observer, key, ttlMs, early }: Watched, time: Time): Promise<boolean> {
-  const left = (await leftMs(observer, key)) ?? ttlMs;
-  if (early === true && left > 0) await liveFor(observer, key, 1);
-  else time.standsStill(Math.max(0, left) + 1);
+export async function pauseUntilExpired(
+  { observer, key, ttlMs, early }: KeyOptions,
+  time: Time,
+): Promise<boolean> {
+  const left = (await readTtl(observer, key)) ?? ttlMs;
+  if (early === true && left > 0) await writeTtl(observer, key, 1);
+  else time.block(Math.max(0, left) + 1);
   const gone = async (): Promise<boolean | null> => {
     if ((await observer.get(key)) === null) return true;
     // Without a TTL it stays for ever.
-    return (await leftMs(observer, key)) === -1 ? false : null;
+    return (await readTtl(observer, key)) === -1 ? false : null;
   };
-  return (await until(gone, PATIENCE_MS, time)) ?? false;
+  return (await until(gone, TIMEOUT_MS, time)) ?? false;
 }
 
-/** Keeps the lock of the next holder: a release that tries again and again could outlast it. */
-export const keepAlive = ({ observer, key }: Watched): Promise<void> => liveFor(observer, key, LONG_MS);
+/** Extends the next holder's lease, which a release that retries could outlast. */
+export const keepAlive = ({ observer, key }: KeyOptions): Promise<void> => writeTtl(observer, key, LONG_MS);
 
 export interface Overtaken<Handle> {
   /** What the next holder got; null when it did not get the lock. */
   taken: Handle | null;
   /** What it stored. */
   value: unknown;
-  /** What the release answered in the end. */
+  /** The result of the release. */
   reply: unknown;
 }
 
@@ -55,17 +58,17 @@ export async function overtake<Handle>(
   if (!proxy) return null;
   proxy.holdReplies();
   try {
-    const heard = proxy.nextReply().then(() => true);
+    const replied = proxy.nextReply().then(() => true);
     const ended = release();
-    if (!(await Promise.race([heard, ended.then(() => false)]))) return null;
-    await expires(options, time);
-    // Redis hears the next holder now; the answers to both wait in the proxy.
-    const asked = lock.acquire(next);
-    const value = await until(() => observer.get(key), PATIENCE_MS, time);
+    if (!(await Promise.race([replied, ended.then(() => false)]))) return null;
+    await pauseUntilExpired(options, time);
+    // Redis executes the next acquire now, while the replies to both actors are withheld.
+    const acquiring = lock.acquire(next);
+    const value = await until(() => observer.get(key), TIMEOUT_MS, time);
     if (value !== null) await keepAlive(options);
     proxy.flow();
     const reply = await ended;
-    return { taken: await soon(asked, PATIENCE_MS, time), value, reply };
+    return { taken: await awaitWithin(acquiring, TIMEOUT_MS, time), value, reply };
   } finally {
     proxy.flow();
   }

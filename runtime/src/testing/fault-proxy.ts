@@ -1,8 +1,8 @@
-/** A TCP proxy before a Redis server that does on demand what networks do by themselves. */
+/** A TCP proxy that injects network faults between clients and a Redis server. */
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A proxy before a server; see {@link startFaultProxy}. */
+/** A proxy in front of a server; see {@link startFaultProxy}. */
 export interface FaultProxy {
   /** What a client connects to instead of the server. */
   url: string;
@@ -22,21 +22,24 @@ export interface FaultProxy {
   dropReply(): Promise<void>;
   /** Each reply arrives this much later, in milliseconds; 0 ends it. */
   delayReplies(ms: number): void;
-  /** Keeps what clients send until {@link FaultProxy.flow}. */
+  /** Buffers requests until {@link FaultProxy.flow}. */
   holdRequests(): void;
-  /** Keeps what the server answers until {@link FaultProxy.flow}. */
+  /** Buffers replies until {@link FaultProxy.flow}. */
   holdReplies(): void;
-  /** Resolves when the server sends something, kept or not. */
+  /** Resolves when the server sends data, even if it is buffered. */
   nextReply(): Promise<void>;
-  /** Keeps both, as a network that is gone without a word. */
+  /** Buffers both directions, like a network partition. */
   silence(): void;
-  /** Passes on what was kept, in its order, and neither keeps nor refuses anything any more. */
+  /** Delivers the buffered data in order, and stops buffering and refusing. */
   flow(): void;
   /** Cuts every connection and closes the port. */
   stop(): Promise<void>;
 }
 
-/** One direction of all connections: how late its bytes are, and whether they are kept. */
+/** The part of a {@link FaultProxy} that pauses a release between two commands. */
+export type ReplyControl = Pick<FaultProxy, 'holdReplies' | 'nextReply' | 'flow'>;
+
+/** The delay and buffering of one direction, for all connections. */
 class Direction {
   delayMs = 0;
   #gate: { opened: Promise<void>; open: () => void } | null = null;
@@ -55,20 +58,20 @@ class Direction {
     this.#gate = null;
   }
 
-  /** Resolves when bytes that came at `cameAt` may go on. */
-  async passes(cameAt: number): Promise<void> {
-    const leftMs = cameAt + this.delayMs - performance.now();
+  /** Resolves when bytes that came at `receivedAt` may go on. */
+  async passes(receivedAt: number): Promise<void> {
+    const leftMs = receivedAt + this.delayMs - performance.now();
     if (leftMs > 0) await sleep(leftMs);
     while (this.#gate) await this.#gate.opened;
   }
 }
 
-/** Passes on what one socket receives to the other, in order; its end as well. */
-function join(from: Socket, to: Socket, direction: Direction, receives: (data: Buffer) => boolean): void {
+/** Forwards data and the end of the stream from one socket to the other, in order. */
+function forward(from: Socket, to: Socket, direction: Direction, receives: (data: Buffer) => boolean): void {
   let before = Promise.resolve();
   const next = (act: () => void): void => {
-    const cameAt = performance.now();
-    before = before.then(() => direction.passes(cameAt)).then(act);
+    const receivedAt = performance.now();
+    before = before.then(() => direction.passes(receivedAt)).then(act);
   };
   from.on('data', (data) => {
     if (!receives(data)) return;
@@ -80,7 +83,7 @@ function join(from: Socket, to: Socket, direction: Direction, receives: (data: B
     // What was sent before still arrives.
     next(() => to.end());
   });
-  // The close after it tells the other side.
+  // The close event that follows ends the other side.
   from.on('error', () => undefined);
 }
 
@@ -116,9 +119,9 @@ export async function startFaultProxy(target: { host: string; port: number }): P
     };
     pairs.add(cutPair);
     server.once('close', () => pairs.delete(cutPair));
-    join(client, server, requests, () => true);
-    join(server, client, replies, () => {
-      for (const heard of awaited) heard();
+    forward(client, server, requests, () => true);
+    forward(server, client, replies, () => {
+      for (const notify of awaited) notify();
       awaited = [];
       if (!dropped) return true;
       cutPair();

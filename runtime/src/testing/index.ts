@@ -1,6 +1,7 @@
-/** Timelines: what a lock must survive, replayed against anybody's lock functions. */
+/** Test tools: race timelines for any lock functions, a fault proxy, test servers and `observe`. */
+export * from './deprecated.js';
 export { drawTimeline, type DrawOptions } from './draw.js';
-export { startFaultProxy, type FaultProxy } from './fault-proxy.js';
+export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.js';
 export { InMemoryRedis, type InMemoryRedisOptions } from './memory/index.js';
 export { VirtualClock } from './memory/virtual-clock.js';
 export { ForeignLockError, observe, type ObserveOptions } from './observe/index.js';
@@ -28,4 +29,4 @@ export {
   type TimelineReport,
 } from './run.js';
 export { fromSection, functionsOfSection, type Entered, type Section } from './sections.js';
-export { foundingTimeline, timelines, type Actor, type Step, type Timeline } from './timelines.js';
+export { lateReleaseTimeline, timelines, type Actor, type Step, type Timeline } from './timelines.js';

@@ -1,4 +1,4 @@
-/** Looks at keys beside the lock functions under test. */
+/** Inspects keys independently of the lock functions under test. */
 
 /** The connection that observes the keys: any client will do. */
 export interface Observer {
@@ -13,14 +13,14 @@ export interface Observer {
   pExpire?(key: string, ms: number): Promise<unknown>;
 }
 
-/** The milliseconds that a key has left, as PTTL answers; null for an observer that cannot tell. */
-export async function leftMs(observer: Observer, key: string): Promise<number | null> {
+/** Returns the reply to PTTL, or null if the observer does not support it. */
+export async function readTtl(observer: Observer, key: string): Promise<number | null> {
   if (observer.pttl) return observer.pttl(key);
   return observer.pTTL ? observer.pTTL(key) : null;
 }
 
-/** Gives a key so long to live; nothing for an observer that cannot. */
-export async function liveFor(observer: Observer, key: string, ms: number): Promise<void> {
+/** Sets the TTL of a key, if the observer supports it. */
+export async function writeTtl(observer: Observer, key: string, ms: number): Promise<void> {
   if (observer.pexpire) await observer.pexpire(key, ms);
   else await observer.pExpire?.(key, ms);
 }

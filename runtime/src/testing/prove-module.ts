@@ -5,13 +5,13 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface ProveModuleOptions {
-  /** The name of one timeline, such as `founding`; all by default. */
+  /** The name of one timeline, such as `late-release`; all by default. */
   only?: string;
   /** The address of a Redis server; one is started by default. */
   redis?: string;
   /** The TTL for functions that take one, in milliseconds; 500 by default. */
   ttlMs?: number;
-  /** Values for parameters that nothing else tells, by name, such as `{ date: '2026-01-01' }`: what JSON can write. */
+  /** Values for parameters that cannot be inferred, by name, such as `{ date: '2026-01-01' }`. They must be JSON values. */
   args?: Readonly<Record<string, unknown>>;
 }
 
@@ -20,7 +20,7 @@ export interface ProveModuleOptions {
  * their own: their connections keep no test alive.
  *
  * @param module its absolute path or address
- * @throws Error when a timeline was broken, with the picture of each and the step that broke it; also when none could be run
+ * @throws Error when a timeline was broken, with the picture of each and the step that broke it; also when one could not be run
  */
 export async function proveModule(module: string | URL, options: ProveModuleOptions = {}): Promise<void> {
   const file = module instanceof URL ? fileURLToPath(module) : module;
@@ -35,7 +35,7 @@ export async function proveModule(module: string | URL, options: ProveModuleOpti
   });
   let output = '';
   for (const stream of [child.stdout, child.stderr]) {
-    stream.on('data', (chunk: Buffer) => (output += chunk.toString()));
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   }
   const code = await new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);

@@ -1,13 +1,13 @@
-/** Runs every timeline that fits against somebody's own lock functions. */
+/** Runs every applicable timeline against the user's lock functions. */
 import { randomUUID } from 'node:crypto';
 import { checkTtl, show, wrongType } from '../arguments.js';
-import type { FaultProxy } from './fault-proxy.js';
+import type { ReplyControl } from './fault-proxy.js';
 import type { Observer } from './observer.js';
 import type { VirtualClock } from './memory/virtual-clock.js';
 import {
   runTimeline,
   UNSEEN,
-  wasHeldUp,
+  wasStalled,
   type LockUnderTest,
   type ObservedStep,
   type TimelineReport,
@@ -17,14 +17,14 @@ import { timelines, type Timeline } from './timelines.js';
 /** The functions under test. Each is called as the code that uses the lock calls it. */
 export interface LockFunctions<Handle = unknown> {
   /**
-   * Asks for the lock. One that waits for it is as good as one that answers at once.
+   * Tries to acquire. It may wait for the lock or return at once.
    *
    * @returns what release and renew need, such as the token; null, undefined or false when the lock is busy. An error counts
    *   as busy, too
    */
   acquire(key: string): Promise<Handle | null | undefined | false>;
   /**
-   * Gives the lock back.
+   * Releases the lock.
    *
    * @returns whether it did: `true`, a number above 0, `'OK'` or `{ released: true }`. An error counts as a refusal
    */
@@ -38,32 +38,32 @@ export interface LockFunctions<Handle = unknown> {
 }
 
 export interface ProofOptions {
-  /** A client that looks at the keys: ioredis, node-redis or the `InMemoryRedis` under test. */
+  /** A client that inspects the keys: ioredis, node-redis or the `InMemoryRedis` under test. */
   observer: Observer;
   /** The TTL that the functions set, in milliseconds. Each timeline with a pause lasts that long; 500 is a good one. */
   ttlMs: number;
   /** What the names of the keys begin with; `lockproof:` by default. */
   prefix?: string;
-  /** The key as Redis has it, for functions that put something before the one they are given. */
+  /** Maps a name to its Redis key, for functions that add a prefix. */
   redisKey?: (key: string) => string;
   /** The clock of an `InMemoryRedis`: nothing waits. */
   clock?: VirtualClock;
-  /** The proxy that the client of the functions, and nobody else, connects through. */
-  proxy?: FaultProxy;
-  /** Expire keys before their time, for TTLs that nobody wants to wait for: it takes an observer with `pexpire`. */
+  /** The proxy that only the functions' client connects through. */
+  proxy?: ReplyControl;
+  /** Expire keys early instead of waiting for a long TTL. Requires an observer with `pexpire`. */
   early?: boolean;
   /** Which timelines to run; all by default. */
   timelines?: readonly Timeline[];
 }
 
-/** What became of one timeline. */
+/** The result of one timeline. */
 export type TimelineProof =
   | { verdict: 'held'; timeline: Timeline; report: TimelineReport }
   | {
       verdict: 'broken';
       timeline: Timeline;
       report: TimelineReport;
-      /** The steps that went otherwise than a right lock makes them go. */
+      /** The steps with an unexpected outcome. */
       brokenBy: readonly ObservedStep[];
       /** What the functions threw meanwhile. */
       errors: readonly unknown[];
@@ -72,9 +72,10 @@ export type TimelineProof =
 
 const REASONS = {
   'no-renew': 'no renew was given',
-  'no-pttl': 'the observer has no pttl to look at the TTL with',
-  'no-proxy': 'the functions do not go through a fault proxy, which stops a release between two commands',
-  'mute-release': 'release answers nothing, so its caller cannot tell a late one',
+  'no-pttl': 'the observer has no pttl to read the TTL',
+  'no-proxy':
+    'the release awaited no reply through a fault proxy, so it could not be paused between two commands',
+  'mute-release': 'release returns nothing, so its caller cannot detect a lost lock',
 } as const;
 
 /** Why a timeline says nothing about a lock. */
@@ -88,14 +89,14 @@ const notApplicable = (timeline: Timeline, code: NotApplicable): TimelineProof =
 });
 
 export interface ProofReport {
-  /** Was no timeline broken? */
+  /** True if no timeline was broken. */
   held: boolean;
   timelines: readonly TimelineProof[];
 }
 
 /**
  * Proves lock functions: runs each timeline on a key of its own, one after the other, and releases what is held at its end.
- * Without a `proxy` functions run from their call to their answer: the gap of a release that reads, compares and then deletes
+ * Without a `proxy`, functions run uninterrupted, so the gap in a release that reads, compares and then deletes
  * is not reached.
  *
  * @throws TypeError when a function or an option is missing; what the observer throws
@@ -107,9 +108,9 @@ export async function proveLock<Handle>(
   check(lock, options);
   const proofs: TimelineProof[] = [];
   for (const timeline of options.timelines ?? timelines) {
-    const reason = whyNot(timeline, lock.renew !== undefined, options);
+    const reason = findMissingRequirement(timeline, lock.renew !== undefined, options);
     proofs.push(
-      reason === null ? await proveAtLeisure(timeline, lock, options) : notApplicable(timeline, reason),
+      reason === null ? await proveWithRetries(timeline, lock, options) : notApplicable(timeline, reason),
     );
   }
   return { held: proofs.every(({ verdict }) => verdict !== 'broken'), timelines: proofs };
@@ -127,7 +128,7 @@ function check(lock: unknown, options: unknown): void {
   checkTtl(ttlMs);
 }
 
-function whyNot(
+function findMissingRequirement(
   timeline: Timeline,
   renews: boolean,
   { observer, proxy }: ProofOptions,
@@ -137,18 +138,18 @@ function whyNot(
   return timeline.needs?.includes('pttl') && !observer.pttl && !observer.pTTL ? 'no-pttl' : null;
 }
 
-/** How often a timeline is run at most when the machine is held up. */
-const MOST_RUNS = 5;
+/** The maximum number of runs per timeline on a stalled machine. */
+const MAX_RUNS = 5;
 
 /** Runs a timeline again when the machine, and not the lock, may have broken it. */
-async function proveAtLeisure<Handle>(
+async function proveWithRetries<Handle>(
   timeline: Timeline,
   lock: LockFunctions<Handle>,
   options: ProofOptions,
 ): Promise<TimelineProof> {
   for (let runs = 1; ; runs += 1) {
     const proof = await prove(timeline, lock, options);
-    if (proof.verdict !== 'broken' || !wasHeldUp(proof.report) || runs === MOST_RUNS) return proof;
+    if (proof.verdict !== 'broken' || !wasStalled(proof.report) || runs === MAX_RUNS) return proof;
   }
 }
 
@@ -160,7 +161,7 @@ async function prove<Handle>(
   const name = `${prefix}${timeline.name}:${randomUUID().slice(0, 8)}`;
   const key = redisKey?.(name) ?? name;
   const errors: unknown[] = [];
-  const { underTest, end } = onKey(lock, name, errors);
+  const { underTest, end } = bindToKey(lock, name, errors);
   const report = await runTimeline(timeline, { observer, key, ttlMs, lock: underTest, clock, proxy, early });
   await end();
   if (report.steps.some(({ observed }) => observed === UNSEEN)) return notApplicable(timeline, 'no-proxy');
@@ -172,14 +173,14 @@ async function prove<Handle>(
   return mute ? notApplicable(timeline, 'mute-release') : { verdict: 'held', timeline, report };
 }
 
-/** The functions on one key: their errors are answers, and what they hold can be released at the end. */
-function onKey<Handle>(
+/** Binds the functions to a key, turns their errors into results, and releases what is still held at the end. */
+function bindToKey<Handle>(
   lock: LockFunctions<Handle>,
   key: string,
   errors: unknown[],
 ): { underTest: LockUnderTest<Handle>; end: () => Promise<void> } {
   const held = new Set<Handle>();
-  const answerOf = async <T>(act: () => Promise<T>): Promise<T | Error> => {
+  const captureError = async <T>(act: () => Promise<T>): Promise<T | Error> => {
     try {
       return await act();
     } catch (error) {
@@ -189,28 +190,28 @@ function onKey<Handle>(
   };
   const release = (handle: Handle): Promise<unknown> => {
     held.delete(handle);
-    return answerOf(() => lock.release(key, handle));
+    return captureError(() => lock.release(key, handle));
   };
-  const asked = new Set<Promise<unknown>>();
+  const attempts = new Set<Promise<unknown>>();
   const acquire = async (): Promise<Handle | null> => {
-    const handle = await answerOf(() => lock.acquire(key));
+    const handle = await captureError(() => lock.acquire(key));
     if (handle === null || handle === undefined || handle === false || handle instanceof Error) return null;
     held.add(handle);
     return handle;
   };
   const underTest: LockUnderTest<Handle> = {
     acquire() {
-      const answer = acquire();
-      asked.add(answer);
-      return answer;
+      const result = acquire();
+      attempts.add(result);
+      return result;
     },
     release,
-    renew: (handle) => answerOf(async () => lock.renew?.(key, handle)),
+    renew: (handle) => captureError(async () => lock.renew?.(key, handle)),
   };
   const end = async (): Promise<void> => {
     for (const handle of held) await release(handle);
-    // One that still waits gets the lock now.
-    await Promise.all(asked);
+    // A blocked acquire succeeds now.
+    await Promise.all(attempts);
     for (const handle of held) await release(handle);
   };
   return { underTest, end };

@@ -1,4 +1,4 @@
-/** Starts a Redis or Valkey server of one's own for tests and demonstrations. */
+/** Starts a temporary Redis or Valkey server for tests and demonstrations. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer, connect } from 'node:net';
@@ -25,8 +25,8 @@ export interface RedisServerOptions {
 const HOST = '127.0.0.1';
 const READY_MS = 60_000;
 /** A node of a Cluster also listens 10,000 above its port. */
-const HIGHEST_PORT = 55_535;
-const MOST_STARTS = 4;
+const MAX_PORT = 55_535;
+const MAX_ATTEMPTS = 4;
 
 /** There is no server program to start. */
 export class NoRedisServerError extends Error {
@@ -48,19 +48,19 @@ export class NoRedisServerError extends Error {
 export async function startRedisServer(options: RedisServerOptions = {}): Promise<RedisServer> {
   const programs = options.binary ? [options.binary] : ['redis-server', 'valkey-server'];
   for (const program of programs) {
-    const server = await startSomewhere(program, options.args ?? []);
+    const server = await startOnFreePort(program, options.args ?? []);
     if (server) return server;
   }
   throw new NoRedisServerError(programs);
 }
 
-/** A port that was free a moment ago may be taken: then another one. */
-async function startSomewhere(program: string, args: readonly string[]): Promise<RedisServer | null> {
+/** Retries if another process takes the free port first. */
+async function startOnFreePort(program: string, args: readonly string[]): Promise<RedisServer | null> {
   for (let starts = 1; ; starts += 1) {
     try {
       return await start(program, args);
     } catch (error) {
-      if (starts === MOST_STARTS || !String(error).includes('already in use')) throw error;
+      if (starts === MAX_ATTEMPTS || !String(error).includes('already in use')) throw error;
     }
   }
 }
@@ -82,14 +82,14 @@ async function start(program: string, args: readonly string[]): Promise<RedisSer
     child.once('exit', resolve);
   });
   running.add(child);
-  process.off('exit', endAll).once('exit', endAll);
+  process.off('exit', killAll).once('exit', killAll);
   const stop = async (): Promise<void> => {
     running.delete(child);
     if (child.exitCode === null && child.signalCode === null) child.kill('SIGTERM');
     await exited;
     await rm(folder, { recursive: true, force: true });
   };
-  const ended = await Promise.race([exited, answers(port, child)]);
+  const ended = await Promise.race([exited, waitUntilReady(port, child)]);
   if (ended === 'ready')
     return { url: `redis://${HOST}:${String(port)}`, host: HOST, port, pid: child.pid ?? -1, stop };
   await stop();
@@ -102,7 +102,7 @@ async function start(program: string, args: readonly string[]): Promise<RedisSer
 const running = new Set<ChildProcess>();
 
 /** A server must not outlive a caller that forgets it. */
-function endAll(): void {
+function killAll(): void {
   for (const child of running) child.kill('SIGKILL');
 }
 
@@ -118,20 +118,20 @@ async function freePort(): Promise<number> {
       });
     });
   });
-  return port > HIGHEST_PORT ? freePort() : port;
+  return port > MAX_PORT ? freePort() : port;
 }
 
 /** Resolves when the server answers PING. */
-async function answers(port: number, child: ChildProcess): Promise<'ready'> {
+async function waitUntilReady(port: number, child: ChildProcess): Promise<'ready'> {
   const end = performance.now() + READY_MS;
   while (performance.now() < end && child.exitCode === null) {
-    if (await pings(port)) return 'ready';
+    if (await ping(port)) return 'ready';
     await sleep(20);
   }
   throw new Error(`the server did not answer on port ${String(port)} within ${String(READY_MS)} ms`);
 }
 
-function pings(port: number): Promise<boolean> {
+function ping(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, HOST);
     const done = (answer: boolean): void => {
@@ -142,7 +142,7 @@ function pings(port: number): Promise<boolean> {
       done(false);
     });
     socket.once('data', (data) => {
-      done(data.toString().startsWith('+PONG'));
+      done(/^(?:\+PONG|-NOAUTH)/.test(data.toString()));
     });
     socket.write('PING\r\n');
   });

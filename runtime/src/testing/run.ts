@@ -1,14 +1,14 @@
-/** Runs a timeline against somebody's lock functions on a real Redis, and reports what was observed. */
-import { expires, keepAlive, overtake } from './expiry.js';
-import type { FaultProxy } from './fault-proxy.js';
+/** Runs a timeline against lock functions and reports what was observed. */
+import { pauseUntilExpired, keepAlive, overtake } from './expiry.js';
+import type { ReplyControl } from './fault-proxy.js';
 import type { VirtualClock } from './memory/virtual-clock.js';
-import { leftMs, type Observer } from './observer.js';
-import { soon, timeOf } from './time.js';
+import { readTtl, type Observer } from './observer.js';
+import { awaitWithin, timeOf } from './time.js';
 import type { Actor, Step, Timeline } from './timelines.js';
 
 /** The lock functions under test. */
 export interface LockUnderTest<Handle = unknown> {
-  /** Asks for the lock; null when it is busy. */
+  /** Tries to acquire; returns null if the lock is busy. */
   acquire(who: Actor): Promise<Handle | null>;
   release(handle: Handle, who: Actor): Promise<unknown>;
   /** For the timelines that renew. */
@@ -25,9 +25,9 @@ export interface RunOptions<Handle> {
   /** The clock of an `InMemoryRedis`: the timeline moves it instead of waiting. */
   clock?: VirtualClock | undefined;
   /** The proxy that the client of the functions connects through, for timelines that stop it between two commands. */
-  proxy?: FaultProxy | undefined;
+  proxy?: ReplyControl | undefined;
   /**
-   * Expire keys before their time instead of standing still: for TTLs that nobody wants to wait for. It takes an observer with
+   * Expire keys before their time instead of pausing, for long TTLs. Requires an observer with
    * `pexpire`.
    */
   early?: boolean;
@@ -37,9 +37,9 @@ export interface ObservedStep {
   step: Step;
   /** Milliseconds since the timeline began, as measured. */
   atMs: number;
-  /** In words of the step's `expected`. */
+  /** In the same terms as the step's `expected`. */
   observed: string;
-  /** What the function answered, or what the key held. */
+  /** The function's result, or the key's value. */
   reply: unknown;
   ok: boolean;
 }
@@ -48,7 +48,7 @@ export interface TimelineReport {
   timeline: Timeline;
   key: string;
   ttlMs: number;
-  /** Did every step go as a right lock makes it go? */
+  /** True if every step had the expected outcome. */
   held: boolean;
   /** The first step that did not. */
   brokenBy: ObservedStep | null;
@@ -57,20 +57,20 @@ export interface TimelineReport {
 
 /** How much of the TTL passes before a renewal, so that it shows; a second of a long one will do. */
 const beforeRenewal = (ttlMs: number): number => Math.min(ttlMs * 0.4, 1_000);
-/** How long a lock that waits is watched: then it is as busy as one that says so. */
+/** An acquire that blocks for this long counts as refused. */
 const untilBusy = (ttlMs: number): number => Math.min(ttlMs * 0.5, 2_000);
 /** What clocks and rounding may add to a TTL. */
 const TTL_SLACK = 1.05;
-/** How much of its TTL a lock may lose to a machine that is held up: a timeline itself uses half of it. */
-const MOST_USED = 0.8;
+/** A timeline needs half of the TTL; using more than this share indicates a stalled machine. */
+const MAX_TTL_SHARE = 0.8;
 /** No command of a release that was to be overtaken came through the proxy. */
 export const UNSEEN = 'unseen';
 
 /**
- * Does an answer say that the release or renewal went well? `true`, a number above 0, `'OK'` and an object do, unless the
+ * True if a release or renewal reports success: `true`, a number above 0, `'OK'` or an object, unless the
  * object is an error or says `released: false`.
  */
-function saysSuccess(reply: unknown): boolean {
+function reportsSuccess(reply: unknown): boolean {
   if (typeof reply !== 'object' || reply === null) {
     return reply === true || reply === 'OK' || (typeof reply === 'number' && reply > 0);
   }
@@ -96,15 +96,17 @@ export async function runTimeline<Handle>(
   const play = async (step: Step): Promise<{ observed: string; reply: unknown }> => {
     switch (step.what) {
       case 'acquire': {
-        const asked = lock.acquire(step.who);
-        const handle = await (step.expected === 'busy' ? soon(asked, untilBusy(ttlMs), time) : asked);
+        const attempt = lock.acquire(step.who);
+        const handle = await (step.expected === 'busy'
+          ? awaitWithin(attempt, untilBusy(ttlMs), time)
+          : attempt);
         if (handle === null) return { observed: 'busy', reply: null };
         handles.set(step.who, handle);
         values.set(step.who, await observer.get(key));
         return { observed: 'taken', reply: handle };
       }
       case 'pause': {
-        const gone = await expires(options, time);
+        const gone = await pauseUntilExpired(options, time);
         return { observed: gone ? 'expired' : 'kept', reply: null };
       }
       case 'release': {
@@ -113,7 +115,7 @@ export async function runTimeline<Handle>(
         if (handles.size > 0) await keepAlive(options);
         const reply = handle === undefined ? null : await lock.release(handle, step.who);
         if (step.expected === 'ended') return { observed: 'ended', reply };
-        return { observed: saysSuccess(reply) ? 'released' : 'refused', reply };
+        return { observed: reportsSuccess(reply) ? 'released' : 'refused', reply };
       }
       case 'overtaken': {
         const handle = handles.get(step.who);
@@ -127,26 +129,26 @@ export async function runTimeline<Handle>(
         return { observed: 'ended', reply: overtaken.reply };
       }
       case 'renew': {
-        await time.passes(beforeRenewal(ttlMs));
+        await time.wait(beforeRenewal(ttlMs));
         const handle = handles.get(step.who);
-        const before = lifeMs(await leftMs(observer, key));
+        const before = lifeMs(await readTtl(observer, key));
         const reply = handle === undefined ? null : await lock.renew?.(handle, step.who);
-        const grew = lifeMs(await leftMs(observer, key)) > before;
+        const grew = lifeMs(await readTtl(observer, key)) > before;
         if (grew) return { observed: 'extended', reply };
-        return { observed: saysSuccess(reply) ? 'renewed, as it answers' : 'refused', reply };
+        return { observed: reportsSuccess(reply) ? 'renewed, as it answers' : 'refused', reply };
       }
       case 'race': {
-        const asked = [lock.acquire('A'), lock.acquire('B')];
-        await Promise.race(asked);
+        const attempts = [lock.acquire('A'), lock.acquire('B')];
+        await Promise.race(attempts);
         const [a = null, b = null] = await Promise.all(
-          asked.map((each) => soon(each, untilBusy(ttlMs), time)),
+          attempts.map((each) => awaitWithin(each, untilBusy(ttlMs), time)),
         );
         if (a !== null) handles.set('A', a);
         if (b !== null) handles.set('B', b);
         return { observed: ['none', 'one', 'both'][handles.size] ?? '', reply: [a, b] };
       }
       case 'ttl': {
-        const reply = await leftMs(observer, key);
+        const reply = await readTtl(observer, key);
         return { observed: ttlText(reply, ttlMs), reply };
       }
       case 'values': {
@@ -168,13 +170,13 @@ export async function runTimeline<Handle>(
   return { timeline, key, ttlMs, held: brokenBy === null, brokenBy, steps };
 }
 
-/** Whose value is it? With one value for all acquisitions the key is the last one's who took it. */
+/** If both actors store the same value, it counts as B's, who acquires last. */
 function ownerOf(value: unknown, values: ReadonlyMap<Actor, unknown>): Actor | 'nobody' {
   if (value === null || value === undefined) return 'nobody';
   return values.get('B') === value ? 'B' : 'A';
 }
 
-/** What PTTL answers as a number to compare: a key without a TTL lives for ever. */
+/** Makes PTTL replies comparable: a key without a TTL lives forever. */
 const lifeMs = (left: number | null): number => (left === -1 ? Infinity : (left ?? 0));
 
 function ttlText(left: number | null, ttlMs: number): string {
@@ -183,10 +185,10 @@ function ttlText(left: number | null, ttlMs: number): string {
 }
 
 /**
- * Did a lock live so long while nobody paused that it may have expired? A machine that is held up does that to any lock, and
- * what went wrong then says nothing about this one.
+ * True if a lease may have expired outside a planned pause. A stalled machine does that to any lock, so a
+ * failure in such a run is inconclusive.
  */
-export function wasHeldUp({ steps, ttlMs }: TimelineReport): boolean {
+export function wasStalled({ steps, ttlMs }: TimelineReport): boolean {
   let takenAt = 0;
   return steps.some(({ step, atMs }, i) => {
     const before = steps[i - 1]?.atMs ?? 0;
@@ -195,6 +197,6 @@ export function wasHeldUp({ steps, ttlMs }: TimelineReport): boolean {
       return false;
     }
     if (step.what === 'acquire' && step.expected === 'taken') takenAt = before;
-    return atMs - takenAt > ttlMs * MOST_USED;
+    return atMs - takenAt > ttlMs * MAX_TTL_SHARE;
   });
 }

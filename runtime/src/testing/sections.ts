@@ -1,12 +1,12 @@
-/** Locks that have no acquire and no release to call: a function takes the lock, runs its work and gives the lock back. */
+/** Adapts callback-style locks, such as `withLock(key, work)`, to separate acquire and release functions. */
 import type { LockFunctions } from './prove.js';
 import type { LockUnderTest } from './run.js';
 import type { Actor } from './timelines.js';
 
-/** Runs the work it is given while it holds the lock, as user code is mostly written. */
+/** Runs `work` while holding the lock. */
 export type Section = (work: () => Promise<void>, who: Actor) => Promise<unknown>;
 
-/** A section that holds its lock until it is told to leave. */
+/** A section that holds its lock until `leave` is called. */
 export interface Entered {
   leave: () => void;
   ended: Promise<unknown>;

@@ -1,51 +1,51 @@
-/** Time as it passes, or as a timeline lets it pass. */
+/** Real or virtual time for a timeline. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VirtualClock } from './memory/virtual-clock.js';
 
 export interface Time {
   nowMs(): number;
-  passes(ms: number): Promise<void>;
-  /** No timer runs meanwhile, so nothing is renewed either. */
-  standsStill(ms: number): void;
+  wait(ms: number): Promise<void>;
+  /** Blocks all timers, and so all renewals. */
+  block(ms: number): void;
 }
 
 export const timeOf = (clock: VirtualClock | undefined): Time =>
   clock
     ? {
         nowMs: () => clock.nowMs,
-        passes: (ms) => clock.advance(ms),
-        standsStill: (ms) => {
+        wait: (ms) => clock.advance(ms),
+        block: (ms) => {
           clock.standStill(ms);
         },
       }
     : {
         nowMs: () => performance.now(),
-        passes: (ms) => sleep(ms),
-        standsStill: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
+        wait: (ms) => sleep(ms),
+        block: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
       };
 
-const LOOK_MS = 10;
+const POLL_MS = 10;
 
 /**
- * Looks again and again until something is there.
+ * Polls until the result is not null.
  *
- * @returns null when it is not there in time
+ * @returns null on timeout
  */
-export async function until<T>(look: () => Promise<T | null>, ms: number, time: Time): Promise<T | null> {
-  for (let passed = 0; ; passed += LOOK_MS) {
-    const found = await look();
+export async function until<T>(poll: () => Promise<T | null>, ms: number, time: Time): Promise<T | null> {
+  for (let passed = 0; ; passed += POLL_MS) {
+    const found = await poll();
     if (found !== null || passed >= ms) return found;
-    await time.passes(LOOK_MS);
+    await time.wait(POLL_MS);
   }
 }
 
-/** An answer that comes within some time; null when it does not. */
-export async function soon<T>(answer: Promise<T>, ms: number, time: Time): Promise<T | null> {
-  const state = { here: false };
-  const arrives = (): void => {
-    state.here = true;
+/** Returns the promise's result, or null on timeout. */
+export async function awaitWithin<T>(result: Promise<T>, ms: number, time: Time): Promise<T | null> {
+  const state = { settled: false };
+  const markSettled = (): void => {
+    state.settled = true;
   };
-  answer.then(arrives, arrives);
-  const here = await until(() => Promise.resolve(state.here || null), ms, time);
-  return here ? answer : null;
+  result.then(markSettled, markSettled);
+  const settled = await until(() => Promise.resolve(state.settled || null), ms, time);
+  return settled ? result : null;
 }

@@ -1,40 +1,41 @@
-/** Timelines as data: who does what, in which order, and what a right lock answers. */
+/** Races as data: the steps in order, with the outcome expected of a correct lock. */
 
 export type Actor = 'A' | 'B';
 
 export type Step =
-  /** The actor asks for the lock. */
+  /** The actor tries to acquire. */
   | { who: Actor; what: 'acquire'; expected: 'taken' | 'busy' }
-  /** The actor stands still past its TTL, and the key expires in Redis. */
+  /** The actor pauses past its TTL, and the key expires in Redis. */
   | { who: Actor; what: 'pause'; expected: 'expired' }
-  /** The actor ends its work and gives the lock back. `ended`: whatever it answers; `refused`: it must not answer success. */
+  /** The actor releases. `ended` accepts any result; `refused` requires that it does not report success. */
   | { who: Actor; what: 'release'; expected: 'ended' | 'refused' }
   /**
-   * The actor gives the lock back. After the first command of its release the lock expires and the other actor takes it; then
+   * The actor releases. After the first command of its release the lock expires and the other actor takes it; then
    * the release goes on.
    */
   | { who: Actor; what: 'overtaken'; expected: 'ended' }
-  /** A part of the TTL passes, and the actor renews. `refused`: the key lives no longer for it, and no success is answered. */
+  /** The actor renews after part of the TTL. `refused`: the key is not extended, and no success is reported. */
   | { who: Actor; what: 'renew'; expected: 'extended' | 'refused' }
-  /** A and B ask at the same moment. */
+  /** A and B try to acquire at the same moment. */
   | { who: 'redis'; what: 'race'; expected: 'one' }
-  /** A look at the key's TTL. */
+  /** Inspects the key's TTL. */
   | { who: 'redis'; what: 'ttl'; expected: 'limited' }
   /** Did A and B store different values? */
   | { who: 'redis'; what: 'values'; expected: 'different' }
-  /** A look at the key: whose value does it hold? */
+  /** Inspects whose value the key holds. */
   | { who: 'redis'; what: 'check'; expected: Actor | 'nobody' };
 
 export interface Timeline {
   name: string;
   title: string;
-  /** What it asks of the lock and the observer beside acquire, release and `get`. */
+  /** What it requires of the lock and the observer, besides acquire, release and `get`. */
   needs?: readonly ('renew' | 'pttl' | 'proxy')[];
   steps: readonly Step[];
 }
 
 /** A acquires and stops past its TTL, B acquires, A resumes and releases: the key must still be B's. */
-export const foundingTimeline: Timeline = {
+export const lateReleaseTimeline: Timeline = {
+  // Reports and `--only` use this name; `late-release` is the timeline that checks the release's result.
   name: 'founding',
   title: "A holder that pauses past its TTL does not delete the next holder's lock",
   steps: [
@@ -57,9 +58,9 @@ const B_TAKES: Step = { who: 'B', what: 'acquire', expected: 'taken' };
 const B_HOLDS: Step = { who: 'redis', what: 'check', expected: 'B' };
 const NOBODY_HOLDS: Step = { who: 'redis', what: 'check', expected: 'nobody' };
 
-/** What `proveLock` runs, the founding one first. */
+/** The timelines that `proveLock` runs by default. */
 export const timelines: readonly Timeline[] = [
-  foundingTimeline,
+  lateReleaseTimeline,
   {
     name: 'own-release',
     title: 'After a release the key is free',
@@ -72,7 +73,7 @@ export const timelines: readonly Timeline[] = [
   },
   {
     name: 'busy',
-    title: 'Nobody gets a lock that someone else holds',
+    title: 'A held lock cannot be acquired',
     steps: [
       { who: 'A', what: 'acquire', expected: 'taken' },
       { who: 'B', what: 'acquire', expected: 'busy' },
@@ -81,7 +82,7 @@ export const timelines: readonly Timeline[] = [
   },
   {
     name: 'two-at-once',
-    title: 'If two ask at the same moment, only one gets the lock',
+    title: 'Of two simultaneous acquires, only one succeeds',
     steps: [{ who: 'redis', what: 'race', expected: 'one' }],
   },
   {

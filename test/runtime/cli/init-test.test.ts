@@ -76,7 +76,7 @@ test('a file that is there is kept', async () => {
     cwd: folder,
   });
   expect(code).toBe(2);
-  expect(stderr).toContain('mine.js is there already; name another file with --out');
+  expect(stderr).toContain('mine.js already exists; name another file with --out');
   expect(readFileSync(join(folder, 'mine.js'), 'utf8')).toBe('mine');
 });
 
@@ -85,4 +85,22 @@ test('without lockproof in the project it says how to install it', async () => {
   const { code, stderr } = await lockproofHere(['init-test', 'src/lock.js'], { cwd: folder });
   expect(code).toBe(2);
   expect(stderr).toContain('npm install --save-dev lockproof');
+});
+
+test.each(['race.test.mjs', 'race.test.cjs'])(
+  '%s finds a module with special characters in its name',
+  async (out) => {
+    const name = `.bo's "50%" #1?.js`;
+    const folder = project(PACKAGES, { 'package.json': manifest({}), [name]: 'export function marker() {}' });
+    await lockproofHere(['init-test', name, '--out', out], { cwd: folder });
+    const { stdout } = spawnSync(process.execPath, [out], { cwd: folder, encoding: 'utf8' });
+    expect(stdout).toContain('among the exports (marker)');
+  },
+);
+
+test('an invalid package.json is named', async () => {
+  const folder = project(PACKAGES, { 'package.json': '{"a":1,}', 'src/lock.js': RIGHT });
+  const { code, stderr } = await lockproofHere(['init-test', 'src/lock.js'], { cwd: folder });
+  expect(code).toBe(2);
+  expect(stderr).toMatch(/^lockproof: cannot read .*package\.json: .*\n$/);
 });

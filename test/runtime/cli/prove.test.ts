@@ -1,6 +1,8 @@
 /** `lockproof prove` finds what is wrong with a lock, whatever its functions are called. */
 import type { ChildProcess } from 'node:child_process';
+import { runInThisContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
+import { readSignature } from '../../../runtime/src/cli/prove/signature.js';
 import { ownRedis } from '../../support/redis.js';
 import { until } from '../../support/until.js';
 import { lockproof, type Run } from './lockproof.js';
@@ -67,11 +69,11 @@ describe.concurrent('on a server that it starts', () => {
   });
 });
 
-describe('what nothing tells', () => {
-  test('parameters that nothing tells are named, and given by the user', async () => {
+describe('arguments that cannot be inferred', () => {
+  test('unknown parameters are named, and given by the user', async () => {
     const asked = await lockproof(['prove', `${LOCKS}/slots.js`, '--arg', 'date=2026-01-01']);
     expect(asked.code).toBe(2);
-    expect(asked.stderr).toContain('nothing tells what to pass for slot in lockSlot(id, date, slot)');
+    expect(asked.stderr).toContain('cannot infer what to pass for slot in lockSlot(id, date, slot)');
     expect(asked.stderr).toContain('--arg slot=…');
     const run = await lockproof([
       ...['prove', `${LOCKS}/slots.js`, '--json'],
@@ -176,4 +178,49 @@ test.each([
   expect(run.stderr).toMatch(message);
   expect(run.stderr).not.toContain('secret');
   expect(run.stdout).not.toMatch(/[✓✗]/);
+});
+
+test('in memory, a release is also paused between GET and DEL', async () => {
+  const cwd = project(['lockproof'], {
+    'lock.mjs': `import { tryAcquireLease } from 'lockproof';
+export const acquire = (redis, key, ttlMs) => tryAcquireLease(redis, key, { ttlMs });
+export const release = async (redis, key, token) => (await redis.get(key)) === token && redis.del(key);`,
+  });
+  const run = await lockproof(['prove', 'lock.mjs', '--memory', '--json', '--only', 'overtaken-release'], {
+    cwd,
+  });
+  expect(named(proofOf(run), 'broken')).toEqual(['overtaken-release']);
+});
+
+test('--only late-release checks the result and the next holder; no runnable timeline is no proof', async () => {
+  const only = (name: string): Promise<Run> =>
+    lockproof(['prove', `${LOCKS}/client-get-then-del.js`, '--json', '--only', name]);
+  expect(named(proofOf(await only('late-release')), 'held')).toEqual(['late-release', 'founding']);
+  const run = await only('revival');
+  expect(proofOf(run)).toMatchObject({ held: false, complete: false });
+  expect(run.code).toBe(2);
+});
+
+test.each([
+  ['lock.py', 'import redis', /not a JavaScript or TypeScript file/],
+  ['lock.mjs', 'export const =', /could not load lock.mjs: SyntaxError/],
+  ['lock.mjs', "import './missing.js'", /could not load lock.mjs: .*missing.js/],
+])('%s with %j is refused without a stack trace', async (file, text, message) => {
+  const { code, stderr } = await lockproof(['prove', file, '--memory'], {
+    cwd: project([], { [file]: text }),
+  });
+  expect(code).toBe(2);
+  expect(stderr).toMatch(message);
+  expect(stderr).not.toMatch(/^\s+at /m);
+});
+
+test.each([
+  ["(url = 'redis://x', /* ) */ _key, test = /[,)]/) => 0", ['url', 'key', 'test']],
+  ['new (class { #a; async lock(key, ttl) { super.x(this.#a); } })().lock', ['key', 'ttl']],
+  ['class extends class { constructor(redis) {} } { copy() { return this.constructor(1); } }', ['redis']],
+  ['((a, b) => 0).bind(null)', ['1', '2']],
+])('reads the parameters of %s', (source, names) => {
+  expect(readSignature(runInThisContext(`(${source})`) as () => unknown).map(({ name }) => name)).toEqual(
+    names,
+  );
 });

@@ -86,10 +86,46 @@ test('the picture is an SVG with a bar for each range', async () => {
 test.each([
   [[], /name one FILE/],
   [['nowhere'], /there is no file nowhere/],
-  [['package.json'], /package\.json tells of no holds\. A line looks like \{"type":"released"/],
+  [
+    ['package.json'],
+    /package\.json has no hold times \(lines skipped: \d+\)\. A line looks like \{"type":"released"/,
+  ],
   [['package.json', '--commit', 'soon'], /--commit needs a number of milliseconds/],
 ])('%j is refused with the way out', async (args, message) => {
   const { code, stderr } = await lockproofHere(['ttl', ...args]);
   expect(code).toBe(2);
   expect(stderr).toMatch(message);
+});
+
+const runOn = (text: string): ReturnType<typeof lockproofHere> =>
+  lockproofHere(['ttl', 'log'], { cwd: project([], { log: text }) });
+const holdLines = (count: number, holdMs: number): string =>
+  `{"key":"job:1","holdMs":${holdMs}}\n`.repeat(count);
+
+test('holds that the advice would lose are counted', async () => {
+  const { stdout } = await runOn(holdLines(497, 50) + holdLines(3, 2_400));
+  expect(stdout).toMatch(/ttlMs: 100 .*\n! 3 of 500 recorded holds .*\n.*Without renewal, 2500 ms/);
+  const metrics = await runOn('hold_seconds_bucket{le="1"} 999\nhold_seconds_bucket{le="+Inf"} 1000');
+  expect(metrics.stdout).toContain('Up to 1 of 1000 recorded holds');
+});
+
+test.each([
+  ['{\n  ports: [\n    3000\n  ]\n}\n', 40, 5],
+  ['{\nnever closed\n', 40, 2],
+  ['-5\n{"holdMs":1e999}\n{"locks":[null]}\n{"key":"job:1","hol\n', 40, 4],
+  ['{\n  "key": "job:2",\n  "holdMs": 5\n}\n[12:00] INFO {"key":"job:3","holdMs":5}\na\nb\n', 42, 2],
+])('reads on after %j and counts the skipped lines', async (noise, holds, skipped) => {
+  const { stdout } = await runOn(`\uFEFF${holdLines(20, 50)}${noise}${holdLines(20, 900)}`);
+  expect(stdout).toContain(`job:*  ${holds} holds`);
+  expect(stdout).toContain(`${skipped} lines skipped`);
+});
+
+test('too few holds for any advice exit with 2', async () => {
+  expect(await runOn(holdLines(3, 50))).toMatchObject({ code: 2 });
+});
+
+test('reads the first format of watch --json, also compacted and concatenated', async () => {
+  const text = readFileSync(join(import.meta.dirname, 'fixtures/watch-v1.json'), 'utf8');
+  expect((await runOn(text)).stdout).toContain('order:lock:*  25 holds');
+  expect((await runOn(text + JSON.stringify(JSON.parse(text)))).stdout).toContain('order:lock:*  50 holds');
 });

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { createLocks } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
@@ -10,7 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../support/until.js';
 import { lockproof, lockproofHere } from './lockproof.js';
 import { project } from './project.js';
-import { watched, type Watched } from './watched.js';
+import { releaseLate, runWatch, watched, type Watched } from './watched.js';
 
 /** What it exports has no types for ES modules. */
 const { default: Redlock } = createRequire(import.meta.url)('redlock') as {
@@ -30,23 +31,23 @@ afterAll(() => server.stop());
 const SHORT_MS = 60;
 const LONG_MS = 600_000;
 
-const take = (redis: Redis, key: string, ms = LONG_MS, value = 'locked'): Promise<string | null> =>
+const acquire = (redis: Redis, key: string, ms = LONG_MS, value = 'locked'): Promise<string | null> =>
   redis.set(key, value, 'PX', ms, 'NX');
 
 const COMPARE_AND_DELETE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
 /** As many releases as it takes to know that these keys are locks, and who releases them. */
-async function learn(kind: string, ...programs: readonly Redis[]): Promise<void> {
+async function warmUp(kind: string, ...programs: readonly Redis[]): Promise<void> {
   for (let count = 0; count < 24; count += 1) {
     const redis = programs[count % programs.length];
     if (!redis) continue;
-    await take(redis, `${kind}:${count % 2}`);
+    await acquire(redis, `${kind}:${count % 2}`);
     await redis.del(`${kind}:${count % 2}`);
   }
 }
 
-const told = ({ findings }: Watched): string[] =>
+const describeFindings = ({ findings }: Watched): string[] =>
   findings.map(
     ({ fault, isSure, key, by, holder }) =>
       `${isSure ? 'surely' : 'probably'} ${fault} ${key} ${by} ${holder}`,
@@ -55,61 +56,64 @@ const told = ({ findings }: Watched): string[] =>
 test('a release that comes too late deletes the lock of another program', async () => {
   const seen = await watched(server, async ({ connect, gone }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await learn('lock', orders, stock);
-    await take(stock, 'lock:1', SHORT_MS);
+    await warmUp('lock', orders, stock);
+    await acquire(stock, 'lock:1', SHORT_MS);
     await gone('lock:1');
-    await take(orders, 'lock:1');
+    await acquire(orders, 'lock:1');
     await stock.del('lock:1');
   });
-  expect(told(seen)).toEqual(['surely deleted lock:1 stock-2 orders-1']);
+  expect(describeFindings(seen)).toEqual(['surely deleted lock:1 stock-2 orders-1']);
 });
 
 test('the first accident is reported, with less certainty', async () => {
   const seen = await watched(server, async ({ connect, gone }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await take(stock, 'lock:1', SHORT_MS);
+    await acquire(stock, 'lock:1', SHORT_MS);
     await gone('lock:1');
-    await take(orders, 'lock:1');
+    await acquire(orders, 'lock:1');
     await stock.unlink('lock:1');
   });
-  expect(told(seen)).toEqual(['probably deleted lock:1 stock-2 orders-1']);
+  expect(describeFindings(seen)).toEqual(['probably deleted lock:1 stock-2 orders-1']);
 });
 
 test('who got no lock, and deletes it nevertheless in a finally', async () => {
   const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await learn('lock', orders, stock);
-    await take(orders, 'lock:1');
-    await take(stock, 'lock:1');
+    await warmUp('lock', orders, stock);
+    await acquire(orders, 'lock:1');
+    await acquire(stock, 'lock:1');
     await stock.del('lock:1');
   });
-  expect(told(seen)).toEqual(['surely deleted lock:1 stock-2 orders-1']);
+  expect(describeFindings(seen)).toEqual(['surely deleted lock:1 stock-2 orders-1']);
 });
 
 test('who got no lock, and gives it a new TTL nevertheless', async () => {
   const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await learn('lock', orders, stock);
-    await take(orders, 'lock:1');
-    await take(stock, 'lock:1');
+    await warmUp('lock', orders, stock);
+    await acquire(orders, 'lock:1');
+    await acquire(stock, 'lock:1');
     await stock.expire('lock:1', 900);
     await orders.del('lock:1');
   });
-  expect(told(seen)).toEqual(['surely extended lock:1 stock-2 orders-1']);
+  expect(describeFindings(seen)).toEqual(['surely extended lock:1 stock-2 orders-1']);
 });
 
 test('work that takes longer than its lease, though nobody else came', async () => {
   const seen = await watched(server, async ({ connect, gone }) => {
     const [orders, pay] = [connect('orders-1'), connect('pay-1')];
-    await learn('lock', orders);
-    await take(orders, 'lock:1', SHORT_MS);
+    await warmUp('lock', orders);
+    await acquire(orders, 'lock:1', SHORT_MS);
     await gone('lock:1');
     await orders.del('lock:1');
-    await take(pay, 'pay:1', SHORT_MS, 'a token');
+    await acquire(pay, 'pay:1', SHORT_MS, 'a token');
     await gone('pay:1');
     await pay.eval(COMPARE_AND_DELETE, 1, 'pay:1', 'a token');
   });
-  expect(told(seen)).toEqual(['surely late lock:1 orders-1 orders-1', 'probably late pay:1 pay-1 pay-1']);
+  expect(describeFindings(seen)).toEqual([
+    'surely late lock:1 orders-1 orders-1',
+    'probably late pay:1 pay-1 pay-1',
+  ]);
   const [lock] = seen.measures.all;
   expect(lock).toMatchObject({ kind: 'lock:*', lost: 1, ttlMs: LONG_MS });
 });
@@ -130,7 +134,7 @@ test('a lock without a TTL, and a SETNX whose EXPIRE never came', async () => {
     },
     60_000,
   );
-  expect(told(seen)).toEqual([
+  expect(describeFindings(seen)).toEqual([
     'surely half taken half:1 orders-1 orders-1',
     'probably endless endless:1 stock-2 stock-2',
   ]);
@@ -139,25 +143,25 @@ test('a lock without a TTL, and a SETNX whose EXPIRE never came', async () => {
 test('a lock that is never released', async () => {
   const seen = await watched(server, async ({ connect, gone }) => {
     const orders = connect('orders-1');
-    await learn('lock', orders);
-    await take(orders, 'lock:1', SHORT_MS);
+    await warmUp('lock', orders);
+    await acquire(orders, 'lock:1', SHORT_MS);
     await gone('lock:1');
   });
-  expect(told(seen)).toEqual(['probably unreleased lock:1 orders-1 orders-1']);
+  expect(describeFindings(seen)).toEqual(['probably unreleased lock:1 orders-1 orders-1']);
 });
 
 test('connections of a pool release what another one has taken', async () => {
   const seen = await watched(server, async ({ connect }) => {
     const [one, other] = [connect('orders-1'), connect('orders-1')];
-    await learn('lock', one);
-    await take(one, 'lock:1');
+    await warmUp('lock', one);
+    await acquire(one, 'lock:1');
     await other.del('lock:1');
     // A request is refused, and then its connection releases the lock for the one who has it.
-    await take(one, 'lock:1');
-    await take(other, 'lock:1');
+    await acquire(one, 'lock:1');
+    await acquire(other, 'lock:1');
     await other.del('lock:1');
   });
-  expect(told(seen)).toEqual([]);
+  expect(describeFindings(seen)).toEqual([]);
 });
 
 test('right locks and all that looks like one give no alarm', async () => {
@@ -176,31 +180,32 @@ test('right locks and all that looks like one give no alarm', async () => {
           await taken.release();
           // Taken by one connection of a pool, released by another one.
           const token = randomUUID();
-          if (await take(one, 'pool:token', LONG_MS, token))
+          if (await acquire(one, 'pool:token', LONG_MS, token))
             await two.eval(COMPARE_AND_DELETE, 1, 'pool:token', token);
-          if (await take([one, two, three][count % 3] ?? one, 'pool:lock')) await three.del('pool:lock');
+          if (await acquire([one, two, three][count % 3] ?? one, 'pool:lock')) await three.del('pool:lock');
           // A request that was done already; a job that is to be tried again.
-          if ((await take(one, `done:${count}`)) && count % 10 === 0) await two.del(`done:${count}`);
+          if ((await acquire(one, `done:${count}`)) && count % 10 === 0) await two.del(`done:${count}`);
           // A cache that another program empties.
-          if ((await one.get('cache:1')) === null) await take(one, 'cache:1', SHORT_MS, `{"by":"${name}"}`);
+          if ((await one.get('cache:1')) === null)
+            await acquire(one, 'cache:1', SHORT_MS, `{"by":"${name}"}`);
           if (count % 7 === number) await two.del('cache:1');
           // So many requests in a while.
-          await take(one, 'limit:1', SHORT_MS, '0');
+          await acquire(one, 'limit:1', SHORT_MS, '0');
           await two.incr('limit:1');
         }
       }),
     );
   });
-  expect(told(seen)).toEqual([]);
+  expect(describeFindings(seen)).toEqual([]);
 });
 
 test('how long requests wait, and how long they hold a lock', async () => {
   const { measures } = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await take(orders, 'lock:1', LONG_MS, 'a');
-    await take(stock, 'lock:1', LONG_MS, 'b');
+    await acquire(orders, 'lock:1', LONG_MS, 'a');
+    await acquire(stock, 'lock:1', LONG_MS, 'b');
     await orders.del('lock:1');
-    await take(stock, 'lock:1', LONG_MS, 'b');
+    await acquire(stock, 'lock:1', LONG_MS, 'b');
     await stock.del('lock:1');
   });
   const [lock] = measures.all;
@@ -227,17 +232,17 @@ test('the command reports while it watches, and sums up at Ctrl-C', async () => 
     stock?.disconnect();
   });
   if (!orders || !stock) throw new Error('no client');
-  let heard = '';
+  let output = '';
   const { code, stdout } = await lockproof(['watch', server.url], {
     onOutput: (child) => {
-      child.stdout?.on('data', (chunk: Buffer) => (heard += chunk.toString()));
+      child.stdout?.on('data', (chunk: Buffer) => (output += chunk.toString()));
       void (async () => {
         await until('it watches', async () => (await monitorsOf(orders)) === 1);
-        await learn('order:lock', stock, orders);
-        await take(stock, 'order:lock:1', SHORT_MS);
-        await until('the lease has ended', async () => (await take(orders, 'order:lock:1')) === 'OK');
+        await warmUp('order:lock', stock, orders);
+        await acquire(stock, 'order:lock:1', SHORT_MS);
+        await until('the lease has ended', async () => (await acquire(orders, 'order:lock:1')) === 'OK');
         await stock.del('order:lock:1');
-        await until('it reports', () => heard.includes('in one script'));
+        await until('it reports', () => output.includes('in one script'));
         child.kill('SIGINT');
       })();
     },
@@ -256,7 +261,7 @@ test('a program, a browser and `ttl` can read the result', async () => {
   });
   const worked = (async () => {
     await until('it watches', async () => (await monitorsOf(orders)) === 1);
-    await learn('a<b', orders);
+    await warmUp('a<b', orders);
   })();
   const folder = project([], {});
   const { code, stdout } = await lockproofHere(['watch', server.url, '--json', '--html', 'locks.html'], {
@@ -278,7 +283,7 @@ test('it ends by itself', async () => {
   expect(stdout).toMatch(/No wrong lock in \d+ commands/);
 });
 
-test('a server that is gone meanwhile: what was seen is told', async () => {
+test('a lost connection makes the result incomplete', async () => {
   const ending = await startRedisServer();
   const redis = new Redis(ending.url);
   redis.on('error', () => undefined);
@@ -286,9 +291,10 @@ test('a server that is gone meanwhile: what was seen is told', async () => {
     redis.disconnect();
   });
   void until('it watches', async () => (await monitorsOf(redis)) === 1).then(() => ending.stop());
-  const { stdout, stderr } = await lockproofHere(['watch', ending.url]);
-  expect(stderr).toMatch(/^The watch ended early: redis:.* closed\. What it has seen follows\.$/m);
-  expect(stdout).toMatch(/No wrong lock in \d+ commands/);
+  const { code, stdout, stderr } = await lockproofHere(['watch', ending.url]);
+  expect(stderr).toMatch(/^The watch ended early: redis:.*\.$/m);
+  expect(stdout).toMatch(/^Incomplete: \d+ commands/m);
+  expect(code).toBe(2);
 });
 
 test('a server that refuses MONITOR: what to do instead', async () => {
@@ -300,4 +306,53 @@ test('a server that refuses MONITOR: what to do instead', async () => {
   const { code, stderr } = await lockproofHere(['watch', server.url.replace('//', '//shop:secret@')]);
   expect(code).toBe(2);
   expect(stderr).toMatch(/NOPERM.*\+monitor.*lockproof ttl/);
+});
+
+test('the deduplication keys of BullMQ are not locks', async () => {
+  const seen = await watched(server, async () => {
+    const connection = { host: server.host, port: server.port };
+    const queue = new Queue('mail', { connection });
+    const worker = new Worker('mail', () => Promise.resolve(), { connection });
+    for (const id of ['ann', 'lock-account']) await queue.add('send', {}, { deduplication: { id } });
+    await until('the jobs are done', async () => (await queue.getCompletedCount()) === 2);
+    await Promise.all([worker.close(), queue.close()]);
+  });
+  expect(describeFindings(seen)).toEqual([]);
+});
+
+test('keys stay text after a large value, and the dated page hides addresses', async () => {
+  const file = join(project([], {}), 'locks.html');
+  const { code, stdout, stderr } = await runWatch(server.url, [server.url, '--html', file], async (a, b) => {
+    await a.set('catalogue', 'x'.repeat(10_000_000));
+    for (const key of ['库存:锁:1', '\u001B[2J\n<i>:1', 'signup:ann@example.com'])
+      await releaseLate(a, b, key);
+  });
+  const page = readFileSync(file, 'utf8');
+  expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+  for (const output of [stdout, page]) {
+    expect(output).toContain('库存:锁:1');
+    expect(output).not.toContain('\u001B');
+    expect(output).not.toContain('[2J\n');
+  }
+  expect(page).toMatch(/<\/h1>\n<p>\d{4}-\d\d-\d\d .*\n.*3 accidents/);
+  expect(page).not.toMatch(/<i>|ann@/);
+});
+
+test('--keys and a database number select the locks', async () => {
+  const { stdout } = await runWatch(
+    server.url,
+    [`${server.url}/2`, '--keys', 'seat:*', '--json'],
+    async (a, b) => {
+      await releaseLate(a, b, 'seat:1');
+      await Promise.all([a.select(2), b.select(2), a.get('seat:2'), b.get('seat:2')]);
+      await releaseLate(a, b, 'seat:2');
+      await releaseLate(a, b, 'other:1');
+    },
+  );
+  expect(JSON.parse(stdout)).toMatchObject({ complete: true, findings: [{ key: 'seat:2', db: 2 }] });
+});
+
+test('--keys without a match checks nothing', async () => {
+  const { code, stderr } = await lockproofHere(['watch', server.url, '--for', '0.01', '--keys', 'typo:*']);
+  expect({ code, stderr }).toEqual({ code: 2, stderr: 'No lock matched --keys typo:*.\n' });
 });

@@ -6,11 +6,12 @@ import { readAddress } from '../../../runtime/src/cli/redis/address.js';
 import { RedisConnection } from '../../../runtime/src/cli/redis/connection.js';
 import { Clients } from '../../../runtime/src/cli/watch/clients.js';
 import type { Finding } from '../../../runtime/src/cli/watch/finding.js';
-import { Holders } from '../../../runtime/src/cli/watch/holders.js';
-import { Judge } from '../../../runtime/src/cli/watch/judge.js';
-import { readLine, type Command } from '../../../runtime/src/cli/watch/line.js';
 import { Measures } from '../../../runtime/src/cli/watch/measures.js';
+import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
+import { Reporter } from '../../../runtime/src/cli/watch/reporter.js';
+import { Tracker, type TrackerOptions } from '../../../runtime/src/cli/watch/tracker.js';
 import { until } from '../../support/until.js';
+import { lockproofHere, type Run } from './lockproof.js';
 
 export interface Traffic {
   /** A client of a program with this name; without one it can't be told from others on this host. */
@@ -24,7 +25,18 @@ export interface Watched {
   measures: Measures;
 }
 
-const END = 'the end of the traffic';
+export function createTracker(options: TrackerOptions = {}): { tracker: Tracker; finish: () => Watched } {
+  const findings: Finding[] = [];
+  const [clients, measures] = [new Clients(), new Measures()];
+  const reporter = new Reporter(clients, measures, false, (finding) => findings.push(finding));
+  const tracker = new Tracker({ clients, measures, reporter }, options);
+  const finish = (): Watched => {
+    tracker.finish();
+    reporter.flush();
+    return { findings, measures };
+  };
+  return { tracker, finish };
+}
 
 /** @param laterMs so much more time passes at the end */
 export async function watched(
@@ -36,29 +48,20 @@ export async function watched(
   onTestFinished(() => {
     for (const connection of connections) connection.disconnect();
   });
-  const findings: Finding[] = [];
-  const measures = new Measures();
-  const report = (finding: Finding): unknown => findings.push(finding);
-  const clients = new Clients();
-  const judge = new Judge(clients, report);
-  const holders = new Holders({ clients, measures, judge });
+  const { tracker, finish } = createTracker();
 
   const address = readAddress(server.url);
   if (!address) throw new Error(server.url);
   const stream = await RedisConnection.open(address);
-  const last = new Promise<Command>((resolve) => {
-    void stream.listen((reply) => {
-      const command = readLine(String(reply));
-      if (command?.args[1] === END) resolve(command);
-      else if (command) holders.see(command);
-    });
-  });
   connections.push({
     disconnect: () => {
       stream.close();
     },
   });
-  await stream.send('MONITOR');
+  const parser = new MonitorParser((command) => {
+    tracker.apply(command);
+  });
+  await stream.monitor(parser, () => undefined);
 
   const connect = (name?: string): Redis => {
     const redis = new Redis(server.url, name === undefined ? {} : { connectionName: name });
@@ -71,10 +74,36 @@ export async function watched(
     // PTTL is no use of a lock.
     until(`${key} has run out`, async () => (await observer.pttl(key)) === -2);
   await work({ connect, gone });
-  await observer.echo(END);
-  const { atMs } = await last;
-  holders.see({ atMs: atMs + laterMs, db: '0', from: 'nobody:0', args: ['PING'] });
-  holders.end();
-  judge.settle(true);
-  return { findings, measures };
+  // The reply follows all earlier MONITOR output.
+  await stream.send('PING');
+  tracker.apply({ atMs: Date.now() + laterMs, db: 0, from: 'clock:0', args: ['PING'] });
+  return finish();
+}
+
+/** Runs `lockproof watch` for as long as the traffic takes, with two named clients of the primary at `url`. */
+export async function runWatch(
+  url: string,
+  args: readonly string[],
+  traffic: (a: Redis, b: Redis) => Promise<unknown>,
+): Promise<Run> {
+  const [a, b] = [new Redis(url, { connectionName: 'a' }), new Redis(url, { connectionName: 'b' })];
+  const isWatched = async (): Promise<boolean> => String(await a.client('LIST')).includes('flags=O');
+  try {
+    await until('an earlier watch has ended', async () => !(await isWatched()));
+    const stopped = until('MONITOR runs', isWatched).then(async () => {
+      await traffic(a, b);
+    });
+    return await lockproofHere(['watch', ...args], { stopped });
+  } finally {
+    a.disconnect();
+    b.disconnect();
+  }
+}
+
+/** A outlives its TTL and deletes B's lock. */
+export async function releaseLate(a: Redis, b: Redis, key: string): Promise<void> {
+  await a.set(key, 'a', 'PX', 5, 'NX');
+  await until('the lease has expired', async () => (await a.pttl(key)) === -2);
+  await b.set(key, 'b', 'PX', 600_000, 'NX');
+  await a.del(key);
 }

@@ -1,48 +1,108 @@
-/** `lockproof doctor`: is this Redis server safe for locks?. */
+/** `lockproof doctor`: checks whether a Redis deployment is safe for locks. */
 import { randomBytes } from 'node:crypto';
 import { defineCommand, EXIT, Problem, type Call } from '../command.js';
-import { readAddress } from '../redis/address.js';
-import { RedisConnection } from '../redis/connection.js';
+import { getDefaultUrl, readAddress } from '../redis/address.js';
+import { NoConnectionError } from '../redis/connection.js';
+import { Deployment, type Primary } from '../redis/deployment.js';
+import { ReplyError } from '../redis/resp.js';
 import { wrapped } from '../terminal.js';
+import type { Texts } from '../texts/index.js';
+import { isUnchecked, runChecks, type Fact } from './checks.js';
 import { examine } from './examine.js';
-import { judge, type Fact } from './judge.js';
+import { findShardKey } from './shard-key.js';
+
+type NodeFact = Fact & { readonly node: string };
 
 export const command = defineCommand(
-  { redis: { type: 'string', value: 'URL' }, prefix: { type: 'string', value: 'TEXT' } },
+  {
+    redis: { type: 'string', value: 'URL' },
+    prefix: { type: 'string', value: 'TEXT' },
+    strict: { type: 'boolean' },
+  },
   async (call) => {
-    const { texts, terminal, values, atEnd } = call;
-    const url = values.redis ?? process.env.REDIS_URL ?? 'redis://127.0.0.1:6379';
+    const { texts, terminal, values, paths } = call;
+    const [url = getDefaultUrl(), ...others] = new Set(paths.concat(values.redis ?? []));
+    if (others.length > 0) throw new Problem(texts.notOneFile('URL'));
     const address = readAddress(url);
-    if (!address) throw new Problem(texts.noAddress('--redis'));
-    const key = `${values.prefix ?? 'lockproof:'}doctor:${randomBytes(3).toString('hex')}`;
+    if (!address) throw new Problem(texts.noAddress(values.redis === undefined ? 'doctor' : '--redis'));
+    const key = `${values.prefix ?? 'lockproof:'}doctor:${randomBytes(6).toString('hex')}`;
     terminal.sayFirst([
       [texts.server, address.shown],
-      [texts.keys, texts.doctor.key(key)],
+      [texts.keys, texts.doctor.keys(key)],
     ]);
-    const redis = await RedisConnection.open(address);
-    atEnd(() => {
-      redis.close();
+    const deployment = await Deployment.open(address);
+    call.atEnd(() => {
+      deployment.close();
     });
-    const facts = judge(await examine(redis, key));
-    const problems = facts.filter(({ level }) => level === 'problem').length;
-    if (terminal.json) {
-      const told = facts.map((fact) => ({ ...fact, follows: texts.doctor.follows[fact.follows](fact) }));
-      terminal.result({ redis: address.shown, problems, facts: told });
-    } else {
-      for (const fact of facts) sayFact(call, fact);
-      const end = problems > 0 ? texts.doctor.problems(problems) : texts.doctor.fine;
-      terminal.say(terminal.styled(problems > 0 ? 'red' : 'green', end));
+    const facts: NodeFact[] = [];
+    for (const primary of await deployment.findPrimaries()) {
+      const checked = checkPrimary(deployment, primary, key);
+      // After Ctrl-C, lets the trial remove its keys.
+      call.atEnd(() => checked);
+      facts.push(...(await checked).map((fact) => ({ ...fact, node: primary.address.shown })));
     }
-    return problems > 0 ? EXIT.found : EXIT.fine;
+    const problems = facts.filter(({ level }) => level === 'problem').length;
+    const unchecked = facts.filter(isUnchecked);
+    // A least-privilege ACL always hides the settings, so that alone fails only a strict run.
+    const isInconclusive = unchecked.some(
+      ({ consequence }) => values.strict === true || consequence !== 'hidden',
+    );
+    if (terminal.json) {
+      terminal.result({
+        redis: address.shown,
+        problems,
+        complete: unchecked.length === 0,
+        facts: facts.map((fact) => toJson(fact, texts)),
+      });
+    } else {
+      printFacts(call, facts, deployment.mode !== 'standalone');
+      const { doctor } = texts;
+      const names = [...new Set(unchecked.map(({ name }) => doctor.names[name]))];
+      if (names.length > 0) terminal.say(terminal.styled('yellow', doctor.unchecked(names)));
+      if (problems > 0) terminal.say(terminal.styled('red', doctor.problems(problems)));
+      else if (names.length === 0) terminal.say(terminal.styled('green', doctor.fine));
+      else if (!isInconclusive) terminal.say(doctor.scriptsWork);
+    }
+    if (problems > 0) return EXIT.found;
+    return isInconclusive ? EXIT.failed : EXIT.fine;
   },
 );
 
+async function checkPrimary(deployment: Deployment, primary: Primary, key: string): Promise<Fact[]> {
+  try {
+    const connection = await deployment.connect(primary.address);
+    return runChecks(await examine(connection, findShardKey(key, primary), deployment.mode === 'cluster'));
+  } catch (error) {
+    if (!(error instanceof NoConnectionError || error instanceof ReplyError)) throw error;
+    return [{ name: 'connection', level: 'note', value: error.message, consequence: 'unreachable' }];
+  }
+}
+
+const explain = ({ consequence, ttlMs = 0 }: Fact, { doctor }: Texts): string =>
+  consequence === 'minimumTtl' ? doctor.minimumTtl(ttlMs) : doctor.consequences[consequence];
+
+function toJson(fact: NodeFact, texts: Texts): object {
+  const { name, level, value, ttlMs, node } = fact;
+  return { name, level, value, follows: explain(fact, texts), ttlMs, node, checked: !isUnchecked(fact) };
+}
+
 const MARKS = { fine: ['green', '✓'], note: ['yellow', '!'], problem: ['red', '✗'] } as const;
 
-function sayFact({ terminal, texts: { doctor } }: Pick<Call, 'terminal' | 'texts'>, fact: Fact): void {
-  const [style, mark] = MARKS[fact.level];
-  terminal.say(
-    `${terminal.styled(style, mark)} ${terminal.styled('bold', doctor.names[fact.name])}  ${fact.value}`,
-  );
-  terminal.say(`${wrapped(doctor.follows[fact.follows](fact), '    ', terminal.width)}\n`);
+/** Nodes with the same result share one explanation. */
+function printFacts(
+  { terminal, texts }: Pick<Call, 'terminal' | 'texts'>,
+  facts: readonly NodeFact[],
+  showsNodes: boolean,
+): void {
+  for (const [name, label] of Object.entries(texts.doctor.names)) {
+    const named = facts.filter((fact) => fact.name === name);
+    for (const explanation of new Set(named.map((fact) => explain(fact, texts)))) {
+      for (const { level, value, node } of named.filter((fact) => explain(fact, texts) === explanation)) {
+        const [color, mark] = MARKS[level];
+        const suffix = showsNodes ? `  ${terminal.styled('dim', node)}` : '';
+        terminal.say(`${terminal.styled(color, mark)} ${terminal.styled('bold', label)}  ${value}${suffix}`);
+      }
+      terminal.say(`${wrapped(explanation, '    ', terminal.width)}\n`);
+    }
+  }
 }

@@ -1,81 +1,61 @@
-/** Asks a server what matters to locks. It writes one key of its own and removes it. */
+/** Collects what matters to locks from one server. Managed servers and ACLs often deny the informational commands. */
 import type { RedisConnection } from '../redis/connection.js';
-import { ReplyError } from '../redis/resp.js';
+import { parseFields, readServerInfo, type Fields } from '../redis/deployment.js';
+import { runTrial, type Trial } from './trial.js';
 
-export interface Examined {
-  /** The fields of INFO. */
-  readonly info: ReadonlyMap<string, string>;
-  /** The fields of CLUSTER INFO; none for a server on its own. */
-  readonly cluster: ReadonlyMap<string, string>;
-  /** How often the append-only file reaches the disk; null when the server does not tell. */
-  readonly fsync: string | null;
-  /** Why a command was refused; null when it was not. */
-  readonly refused: Readonly<Record<'write' | 'script' | 'publish', string | null>>;
-  /** How far the server's clock is ahead of ours, in milliseconds. */
-  readonly aheadMs: number;
-  /** Of some PINGs, in milliseconds, the shortest first. */
+export interface Examination {
+  readonly info: Fields;
+  readonly config: Fields;
+  /** The fields of CLUSTER INFO; null outside a Cluster. */
+  readonly cluster: Fields | null;
+  /** Null if there is no test key for this shard. */
+  readonly trial: Trial | null;
+  /** How far the server's clock is ahead; null if TIME is denied. */
+  readonly clockOffsetMs: number | null;
+  /** In ascending order. */
   readonly roundTripsMs: readonly number[];
 }
 
 const PINGS = 50;
-/** Errors that speak of the server: it has looked at the user's rights before. */
-const NO_REFUSALS: ReadonlySet<string> = new Set(['MOVED', 'CLUSTERDOWN', 'READONLY']);
-const COMPARE_AND_DELETE =
-  "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+const SETTINGS = ['appendfsync', 'appendonly', 'maxmemory', 'maxmemory-policy'];
 
-export async function examine(redis: RedisConnection, key: string): Promise<Examined> {
-  const info = readInfo(String(await redis.send('INFO')));
-  const isCluster = info.get('cluster_enabled') === '1';
-  const cluster = isCluster
-    ? readInfo(String(await redis.send('CLUSTER', 'INFO')))
-    : new Map<string, string>();
-  const roundTripsMs: number[] = [];
-  for (let count = 0; count < PINGS; count += 1) {
-    const sent = performance.now();
-    await redis.send('PING');
-    roundTripsMs.push(performance.now() - sent);
-  }
-  const write = await refusal(redis, 'SET', key, 'a', 'NX', 'PX', '5000');
-  const script = await refusal(redis, 'EVAL', COMPARE_AND_DELETE, '1', key, 'a');
-  const publish = await refusal(redis, 'PUBLISH', key, '');
-  if (script !== null) await refusal(redis, 'DEL', key);
+/** Leaves the connection subscribed, and so unusable. */
+export async function examine(
+  connection: RedisConnection,
+  key: string | null,
+  isCluster: boolean,
+): Promise<Examination> {
   return {
-    info,
-    cluster,
-    fsync: await appendFsync(redis),
-    refused: { write, script, publish },
-    aheadMs: await clockAhead(redis),
-    roundTripsMs: roundTripsMs.sort((a, b) => a - b),
+    info: await readServerInfo(connection),
+    config: await readConfig(connection),
+    cluster: isCluster ? parseFields(await connection.trySend('CLUSTER', 'INFO')) : null,
+    clockOffsetMs: await measureClockOffset(connection),
+    roundTripsMs: await measureRoundTrips(connection),
+    trial: key === null ? null : await runTrial(connection, key),
   };
 }
 
-const readInfo = (text: string): Map<string, string> =>
-  new Map([...text.matchAll(/^([^#:\r\n]+):([^\r\n]*)/gm)].map(([, name = '', value = '']) => [name, value]));
-
-async function refusal(redis: RedisConnection, ...command: string[]): Promise<string | null> {
-  try {
-    await redis.send(...command);
-    return null;
-  } catch (error) {
-    if (!(error instanceof ReplyError)) throw error;
-    return NO_REFUSALS.has(error.kind) ? null : error.message;
-  }
+/** Before Redis 7, CONFIG GET takes one name. */
+async function readConfig(connection: RedisConnection): Promise<Fields> {
+  const replies = await Promise.all(SETTINGS.map((name) => connection.trySend('CONFIG', 'GET', name)));
+  return new Map(replies.flatMap((reply) => [...parseFields(reply)]));
 }
 
-/** Hosted servers mostly refuse CONFIG. */
-async function appendFsync(redis: RedisConnection): Promise<string | null> {
-  try {
-    const reply = await redis.send('CONFIG', 'GET', 'appendfsync');
-    return Array.isArray(reply) && typeof reply[1] === 'string' ? reply[1] : null;
-  } catch (error) {
-    if (error instanceof ReplyError) return null;
-    throw error;
+/** A denied PING takes a round trip as well. */
+async function measureRoundTrips(connection: RedisConnection): Promise<number[]> {
+  const times: number[] = [];
+  while (times.length < PINGS) {
+    const sentAt = performance.now();
+    await connection.trySend('PING');
+    times.push(performance.now() - sentAt);
   }
+  return times.sort((a, b) => a - b);
 }
 
-/** The server answered about half of a round trip ago. */
-async function clockAhead(redis: RedisConnection): Promise<number> {
-  const sent = Date.now();
-  const [seconds, micros] = (await redis.send('TIME')) as [string, string];
-  return Number(seconds) * 1_000 + Number(micros) / 1_000 - (sent + Date.now()) / 2;
+/** Assumes that the server read its clock halfway through the round trip. */
+async function measureClockOffset(connection: RedisConnection): Promise<number | null> {
+  const sentAt = Date.now();
+  const reply = await connection.trySend('TIME');
+  if (!Array.isArray(reply)) return null;
+  return Number(reply[0]) * 1_000 + Number(reply[1]) / 1_000 - (sentAt + Date.now()) / 2;
 }

@@ -1,32 +1,35 @@
 /** `lockproof init-test`: every race that `lockproof prove` knows, as a test of the project. */
 import { existsSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { relative } from 'node:path';
 import { ARG, readArgs } from '../args.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
 import { findPackage, installing, writeInto } from '../project.js';
+import { resolveModule } from '../prove/load-module.js';
 import { planTest } from './plan.js';
 import { COMMANDS } from './template.js';
+
+const quoteForShell = (path: string): string =>
+  /^[\p{L}\d_./\\@-]+$/u.test(path) ? path : `"${path.replace(/["$`]/g, '\\$&')}"`;
 
 export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, arg: ARG }, (call) => {
   const { texts, terminal, values, paths } = call;
   const [path] = paths;
   if (path === undefined || paths.length > 1) throw new Problem(texts.notOneFile('MODULE'));
-  const file = resolve(path);
-  if (!existsSync(file)) throw new Problem(texts.noFile(path));
-  if (findPackage('lockproof/testing', file) === null) {
-    throw new Problem(texts['init-test'].notInstalled(installing(['lockproof'])));
-  }
+  const file = resolveModule(path, texts);
   const {
     path: out,
     text,
     runner,
   } = planTest(file, texts, { args: readArgs(values.arg, texts), out: values.out });
+  if (findPackage('lockproof/testing', file) === null) {
+    throw new Problem(texts['init-test'].notInstalled(installing(['lockproof'])));
+  }
   const shown = relative(process.cwd(), out);
   if (existsSync(out)) throw new Problem(texts['init-test'].exists(shown));
 
   terminal.sayFirst([[texts.writes, shown]]);
   writeInto(out, text);
-  const run = `${COMMANDS[runner]} ${shown}`;
+  const run = `${COMMANDS[runner]} ${quoteForShell(shown)}`;
   if (terminal.json) terminal.result({ file: shown, runner, run });
   else terminal.say(texts['init-test'].written(run));
   return Promise.resolve(EXIT.fine);

@@ -1,9 +1,9 @@
-/** The races as a test of a project: what to write, and where. */
+/** Plans the text and location of the race test. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path';
 import type { Texts } from '../texts/index.js';
 import { readProject, type Project } from './runner.js';
-import { testText } from './template.js';
+import { renderTest } from './template.js';
 
 /** Where projects keep their tests; beside the module when there is none of these. */
 const FOLDERS = ['test', 'tests', '__tests__'];
@@ -23,20 +23,21 @@ export function planTest(
   texts: Texts,
   { args = {}, out }: { args?: Readonly<Record<string, unknown>>; out?: string | undefined } = {},
 ): PlannedTest {
-  const project = readProject(dirname(module));
-  const path = out === undefined ? placeFor(module, project) : resolve(out);
+  const project = readProject(dirname(module), texts);
+  const path = out === undefined ? chooseTestPath(module, project) : resolve(out);
   const from = relative(dirname(path), module).split(sep).join('/');
-  const text = testText({
-    ...project,
-    module: from.startsWith('.') ? from : `./${from}`,
+  const text = renderTest({
+    runner: project.runner,
+    esm: /\.m[jt]s$/.test(path) || (project.esm && !/\.c[jt]s$/.test(path)),
+    module: from.startsWith('../') ? from : `./${from}`,
     args,
     title: texts['init-test'].title,
-    story: texts['init-test'].story,
+    comment: texts['init-test'].comment,
   });
   return { path, text, runner: project.runner };
 }
 
-function placeFor(module: string, { folder, runner }: Project): string {
+function chooseTestPath(module: string, { folder, runner }: Project): string {
   const tests = FOLDERS.map((name) => join(folder, name)).find((each) => existsSync(each));
   const extension = extname(module);
   // Vitest alone reads TypeScript in every project.

@@ -1,6 +1,8 @@
-/** The test runner of a project, told by its package.json. */
+/** Detects the test runner of a project from its package.json. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { Problem } from '../command.js';
+import type { Texts } from '../texts/index.js';
 
 type Runner = 'vitest' | 'jest' | 'node:test';
 
@@ -20,8 +22,8 @@ interface Manifest {
 }
 
 /** Reads the nearest package.json; a runner may also be installed further up, in a workspace's root. */
-export function readProject(from: string): Project {
-  const manifests = manifestsAbove(from);
+export function readProject(from: string, texts: Texts): Project {
+  const manifests = manifestsAbove(from, texts);
   const uses = (name: string): boolean =>
     manifests.some(
       ({ manifest: { dependencies = {}, devDependencies = {}, scripts = {} } }) =>
@@ -35,9 +37,14 @@ export function readProject(from: string): Project {
   };
 }
 
-function manifestsAbove(folder: string): { folder: string; manifest: Manifest }[] {
-  const above = folder === dirname(folder) ? [] : manifestsAbove(dirname(folder));
+function manifestsAbove(folder: string, texts: Texts): { folder: string; manifest: Manifest }[] {
+  const above = folder === dirname(folder) ? [] : manifestsAbove(dirname(folder), texts);
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return above;
-  return [{ folder, manifest: JSON.parse(readFileSync(file, 'utf8')) as Manifest }, ...above];
+  try {
+    const manifest = JSON.parse(readFileSync(file, 'utf8').trimStart()) as Manifest | null;
+    return [{ folder, manifest: manifest ?? {} }, ...above];
+  } catch (error) {
+    throw new Problem(texts['init-test'].invalidManifest(file, String(error)));
+  }
 }

@@ -1,14 +1,14 @@
 /** The text of the test. */
 import type { Project } from './runner.js';
 
-export interface Wanted extends Pick<Project, 'runner' | 'esm'> {
+export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {
   /** The module of the lock functions, from the test's folder. */
   readonly module: string;
   /** Values for parameters of the lock functions, by name. */
   readonly args: Readonly<Record<string, unknown>>;
   readonly title: string;
-  /** What the test does, for whoever reads it. */
-  readonly story: readonly string[];
+  /** The lines of the comment above the test. */
+  readonly comment: readonly string[];
 }
 
 /** How to run one file of tests. */
@@ -17,11 +17,17 @@ export const COMMANDS = { vitest: 'npx vitest run', jest: 'npx jest', 'node:test
 /** Longer than all timelines together wait. */
 const TIMEOUT = '60_000';
 
-export function testText({ runner, esm, module, args, title, story }: Wanted): string {
-  const quoted = (text: string): string => (text.includes("'") ? JSON.stringify(text) : `'${text}'`);
+const quote = (text: string): string => (/['\\\p{Cc}]/u.test(text) ? JSON.stringify(text) : `'${text}'`);
+
+/** Escapes only what a URL would misread, so that other file names stay legible. */
+const escapeUrlPath = (path: string): string => path.replace(/[%#?\\\p{Cc}]/gu, encodeURIComponent);
+
+export function renderTest({ runner, esm, module, args, title, comment }: TestOptions): string {
   // Vitest reads ES modules in every project.
   const isEsm = esm || runner === 'vitest';
-  const file = isEsm ? `new URL('${module}', import.meta.url)` : `require.resolve('${module}')`;
+  const file = isEsm
+    ? `new URL(${quote(escapeUrlPath(module))}, import.meta.url)`
+    : `require.resolve(${quote(module)})`;
   const imports = isEsm
     ? [
         ...(runner === 'jest' ? [] : [`import { test } from '${runner}';`]),
@@ -35,8 +41,8 @@ export function testText({ runner, esm, module, args, title, story }: Wanted): s
   return [
     ...imports,
     '',
-    ...story.map((line) => `// ${line}`),
-    `test(${quoted(title)}, async () => {`,
+    ...comment.map((line) => `// ${line}`),
+    `test(${quote(title)}, async () => {`,
     `  await proveModule(${file}${options});`,
     runner === 'node:test' ? '});' : `}, ${TIMEOUT});`,
     '',

@@ -1,39 +1,43 @@
-/** What `lockproof init-test` says. */
+/** The messages of `lockproof init-test`. */
+import { message } from 'eslint-plugin-lockproof/text';
 
-export const en = {
-  summary: 'write the races as a test of your project',
-  usage: 'lockproof init-test MODULE [options]',
-  about:
-    'Writes a test for vitest, jest or node:test, whichever the project uses. It replays every race that lockproof prove knows against the lock functions of MODULE, and fails with the step that broke them. lockproof prove says which exports are taken.',
+export const catalog = {
+  summary: { en: 'write the races as a test of your project', zh: '为项目生成锁的竞态测试' },
+  usage: { en: 'lockproof init-test MODULE [options]', zh: 'lockproof init-test MODULE [选项]' },
+  about: {
+    en: 'Writes a test for vitest, jest or node:test, whichever the project uses. The test runs lockproof prove on the lock functions of MODULE, and fails with the step that broke them.',
+    zh: '按项目使用的测试框架（vitest、jest 或 node:test）生成测试。该测试对 MODULE 的锁函数运行 lockproof prove，失败时指出出错的步骤。',
+  },
   options: {
-    out: 'where to write it; by default in the folder of the tests, or beside the module',
+    out: {
+      en: "the test file; by default in the project's test folder, or beside the module",
+      zh: '测试文件路径；默认放在项目的测试目录，没有则与模块同目录',
+    },
   },
   examples: ['lockproof init-test src/lock.js'],
 
-  notInstalled: (install: string) => `the test needs lockproof in this project: ${install}`,
-  exists: (file: string) => `${file} is there already; name another file with --out`,
-  title: 'the lock survives every race',
-  story: [
-    'Two requests, A and B, want the same lock: one stops past its TTL, releases too late, renews too late, or both ask at once.',
-    'It runs on a Redis of its own, in a process of its own. When it fails, the error shows each step.',
-  ],
-  written: (run: string) => `Run it: ${run}`,
-};
-
-export const zhCN: typeof en = {
-  summary: '把这些竞态写成你项目里的测试',
-  usage: 'lockproof init-test MODULE [选项]',
-  about:
-    '按项目使用的测试工具（vitest、jest 或 node:test）写出一个测试。它对 MODULE 的加锁函数重放 lockproof prove 知道的每一种竞态；出错时测试失败，并指出是哪一步。哪些导出会被使用，见 lockproof prove。',
-  options: { out: '写到哪里；默认写到测试目录，没有就写在模块旁边' },
-  examples: ['lockproof init-test src/lock.js'],
-
-  notInstalled: (install) => `这个测试需要项目里有 lockproof：${install}`,
-  exists: (file) => `${file} 已经存在；请用 --out 指定另一个文件`,
-  title: '锁经得起每一种竞态',
-  story: [
-    '两个请求 A 和 B 要同一把锁：其中一个停顿超过 TTL、释放太晚、续期太晚，或者两个同时加锁。',
-    '它在自己的进程里运行，使用自己的 Redis。失败时，错误信息会列出每一步。',
-  ],
-  written: (run) => `运行它：${run}`,
+  notInstalled: message({
+    en: (install: string) => `the test needs lockproof in this project: ${install}`,
+    zh: (install) => `生成的测试依赖 lockproof，请先安装：${install}`,
+  }),
+  invalidManifest: message({
+    en: (file: string, reason: string) => `cannot read ${file}: ${reason}`,
+    zh: (file, reason) => `无法读取 ${file}：${reason}`,
+  }),
+  exists: message({
+    en: (file: string) => `${file} already exists; name another file with --out`,
+    zh: (file) => `${file} 已存在，请用 --out 指定其他文件`,
+  }),
+  title: { en: 'the lock survives every race', zh: '锁经得起每一种竞态' },
+  comment: {
+    en: [
+      'Requests A and B compete for one lock: one pauses past its TTL, releases or renews too late, or both acquire at once.',
+      'The races run in a separate process on a temporary Redis. On failure, the error shows each step.',
+    ],
+    zh: [
+      '请求 A、B 争抢同一把锁：一方停顿超过 TTL、过期后才释放或续期，或者双方同时加锁。',
+      '测试在独立进程和临时 Redis 上运行，失败时会列出每一步。',
+    ],
+  },
+  written: message({ en: (run: string) => `Run it: ${run}`, zh: (run) => `运行测试：${run}` }),
 };

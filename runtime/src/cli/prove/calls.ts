@@ -1,31 +1,31 @@
-/** Calls the functions that were found, as `proveLock` wants them called. */
+/** Adapts the user's lock functions to the interface of `proveLock`. */
 import { randomUUID } from 'node:crypto';
 import type { LockFunctions } from '../../testing/prove.js';
 import { functionsOfSection, type Entered } from '../../testing/sections.js';
 import type { Call, FoundFunctions, FoundSection, Owner } from './functions.js';
-import { flat, type Parameter, type Role } from './parameters.js';
+import { flatten, type Parameter, type Role } from './parameters.js';
 
-/** What every call can be given, beside what belongs to one acquisition. */
-export interface Given {
+/** The arguments that all calls share. */
+export interface SharedArguments {
   client: unknown;
   ttlMs: number;
-  /** What the user gives, by the names of parameters. */
+  /** The values of `--arg`, by parameter name. */
   args: Readonly<Record<string, unknown>>;
 }
 
-/** One acquisition: on what it was called, with which token, and what it answered. */
-export interface Held {
+/** One call of the acquire: its receiver, the token passed, and its result. */
+export interface Acquisition {
   readonly owner: object;
   readonly token: string;
-  readonly answer: unknown;
+  readonly result: unknown;
 }
 
 type Values = Partial<Record<Role, unknown>>;
-type Anything = (...args: unknown[]) => unknown;
+type AnyFunction = (...args: unknown[]) => unknown;
 
-function argumentsFor(parameters: readonly Parameter[], given: Given, values: Values): unknown[] {
+function argumentsFor(parameters: readonly Parameter[], given: SharedArguments, values: Values): unknown[] {
   const { client, ttlMs, args } = given;
-  const takesKey = flat(parameters).some(({ role }) => role === 'key');
+  const takesKey = flatten(parameters).some(({ role }) => role === 'key');
   const all: Values = {
     client,
     ttlMs,
@@ -38,7 +38,7 @@ function argumentsFor(parameters: readonly Parameter[], given: Given, values: Va
     if (Object.hasOwn(args, name)) return args[name];
     if (properties) return Object.fromEntries(properties.map((each) => [each.name, valueOf(each)]));
     if (role === 'left out' || role === 'unknown') return undefined;
-    // Of an answer such as `{ lockValue }` a parameter `lockValue` gets that.
+    // If the acquire returned `{ lockValue }`, a parameter `lockValue` gets that field.
     const { handle } = values;
     return (role === 'token' || role === 'handle') && hasField(handle, name) ? handle[name] : all[role];
   };
@@ -48,11 +48,11 @@ function argumentsFor(parameters: readonly Parameter[], given: Given, values: Va
 const hasField = (value: unknown, name: string): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && Object.hasOwn(value, name);
 
-const call = (owner: object, { name, parameters }: Call, given: Given, values: Values): unknown =>
-  (owner as Record<string, Anything>)[name]?.(...argumentsFor(parameters, given, values));
+const call = (owner: object, { name, parameters }: Call, given: SharedArguments, values: Values): unknown =>
+  (owner as Record<string, AnyFunction>)[name]?.(...argumentsFor(parameters, given, values));
 
-/** Answers the object to call: of a class one for all keys, unless its constructor takes the key. */
-function ownerOf({ object, constructed }: Owner, given: Given): (key: string) => object {
+/** Returns the receiver for a key. A class is instantiated once, unless its constructor takes the key. */
+function ownerOf({ object, constructed }: Owner, given: SharedArguments): (key: string) => object {
   if (!constructed) return () => object;
   const { constructor: Class } = object as { constructor: new (...args: unknown[]) => object };
   const make = (key: string): object => new Class(...argumentsFor(constructed, given, { key }));
@@ -61,21 +61,24 @@ function ownerOf({ object, constructed }: Owner, given: Given): (key: string) =>
   return (key) => (shared ??= make(key));
 }
 
-/** Asks for a lock once, whatever the function answers. */
-export function acquireWith(
+/** Calls the acquire once, without interpreting its result. */
+export function bindAcquire(
   { owner: where, acquire }: FoundFunctions,
-  given: Given,
-): (key: string) => Promise<Held> {
+  given: SharedArguments,
+): (key: string) => Promise<Acquisition> {
   const ownerFor = ownerOf(where, given);
   return async (key) => {
     const token = randomUUID();
     const owner = ownerFor(key);
-    return { owner, token, answer: await call(owner, acquire, given, { key, token }) };
+    return { owner, token, result: await call(owner, acquire, given, { key, token }) };
   };
 }
 
 /** The section of a module as `proveLock` takes it. */
-export function sectionWith({ owner, section }: FoundSection, given: Given): LockFunctions<Entered> {
+export function bindSection(
+  { owner, section }: FoundSection,
+  given: SharedArguments,
+): LockFunctions<Entered> {
   const ownerFor = ownerOf(owner, given);
   return functionsOfSection(async (key, work) => {
     await call(ownerFor(key), section, given, { key, work, token: randomUUID() });
@@ -85,19 +88,22 @@ export function sectionWith({ owner, section }: FoundSection, given: Given): Loc
 /**
  * The functions of a module as `proveLock` takes them.
  *
- * @param taken what the acquire answers when it got the lock: it may be nothing at all
- * @param ttlMs the TTL that the lock then had, whatever was given: it is renewed by as much
- * @returns null when nothing gives the lock back
+ * @param taken the result of a successful acquire, which may be undefined
+ * @param ttlMs the TTL that the key really had, which renewals also use
+ * @returns null if there is no way to release
  */
-export function functionsWith(
+export function bindFunctions(
   found: FoundFunctions,
-  given: Given,
+  given: SharedArguments,
   taken: unknown,
   ttlMs: number,
-): LockFunctions<Held> | null {
-  const ask = acquireWith(found, given);
-  const ownToken = flat(found.acquire.parameters).some(({ role }) => role === 'token');
-  const act = (named: Call | null, own: readonly string[]): ((key: string, held: Held) => unknown) | null => {
+): LockFunctions<Acquisition> | null {
+  const acquire = bindAcquire(found, given);
+  const ownToken = flatten(found.acquire.parameters).some(({ role }) => role === 'token');
+  const act = (
+    named: Call | null,
+    own: readonly string[],
+  ): ((key: string, held: Acquisition) => unknown) | null => {
     if (named)
       return (key, held) =>
         call(held.owner, named, { ...given, ttlMs }, { key, ...identityOf(held, key, ownToken) });
@@ -106,44 +112,44 @@ export function functionsWith(
     );
     return method === undefined
       ? null
-      : (_key, { answer }) => (answer as Record<string, Anything>)[method]?.(ttlMs);
+      : (_key, { result }) => (result as Record<string, AnyFunction>)[method]?.(ttlMs);
   };
-  const release = act(found.release, ['release', 'unlock']) ?? callItself(taken);
+  const release = act(found.release, ['release', 'unlock']) ?? bindReturnedRelease(taken);
   const renew = act(found.renew, ['renew', 'extend']);
   if (!release) return null;
   return {
     acquire: async (key) => {
-      const held = await ask(key);
-      return isRefusal(held.answer) && held.answer !== taken ? null : held;
+      const held = await acquire(key);
+      return isRefusal(held.result) && held.result !== taken ? null : held;
     },
-    release: (key, held) => settled(() => release(key, held)),
-    ...(renew && { renew: (key: string, held: Held) => settled(() => renew(key, held)) }),
+    release: (key, held) => callAsync(() => release(key, held)),
+    ...(renew && { renew: (key: string, held: Acquisition) => callAsync(() => renew(key, held)) }),
   };
 }
 
-/** A promise of what a function answers, also of one that has none. */
-const settled = (act: () => unknown): Promise<unknown> => Promise.resolve().then(act);
+/** Turns a synchronous result or exception into a promise. */
+const callAsync = (act: () => unknown): Promise<unknown> => Promise.resolve().then(act);
 
-/** An acquire can answer the function that gives the lock back. */
-const callItself = (taken: unknown): ((key: string, held: Held) => unknown) | null =>
-  typeof taken === 'function' ? (_key, { answer }) => (answer as Anything)() : null;
+/** An acquire may return its release function. */
+const bindReturnedRelease = (taken: unknown): ((key: string, held: Acquisition) => unknown) | null =>
+  typeof taken === 'function' ? (_key, { result }) => (result as AnyFunction)() : null;
 
-/** What tells a release whose lock it is: the token that was given, or what the acquire answered. */
-function identityOf({ token, answer }: Held, key: string, ownToken: boolean): Values {
+/** Identifies the lease to a release: by the token passed to the acquire, or by the acquire's result. */
+function identityOf({ token, result }: Acquisition, key: string, ownToken: boolean): Values {
   if (ownToken) return { token, handle: token };
-  if (typeof answer === 'object' && answer !== null) {
-    return { token: 'token' in answer ? answer.token : answer, handle: answer };
+  if (typeof result === 'object' && result !== null) {
+    return { token: 'token' in result ? result.token : result, handle: result };
   }
-  // A mere yes tells nothing: only the key does.
-  const handle = typeof answer === 'string' && answer !== 'OK' ? answer : key;
+  // A plain success value identifies nothing, so the key is used.
+  const handle = typeof result === 'string' && result !== 'OK' ? result : key;
   return { token: handle, handle };
 }
 
-/** Did an acquire say no? An object may say it, as `{ acquired: false }`. */
-export function isRefusal(answer: unknown): boolean {
-  if (typeof answer === 'number') return answer <= 0;
-  if (typeof answer !== 'object' || answer === null) return !answer;
-  const fields = answer as Record<string, unknown>;
+/** True if the result of an acquire means failure, such as null or `{ acquired: false }`. */
+export function isRefusal(result: unknown): boolean {
+  if (typeof result === 'number') return result <= 0;
+  if (typeof result !== 'object' || result === null) return !result;
+  const fields = result as Record<string, unknown>;
   return (
     Boolean(fields.error) || ['acquired', 'success', 'locked', 'ok'].some((name) => fields[name] === false)
   );

@@ -1,7 +1,7 @@
-/** Which step broke a lock: a look at the key shows what the step before it did. */
+/** Finds the step that broke a lock. A failed inspection of the key is attributed to the preceding action. */
 import type { ObservedStep } from '../../testing/run.js';
 
-/** What went wrong, as data; the texts have a sentence for each. */
+/** Each fault has a message in the catalog. */
 export type Fault =
   | 'not taken'
   | 'taken twice'
@@ -27,23 +27,23 @@ export interface Cause {
   readonly number: number;
 }
 
-const isLook = ({ step }: ObservedStep): boolean => ['check', 'ttl', 'values'].includes(step.what);
+const isInspection = ({ step }: ObservedStep): boolean => ['check', 'ttl', 'values'].includes(step.what);
 
 /** @param steps of a timeline that was broken */
-export function causeOf(steps: readonly ObservedStep[]): Cause {
+export function findCause(steps: readonly ObservedStep[]): Cause {
   const first = steps.findIndex(({ ok }) => !ok);
-  // A look right after it shows more: an answer that was wrong, and a lock that is gone.
+  // A failed inspection right after a wrong result shows the more serious fault.
   const next = steps[first + 1];
-  const at = next && !next.ok && isLook(next) ? first + 1 : first;
+  const at = next && !next.ok && isInspection(next) ? first + 1 : first;
   const seen = steps[at];
   if (!seen) throw new Error('no step broke this timeline');
-  const before = steps.slice(0, at).findLastIndex((step) => !isLook(step));
-  const number = isLook(seen) ? before : at;
+  const before = steps.slice(0, at).findLastIndex((step) => !isInspection(step));
+  const number = isInspection(seen) ? before : at;
   const by = steps[number] ?? seen;
-  return { fault: faultOf(seen, by), by, number: number + 1 };
+  return { fault: classifyFault(seen, by), by, number: number + 1 };
 }
 
-function faultOf({ step, observed }: ObservedStep, by: ObservedStep): Fault {
+function classifyFault({ step, observed }: ObservedStep, by: ObservedStep): Fault {
   switch (step.what) {
     case 'overtaken':
       return 'not taken';

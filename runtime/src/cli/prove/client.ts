@@ -3,15 +3,16 @@ import { readFileSync } from 'node:fs';
 import { Problem } from '../command.js';
 import { findPackage, installing } from '../project.js';
 import type { Texts } from '../texts/index.js';
+import type { Server } from './target.js';
 
 interface Ioredis {
   Redis: new (url: string) => object;
-  Cluster: new (nodes: string[]) => object;
+  Cluster: new (nodes: object[], options: object) => object;
 }
 
 interface NodeRedis {
-  createClient: (options: { url: string }) => Connectable;
-  createCluster: (options: { rootNodes: { url: string }[] }) => Connectable;
+  createClient: (options: object) => Connectable;
+  createCluster: (options: object) => Connectable;
 }
 
 interface Connectable {
@@ -19,16 +20,29 @@ interface Connectable {
   connect(): Promise<unknown>;
 }
 
-type Connect = (library: object, url: string, cluster: boolean) => Promise<object>;
+type Connect = (library: object, server: Server) => Promise<object>;
 
-const ioredis: Connect = (library, url, cluster) => {
+/** Cluster clients apply the credentials and scheme of a URL only to the first node, so they are passed as defaults. */
+const credentialsOf = ({ user, password }: Server): object => ({
+  ...(user && { username: user }),
+  ...(password && { password }),
+});
+
+const ioredis: Connect = (library, server) => {
   const { Redis, Cluster } = library as Ioredis;
-  return Promise.resolve(cluster ? new Cluster([url]) : new Redis(url));
+  const { url, host, port, socket, tls, cluster } = server;
+  const redisOptions = { ...credentialsOf(server), ...(tls && { tls: {} }) };
+  return Promise.resolve(
+    cluster ? new Cluster([{ host, port }], { redisOptions }) : new Redis(socket ?? url),
+  );
 };
 
-const nodeRedis: Connect = async (library, url, cluster) => {
+const nodeRedis: Connect = async (library, server) => {
   const { createClient, createCluster } = library as NodeRedis;
-  const client = cluster ? createCluster({ rootNodes: [{ url }] }) : createClient({ url });
+  const { url, socket: path, tls, cluster } = server;
+  const client = cluster
+    ? createCluster({ rootNodes: [{ url }], defaults: { ...credentialsOf(server), socket: { tls } } })
+    : createClient(path === null ? { url } : { socket: { path } });
   client.on('error', () => undefined);
   await client.connect();
   return client;
@@ -46,12 +60,7 @@ const LIBRARIES: readonly (readonly [name: string, connect: Connect])[] = [
  * @param file the module
  * @throws Problem when there is none
  */
-export async function connectClient(
-  file: string,
-  url: string,
-  cluster: boolean,
-  texts: Texts,
-): Promise<object> {
+export async function connectClient(file: string, server: Server, texts: Texts): Promise<object> {
   const code = readFileSync(file, 'utf8');
   const imported = (name: string): boolean => new RegExp(`['"]${name}['"]`).test(code);
   const installed = LIBRARIES.flatMap(([name, connect]) => {
@@ -60,5 +69,7 @@ export async function connectClient(
   });
   const library = installed.find(({ name }) => imported(name)) ?? installed[0];
   if (!library) throw new Problem(texts.prove.noClient(installing(['ioredis'])));
-  return library.connect((await import(library.found)) as object, url, cluster);
+  return library.connect((await import(library.found)) as object, server).catch((error: unknown) => {
+    throw new Problem(texts.prove.clientFailed(String(error)));
+  });
 }

@@ -2,22 +2,22 @@
 import { randomBytes } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import { resolve } from 'node:path';
-import { SHORTEST_TTL_MS } from '../../arguments.js';
+import { checkTtl } from '../../arguments.js';
 import { LOST_CHANNEL } from '../../losses.js';
 import { proveLock, type TimelineProof } from '../../testing/prove.js';
-import { timelines, type Timeline } from '../../testing/timelines.js';
+import { lateReleaseTimeline, timelines, type Timeline } from '../../testing/timelines.js';
 import { ARG, readArgs } from '../args.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
 import type { Texts } from '../texts/index.js';
 import { connectClient } from './client.js';
 import { findLock, takesClient } from './functions.js';
 import { loadModule } from './load-module.js';
-import { meet, type Subject } from './meet.js';
-import { asJson, sayEnd, sayProof, sayStart } from './print.js';
+import { calibrate, type Subject } from './calibrate.js';
+import { findUnproven, toJson, printSummary, printProof, printHeader } from './print.js';
 import { openTarget, type Target } from './target.js';
 
-/** The holder of a lock with a longer TTL does not stand still for it: its key is expired. */
-const LONGEST_PAUSE_MS = 2_500;
+/** A key with a longer TTL is expired early instead of waited for. */
+const MAX_PAUSE_MS = 2_500;
 
 export const command = defineCommand(
   {
@@ -31,20 +31,20 @@ export const command = defineCommand(
     const { texts, terminal, values, paths } = call;
     const [module] = paths;
     if (module === undefined || paths.length > 1) throw new Problem(texts.notOneFile('MODULE'));
-    const chosen = choose(values.only, texts);
+    const chosen = selectTimelines(values.only, texts);
     const ttlMs = readTtl(values.ttl, texts);
     const args = readArgs(values.arg, texts);
     const prefix = `lockproof:prove:${randomBytes(3).toString('hex')}:`;
     const target = await openTarget(call, { redis: values.redis, memory: values.memory ?? false, prefix });
 
-    tellWhere(target);
-    const strays = hearStrays();
+    exportAddress(target);
+    const uncaught = collectUncaught();
     const found = findLock(await loadModule(module, texts), new Set(Object.keys(args)), texts);
     if (target.memory && !takesClient(found)) throw new Problem(texts.prove.memoryNeedsClient);
-    sayStart(call, { module, found, target, prefix });
-    const client = takesClient(found) ? await clientOf(target, module, texts) : null;
-    const subject = await meet(found, { client, ttlMs, args }, target, `${prefix}first`, texts);
-    const early = subject.ttlMs !== null && subject.ttlMs > LONGEST_PAUSE_MS;
+    printHeader(call, { module, found, target, prefix });
+    const client = takesClient(found) ? await createClient(target, module, texts) : null;
+    const subject = await calibrate(found, { client, ttlMs, args }, target, `${prefix}first`, texts);
+    const early = subject.ttlMs !== null && subject.ttlMs > MAX_PAUSE_MS;
     if (early) terminal.say(`${texts.prove.early(subject.ttlMs)}\n`);
 
     const proofs: TimelineProof[] = [];
@@ -52,55 +52,62 @@ export const command = defineCommand(
       terminal.progress(`${index + 1}/${chosen.length} ${texts.prove.title(timeline)}`);
       const proof = await proveOne(timeline, subject, target, { prefix, ttlMs, early });
       proofs.push(proof);
-      sayProof(call, proof);
+      printProof(call, proof);
     }
-    const result = { module, redis: target.where, ttlMs: subject.ttlMs, proofs, strays };
-    if (terminal.json) terminal.result(asJson(result, texts));
-    else sayEnd(call, result);
-    return proofs.some(({ verdict }) => verdict === 'broken') ? EXIT.found : EXIT.fine;
+    const result = { module, redis: target.where, ttlMs: subject.ttlMs, proofs, uncaught };
+    if (terminal.json) terminal.result(toJson(result, texts));
+    else printSummary(call, result);
+    if (proofs.some(({ verdict }) => verdict === 'broken')) return EXIT.found;
+    return findUnproven(proofs).length > 0 ? EXIT.failed : EXIT.fine;
   },
 );
 
-function choose(name: string | undefined, { prove }: Texts): readonly Timeline[] {
+function selectTimelines(name: string | undefined, { prove }: Texts): readonly Timeline[] {
   if (name === undefined) return timelines;
   const chosen = timelines.filter((timeline) => timeline.name === name);
+  // A late release has two timelines: one checks its result, the other its effect on the next holder.
+  if (name === 'late-release') chosen.push(lateReleaseTimeline);
   if (chosen.length > 0) return chosen;
   throw new Problem(prove.noTimeline(name, timelines.map((timeline) => timeline.name).join(', ')));
 }
 
 function readTtl(text: string | undefined, { prove }: Texts): number {
   const ttlMs = Number(text ?? 500);
-  if (Number.isInteger(ttlMs) && ttlMs >= SHORTEST_TTL_MS) return ttlMs;
-  throw new Problem(prove.wrongTtl);
+  try {
+    checkTtl(ttlMs);
+    return ttlMs;
+  } catch {
+    throw new Problem(prove.wrongTtl);
+  }
 }
 
-/** Modules that connect by themselves read where to from the environment. */
-function tellWhere({ server }: Target): void {
+/** For modules that open their own connection. */
+function exportAddress({ server }: Target): void {
   if (!server) return;
   const { url, host, port } = server;
   Object.assign(process.env, { REDIS_URL: url, REDIS_HOST: host, REDIS_PORT: String(port) });
 }
 
-/** Collects what is thrown outside of every call, as from a timer: in production it ends the process. */
-function hearStrays(): unknown[] {
-  const strays: unknown[] = [];
-  const hear = (error: unknown): void => void strays.push(error);
-  process.on('uncaughtException', hear);
-  process.on('unhandledRejection', hear);
-  // Losing locks is what the timelines are for: the runtime need not warn of it.
+/** Collects uncaught errors, such as those from a timer, which would crash a production process. */
+function collectUncaught(): unknown[] {
+  const uncaught: unknown[] = [];
+  const collect = (error: unknown): void => void uncaught.push(error);
+  process.on('uncaughtException', collect);
+  process.on('unhandledRejection', collect);
+  // The timelines lose locks on purpose; a subscriber suppresses the runtime's warning.
   subscribe(LOST_CHANNEL, () => undefined);
-  return strays;
+  return uncaught;
 }
 
-async function clientOf({ server, memory }: Target, module: string, texts: Texts): Promise<unknown> {
+async function createClient({ server, memory }: Target, module: string, texts: Texts): Promise<unknown> {
   if (memory) return memory.client;
-  return server && connectClient(resolve(module), server.url, server.cluster, texts);
+  return server && connectClient(resolve(module), server, texts);
 }
 
 async function proveOne(
   timeline: Timeline,
   { lock, redisKey, ttlMs }: Subject,
-  { keys, memory, server }: Target,
+  { keys, memory, gate }: Target,
   given: { prefix: string; ttlMs: number; early: boolean },
 ): Promise<TimelineProof> {
   const report = await proveLock(lock, {
@@ -110,7 +117,7 @@ async function proveOne(
     redisKey,
     timelines: [timeline],
     ...(memory && { clock: memory.clock }),
-    ...(server?.proxy && { proxy: server.proxy }),
+    proxy: gate,
     early: given.early,
   });
   const [proof] = report.timelines;

@@ -1,9 +1,9 @@
-/** Which of a module's exports take, give back and renew a lock. */
+/** Finds the exports that acquire, release and renew a lock, by their names. */
 import { Problem } from '../command.js';
 import type { Texts } from '../texts/index.js';
-import { flat, readParameters, type Act, type Parameter } from './parameters.js';
+import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.js';
 
-type Anything = (...args: unknown[]) => unknown;
+type AnyFunction = (...args: unknown[]) => unknown;
 
 /** A function of the module, with what its parameters stand for. */
 export interface Call {
@@ -11,26 +11,26 @@ export interface Call {
   readonly parameters: readonly Parameter[];
 }
 
-/** Where the functions are: an object of the module, or a class to make one of. */
+/** The receiver of the functions: the module, an exported object, or a class to instantiate. */
 export interface Owner {
-  /** How the module calls it; null for the module itself. */
+  /** The export's name; null for the module itself. */
   readonly name: string | null;
   readonly object: object;
   /** Its parameters, for a class. */
   readonly constructed: readonly Parameter[] | null;
 }
 
-/** Functions that take a lock and give it back. */
+/** Separate acquire and release functions. */
 export interface FoundFunctions {
   readonly kind: 'functions';
   readonly owner: Owner;
   readonly acquire: Call;
-  /** Null: what the acquire answers gives itself back. */
+  /** Null if the acquire returns a handle that releases. */
   readonly release: Call | null;
   readonly renew: Call | null;
 }
 
-/** A function that takes the lock, runs its work and gives the lock back. */
+/** A function that acquires, runs a callback and releases. */
 export interface FoundSection {
   readonly kind: 'section';
   readonly owner: Owner;
@@ -39,7 +39,7 @@ export interface FoundSection {
 
 export type Found = FoundFunctions | FoundSection;
 
-const NAMES: Readonly<Record<Exclude<Act, 'constructor'>, { exact: RegExp; like: RegExp }>> = {
+const NAMES: Readonly<Record<Exclude<FunctionRole, 'constructor'>, { exact: RegExp; like: RegExp }>> = {
   acquire: {
     exact: /^(?:acquire|tryAcquire|lock|tryLock)$/,
     like: /^(?:try)?(?:acquire|lock|take|obtain|grab|claim)|^get\w*lock/i,
@@ -54,22 +54,22 @@ const NAMES: Readonly<Record<Exclude<Act, 'constructor'>, { exact: RegExp; like:
 
 /**
  * @param given names of parameters that the user has values for
- * @throws Problem that names what the module exports and how to tell the tool which function is which; also one that names
- *   the parameters that nothing tells the meaning of, and how to pass them
+ * @throws Problem if the functions or the roles of their parameters cannot be inferred
  */
 export function findLock(module: object, given: ReadonlySet<string>, texts: Texts): Found {
   const found = pickLock(module, given, texts);
   const names = parametersOf(found).map(({ name }) => name);
   const stray = [...given].find((name) => !names.includes(name));
-  if (stray !== undefined) throw new Problem(texts.prove.noParameter(stray, signaturesOf(found)));
+  if (stray !== undefined) throw new Problem(texts.prove.noParameter(stray, formatSignatures(found)));
   const unknown = parametersOf(found).flatMap(({ role, name }) => (role === 'unknown' ? [name] : []));
-  if (unknown.length > 0) throw new Problem(texts.prove.unknown(signaturesOf(found), [...new Set(unknown)]));
+  if (unknown.length > 0)
+    throw new Problem(texts.prove.unknown(formatSignatures(found), [...new Set(unknown)]));
   return found;
 }
 
 function pickLock(module: object, given: ReadonlySet<string>, texts: Texts): Found {
   for (const owner of ownersIn(module, given)) {
-    const pick = (act: Exclude<Act, 'constructor'>, before?: readonly Parameter[]): Call | null => {
+    const pick = (act: Exclude<FunctionRole, 'constructor'>, before?: readonly Parameter[]): Call | null => {
       const picked = pickCall(owner.object, act, texts);
       return picked && { name: picked.name, parameters: readParameters(picked.fn, act, given, before) };
     };
@@ -90,12 +90,12 @@ const callsOf = (found: Found): Call[] =>
     (call) => call !== null,
   );
 
-/** All of them, with those of the class. */
+/** The parameters of all functions and of the constructor. */
 const parametersOf = (found: Found): Parameter[] =>
-  flat([...(found.owner.constructed ?? []), ...callsOf(found).flatMap(({ parameters }) => parameters)]);
+  flatten([...(found.owner.constructed ?? []), ...callsOf(found).flatMap(({ parameters }) => parameters)]);
 
-/** Names of the parameters that got nothing, or what may be wrong; of the key one sees whether it was right. */
-export const doubtfulIn = (found: Found): string[] => {
+/** Names the parameters that were omitted or guessed. A guessed key is verified in Redis, so it is excluded. */
+export const listDoubtfulParameters = (found: Found): string[] => {
   const doubtful = parametersOf(found).filter(
     ({ role, guessed }) => role === 'left out' || (guessed && role !== 'key'),
   );
@@ -103,7 +103,7 @@ export const doubtfulIn = (found: Found): string[] => {
 };
 
 /** The functions as their module has them: `locks.acquire(key), locks.release(key)`. */
-export function signaturesOf(found: Found): string {
+export function formatSignatures(found: Found): string {
   const { name: object } = found.owner;
   const owner = object === null || object === 'default' ? '' : `${object}.`;
   return callsOf(found)
@@ -114,7 +114,7 @@ export function signaturesOf(found: Found): string {
 const textOf = ({ name, properties }: Parameter): string =>
   properties ? `{ ${properties.map(textOf).join(', ')} }` : name;
 
-/** Must somebody connect for these functions? */
+/** True if the functions need a connected client. */
 export const takesClient = (found: Found): boolean =>
   parametersOf(found).some(({ role }) => role === 'client');
 
@@ -132,16 +132,16 @@ function* ownersIn(module: object, given: ReadonlySet<string>): Generator<Owner>
   }
 }
 
-const isClass = (value: unknown): value is Anything =>
+const isClass = (value: unknown): value is AnyFunction =>
   typeof value === 'function' && /^class\b/.test(String(value));
 
 const isClient = (object: object): boolean => 'get' in object && 'set' in object && 'del' in object;
 
 function pickCall(
   object: object,
-  act: Exclude<Act, 'constructor'>,
+  act: Exclude<FunctionRole, 'constructor'>,
   texts: Texts,
-): { name: string; fn: Anything } | null {
+): { name: string; fn: AnyFunction } | null {
   const { exact, like } = NAMES[act];
   const names = namesIn(object);
   const fitting = names.filter((name) => like.test(nameOf(object, name)));
@@ -168,10 +168,10 @@ function nameOf(object: object, name: string): string {
   return name === 'default' ? (functionOf(object, name)?.name ?? name) : name;
 }
 
-function functionOf(object: object, name: string): Anything | undefined {
+function functionOf(object: object, name: string): AnyFunction | undefined {
   try {
     const value = (object as Record<string, unknown>)[name];
-    return typeof value === 'function' && !isClass(value) ? (value as Anything) : undefined;
+    return typeof value === 'function' && !isClass(value) ? (value as AnyFunction) : undefined;
   } catch {
     // A getter of a class that needs an instance.
     return undefined;

@@ -1,4 +1,4 @@
-/** The arguments of somebody else's lock function, told by the names of its parameters. */
+/** Infers the role of each parameter of a lock function from its name. This is a heuristic. */
 import { readSignature } from './signature.js';
 
 /** What a lock function may be given. */
@@ -11,18 +11,18 @@ export type Role =
   | 'options'
   /** What the lock stores. */
   | 'token'
-  /** What the acquire answered. */
+  /** The result of the acquire. */
   | 'handle'
   | 'work';
 
 export interface Parameter {
-  /** As the function calls it. */
+  /** As declared. */
   readonly name: string;
-  /** `left out`: its default counts; `unknown`: only the user can tell. */
+  /** `left out`: its default applies. `unknown`: the user must pass a value. */
   readonly role: Role | 'left out' | 'unknown';
-  /** Its place alone told the role. */
+  /** The role was inferred from the position alone. */
   readonly guessed: boolean;
-  /** Those of an object that the function takes apart; null for a plain parameter. */
+  /** The properties of a destructured object; null for a plain parameter. */
   readonly properties: readonly Parameter[] | null;
 }
 
@@ -42,8 +42,8 @@ const NAMES: readonly (readonly [Role, RegExp])[] = [
   ['handle', /lock|lease|handle|mutex|held|existing/i],
 ];
 
-/** What a parameter may be whose name tells nothing: one of each, in this order. A second stranger can be anything. */
-const USUAL = {
+/** The roles given, in order, to parameters with unrecognised names. */
+const POSITIONAL_ROLES = {
   constructor: ['client', 'key'],
   acquire: ['key'],
   release: ['key', 'handle'],
@@ -51,32 +51,32 @@ const USUAL = {
   section: ['key', 'work'],
 } as const satisfies Record<string, readonly Role[]>;
 
-export type Act = keyof typeof USUAL;
+export type FunctionRole = keyof typeof POSITIONAL_ROLES;
 
 type Fn = (...args: never) => unknown;
 
 /**
- * Tells what each parameter of a function stands for.
+ * Infers the role of each parameter.
  *
  * @param given names of parameters that the user has values for
- * @param before the parameters of the acquire: the same name means the same
+ * @param before the parameters of the acquire; the same name has the same role
  */
 export function readParameters(
   fn: Fn,
-  act: Act,
+  act: FunctionRole,
   given: ReadonlySet<string>,
   before: readonly Parameter[] = [],
 ): Parameter[] {
-  const signature = readSignature(fn, act === 'constructor');
+  const signature = readSignature(fn);
   const roleOf = (name: string): Parameter['role'] | undefined => {
-    const same = flat(before).find((each) => each.name === name);
+    const same = flatten(before).find((each) => each.name === name);
     if (same) return same.role;
     const role = NAMES.find(([, pattern]) => pattern.test(name))?.[0];
     // Before a lock is taken there is no handle: `acquire(lock)` means its name.
-    return role === 'handle' && !USUAL[act].includes(role as never) ? undefined : role;
+    return role === 'handle' && !POSITIONAL_ROLES[act].includes(role as never) ? undefined : role;
   };
-  const known = flat(signature).map(({ name }) => (given.has(name) ? undefined : roleOf(name)));
-  const left: Role[] = USUAL[act].filter((role) => !known.includes(role));
+  const known = flatten(signature).map(({ name }) => (given.has(name) ? undefined : roleOf(name)));
+  const left: Role[] = POSITIONAL_ROLES[act].filter((role) => !known.includes(role));
 
   const read = (part: (typeof signature)[number], isProperty: boolean): Parameter => {
     const { name, optional } = part;
@@ -92,12 +92,13 @@ export function readParameters(
     if (role) return parameter(role);
     if (optional || LEFT_OUT.test(name)) return parameter('left out');
     const guess = left.shift();
-    // Most properties need not be there.
+    // Properties are usually optional.
     return guess ? parameter(guess, true) : parameter(isProperty ? 'left out' : 'unknown');
   };
   return signature.map((part) => read(part, false));
 }
 
-/** Parameters, and in place of an object that is taken apart what it is taken apart into. */
-export const flat = <P extends { readonly properties: readonly P[] | null }>(parameters: readonly P[]): P[] =>
-  parameters.flatMap((each) => (each.properties ? flat(each.properties) : [each]));
+/** Replaces each destructured object by its properties. */
+export const flatten = <P extends { readonly properties: readonly P[] | null }>(
+  parameters: readonly P[],
+): P[] => parameters.flatMap((each) => (each.properties ? flatten(each.properties) : [each]));

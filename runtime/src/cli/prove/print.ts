@@ -3,11 +3,11 @@ import { drawTimeline } from '../../testing/draw.js';
 import type { TimelineProof } from '../../testing/prove.js';
 import type { Call } from '../command.js';
 import type { Texts } from '../texts/index.js';
-import { causeOf } from './cause.js';
-import { signaturesOf, type Found } from './functions.js';
+import { findCause } from './cause.js';
+import { formatSignatures, type Found } from './functions.js';
 import type { Target } from './target.js';
 
-type Say = Pick<Call, 'terminal' | 'texts'>;
+type Output = Pick<Call, 'terminal' | 'texts'>;
 
 interface Start {
   module: string;
@@ -17,15 +17,18 @@ interface Start {
 }
 
 /** What is about to be called, and what it will touch. */
-export function sayStart({ terminal, texts }: Say, { module, found, target, prefix }: Start): void {
+export function printHeader({ terminal, texts }: Output, { module, found, target, prefix }: Start): void {
   terminal.sayFirst([
-    [texts.prove.functions, `${signaturesOf(found)}  ${terminal.styled('dim', module)}`],
-    [texts.server, whereText(target, texts.prove)],
+    [texts.prove.functions, `${formatSignatures(found)}  ${terminal.styled('dim', module)}`],
+    [texts.server, describeTarget(target, texts.prove)],
     [texts.keys, texts.prove.keysRemoved(prefix)],
   ]);
 }
 
-function whereText({ where, started }: Target, { inMemory, started: startedText }: Texts['prove']): string {
+function describeTarget(
+  { where, started }: Target,
+  { inMemory, started: startedText }: Texts['prove'],
+): string {
   if (where === null) return inMemory;
   return started ? startedText(where) : where;
 }
@@ -34,7 +37,7 @@ const STYLES = { held: 'green', broken: 'red', 'not applicable': 'dim' } as cons
 const MARKS = { held: '✓', broken: '✗', 'not applicable': '–' } as const;
 
 /** A timeline as it ran, with the step that broke it. */
-export function sayProof({ terminal, texts: { prove } }: Say, proof: TimelineProof): void {
+export function printProof({ terminal, texts: { prove } }: Output, proof: TimelineProof): void {
   const { verdict, timeline } = proof;
   const mark = terminal.styled(STYLES[verdict], `${MARKS[verdict]} ${prove.verdicts[verdict]}`);
   terminal.say(`${mark}  ${terminal.styled('bold', prove.title(timeline))}`);
@@ -42,7 +45,7 @@ export function sayProof({ terminal, texts: { prove } }: Say, proof: TimelinePro
     terminal.say(`    ${prove.notApplicable(proof)}\n`);
     return;
   }
-  for (const [index, line] of drawTimeline(proof.report, { note: (step) => prove.step(step) }).entries()) {
+  for (const [index, line] of drawTimeline(proof.report, { note: prove.step }).entries()) {
     const broken = index > 1 && proof.report.steps[index - 2]?.ok === false;
     terminal.say(`    ${broken ? terminal.styled('red', line) : line}`);
   }
@@ -57,9 +60,9 @@ export function sayProof({ terminal, texts: { prove } }: Say, proof: TimelinePro
 type Broken = Extract<TimelineProof, { verdict: 'broken' }>;
 
 function brokenBy({ report }: Broken, { faults }: Texts['prove']): { number: number; sentence: string } {
-  const { fault, by, number } = causeOf(report.steps);
+  const { fault, by, number } = findCause(report.steps);
   const [who, other] = by.step.who === 'B' ? ['B', 'A'] : ['A', 'B'];
-  return { number, sentence: faults[fault](who, other) };
+  return { number, sentence: faults[fault]({ who, other }) };
 }
 
 /** What the functions threw, each once. */
@@ -75,27 +78,39 @@ export interface Result {
   ttlMs: number | null;
   proofs: readonly TimelineProof[];
   /** What the functions threw outside of every call. */
-  strays: readonly unknown[];
+  uncaught: readonly unknown[];
 }
 
-/** The last lines. */
-export function sayEnd(
-  { terminal, texts: { prove } }: Say,
-  { proofs, strays }: Pick<Result, 'proofs' | 'strays'>,
+/** Names the timelines that apply to the lock but could not run; all of them if none ran. */
+export function findUnproven(proofs: readonly TimelineProof[]): string[] {
+  const skipped = proofs.filter((proof) => proof.verdict === 'not applicable');
+  return skipped
+    .filter(({ code }) => code === 'no-proxy' || skipped.length === proofs.length)
+    .map(({ timeline }) => timeline.name);
+}
+
+export function printSummary(
+  { terminal, texts: { prove } }: Output,
+  { proofs, uncaught }: Pick<Result, 'proofs' | 'uncaught'>,
 ): void {
-  for (const stray of new Set(strays.map(messageOf))) {
-    terminal.say(`${terminal.styled('yellow', '!')} ${prove.stray(stray)}`);
+  for (const error of new Set(uncaught.map(messageOf))) {
+    terminal.say(`${terminal.styled('yellow', '!')} ${prove.uncaught(error)}`);
   }
   const broken = proofs.filter(({ verdict }) => verdict === 'broken').length;
   const held = proofs.filter(({ verdict }) => verdict === 'held').length;
-  if (broken === 0) terminal.say(terminal.styled('green', prove.held(held)));
-  else terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.repair}`);
+  const unproven = findUnproven(proofs);
+  if (unproven.length > 0) terminal.say(terminal.styled('yellow', prove.incomplete(unproven)));
+  else if (broken === 0) terminal.say(terminal.styled('green', prove.held(held)));
+  if (broken > 0)
+    terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.repair}`);
 }
 
 /** The same facts as data, without the values that the lock stored. */
-export function asJson({ module, redis, ttlMs, proofs, strays }: Result, { prove }: Texts): object {
+export function toJson({ module, redis, ttlMs, proofs, uncaught }: Result, { prove }: Texts): object {
+  const complete = findUnproven(proofs).length === 0;
   return {
-    held: proofs.every(({ verdict }) => verdict !== 'broken'),
+    held: complete && proofs.every(({ verdict }) => verdict !== 'broken'),
+    complete,
     module,
     redis,
     ttlMs,
@@ -113,6 +128,6 @@ export function asJson({ module, redis, ttlMs, proofs, strays }: Result, { prove
       const { number, sentence } = brokenBy(proof, prove);
       return { ...head, brokenBy: { step: number, sentence }, errors: messagesOf(proof), steps };
     }),
-    thrownOutside: strays.map(messageOf),
+    thrownOutside: uncaught.map(messageOf),
   };
 }

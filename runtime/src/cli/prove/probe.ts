@@ -1,4 +1,4 @@
-/** The first acquire, which tells how a lock names its key, how long it lives and what it answers. */
+/** Reads a lock's real key name and TTL after the first acquire. */
 import type { Keys } from './target.js';
 
 export interface Probe {
@@ -12,31 +12,31 @@ export interface Probe {
  * Looks for the key of a lock that was just taken.
  *
  * @param name what the function was given as key
- * @param askedAt when it was called, by `performance.now()`
+ * @param calledAt when it was called, by `performance.now()`
  * @param givenMs the TTL that it was given, if it takes one
  * @returns null when no key has it in its name
  */
 export async function probe(
   keys: Keys,
   name: string,
-  askedAt: number,
+  calledAt: number,
   givenMs: number,
 ): Promise<Probe | null> {
-  // The lock itself has the shortest name: others stand beside it, such as `<key>:fence`.
+  // Companion keys, such as the fence key, have longer names than the lock.
   const [key] = (await keys.find(name)).sort((a, b) => a.length - b.length);
   if (key === undefined) return null;
   const leftMs = await keys.pttl(key);
   // On a busy machine much of the TTL may be over by now.
-  const mostMs = leftMs + performance.now() - askedAt;
-  const isGiven = leftMs <= givenMs && givenMs <= mostMs;
+  const maxMs = leftMs + performance.now() - calledAt;
+  const isGiven = leftMs <= givenMs && givenMs <= maxMs;
   return {
     redisKey: (other) => key.replaceAll(name, other),
-    ttlMs: leftMs < 0 ? null : isGiven ? givenMs : asWritten(mostMs),
+    ttlMs: leftMs < 0 ? null : isGiven ? givenMs : roundTtl(maxMs),
   };
 }
 
-/** A TTL as people write it: 5003 ms are 5000. */
-function asWritten(ms: number): number {
+/** Rounds down to the likely configured value: 5003 ms becomes 5000. */
+function roundTtl(ms: number): number {
   const step = ms > 10_000 ? 1_000 : ms > 1_000 ? 50 : 10;
   return Math.floor(ms / step) * step;
 }

@@ -1,62 +1,78 @@
-/** The parameters of somebody else's function, read from its source. */
+/** Reads the parameters of a user's function from its source. */
+import { parseExpressionAt, type AssignmentProperty, type Expression, type Pattern } from 'acorn';
 
 type Fn = (...args: never) => unknown;
 
-interface Written {
-  /** As the function calls it; its number, from 1 on, where that does not show. */
+interface Declared {
+  /** Without leading underscores. A parameter without a name gets its position, starting at 1. */
   readonly name: string;
-  /** It may be left out. */
   readonly optional: boolean;
-  /** The names that an object is taken apart into; null for a parameter of one name. */
-  readonly properties: readonly Written[] | null;
+  /** The properties of a destructured object; null for any other parameter. */
+  readonly properties: readonly Declared[] | null;
 }
 
-/** A function of the engine, or one that `bind` made, shows no names. */
-const isNative = (fn: Fn): boolean => String(fn).endsWith('{ [native code] }');
-
-/** @param isClass read those of the constructor */
-export function readSignature(fn: Fn, isClass: boolean): Written[] {
-  if (isNative(fn)) {
-    return Array.from({ length: fn.length }, (_, at) => written(String(at + 1)));
+/** For a class, returns the parameters of its own or inherited constructor. */
+export function readSignature(fn: Fn): Declared[] {
+  const source = Function.prototype.toString.call(fn);
+  // A method is an expression only inside an object literal.
+  const node = tryParse(`(${source})`) ?? tryParse(`({${source}})`);
+  const parameters = node && findParameters(node);
+  if (parameters) return parameters.map(describe);
+  if (node?.type === 'ClassExpression' && node.superClass) {
+    const parent = Object.getPrototypeOf(fn) as Fn;
+    // Constructor functions such as EventEmitter take no lock settings.
+    if (String(parent).startsWith('class')) return readSignature(parent);
   }
-  const text = String(fn)
-    .replace(/\/\*[\s\S]*?\*\/|\/\/.*$/gm, '')
-    .replace(/'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`(?:\\.|[^`\\])*`/g, "''");
-  const alone = /^(?:async\s+)?([\w$]+)\s*=>/.exec(text);
-  if (alone?.[1] !== undefined) return [written(alone[1])];
-  return partsFrom(text, isClass ? afterConstructor(text) : text.indexOf('(') + 1).map(written);
+  // Native and bound functions have no source.
+  return Array.from({ length: fn.length }, (_, index) => named(String(index + 1)));
 }
 
-/** `_key = 'a'` and `...key` are called `key`; `{ key: name }` has the property `key`. */
-function written(part: string): Written {
-  const isObject = part.startsWith('{');
-  return {
-    name: part.replace(/[=:].*$/s, '').replace(/^[._\s]+|\s+$/g, ''),
-    optional: part.startsWith('...') || /=(?!>)/.test(isObject ? part.slice(part.lastIndexOf('}')) : part),
-    properties: isObject ? partsFrom(part, 1).map(written) : null,
-  };
-}
-
-/** What stands between commas, up to the bracket that closes what is open at `start`. */
-function partsFrom(text: string, start: number): string[] {
-  const parts: string[] = [];
-  let part = '';
-  for (let at = start, depth = 0; at < text.length; at += 1) {
-    const char = text.charAt(at);
-    if (')}'.includes(char) && depth === 0) break;
-    if ('([{'.includes(char)) depth += 1;
-    if (')]}'.includes(char)) depth -= 1;
-    if (char === ',' && depth === 0) {
-      parts.push(part);
-      part = '';
-    } else part += char;
+/** The function is parsed outside its module and class, so `import.meta`, `super` and private names must be tolerated. */
+function tryParse(source: string): Expression | null {
+  try {
+    return parseExpressionAt(source, 0, {
+      ecmaVersion: 'latest',
+      allowImportExportEverywhere: true,
+      allowSuperOutsideMethod: true,
+      checkPrivateFields: false,
+    });
+  } catch {
+    return null;
   }
-  parts.push(part);
-  return parts.map((each) => each.trim()).filter((each) => each !== '');
 }
 
-/** Where the parameters of a class begin; behind its end when it has no constructor. */
-function afterConstructor(text: string): number {
-  const found = /\bconstructor\s*\(/.exec(text);
-  return found ? found.index + found[0].length : text.length;
+function findParameters(node: Expression): Pattern[] | undefined {
+  if (node.type === 'ObjectExpression') {
+    const [method] = node.properties;
+    return method?.type === 'Property' ? findParameters(method.value) : undefined;
+  }
+  if (node.type === 'ClassExpression') {
+    return node.body.body
+      .filter((member) => member.type === 'MethodDefinition')
+      .find(({ kind }) => kind === 'constructor')?.value.params;
+  }
+  return 'params' in node ? node.params : undefined;
+}
+
+const named = (name: string): Declared => ({ name, optional: false, properties: null });
+
+function describe(node: Pattern | AssignmentProperty, index: number): Declared {
+  switch (node.type) {
+    case 'Identifier':
+      return named(node.name.replace(/^_+/, ''));
+    case 'AssignmentPattern':
+      return { ...describe(node.left, index), optional: true };
+    case 'RestElement':
+      return { ...describe(node.argument, index), optional: true };
+    case 'ObjectPattern':
+      return { ...named(String(index + 1)), properties: node.properties.map(describe) };
+    case 'Property': {
+      const { key, value } = node;
+      const name =
+        key.type === 'Identifier' ? key.name : String(key.type === 'Literal' ? key.value : index + 1);
+      return { ...describe(value, index), name };
+    }
+    default:
+      return named(String(index + 1));
+  }
 }

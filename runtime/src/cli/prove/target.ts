@@ -1,14 +1,15 @@
 /** The Redis that a lock is proven on: the user's, one that is started for it, or one in memory. */
-import { startFaultProxy, type FaultProxy } from '../../testing/fault-proxy.js';
+import { startFaultProxy } from '../../testing/fault-proxy.js';
 import { InMemoryRedis } from '../../testing/memory/index.js';
 import type { VirtualClock } from '../../testing/memory/virtual-clock.js';
 import { NoRedisServerError, startRedisServer } from '../../testing/redis-server.js';
 import { Problem, type Call } from '../command.js';
-import { readAddress, type Address } from '../redis/address.js';
-import { RedisConnection } from '../redis/connection.js';
+import { readAddress, withEndpoint, type Address } from '../redis/address.js';
+import { Deployment } from '../redis/deployment.js';
 import { Keyspace } from '../redis/keyspace.js';
+import { gateMethods, gateSockets, ReplyGate } from './reply-gate.js';
 
-/** Looks at keys beside the functions under test. */
+/** Inspects keys independently of the functions under test. */
 export interface Keys {
   get(key: string): Promise<unknown>;
   pttl(key: string): Promise<number>;
@@ -19,43 +20,39 @@ export interface Keys {
 }
 
 /** What the functions under test connect to. */
-interface Server {
-  readonly url: string;
-  readonly host: string;
-  readonly port: number;
+export interface Server extends Address {
   readonly cluster: boolean;
-  /** Null: the way there can't be stopped, as with TLS or a Cluster. */
-  readonly proxy: FaultProxy | null;
 }
 
 export interface Target {
   /** The address, without a password; null in memory. */
   readonly where: string | null;
-  /** It was started for this, and nobody else uses it. */
+  /** True if the server was started for this run and has no other users. */
   readonly started: boolean;
   readonly keys: Keys;
+  readonly gate: ReplyGate;
   /** Null: in memory. */
   readonly server: Server | null;
-  readonly memory: { readonly client: InMemoryRedis; readonly clock: VirtualClock } | null;
+  readonly memory: { readonly client: object; readonly clock: VirtualClock } | null;
 }
 
-interface Wanted {
+interface TargetOptions {
   redis: string | undefined;
   memory: boolean;
   /** All keys with it in their names are removed at the end. */
   prefix: string;
 }
 
-/** @throws Problem when there is no server; NoConnectionError, ReplyError of one that refuses */
+/** @throws Problem if there is no server; NoConnectionError or ReplyError if it cannot be used */
 export async function openTarget(
   { texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>,
-  { redis, memory, prefix }: Wanted,
+  { redis, memory, prefix }: TargetOptions,
 ): Promise<Target> {
-  if (memory) return inMemory();
+  if (memory) return openInMemory();
   if (redis !== undefined) {
     const address = readAddress(redis);
     if (!address) throw new Problem(texts.noAddress('--redis'));
-    return connectTo(address, { started: false, prefix }, atEnd);
+    return connectTo(address, { started: false, prefix }, { texts, atEnd });
   }
   const server = await startRedisServer().catch((error: unknown) => {
     throw error instanceof NoRedisServerError ? new Problem(texts.prove.noServer) : error;
@@ -63,39 +60,48 @@ export async function openTarget(
   atEnd(() => server.stop());
   const address = readAddress(server.url);
   if (!address) throw new Error(`no address: ${server.url}`);
-  return connectTo(address, { started: true, prefix }, atEnd);
+  return connectTo(address, { started: true, prefix }, { texts, atEnd });
 }
 
 async function connectTo(
   address: Address,
   { started, prefix }: { started: boolean; prefix: string },
-  atEnd: Call['atEnd'],
+  { texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>,
 ): Promise<Target> {
-  const connection = await RedisConnection.open(address);
-  const keys = new Keyspace(connection);
+  const deployment = await Deployment.open(address);
   atEnd(() => {
-    keys.close();
+    deployment.close();
   });
-  // After the proxy has cut off the functions, which may be at work when Ctrl-C ends them.
+  const primaries = (await deployment.findPrimaries()).map((primary) => primary.address);
+  if (deployment.mode === 'sentinel')
+    throw new Problem(texts.prove.sentinel(primaries.map(({ shown }) => shown)));
+  const keys = new Keyspace(deployment);
+  const gate = new ReplyGate();
+  atEnd(
+    gateSockets(
+      gate,
+      primaries.map(({ socket, port }) => (socket === null ? port : undefined)),
+    ),
+  );
   atEnd(async () => {
+    // After Ctrl-C the functions may still be running; without replies they create no further keys.
+    gate.holdReplies();
     await keys.remove(await keys.find(prefix));
   });
-  const cluster = String(await connection.send('INFO', 'cluster')).includes('cluster_enabled:1');
-  const server = await behindProxy(address, cluster, atEnd);
-  return { where: address.shown, started, keys, server, memory: null };
+  const cluster = deployment.mode === 'cluster';
+  const reachedAt =
+    cluster || address.tls || address.socket !== null ? address : await startRelay(address, atEnd);
+  return { where: address.shown, started, keys, gate, server: { ...reachedAt, cluster }, memory: null };
 }
 
-async function behindProxy(address: Address, cluster: boolean, atEnd: Call['atEnd']): Promise<Server> {
-  const { url, host, port, tls, socket } = address;
-  if (tls || socket !== null || cluster) return { url, host, port, cluster, proxy: null };
-  const proxy = await startFaultProxy({ host, port });
+/** Native clients such as valkey-glide use no Node socket, so only a relay brings their replies to the gate. */
+async function startRelay(address: Address, atEnd: Call['atEnd']): Promise<Address> {
+  const proxy = await startFaultProxy(address);
   atEnd(() => proxy.stop());
-  const through = new URL(url);
-  through.host = `${proxy.host}:${proxy.port}`;
-  return { url: through.href, host: proxy.host, port: proxy.port, cluster, proxy };
+  return withEndpoint(address, proxy.host, proxy.port);
 }
 
-function inMemory(): Target {
+function openInMemory(): Target {
   const client = new InMemoryRedis();
   const keys: Keys = {
     get: (key) => client.get(key),
@@ -104,5 +110,13 @@ function inMemory(): Target {
     find: async (text) => (await client.keys()).filter((key) => key.includes(text)),
     remove: () => Promise.resolve(),
   };
-  return { where: null, started: true, keys, server: null, memory: { client, clock: client.clock } };
+  const gate = new ReplyGate();
+  return {
+    where: null,
+    started: true,
+    keys,
+    gate,
+    server: null,
+    memory: { client: gateMethods(gate, client), clock: client.clock },
+  };
 }

@@ -1,21 +1,24 @@
-/** One connection to a Redis server, without a client library: it works wherever Node does. */
-import { connect as connectTcp, type Socket } from 'node:net';
+/** A minimal Redis connection, so that the commands need no client library. */
+import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Address } from './address.js';
-import { encode, ReplyError, ReplyReader, type Reply } from './resp.js';
+import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.js';
 
-/** A server that is gone or silent ends the command with an error. */
-const PATIENCE_MS = 5_000;
+/** A pending command fails after this much silence. */
+const TIMEOUT_MS = 5_000;
 
 /** The server can't be reached, or does not answer. The message names it, without its password. */
 export class NoConnectionError extends Error {
-  constructor(where: string, why: string) {
-    super(`${where}: ${why}`);
+  constructor(server: string, reason: string) {
+    super(`${server}: ${reason}`);
     this.name = 'NoConnectionError';
   }
 }
 
-interface Waiting {
+/** The CLI's own sockets, as opposed to those of the code that `prove` tests. */
+export const cliSockets = new WeakSet<Socket>();
+
+interface PendingCommand {
   resolve: (reply: Reply) => void;
   reject: (error: Error) => void;
 }
@@ -23,20 +26,25 @@ interface Waiting {
 export class RedisConnection {
   readonly address: Address;
   readonly #socket: Socket;
-  readonly #reader = new ReplyReader();
-  #waiting: Waiting[] = [];
+  #reader: ReplyParser = new ReplyReader();
+  #pending: PendingCommand[] = [];
   #ended: Error | null = null;
-  #heard: ((reply: Reply) => void) | null = null;
-  #whenEnded: (() => void) | null = null;
+  #onEnd: ((error: Error) => void) | null = null;
 
   private constructor(address: Address, socket: Socket) {
     this.address = address;
     this.#socket = socket;
-    socket.setTimeout(PATIENCE_MS, () => {
-      if (this.#waiting.length > 0) this.#end(`no answer within ${PATIENCE_MS / 1_000} s`);
+    cliSockets.add(socket);
+    socket.setTimeout(TIMEOUT_MS, () => {
+      if (this.#pending.length === 0) return;
+      const { bytesRead } = socket;
+      // If this process was stalled, the reply is already waiting and is read first.
+      setImmediate(() => {
+        if (socket.bytesRead === bytesRead) this.#end(`no reply within ${TIMEOUT_MS / 1_000} s`);
+      });
     });
     socket.on('error', (error) => {
-      this.#end(reasonOf(error));
+      this.#end(describeError(error));
     });
     socket.on('close', () => {
       this.#end('the connection was closed');
@@ -50,12 +58,21 @@ export class RedisConnection {
   static async open(address: Address): Promise<RedisConnection> {
     const { host, port, socket: path, tls, user, password, db } = address;
     const target = path === null ? { host, port } : { path };
-    const socket = tls ? connectTls({ ...target, servername: host }) : connectTcp(target);
+    const socket = tls
+      ? connectTls({ ...target, ...(!isIP(host) && { servername: host }) })
+      : connectTcp(target);
     const connection = new RedisConnection(address, socket);
     try {
-      if (password) await connection.send('AUTH', ...(user ? [user] : []), password);
-      if (db) await connection.send('SELECT', String(db));
-      await connection.send('PING');
+      // A Sentinel often has no password although its primary does, and it has no databases.
+      if (password)
+        await connection.#sendIgnoring(
+          /without any password|no password is set/,
+          'AUTH',
+          ...(user ? [user] : []),
+          password,
+        );
+      if (db) await connection.#sendIgnoring(/unknown command/, 'SELECT', String(db));
+      await connection.#sendIgnoring(/^NOPERM/, 'PING');
     } catch (error) {
       connection.close();
       throw error;
@@ -63,56 +80,59 @@ export class RedisConnection {
     return connection;
   }
 
-  /** @throws ReplyError when Redis refuses, NoConnectionError when no answer comes */
+  /** @throws ReplyError for an error reply, NoConnectionError if no reply arrives */
   async send(...args: string[]): Promise<Reply> {
-    if (this.#ended) throw this.#ended;
-    const reply = await new Promise<Reply>((resolve, reject) => {
-      this.#waiting.push({ resolve, reject });
-      this.#socket.write(encode(args));
-    });
+    const reply = await this.trySend(...args);
     if (reply instanceof ReplyError) throw reply;
     return reply;
   }
 
-  /**
-   * Hears what the server sends without a question, as after MONITOR.
-   *
-   * @returns when the connection has ended: why
-   */
-  async listen(heard: (reply: Reply) => void): Promise<Error | null> {
-    this.#heard = heard;
-    await new Promise<void>((resolve) => (this.#whenEnded = resolve));
-    return this.#ended;
+  /** Like `send`, but returns an error reply instead of throwing it. */
+  async trySend(...args: string[]): Promise<Reply> {
+    if (this.#ended) throw this.#ended;
+    return new Promise<Reply>((resolve, reject) => {
+      this.#pending.push({ resolve, reject });
+      this.#socket.write(encode(args));
+    });
+  }
+
+  /** Sends MONITOR and passes all further input to `parser`, which must return the replies to this connection's own commands. */
+  async monitor(parser: ReplyParser, onEnd: (error: Error) => void): Promise<void> {
+    this.#reader = parser;
+    await this.send('MONITOR');
+    this.#onEnd = onEnd;
   }
 
   close(): void {
+    this.#onEnd = null;
     this.#end('the connection was closed');
+  }
+
+  async #sendIgnoring(harmless: RegExp, ...args: string[]): Promise<void> {
+    const reply = await this.trySend(...args);
+    if (reply instanceof ReplyError && !harmless.test(reply.message)) throw reply;
   }
 
   #receive(chunk: Buffer): void {
     try {
-      for (const reply of this.#reader.read(chunk)) {
-        const waiting = this.#waiting.shift();
-        if (waiting) waiting.resolve(reply);
-        else this.#heard?.(reply);
-      }
+      for (const reply of this.#reader.read(chunk)) this.#pending.shift()?.resolve(reply);
     } catch (error) {
-      this.#end(reasonOf(error));
+      this.#end(describeError(error));
     }
   }
 
-  #end(why: string): void {
-    this.#ended ??= new NoConnectionError(this.address.shown, why);
+  #end(reason: string): void {
+    this.#ended ??= new NoConnectionError(this.address.shown, reason);
     this.#socket.destroy();
-    const waiting = this.#waiting;
-    this.#waiting = [];
-    for (const { reject } of waiting) reject(this.#ended);
-    this.#whenEnded?.();
+    const pending = this.#pending;
+    this.#pending = [];
+    for (const { reject } of pending) reject(this.#ended);
+    this.#onEnd?.(this.#ended);
   }
 }
 
 /** A name with several addresses that all refuse gives an error without a message of its own. */
-function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return error.errors.map(reasonOf).join('; ');
+function describeError(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(describeError).join('; ');
   return error instanceof Error ? error.message : String(error);
 }

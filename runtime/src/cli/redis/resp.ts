@@ -1,4 +1,4 @@
-/** The protocol of Redis, version 2: commands into bytes, bytes into replies. https://redis.io/docs/latest/develop/reference/protocol-spec/ */
+/** Encodes commands and parses replies in RESP2: https://redis.io/docs/latest/develop/reference/protocol-spec/ */
 
 /** Redis refused a command. */
 export class ReplyError extends Error {
@@ -27,8 +27,12 @@ interface Read {
   end: number;
 }
 
-/** Takes bytes as they come, gives whole replies. */
-export class ReplyReader {
+export interface ReplyParser {
+  read(chunk: Buffer): Reply[];
+}
+
+/** Buffers chunks and returns the replies that they complete. */
+export class ReplyReader implements ReplyParser {
   #rest: Buffer = Buffer.alloc(0);
 
   read(chunk: Buffer): Reply[] {
@@ -42,7 +46,7 @@ export class ReplyReader {
   }
 }
 
-/** Null when the reply is not there as a whole. */
+/** Returns null if the reply is incomplete. */
 function readAt(bytes: Buffer, start: number): Read | null {
   const lineEnd = bytes.indexOf(CRLF, start);
   if (lineEnd < 0) return null;
@@ -60,7 +64,7 @@ function readAt(bytes: Buffer, start: number): Read | null {
     case '*':
       return readArray(bytes, end, Number(line));
     default:
-      throw new Error(`this is no answer of a Redis server: ${JSON.stringify(line.slice(0, 60))}`);
+      throw new Error(`not a Redis reply: ${JSON.stringify(line.slice(0, 60))}`);
   }
 }
 

@@ -1,5 +1,4 @@
-/** A histogram: how many values there are up to each bound. */
-import type { Distribution } from '../../metrics.js';
+/** The bars of a hold-time chart. */
 
 export interface Bar {
   /** The bar's upper bound, in milliseconds; Infinity for all that is above the others. */
@@ -11,23 +10,23 @@ export interface Bar {
 const BOUNDS = Array.from({ length: 9 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
 
 /** Sorts values into bars, from the first that has one to the last. */
-export function barsOf(values: readonly number[]): Bar[] {
+export function toBars(values: readonly (readonly [ms: number, count: number])[]): Bar[] {
   const counts = new Map<number, number>();
-  for (const value of values) {
+  for (const [value, count] of values) {
     const bound = BOUNDS.find((each) => value <= each) ?? Infinity;
-    counts.set(bound, (counts.get(bound) ?? 0) + 1);
+    counts.set(bound, (counts.get(bound) ?? 0) + count);
   }
-  return trimmed([...BOUNDS, Infinity].map((toMs) => ({ toMs, count: counts.get(toMs) ?? 0 })));
+  return trimBars([...BOUNDS, Infinity].map((toMs) => ({ toMs, count: counts.get(toMs) ?? 0 })));
 }
 
-/** Without the empty bars at both ends. */
-export function trimmed(bars: readonly Bar[]): Bar[] {
+/** Removes the empty bars at both ends. */
+export function trimBars(bars: readonly Bar[]): Bar[] {
   const filled = ({ count }: Bar): boolean => count > 0;
   return bars.slice(Math.max(0, bars.findIndex(filled)), bars.findLastIndex(filled) + 1);
 }
 
-/** The same with empty bars at the end, so that a moment has its place. */
-export function reaching(bars: readonly Bar[], ms: number): Bar[] {
+/** Appends empty bars until the scale includes `ms`. */
+export function extendBars(bars: readonly Bar[], ms: number): Bar[] {
   const last = bars.at(-1)?.toMs ?? 0;
   if (ms <= last) return [...bars];
   const reach = BOUNDS.find((bound) => bound >= ms) ?? ms;
@@ -35,25 +34,4 @@ export function reaching(bars: readonly Bar[], ms: number): Bar[] {
     ...bars,
     ...BOUNDS.filter((bound) => bound > last && bound <= reach).map((toMs) => ({ toMs, count: 0 })),
   ];
-}
-
-/** What values tell, exactly. */
-export function distributionOf(values: readonly number[]): Distribution | null {
-  const sorted = [...values].sort((a, b) => a - b);
-  return distribution(sorted.length, (rank) => sorted[rank - 1] ?? 0);
-}
-
-/** What bars tell: a value is taken to be as large as its bar allows. */
-export function distributionOfBars(bars: readonly Bar[]): Distribution | null {
-  const total = bars.reduce((sum, { count }) => sum + count, 0);
-  return distribution(total, (rank) => {
-    let seen = 0;
-    return bars.find(({ count }) => (seen += count) >= rank)?.toMs ?? 0;
-  });
-}
-
-function distribution(count: number, valueAt: (rank: number) => number): Distribution | null {
-  if (count === 0) return null;
-  const at = (share: number): number => valueAt(Math.ceil(count * share));
-  return { count, p50: at(0.5), p90: at(0.9), p95: at(0.95), p99: at(0.99), max: at(1) };
 }

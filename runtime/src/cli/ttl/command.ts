@@ -1,30 +1,34 @@
-/** `lockproof ttl`: the TTL that follows from recorded holds. */
+/** `lockproof ttl`: advises a TTL from recorded hold times. */
 import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { advise, type TtlAdvice } from '../../advice.js';
+import { advise, type AdviceStats, type TtlAdvice } from '../../advice.js';
 import { defineCommand, EXIT, Problem, type Call } from '../command.js';
 import { writeInto } from '../project.js';
+import { singleLine } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
-import { reaching, type Bar } from './bars.js';
+import { extendBars, type Bar } from './bars.js';
 import { drawBars, type Mark } from './draw.js';
-import { readEvent } from './read-event.js';
-import { readMetric } from './read-metric.js';
-import { readWatched } from './read-watched.js';
-import { Records, type LockRecord } from './record.js';
+import { LogReader } from './read-log.js';
+import type { LockRecord } from './record.js';
 import { toSvg } from './svg.js';
 
-/** More kinds than these say nothing to a reader; JSON has them all. */
-const SHOWN = 8;
+/** The JSON output has all patterns. */
+const MAX_SHOWN = 8;
+const MAX_COMMIT_MS = 2 ** 31 - 1;
 
 interface Advised {
   readonly kind: string;
   readonly bars: readonly Bar[];
   readonly marks: readonly Mark[];
-  /** The TTL in use, where the events tell it. */
+  /** The TTL in use, if it was recorded. */
   readonly usedMs: number | null;
   /** Without renewals, the TTL in use ends before the work does. */
   readonly tooShort: boolean;
   readonly advice: TtlAdvice;
+  /** How many recorded holds exceed the advised TTL, and the TTL that covers them all. */
+  readonly coverage: { readonly holdsOverAdvice: number; readonly coveringTtlMs: number | null };
+  /** Only the bucket of some holds is known. */
+  readonly isBucketed: boolean;
 }
 
 export const command = defineCommand(
@@ -34,51 +38,64 @@ export const command = defineCommand(
     const [file] = paths;
     if (file === undefined || paths.length > 1) throw new Problem(texts.notOneFile('FILE'));
     const commitMs = values.commit === undefined ? undefined : Number(values.commit);
-    if (commitMs !== undefined && !(commitMs >= 0)) throw new Problem(texts.ttl.wrongCommit);
+    if (commitMs !== undefined && !(commitMs >= 0 && commitMs <= MAX_COMMIT_MS))
+      throw new Problem(texts.ttl.invalidCommit);
     terminal.sayFirst([
       [texts.reads, file === '-' ? texts.ttl.input : file],
       [texts.writes, values.svg ?? texts.nothing],
     ]);
-    const records = await readRecords(file, texts);
-    const all = records.kinds.map(([kind, record]) =>
-      adviseFor(kind || texts.ttl.anyLock, record, commitMs, texts),
+    const { records, skippedLines } = await readLog(file, texts);
+    const all = records.sorted.map(({ pattern, record }) =>
+      adviseFor(pattern || texts.ttl.anyLock, record, commitMs, texts),
     );
-    if (all.length === 0) throw new Problem(texts.ttl.noHolds(file));
+    if (all.length === 0) throw new Problem(texts.ttl.noHolds(file, skippedLines));
     if (values.svg !== undefined) {
       writeInto(
         values.svg,
-        toSvg(all.slice(0, SHOWN).map(({ kind, ...panel }) => ({ title: kind, ...panel }))),
+        toSvg(all.slice(0, MAX_SHOWN).map(({ kind, ...panel }) => ({ title: kind, ...panel }))),
       );
     }
     if (terminal.json)
       terminal.result({
-        locks: all.map(({ kind, usedMs, tooShort, advice }) => ({ kind, usedMs, tooShort, ...advice })),
+        locks: all.map(({ kind, usedMs, tooShort, advice, coverage }) => ({
+          kind,
+          usedMs,
+          tooShort,
+          ...advice,
+          ...coverage,
+        })),
+        skippedLines,
       });
-    for (const each of all.slice(0, SHOWN)) sayAdvice(call, each);
-    if (all.length > SHOWN) terminal.say(texts.ttl.more(all.length - SHOWN));
-    return all.some(({ tooShort }) => tooShort) ? EXIT.found : EXIT.fine;
+    for (const each of all.slice(0, MAX_SHOWN)) printAdvice(call, each);
+    if (all.length > MAX_SHOWN) terminal.say(texts.ttl.more(all.length - MAX_SHOWN));
+    if (skippedLines > 0) terminal.say(texts.ttl.skipped(skippedLines));
+    if (all.some(({ tooShort }) => tooShort)) return EXIT.found;
+    return all.some(({ advice }) => advice.ttlMs !== null) ? EXIT.fine : EXIT.failed;
   },
 );
 
-async function readRecords(file: string, texts: Texts): Promise<Records> {
+async function readLog(file: string, texts: Texts): Promise<LogReader> {
   if (file !== '-' && !existsSync(file)) throw new Problem(texts.noFile(file));
-  const records = new Records();
+  const reader = new LogReader();
   const input = file === '-' ? process.stdin : createReadStream(file);
-  const watched: string[] = [];
-  for await (const line of createInterface({ input, crlfDelay: Infinity })) {
-    // One object over many lines, and no event.
-    if (line === '{' || watched.length > 0) watched.push(line);
-    else if (!readMetric(line, records)) readEvent(line, records);
-  }
-  readWatched(watched.join('\n'), records);
-  return records;
+  await reader.read(createInterface({ input, crlfDelay: Infinity }));
+  return reader;
+}
+
+/** Metrics give no duration for holds above their last bucket, and then no advice is possible. */
+function adviseFinite(stats: AdviceStats, commitMs: number | undefined): TtlAdvice {
+  const advice = advise(stats, commitMs === undefined ? {} : { commitMs });
+  return advice.ttlMs === Infinity ? { ...advice, ttlMs: null, basis: null } : advice;
 }
 
 function adviseFor(kind: string, record: LockRecord, commitMs: number | undefined, { ttl }: Texts): Advised {
   const { bars, stats } = record;
-  const known = advise(stats, commitMs === undefined ? {} : { commitMs });
-  // Metrics say nothing of holds above their last bound.
-  const advice = known.ttlMs === Infinity ? { ...known, ttlMs: null, basis: null } : known;
+  const advice = adviseFinite(stats, commitMs);
+  const worstCase = { ...stats, holdMs: stats.holdMs && { ...stats.holdMs, p99: stats.holdMs.max } };
+  const coverage = {
+    holdsOverAdvice: record.holds.countAbove(advice.ttlMs ?? Infinity),
+    coveringTtlMs: adviseFinite(worstCase, commitMs).ttlMs,
+  };
   const usedMs = record.ttlMs || null;
   const marks = [
     { name: 'P50', ms: stats.holdMs?.p50 },
@@ -88,20 +105,37 @@ function adviseFor(kind: string, record: LockRecord, commitMs: number | undefine
   ].filter((mark): mark is Mark => Number.isFinite(mark.ms));
   const tooShort = usedMs !== null && usedMs < (advice.ttlMs ?? 0) && record.renewals === 0;
   const furthest = Math.max(...marks.map(({ ms }) => ms));
-  return { kind, bars: reaching(bars, furthest), marks, usedMs, tooShort, advice };
+  return {
+    kind,
+    bars: extendBars(bars, furthest),
+    marks,
+    usedMs,
+    tooShort,
+    advice,
+    coverage,
+    isBucketed: record.holdBuckets.total > 0,
+  };
 }
 
-function sayAdvice(
+function printAdvice(
   { terminal, texts: { ttl } }: Call,
-  { kind, bars, marks, usedMs, tooShort, advice }: Advised,
+  { kind, bars, marks, usedMs, tooShort, advice, coverage, isBucketed }: Advised,
 ): void {
-  terminal.say(`${terminal.styled('bold', kind)}  ${ttl.holds(advice.holds)}`);
+  terminal.say(`${terminal.styled('bold', singleLine(kind))}  ${ttl.holds(advice.holds)}`);
   for (const line of drawBars(bars, marks, Math.min(40, terminal.width - 60))) terminal.say(line);
   for (const warning of advice.warnings)
     terminal.say(`${terminal.styled('yellow', '!')} ${ttl.warning(warning)}`);
   if (tooShort) terminal.say(`${terminal.styled('red', '✗')} ${ttl.tooShort(usedMs ?? 0)}`);
   if (advice.basis) {
     terminal.say(`${terminal.styled('green', `→ ttlMs: ${advice.ttlMs ?? ''}`)}  ${ttl.basis(advice.basis)}`);
-  } else if (advice.warnings.length === 0) terminal.say(`${terminal.styled('yellow', '!')} ${ttl.beyond}`);
+  } else if (advice.warnings.length === 0)
+    terminal.say(`${terminal.styled('yellow', '!')} ${ttl.beyondBuckets}`);
+  const { holdsOverAdvice, coveringTtlMs } = coverage;
+  if (holdsOverAdvice > 0) {
+    terminal.say(
+      `${terminal.styled('yellow', '!')} ${ttl.uncovered(holdsOverAdvice, advice.holds, isBucketed)}`,
+    );
+    terminal.say(`  ${coveringTtlMs === null ? ttl.beyondBuckets : ttl.covering(coveringTtlMs)}`);
+  }
   terminal.say();
 }

@@ -1,16 +1,20 @@
-/** What `lockproof watch --json` has measured. */
-import type { Measured } from '../watch/measures.js';
-import { add, parse } from './read-event.js';
+/** Reads the output of `lockproof watch --json`. */
+import { isAmount, isObject } from './read-event.js';
 import type { Records } from './record.js';
 
-/** @param text the whole object */
-export function readWatched(text: string, records: Records): void {
-  const { locks = [] } = (parse(text) ?? {}) as { locks?: readonly Partial<Measured>[] };
-  for (const { kind = '', ttlMs, holds = {}, lost = 0 } of locks) {
-    const record = records.of(kind);
-    record.losses.expired += lost;
-    for (const [ms, count] of Object.entries(holds)) {
-      for (let each = 0; each < count; each += 1) add({ holdMs: Number(ms), ttlMs }, record);
+/** Returns false if the value has another shape. */
+export function readWatched(value: unknown, records: Records): boolean {
+  if (!isObject(value) || !Array.isArray(value.locks)) return false;
+  const locks = value.locks.filter(isObject).filter(({ holds }) => isObject(holds));
+  for (const { kind, ttlMs, holds, lost, renewals } of locks) {
+    const record = records.get(typeof kind === 'string' ? kind : '');
+    if (isAmount(lost)) record.losses.expired += lost;
+    if (isAmount(renewals)) record.renewals += renewals;
+    for (const [ms, count] of Object.entries(holds as object)) {
+      if (isAmount(Number(ms)) && isAmount(count))
+        record.addHolds(Number(ms), isAmount(ttlMs) ? ttlMs : null, count);
     }
   }
+  // The output's own `durationMs` must not be mistaken for a hold.
+  return locks.length > 0 || 'findings' in value;
 }

@@ -1,39 +1,48 @@
-/** What was recorded of the locks of one kind. */
+/** The recorded measurements, by key pattern. */
 import type { AdviceStats } from '../../advice.js';
 import type { LossCause } from '../../errors.js';
-import { barsOf, distributionOf, distributionOfBars, trimmed, type Bar } from './bars.js';
-
-/** Bounds in milliseconds, with all values up to each. */
-type Cumulative = Map<number, number>;
+import { toBars, trimBars, type Bar } from './bars.js';
+import { Histogram } from './histogram.js';
 
 export class LockRecord {
-  readonly holds: number[] = [];
-  readonly roundTrips: number[] = [];
-  /** The share of its TTL that each hold took, in percent. */
-  readonly ttlUsed: number[] = [];
+  readonly roundTrips = new Histogram();
+  /** Cumulative Prometheus buckets, by upper bound in milliseconds. */
+  readonly holdBuckets = new Histogram();
+  readonly roundTripBuckets = new Histogram();
   readonly losses: Record<LossCause, number> = { expired: 0, taken: 0, stalled: 0, unreachable: 0 };
-  /** From metrics, which have no single values. */
-  readonly holdsUpTo: Cumulative = new Map();
-  readonly roundTripsUpTo: Cumulative = new Map();
   renewals = 0;
-  /** The longest TTL that was used, in milliseconds. */
+  /** The longest TTL recorded. */
   ttlMs = 0;
+  readonly #holds = new Histogram();
+  readonly #ttlUsedPercent = new Histogram();
 
+  addHolds(holdMs: number, ttlMs: number | null, count = 1): void {
+    this.#holds.add(holdMs, count);
+    this.ttlMs = Math.max(this.ttlMs, ttlMs ?? 0);
+    if (ttlMs) this.#ttlUsedPercent.add((holdMs / ttlMs) * 100, count);
+  }
+
+  get holds(): Histogram {
+    return combine(this.#holds, this.holdBuckets);
+  }
+
+  /** Metrics keep their own bucket bounds. */
   get bars(): Bar[] {
-    return this.holds.length > 0 ? barsOf(this.holds) : trimmed(barsUpTo(this.holdsUpTo));
+    const { entries } = this.holds;
+    return this.#holds.total > 0
+      ? toBars(entries)
+      : trimBars(entries.map(([toMs, count]) => ({ toMs, count })));
   }
 
   get stats(): AdviceStats {
-    const measure = (values: readonly number[], upTo: Cumulative): AdviceStats['holdMs'] =>
-      distributionOf(values) ?? distributionOfBars(barsUpTo(upTo));
     return {
-      holdMs: measure(this.holds, this.holdsUpTo),
-      roundTripMs: measure(this.roundTrips, this.roundTripsUpTo),
-      ttlUsedPercent: distributionOf(this.ttlUsed),
-      holdsOverTtl: this.ttlUsed.filter((percent) => percent > 100).length,
+      holdMs: this.holds.distribution,
+      roundTripMs: combine(this.roundTrips, this.roundTripBuckets).distribution,
+      ttlUsedPercent: this.#ttlUsedPercent.distribution,
+      holdsOverTtl: this.#ttlUsedPercent.countAbove(100),
       renewals: this.renewals,
       losses: this.losses,
-      // Neither is in events.
+      // Recordings do not include these.
       pauseMs: null,
       lossesAtStart: 0,
       processMs: 0,
@@ -41,37 +50,32 @@ export class LockRecord {
   }
 }
 
-function barsUpTo(upTo: Cumulative): Bar[] {
-  let before = 0;
-  return [...upTo]
-    .sort(([a], [b]) => a - b)
-    .map(([toMs, all]) => {
-      const count = Math.max(0, all - before);
-      before = all;
-      return { toMs, count };
-    });
+/** Each value in a bucket counts as the bucket's upper bound. */
+function combine(values: Histogram, buckets: Histogram): Histogram {
+  const combined = new Histogram();
+  combined.merge(values);
+  let below = 0;
+  for (const [bound, cumulative] of buckets.entries) {
+    combined.add(bound, Math.max(0, cumulative - below));
+    below = cumulative;
+  }
+  return combined;
 }
 
-/** `order:lock:10086` is one of `order:lock:*`. */
-export const kindOf = (key: string): string => key.replace(/[^:/|]*\d[^:/|]*/g, '*');
-
-/** The records by the kind of lock. */
 export class Records {
-  readonly #kinds = new Map<string, LockRecord>();
+  readonly #records = new Map<string, LockRecord>();
 
-  of(key: string): LockRecord {
-    const kind = kindOf(key);
-    const record = this.#kinds.get(kind) ?? new LockRecord();
-    this.#kinds.set(kind, record);
+  get(pattern: string): LockRecord {
+    const record = this.#records.get(pattern) ?? new LockRecord();
+    this.#records.set(pattern, record);
     return record;
   }
 
-  /** Those with holds, the most first; as many by their names. */
-  get kinds(): [kind: string, record: LockRecord][] {
-    const holds = ([, { bars }]: [string, LockRecord]): number =>
-      bars.reduce((sum, { count }) => sum + count, 0);
-    return [...this.#kinds]
-      .filter((each) => holds(each) > 0)
-      .sort((a, b) => holds(b) - holds(a) || (a[0] < b[0] ? -1 : 1));
+  /** The patterns with holds: busiest first, then by name. */
+  get sorted(): { pattern: string; record: LockRecord }[] {
+    return [...this.#records]
+      .map(([pattern, record]) => ({ pattern, record, holds: record.holds.total }))
+      .filter(({ holds }) => holds > 0)
+      .sort((a, b) => b.holds - a.holds || (a.pattern < b.pattern ? -1 : 1));
   }
 }

@@ -1,6 +1,7 @@
-/** The histograms as a picture: a panel for each kind of lock. */
+/** Renders histograms as SVG, one panel per key pattern. */
+import { singleLine } from '../terminal.js';
 import type { Bar } from './bars.js';
-import { barAt, timeText, type Mark } from './draw.js';
+import { findBarIndex, formatDuration, type Mark } from './draw.js';
 
 export interface Panel {
   readonly title: string;
@@ -11,7 +12,7 @@ export interface Panel {
 const WIDTH = 720;
 const HEIGHT = 300;
 const LEFT = 24;
-/** The bars stand between these; the marks are named above them. */
+/** The vertical extent of the bars; the labels of the marks are above it. */
 const TOP = 112;
 const BASE = 254;
 const NAMES = 50;
@@ -28,11 +29,11 @@ text { font: 12px system-ui, sans-serif; fill: #24292f }
 export function toSvg(panels: readonly Panel[]): string {
   const height = panels.length * HEIGHT;
   const parts = panels.map(
-    (panel, index) => `<g transform="translate(0 ${index * HEIGHT})">${panelSvg(panel)}</g>`,
+    (panel, index) => `<g transform="translate(0 ${index * HEIGHT})">${renderPanel(panel)}</g>`,
   );
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img">`,
-    `<title>${escaped(panels.map(({ title }) => title).join('; '))}</title>`,
+    `<title>${escapeMarkup(panels.map(({ title }) => title).join('; '))}</title>`,
     `<style>${STYLE}</style>`,
     `<rect class="paper" width="${WIDTH}" height="${height}"/>`,
     ...parts,
@@ -41,40 +42,40 @@ export function toSvg(panels: readonly Panel[]): string {
   ].join('\n');
 }
 
-function panelSvg({ title, bars, marks }: Panel): string {
+function renderPanel({ title, bars, marks }: Panel): string {
   const step = (WIDTH - 2 * LEFT) / bars.length;
-  const most = Math.max(...bars.map(({ count }) => count));
+  const maxCount = Math.max(...bars.map(({ count }) => count));
   const columns = bars.map(({ toMs, count }, index) => {
     const x = LEFT + index * step;
-    const tall = (count / most) * (BASE - TOP);
+    const tall = (count / maxCount) * (BASE - TOP);
     const middle = round(x + step / 2);
     return [
       `<rect class="bar" x="${round(x + 2)}" y="${round(BASE - tall)}" width="${round(step - 4)}" height="${round(tall)}"><title>${count}</title></rect>`,
-      `<text x="${middle}" y="${BASE + 18}" text-anchor="middle">≤ ${timeText(toMs)}</text>`,
+      `<text x="${middle}" y="${BASE + 18}" text-anchor="middle">≤ ${formatDuration(toMs)}</text>`,
     ].join('');
   });
-  const places = marks.map((mark) => ({ ...mark, x: round(LEFT + placeOf(bars, mark.ms) * step) }));
+  const places = marks.map((mark) => ({ ...mark, x: round(LEFT + toPosition(bars, mark.ms) * step) }));
   const isRight = ({ x }: { x: number }): boolean => x > WIDTH * 0.7;
-  // Each line begins at its name: in this order none crosses the name of another.
+  // In this order, no mark's line crosses another mark's label.
   const left = places.filter((place) => !isRight(place)).sort((a, b) => a.x - b.x);
   const right = places.filter(isRight).sort((a, b) => b.x - a.x);
   const rows = [...left, ...right].map((place, index) => ({ ...place, y: NAMES + index * LINE }));
   const lines = rows.map(({ x, y }) => `<line class="mark" x1="${x}" x2="${x}" y1="${y - 6}" y2="${BASE}"/>`);
   const names = rows.map(({ name, ms, x, y }) => {
     const [anchor, shift] = isRight({ x }) ? ['end', -5] : ['start', 5];
-    return `<text class="note" x="${x + shift}" y="${y + 4}" text-anchor="${anchor}">${escaped(name)} ${timeText(ms)}</text>`;
+    return `<text class="note" x="${x + shift}" y="${y + 4}" text-anchor="${anchor}">${escapeMarkup(name)} ${formatDuration(ms)}</text>`;
   });
   return [
-    `<text class="title" x="${LEFT}" y="28">${escaped(title)}</text>`,
+    `<text class="title" x="${LEFT}" y="28">${escapeMarkup(title)}</text>`,
     ...columns,
     ...lines,
     ...names,
   ].join('\n');
 }
 
-/** Where a moment is, in bars from the left: inside of its bar in proportion. */
-function placeOf(bars: readonly Bar[], ms: number): number {
-  const index = barAt(bars, ms);
+/** The position of a duration in bar widths, interpolated within its bar. */
+function toPosition(bars: readonly Bar[], ms: number): number {
+  const index = findBarIndex(bars, ms);
   const to = bars[index]?.toMs ?? ms;
   const from = bars[index - 1]?.toMs ?? 0;
   const part = to === Infinity ? 0.5 : (ms - from) / (to - from);
@@ -83,5 +84,5 @@ function placeOf(bars: readonly Bar[], ms: number): number {
 
 const round = (value: number): number => Math.round(value * 10) / 10;
 
-export const escaped = (text: string): string =>
-  text.replace(/[&<>"]/g, (char) => `&#${char.codePointAt(0) ?? 0};`);
+export const escapeMarkup = (text: string): string =>
+  singleLine(text).replace(/[&<>"]/g, (char) => `&#${char.codePointAt(0) ?? 0};`);

@@ -1,77 +1,92 @@
-/** What `lockproof ttl` says. */
+/** The messages of `lockproof ttl`. */
+import { message } from 'eslint-plugin-lockproof/text';
 import type { AdviceBasis, AdviceWarning } from '../../advice.js';
 
-export const en = {
-  summary: 'find the right TTL from recorded hold times',
-  usage: 'lockproof ttl FILE [options]',
-  about:
-    'FILE has the events of locks, one JSON object a line, the text of a Prometheus endpoint, or what watch --json has printed; - reads standard input. A field holdMs and a key are enough.',
-  options: {
-    svg: 'draw the histograms into FILE as well',
-    commit: 'how long a write may take from the last look at the lease to its commit, in milliseconds',
-  },
-  examples: [
-    'lockproof ttl events.ndjson --svg holds.svg',
-    'curl -s localhost:9464/metrics | lockproof ttl -',
-  ],
+const SAMPLE_EVENT = '{"type":"released","key":"order:lock:1","holdMs":120,"ttlMs":8000}';
+const SAMPLE_METRIC = 'lockproof_hold_duration_seconds_bucket{le="0.25"} 42';
 
-  wrongCommit: '--commit needs a number of milliseconds from 0 on',
-  noHolds: (file: string) =>
-    `${file} tells of no holds. A line looks like {"type":"released","key":"order:lock:1","holdMs":120,"ttlMs":8000}, or like lockproof_hold_duration_seconds_bucket{le="0.25"} 42`,
-  input: 'standard input',
-  anyLock: 'all locks',
-  holds: (count: number) => `${count} holds`,
-  used: 'TTL in use',
-  advised: 'advised TTL',
-  tooShort: (ms: number) => `Nothing is renewed, and the TTL in use, ${ms} ms, ends before the work may.`,
-  beyond: 'Some holds are longer than the last bound of these metrics: give the histogram longer ones.',
-  warning: ({ message }: AdviceWarning) => message,
-  basis: ({ holdP99Ms, roundTripMs, commitMarginMs, pauseMarginMs }: AdviceBasis) =>
-    `P99 of the holds ${Math.round(holdP99Ms)} + round trip ${Math.round(roundTripMs)} + commit ${Math.round(commitMarginMs)} + pauses ${Math.round(pauseMarginMs)}, rounded up`,
-  more: (count: number) => `${count} more kinds of locks: --json has them all.`,
-};
-
-function warningText(warning: AdviceWarning): string {
+function translateWarning(warning: AdviceWarning): string {
   switch (warning.code) {
     case 'too-few-holds':
-      return `只测到 ${warning.holds} 次持有，至少需要 ${warning.neededHolds} 次：请以后再看`;
+      return `只有 ${warning.holds} 条持锁记录，至少需要 ${warning.neededHolds} 条才能给出建议`;
     case 'hold-near-ttl':
-      return `每 100 次持有中有 1 次用掉 TTL 的 ${Math.round(warning.p99Percent)} % 以上：超过一半就太近了`;
+      return `持锁时长的 P99 达到 TTL 的 ${Math.round(warning.p99Percent)}%，已超过一半，余量不足`;
     case 'hold-over-ttl':
-      return `有 ${warning.holds} 次持有比 TTL 还长，最长 ${Math.round(warning.longestHoldMs)} ms：${warning.renewals > 0 ? '只有续期才能保住这样的租约' : '而且没有续期'}`;
+      return `${warning.holds} 次持锁超过了 TTL，最长 ${Math.round(warning.longestHoldMs)} ms，${warning.renewals > 0 ? '全靠续期维持' : '且没有续期'}`;
     case 'losses-at-stalls':
-      return `${warning.allLosses} 次丢失中有 ${warning.losses} 次发生在进程停顿时：更长的 TTL 只能掩盖它，把任务拆短才能解决`;
+      return `${warning.allLosses} 次丢锁中有 ${warning.losses} 次发生在进程卡顿时：调大 TTL 只会掩盖问题，应拆分耗时任务`;
     case 'losses-at-start':
-      return `${warning.allLosses} 次丢失中有 ${warning.losses} 次发生在进程启动后的 ${warning.withinMs / 1_000} 秒内：请等进程热起来再加锁`;
+      return `${warning.allLosses} 次丢锁中有 ${warning.losses} 次发生在进程启动后 ${warning.withinMs / 1_000} 秒内：请在预热完成后再加锁`;
   }
 }
 
-export const zhCN: typeof en = {
-  summary: '根据记录下来的持有时间，算出该用的 TTL',
-  usage: 'lockproof ttl FILE [选项]',
-  about:
-    'FILE 是锁的事件，每行一个 JSON 对象；或者是 Prometheus 端点的文本，或者是 watch --json 的输出；- 表示读取标准输入。有 holdMs 字段和键就够了。',
+export const catalog = {
+  summary: { en: 'advise a TTL from recorded hold times', zh: '根据持锁记录推荐 TTL' },
+  usage: { en: 'lockproof ttl FILE [options]', zh: 'lockproof ttl FILE [选项]' },
+  about: {
+    en: 'FILE holds lock events as JSON lines, Prometheus metrics, or the output of watch --json; - reads standard input. An event needs only key and holdMs.',
+    zh: 'FILE 可以是锁事件（每行一个 JSON）、Prometheus 指标或 watch --json 的输出；- 表示标准输入。事件只需包含 key 和 holdMs。',
+  },
   options: {
-    svg: '同时把直方图画到 FILE',
-    commit: '从最后一次查看租约到提交，一次写入可能需要多久，单位毫秒',
+    svg: { en: 'also write the histograms to FILE', zh: '同时将直方图写入 FILE' },
+    commit: {
+      en: 'milliseconds from the last lease check to the commit of the write',
+      zh: '从最后一次检查租约到写入提交所需的毫秒数',
+    },
   },
   examples: [
     'lockproof ttl events.ndjson --svg holds.svg',
     'curl -s localhost:9464/metrics | lockproof ttl -',
   ],
 
-  wrongCommit: '--commit 需要毫秒数，从 0 开始',
-  noHolds: (file) =>
-    `${file} 里没有持有时间。一行应该像 {"type":"released","key":"order:lock:1","holdMs":120,"ttlMs":8000}，或者像 lockproof_hold_duration_seconds_bucket{le="0.25"} 42`,
-  input: '标准输入',
-  anyLock: '所有的锁',
-  holds: (count) => `持有 ${count} 次`,
-  used: '现用 TTL',
-  advised: '建议 TTL',
-  tooShort: (ms) => `没有续期，而现用的 TTL（${ms} ms）可能在工作完成之前就结束。`,
-  beyond: '有些持有时间超过了这些指标的最后一个边界：请给直方图更长的边界。',
-  warning: warningText,
-  basis: ({ holdP99Ms, roundTripMs, commitMarginMs, pauseMarginMs }) =>
-    `持有时间的 P99 ${Math.round(holdP99Ms)} + 往返 ${Math.round(roundTripMs)} + 提交 ${Math.round(commitMarginMs)} + 停顿 ${Math.round(pauseMarginMs)}，向上取整`,
-  more: (count) => `还有 ${count} 种锁：--json 会给出全部。`,
+  invalidCommit: {
+    en: '--commit needs a number of milliseconds, 0 or more',
+    zh: '--commit 须为不小于 0 的毫秒数',
+  },
+  noHolds: message({
+    en: (file: string, skipped: number) =>
+      `${file} has no hold times (lines skipped: ${skipped}). A line looks like ${SAMPLE_EVENT}, or like ${SAMPLE_METRIC}`,
+    zh: (file, skipped) =>
+      `${file} 中没有持锁记录（已跳过 ${skipped} 行）。每行格式应为 ${SAMPLE_EVENT} 或 ${SAMPLE_METRIC}`,
+  }),
+  skipped: message({
+    en: (count: number) =>
+      `${count} ${count === 1 ? 'line' : 'lines'} skipped: no readable hold time or round trip.`,
+    zh: (count) => `已跳过 ${count} 行：其中没有可识别的持锁时长或往返时间。`,
+  }),
+  input: { en: 'standard input', zh: '标准输入' },
+  anyLock: { en: 'all locks', zh: '所有锁' },
+  holds: message({ en: (count: number) => `${count} holds`, zh: (count) => `持锁 ${count} 次` }),
+  used: { en: 'TTL in use', zh: '当前 TTL' },
+  advised: { en: 'advised TTL', zh: '建议 TTL' },
+  tooShort: message({
+    en: (ms: number) =>
+      `No renewal was recorded, and the TTL in use, ${ms} ms, can expire before the work ends.`,
+    zh: (ms) => `没有续期记录，当前 TTL（${ms} ms）可能在业务完成前到期。`,
+  }),
+  beyondBuckets: {
+    en: 'Some holds exceed the last bucket of these metrics: give the histogram longer ones.',
+    zh: '部分持锁时长超出了指标的最大分桶，请为直方图增加更大的分桶。',
+  },
+  uncovered: message({
+    en: (count: number, total: number, isUpperBound: boolean) =>
+      `${isUpperBound ? 'Up to ' : ''}${count} of ${total} recorded holds would have lost the lock with this TTL: use it only with renewal.`,
+    zh: (count, total, isUpperBound) =>
+      `按此 TTL，${total} 次持锁中${isUpperBound ? '最多' : ''}有 ${count} 次会丢锁，必须配合续期使用。`,
+  }),
+  covering: message({
+    en: (ms: number) => `Without renewal, ${ms} ms covers every recorded hold.`,
+    zh: (ms) => `如不续期，需要 ${ms} ms 才能覆盖全部记录。`,
+  }),
+  warning: { en: (warning: AdviceWarning) => warning.message, zh: translateWarning },
+  basis: message({
+    en: ({ holdP99Ms, roundTripMs, commitMarginMs, pauseMarginMs }: AdviceBasis) =>
+      `P99 of the holds ${Math.round(holdP99Ms)} + round trip ${Math.round(roundTripMs)} + commit ${Math.round(commitMarginMs)} + pauses ${Math.round(pauseMarginMs)}, rounded up`,
+    zh: ({ holdP99Ms, roundTripMs, commitMarginMs, pauseMarginMs }) =>
+      `持锁时长 P99 ${Math.round(holdP99Ms)} + 往返 ${Math.round(roundTripMs)} + 提交 ${Math.round(commitMarginMs)} + 停顿 ${Math.round(pauseMarginMs)}，向上取整`,
+  }),
+  more: message({
+    en: (count: number) => `${count} more key patterns: see --json.`,
+    zh: (count) => `另有 ${count} 种键模式，详见 --json。`,
+  }),
 };

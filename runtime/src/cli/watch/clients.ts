@@ -1,13 +1,15 @@
-/** Who is behind an address: from CLIENT LIST, and from the names that clients give themselves meanwhile. */
+/** Maps connection addresses to the names that clients give themselves. */
+import { BoundedMap } from '../../testing/bounded-map.js';
+
+export const MAX_CONNECTIONS = 50_000;
 
 export class Clients {
-  readonly #names = new Map<string, string>();
+  readonly #names = new BoundedMap<string, string>(MAX_CONNECTIONS);
 
-  /** @param list the answer of CLIENT LIST */
-  learn(list: string): void {
-    for (const [, address = '', name = ''] of list.matchAll(/\baddr=(\S+).*? name=(\S*)/g)) {
+  /** @param list the reply to CLIENT LIST */
+  addList(list: string): void {
+    for (const [, address = '', name = ''] of list.matchAll(/\baddr=(\S+).*? name=(\S*)/g))
       this.rename(address, name);
-    }
   }
 
   rename(address: string, name: string): void {
@@ -15,13 +17,12 @@ export class Clients {
     else this.#names.set(address, name);
   }
 
-  /** The name of a client, else its address. */
   nameOf(address: string): string {
     return this.#names.get(address) ?? address;
   }
 
-  /** Are these two programs? Connections of one host that have the same name, or one has none, may be a pool. */
-  areApart(one: string, other: string): boolean {
+  /** Connections from one host may belong to one pool, unless they have different names. */
+  areDifferentPrograms(one: string, other: string): boolean {
     if (hostOf(one) !== hostOf(other)) return true;
     const [a, b] = [this.#names.get(one), this.#names.get(other)];
     return a !== undefined && b !== undefined && a !== b;

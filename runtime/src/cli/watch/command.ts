@@ -1,69 +1,116 @@
-/** `lockproof watch`: wrong locks in a running system, whatever language took them. */
+/** `lockproof watch`: finds lock accidents in a running system, whatever its language. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineCommand, EXIT, Problem } from '../command.js';
+import { defineCommand, EXIT, Problem, type Call } from '../command.js';
 import { writeInto } from '../project.js';
-import { readAddress } from '../redis/address.js';
+import { getDefaultUrl, readAddress } from '../redis/address.js';
+import { compileGlob } from '../redis/key-pattern.js';
 import { ReplyError } from '../redis/resp.js';
+import type { Texts } from '../texts/index.js';
+import type { Finding } from './finding.js';
 import { Findings } from './findings.js';
 import { toHtml } from './html.js';
-import { asJson, sayFinding, sayMeasures } from './print.js';
-import { watch } from './stream.js';
+import { printFinding, printSummary, toJson, type WatchResult } from './print.js';
+import { watch, type Watch } from './stream.js';
 
-const LONGEST_S = 24 * 3_600;
+const MAX_SECONDS = 24 * 3_600;
 
 export const command = defineCommand(
-  { for: { type: 'string', value: 'SECONDS' }, html: { type: 'string', value: 'FILE' } },
+  {
+    for: { type: 'string', value: 'SECONDS' },
+    keys: { type: 'string', value: 'PATTERN', multiple: true },
+    html: { type: 'string', value: 'FILE' },
+  },
   async (call) => {
-    const { texts, terminal, paths, values, atEnd, untilStopped } = call;
+    const { texts, terminal, paths, values } = call;
     if (paths.length > 1) throw new Problem(texts.notOneFile('URL'));
-    const address = readAddress(paths[0] ?? process.env.REDIS_URL ?? 'redis://127.0.0.1:6379');
+    const address = readAddress(paths[0] ?? getDefaultUrl());
     if (!address) throw new Problem(texts.noAddress('watch'));
     const seconds = Number(values.for ?? 60);
-    if (!(seconds > 0 && seconds <= LONGEST_S)) throw new Problem(texts.watch.wrongTime);
+    if (!(seconds > 0 && seconds <= MAX_SECONDS)) throw new Problem(texts.watch.invalidDuration);
+    const globs = new Map((values.keys ?? []).map((glob) => [parseGlob(glob, texts), glob]));
+    const scope = texts.watch.scope(values.keys ?? [], address.db);
     terminal.sayFirst([
       [texts.server, address.shown],
+      [texts.keys, scope],
       [texts.reads, texts.watch.reads(seconds)],
       [texts.writes, values.html ?? texts.nothing],
     ]);
     const findings = new Findings();
-    const watching = await watch(address, (finding) => {
-      if (findings.add(finding)) sayFinding(call, finding);
-    }).catch((error: unknown) => {
-      throw error instanceof ReplyError ? new Problem(texts.watch.refused(error.message)) : error;
+    const onFinding = (finding: Finding): void => {
+      if (findings.add(finding)) printFinding(call, finding);
+    };
+    const stopped = call.untilStopped();
+    const session = await watch(address, onFinding, [...globs.keys()]).catch((error: unknown) => {
+      const isDenied = error instanceof ReplyError && /monitor/i.test(error.message);
+      throw isDenied ? new Problem(texts.watch.monitorDenied(error.message)) : error;
     });
-    atEnd(watching.close);
-    const began = performance.now();
-    const progress = setInterval(() => {
-      const [busiest] = watching.measures.all;
-      const passedS = Math.round((performance.now() - began) / 1_000);
-      terminal.progress(texts.watch.progress(passedS, watching.commands(), busiest));
-    }, 1_000);
-    atEnd(() => {
-      clearInterval(progress);
-    });
-    const end = await Promise.race([
-      sleep(seconds * 1_000, null, { ref: false }),
-      untilStopped(),
-      watching.ended,
-    ]);
-    watching.close();
-    clearInterval(progress);
-    if (end) terminal.aside(texts.watch.endedEarly(end === 'behind' ? texts.watch.behind : end.message));
-    watching.finish();
-    const seen = { redis: address.shown, commands: watching.commands() };
-    const locks = watching.measures.all;
-    if (values.html !== undefined)
-      writeInto(values.html, toHtml({ ...seen, faults: findings.faults, locks }, texts));
-    const count = findings.all.length;
-    const exit = count > 0 ? EXIT.found : EXIT.fine;
-    if (terminal.json) {
-      terminal.result({ ...seen, findings: findings.all.map((finding) => asJson(finding, texts)), locks });
-      return exit;
-    }
-    if (findings.hidden > 0) terminal.say(`${texts.watch.more(findings.hidden)}\n`);
-    sayMeasures(call, locks);
-    const text = count > 0 ? texts.watch.found(count) : texts.watch.fine(seen.commands);
-    terminal.say(terminal.styled(count > 0 ? 'red' : 'green', text));
-    return exit;
+    call.atEnd(session.close);
+    const startedAt = new Date();
+    await showProgressUntil(
+      call,
+      session,
+      Promise.race([sleep(seconds * 1_000, null, { ref: false }), stopped, session.interrupted]),
+    );
+    await session.finish();
+    const result: WatchResult = {
+      redis: address.shown,
+      scope,
+      startedAt,
+      durationMs: Date.now() - startedAt.getTime(),
+      commands: session.commands,
+      findings,
+      locks: session.measures.all,
+      undecided: session.measures.undecided,
+      gaps: describeGaps(session, globs, texts),
+    };
+    for (const gap of result.gaps) terminal.aside(gap);
+    if (terminal.json) terminal.result(toJson(result, texts));
+    else printSummary(call, result);
+    // Last, so that an unwritable path does not lose the result.
+    if (values.html !== undefined) writeInto(values.html, toHtml(result, texts));
+    if (findings.total > 0) return EXIT.found;
+    return result.gaps.length > 0 ? EXIT.failed : EXIT.fine;
   },
 );
+
+function parseGlob(glob: string, texts: Texts): RegExp {
+  try {
+    return compileGlob(glob);
+  } catch {
+    throw new Problem(texts.watch.invalidPattern(glob));
+  }
+}
+
+async function showProgressUntil(
+  { terminal, texts }: Pick<Call, 'terminal' | 'texts'>,
+  session: Watch,
+  end: Promise<unknown>,
+): Promise<void> {
+  const startMs = performance.now();
+  const timer = setInterval(() => {
+    const [busiest] = session.measures.all;
+    const elapsed = texts.watch.progress(Math.round((performance.now() - startMs) / 1_000), session.commands);
+    terminal.progress(busiest ? `${elapsed}  ${texts.watch.busiest(busiest)}` : elapsed);
+  }, 1_000);
+  await end;
+  clearInterval(timer);
+}
+
+function describeGaps(
+  { interruption, droppedLocks, unmatchedKeys, measures }: Watch,
+  globs: ReadonlyMap<RegExp, string>,
+  { watch: texts }: Texts,
+): string[] {
+  const sawNoAcquire = measures.entries.length === 0;
+  const gaps = [...globs]
+    .filter(([pattern]) => sawNoAcquire || unmatchedKeys.has(pattern))
+    .map(([, glob]) => texts.unmatched(glob));
+  if (droppedLocks > 0) gaps.push(texts.dropped(droppedLocks));
+  if (interruption)
+    gaps.push(
+      texts.endedEarly(
+        typeof interruption === 'string' ? texts.interruptions[interruption] : interruption.message,
+      ),
+    );
+  return gaps;
+}

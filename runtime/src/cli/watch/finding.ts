@@ -1,48 +1,51 @@
-/** What `watch` reports. */
+/** The records that `watch` keeps and reports. */
+import type { StaleClaim } from '../../testing/ownership.js';
 
-/** Somebody who holds a lock, or has held it. */
+/** One attempt to acquire a lock, and its lease if it succeeded. */
 export interface Hold {
   /** The address of the connection. */
   readonly by: string;
   readonly value: string;
   readonly takenAtMs: number;
-  /** When Redis ends it; Infinity without a TTL. */
+  /** When the key expires; Infinity without a TTL. */
   untilMs: number;
-  /** As last given; null without one. */
+  /** The TTL last set. */
   ttlMs: number | null;
-  /** False when the key may have been somebody else's from before we watched. */
+  /** False if a lease from before the watch may have made the acquire fail. */
   readonly isSure: boolean;
-  /** Somebody else has deleted it. */
-  isStolen: boolean;
+  /** The sender first read the missing key, as code that fills a cache does. */
+  readonly followsMiss: boolean;
+  /** `ignored`: the key holds data, or a lease whose holder is unknown. `stolen`: another client deleted it. */
+  state: 'normal' | 'ignored' | 'stolen';
 }
 
 export type Fault =
-  /** A DEL of somebody else's lock. */
+  /** A delete of another client's lock. */
   | 'deleted'
-  /** An EXPIRE of somebody else's lock. */
+  /** A renewal of another client's lock. */
   | 'extended'
-  /** A release after the lease had ended: the work took longer. */
+  /** A release after the lease expired. */
   | 'late'
-  /** Nothing ends the lock when its holder dies. */
+  /** A lock without a TTL. */
   | 'endless'
-  /** SETNX came, and its EXPIRE did not. */
+  /** A SETNX without its usual EXPIRE. */
   | 'half taken'
-  /** Taken, and never released. */
+  /** A lease that expired and was never released. */
   | 'unreleased';
 
 export interface Finding {
   readonly fault: Fault;
-  /** Else probably. */
   readonly isSure: boolean;
   readonly key: string;
+  readonly db: number;
   readonly atMs: number;
   readonly command: string;
-  /** The name of the client that did it, else its address. */
+  /** The name or address of the client that sent the command. */
   readonly by: string;
-  /** The same of the one whose lock was hit. */
+  /** The name or address of the rightful holder. */
   readonly holder: string;
-  /** The lock that was hit. */
+  /** The affected lease. */
   readonly hold: Hold;
-  /** The lock that the one who did it had before; null when it had only asked for it. */
-  readonly before: Hold | null;
+  /** The sender's own attempt to acquire, if it made one. */
+  readonly stale: StaleClaim<Hold> | null;
 }

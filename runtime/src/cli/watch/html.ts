@@ -1,72 +1,107 @@
-/** What was found as one page, without anything to load: to send to a colleague. */
-import { barsOf, reaching } from '../ttl/bars.js';
-import { escaped, toSvg } from '../ttl/svg.js';
+/** The result of a watch as one self-contained page. It is meant to be shared, so addresses in keys are masked. */
+import { maskAddresses } from '../redis/key-pattern.js';
 import type { Texts } from '../texts/index.js';
-import type { Finding } from './finding.js';
+import { extendBars, toBars } from '../ttl/bars.js';
+import { escapeMarkup, toSvg } from '../ttl/svg.js';
+import type { FindingGroup } from './findings.js';
 import type { Measured } from './measures.js';
-import { drawingOf, threeOf } from './print.js';
-
-export interface Watched {
-  readonly redis: string;
-  readonly commands: number;
-  /** Of one fault of one kind of lock each. */
-  readonly faults: readonly (readonly Finding[])[];
-  readonly locks: readonly Measured[];
-}
+import {
+  describeFinding,
+  drawFinding,
+  formatPercentiles,
+  listNotes,
+  MAX_PATTERNS_SHOWN,
+  summarize,
+  type WatchResult,
+} from './print.js';
 
 const STYLE = `
-:root { color-scheme: light dark }
-body { font: 16px/1.5 system-ui, sans-serif; max-width: 46rem; margin: 2rem auto; padding: 0 1rem }
+:root { color-scheme: light dark; --red: #b3261e; --yellow: #8a6100; --green: #1a7f37; --paper: #fff }
+@media (prefers-color-scheme: dark) { :root { --red: #ff8a73; --yellow: #e0b04c; --green: #56d364; --paper: #0d1117 } }
+body { font: 16px/1.5 system-ui, sans-serif; max-width: 46rem; margin: 2rem auto; padding: 0 1rem; background: var(--paper); overflow-wrap: anywhere }
+h1 { font-size: 1.6rem; margin-bottom: 0 } h2 { font-size: 1.15rem } section { border-top: 1px solid #8886; margin-top: 2rem }
 pre { overflow-x: auto; padding: .75rem; border: 1px solid #8886; border-radius: 6px }
-table { border-collapse: collapse } th, td { padding: .2rem 1rem .2rem 0; text-align: right } th:first-child { text-align: left }
-b { color: #b3261e } b.probably { color: #8a6100 } svg { max-width: 100%; height: auto }
-@media (prefers-color-scheme: dark) { b { color: #ff8a73 } b.probably { color: #e0b04c } }`;
+table { border-collapse: collapse } th, td { padding: .2rem 1.5rem .2rem 0; text-align: left }
+.verdict { border-left: 4px solid; padding: .6rem 1rem; background: #8881; font-weight: 600 }
+.red { color: var(--red) } .yellow { color: var(--yellow) } .green { color: var(--green) } svg { max-width: 100%; height: auto }`;
 
-export function toHtml({ redis, commands, faults, locks }: Watched, texts: Texts): string {
+const element = (name: string, text: string, className = ''): string =>
+  `<${name}${className && ` class="${className}"`}>${escapeMarkup(text)}</${name}>`;
+const row = (cell: 'th' | 'td', texts: readonly string[]): string =>
+  `<tr>${texts.map((text) => element(cell, text)).join('')}</tr>`;
+
+export function toHtml(result: WatchResult, texts: Texts): string {
   const { watch } = texts;
-  const count = faults.reduce((sum, { length }) => sum + length, 0);
+  const { groups } = result.findings;
+  const shown = groups.slice(0, MAX_PATTERNS_SHOWN);
+  const title = watch.pageTitle(result.redis);
+  const date = `${result.startedAt.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+  const verdict = summarize(result, texts);
   return [
     `<!doctype html><html lang="${texts.language}"><meta charset="utf-8">`,
     '<meta name="viewport" content="width=device-width">',
-    `<title>${escaped(watch.page(redis, commands))}</title><style>${STYLE}</style>`,
-    `<h1>${escaped(watch.page(redis, commands))}</h1>`,
-    `<p>${escaped(count > 0 ? watch.found(count) : watch.fine(commands))}</p>`,
-    ...faults.map((findings) => faultOf(findings, texts)),
-    ...locks.map((lock) => lockOf(lock, texts)),
+    `${element('title', title)}<style>${STYLE}</style>`,
+    element('h1', title),
+    element(
+      'p',
+      `${date} · ${watch.progress(Math.ceil(result.durationMs / 1_000), result.commands)} · ${result.scope}`,
+    ),
+    element('p', verdict.text, `verdict ${verdict.color}`),
+    ...result.gaps.map((gap) => element('p', gap, 'yellow')),
+    renderOverview(shown, texts),
+    groups.length > shown.length ? element('p', watch.morePatterns(groups.length - shown.length)) : '',
+    ...listNotes(result, texts).map((note) => element('p', note)),
+    ...shown.map((group, index) => `<section id="finding-${index}">${renderGroup(group, texts)}</section>`),
+    ...result.locks
+      .slice(0, MAX_PATTERNS_SHOWN)
+      .map((lock) => `<section>${renderLock(lock, texts)}</section>`),
     '</html>\n',
   ].join('\n');
 }
 
-function faultOf([first, ...more]: readonly Finding[], texts: Texts): string {
-  if (!first) return '';
+function renderOverview(groups: readonly FindingGroup[], { watch }: Texts): string {
+  if (groups.length === 0) return '';
+  const rows = groups.map(
+    ({ kind, fault, count }, index) =>
+      `<tr><td><a href="#finding-${index}">${escapeMarkup(kind)}</a>${element('td', watch.faultNames[fault])}<td>${count}</tr>`,
+  );
+  return `<table>${row('th', watch.columns)}${rows.join('')}</table>`;
+}
+
+function renderGroup({ fault, kind, count, examples }: FindingGroup, texts: Texts): string {
   const { watch } = texts;
-  const certainty = first.isSure ? 'surely' : 'probably';
-  const drawing = drawingOf(first, texts);
-  const others = more.map((finding) => `<li>${escaped(watch.faults[finding.fault](finding))}`);
+  const masked = examples.map((finding) => ({ ...finding, key: maskAddresses(finding.key) }));
+  const items = masked.map((finding) => {
+    const mark = finding.isSure ? element('b', watch.surely, 'red') : element('b', watch.probably, 'yellow');
+    return `<li>${mark} ${escapeMarkup(describeFinding(finding, texts))}`;
+  });
+  if (count > masked.length) items.push(element('li', watch.moreFindings(count - masked.length)));
+  const drawing = masked[0] ? drawFinding(masked[0], texts) : [];
   return [
-    `<h2><b class="${certainty}">${watch[certainty]}</b> ${escaped(watch.faults[first.fault](first))}</h2>`,
-    drawing.length > 0 ? `<pre>${escaped(drawing.join('\n'))}</pre>` : '',
-    `<p>→ ${escaped(watch.repairs[first.fault])}</p>`,
-    others.length > 0
-      ? `<details><summary>${watch.same(others.length)}</summary><ol>${others.join('')}</ol></details>`
-      : '',
+    element('h2', `${kind} · ${watch.faultNames[fault]}`),
+    `<ul>${items.join('')}</ul>`,
+    drawing.length > 0 ? `<pre>${drawing.map(escapeMarkup).join('\n')}</pre>` : '',
+    element('p', `→ ${watch.repairs[fault]}`),
   ].join('\n');
 }
 
-function lockOf({ kind, ttlMs, holdMs, waitMs, lost, holds }: Measured, { watch }: Texts): string {
-  const cells = (name: string, times: readonly string[]): string =>
-    `<tr><th>${name}${times.map((time) => `<td>${time}`).join('')}`;
-  const values = Object.entries(holds).flatMap(([ms, count]) => Array<number>(count).fill(Number(ms)));
+function renderLock(lock: Measured, { watch }: Texts): string {
+  const { kind, ttlMs, holdMs, waitMs, holds } = lock;
   const marks = [
     { name: 'P50', ms: holdMs?.p50 ?? 0 },
     { name: 'P99', ms: holdMs?.p99 ?? 0 },
     ...(ttlMs === null ? [] : [{ name: 'TTL', ms: ttlMs }]),
   ];
-  const bars = reaching(barsOf(values), ttlMs ?? 0);
+  const bars = extendBars(
+    toBars(Object.entries(holds).map(([ms, count]) => [Number(ms), count])),
+    ttlMs ?? 0,
+  );
   return [
-    `<h2>${escaped(kind)}</h2>`,
-    `<p>${watch.ttl(ttlMs)}, ${watch.holds(holdMs?.count ?? 0, lost)}</p>`,
-    `<table><tr><th><td>P50<td>P95<td>P99${cells(watch.waited, threeOf(waitMs))}${cells(watch.held, threeOf(holdMs))}</table>`,
-    toSvg([{ title: kind, bars, marks }]),
+    element('h2', kind),
+    element('p', watch.usageOf(lock)),
+    `<table>${row('th', ['', 'P50', 'P95', 'P99'])}`,
+    row('td', [watch.waited, ...formatPercentiles(waitMs)]),
+    `${row('td', [watch.held, ...formatPercentiles(holdMs)])}</table>`,
+    toSvg([{ title: watch.holdTimes, bars, marks }]),
   ].join('\n');
 }

@@ -1,117 +1,119 @@
-/** One key that somebody has taken with NX: who holds it, who believes to, and who wants it. */
+/** The ownership of one key as inferred from MONITOR, which shows no replies: expiry and refusals are computed from the TTL. */
+import { BoundedMap } from '../../testing/bounded-map.js';
+import { Ownership, type StaleClaim } from '../../testing/ownership.js';
+import { toKeyPattern } from '../redis/key-pattern.js';
 import type { Hold } from './finding.js';
-import { keyOf } from './steps.js';
+import type { Origin } from './steps.js';
 
-/** The server's clock and the time of a line may differ so much, on a busy machine. */
-const CLOCK_MS = 50;
-/** So many lost holds are remembered for each key: their releases may still come. */
-const MOST_LOST = 100;
-/** So many requests that wait. */
-const MOST_WAITING = 1_000;
+/** On a busy server, a MONITOR timestamp can differ this much from the time that decided an expiry. */
+const CLOCK_TOLERANCE_MS = 50;
+const MAX_WAITERS = 1_000;
+const MAX_SUSPECTS = 8;
 
-export class LockKey {
-  readonly id: string;
-  /** As its programs call it. */
+/** An unguarded delete over another connection than the holder's. Pools and hand-overs do this legitimately. */
+export interface SuspectDelete {
+  readonly origin: Origin;
+  readonly hold: Hold;
+  readonly stale: StaleClaim<Hold> | null;
+  readonly isFromOtherProgram: boolean;
+}
+
+/** Redis counts whole milliseconds and expires a key after its last one. */
+const computeExpiry = (atMs: number, ttlMs: number | null): number =>
+  Math.floor(atMs) + (ttlMs ?? Infinity) + 1;
+
+export function setTtl(hold: Hold, ttlMs: number | null, atMs: number): void {
+  hold.ttlMs = ttlMs;
+  hold.untilMs = computeExpiry(atMs, ttlMs);
+}
+
+export class WatchedKey extends Ownership<Hold> {
+  readonly db: number;
   readonly name: string;
-  hold: Hold | null = null;
-  /** A release has kept the key for the next one in a queue: nobody works under it. */
-  isKept = false;
-  /** Leases that ended before their holders had released them. */
-  lost: readonly Hold[] = [];
-  /** Connections that have read the value, and done nothing with it yet. */
-  readonly readers = new Set<string>();
-  usedAtMs = 0;
-  /** Since when somebody may hold the key whom we have not seen taking it; null when nobody may. */
-  #unseenSinceMs: number | null;
-  /** When the last lease ended by itself. */
-  #endedAtMs = -Infinity;
-  /** Connections that were refused during this hold, with the time when they last asked. */
-  #refused = new Map<string, number>();
-  /** Those that may hold the key in truth: they asked just when the last lease ended. */
-  #rivals = new Set<string>();
-  readonly #waiting = new Map<string, number>();
+  readonly pattern: string;
+  /** Since when the key may have been held without a visible acquire; null once that is ruled out. */
+  #unknownSinceMs: number | null;
+  #expiredAtMs = -Infinity;
+  // Most keys are uncontended, so these are allocated on demand.
+  #refusedNearExpiry: readonly Hold[] | undefined;
+  #waitingSince: BoundedMap<string, number> | undefined;
+  #suspects: readonly SuspectDelete[] | undefined;
 
-  constructor(id: string, watchedSinceMs: number) {
-    this.id = id;
-    this.name = keyOf(id);
-    this.#unseenSinceMs = watchedSinceMs;
+  constructor(db: number, name: string, watchedSinceMs: number) {
+    super();
+    this.db = db;
+    this.name = name;
+    this.pattern = toKeyPattern(name);
+    this.#unknownSinceMs = watchedSinceMs;
   }
 
-  /** @returns the hold that has run out by now, if one has */
-  expire(atMs: number): Hold | null {
-    const { hold, isKept } = this;
-    if (!hold || hold.untilMs > atMs) return null;
-    const late = [...this.#refused].filter(([, askedAtMs]) => hold.untilMs - askedAtMs < CLOCK_MS);
-    this.#end();
-    this.#rivals = new Set(late.map(([by]) => by));
-    this.#endedAtMs = hold.untilMs;
-    if (isKept) return null;
-    this.lose(hold);
-    return hold;
+  /** True if no release is outstanding. */
+  get isIdle(): boolean {
+    return this.holder?.state !== 'normal' && this.lost.length === 0;
   }
 
-  take(by: string, value: string, ttlMs: number | null, atMs: number): void {
-    const sinceMs = this.#unseenSinceMs;
-    // What was there before we watched has run out by then.
-    const isSure = sinceMs === null || (ttlMs !== null && atMs - sinceMs > ttlMs);
-    if (isSure) this.#unseenSinceMs = null;
-    this.hold = { by, value, takenAtMs: atMs, untilMs: endOf(atMs, ttlMs), ttlMs, isSure, isStolen: false };
+  createHold({ by, atMs }: Origin, value: string, ttlMs: number | null, followsMiss = false): Hold {
+    const isSure = this.#unknownSinceMs === null || atMs - this.#unknownSinceMs > (ttlMs ?? Infinity);
+    return {
+      by,
+      value,
+      takenAtMs: atMs,
+      untilMs: computeExpiry(atMs, ttlMs),
+      ttlMs,
+      isSure,
+      followsMiss,
+      state: 'normal',
+    };
   }
 
-  refuse(by: string, atMs: number): void {
-    this.#refused.set(by, atMs);
-    const { hold } = this;
-    if (hold && (!hold.isSure || hold.takenAtMs - this.#endedAtMs < CLOCK_MS)) this.#rivals.add(by);
+  /** Applies the TTL. Returns true if a holder has lost its lease. */
+  expire(nowMs: number): boolean {
+    const { holder } = this;
+    if (!holder || holder.untilMs > nowMs) return false;
+    this.#expiredAtMs = holder.untilMs;
+    this.#refusedNearExpiry = this.refused.filter(
+      ({ takenAtMs }) => holder.untilMs - takenAtMs < CLOCK_TOLERANCE_MS,
+    );
+    if (holder.state === 'ignored') this.settle(holder);
+    else this.loseLease();
+    return holder.state !== 'ignored';
   }
 
-  hasRefused(isTheirs: (by: string) => boolean): boolean {
-    return [...this.#refused.keys()].some(isTheirs);
+  /** After a delete, the key is known to be free. */
+  markDeleted(): void {
+    if (this.holder) this.settle(this.holder);
+    this.#unknownSinceMs = null;
+    this.#expiredAtMs = -Infinity;
+    this.#refusedNearExpiry = undefined;
   }
 
-  /** May one of them hold the key in truth? */
-  isRival(isTheirs: (by: string) => boolean): boolean {
-    return [...this.#rivals].some(isTheirs);
+  /** True if a matching attempt that was computed as refused may have succeeded instead of the holder's. */
+  mayBeHeldBy(matches: (hold: Hold) => boolean): boolean {
+    const { holder } = this;
+    const isUncertain =
+      holder !== null && (!holder.isSure || holder.takenAtMs - this.#expiredAtMs < CLOCK_TOLERANCE_MS);
+    return (isUncertain && this.refused.some(matches)) || (this.#refusedNearExpiry?.some(matches) ?? false);
   }
 
-  /** Somebody has deleted the key. */
-  free(): void {
-    this.#end();
-    this.#unseenSinceMs = null;
-    this.#endedAtMs = -Infinity;
+  addSuspect(suspect: SuspectDelete): void {
+    this.#suspects = [...(this.#suspects ?? []), suspect].slice(-MAX_SUSPECTS);
   }
 
-  lose(hold: Hold): void {
-    this.lost = [...this.lost, hold].slice(-MOST_LOST);
-  }
-
-  /** Forgets a lost hold, and gives it. */
-  recall(isIt: (hold: Hold) => boolean): Hold | null {
-    const found = this.lost.findLast(isIt) ?? null;
-    if (found) this.lost = this.lost.filter((hold) => hold !== found);
+  takeSuspect(matches: (hold: Hold) => boolean): SuspectDelete | undefined {
+    const found = this.#suspects?.findLast(({ hold }) => matches(hold));
+    if (found) this.#suspects = this.#suspects?.filter((suspect) => suspect !== found);
     return found;
   }
 
-  /** Somebody asks in vain, and may ask again. */
-  wait(request: string, atMs: number): void {
-    if (this.#waiting.size >= MOST_WAITING) this.#waiting.clear();
-    if (!this.#waiting.has(request)) this.#waiting.set(request, atMs);
+  startWaiting(request: string, atMs: number): void {
+    this.#waitingSince ??= new BoundedMap(MAX_WAITERS);
+    if (!this.#waitingSince.has(request)) this.#waitingSince.set(request, atMs);
   }
 
-  /** @returns since when this request has asked */
-  served(request: string): number | null {
-    const sinceMs = this.#waiting.get(request) ?? null;
-    this.#waiting.delete(request);
+  /** Returns the time of the request's first attempt. */
+  stopWaiting(request: string): number | undefined {
+    const sinceMs = this.#waitingSince?.get(request);
+    this.#waitingSince?.delete(request);
     return sinceMs;
   }
-
-  #end(): void {
-    this.hold = null;
-    this.isKept = false;
-    this.#refused.clear();
-    this.#rivals.clear();
-  }
 }
-
-/** Redis counts in whole milliseconds, and ends a lease after its last one. */
-export const endOf = (atMs: number, ttlMs: number | null): number =>
-  Math.floor(atMs) + (ttlMs ?? Infinity) + 1;

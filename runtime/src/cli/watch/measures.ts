@@ -1,83 +1,122 @@
-/** How long requests wait, how long locks are held, and how often a lease is lost: for each kind of lock. */
+/** Statistics per key pattern: the reported times, and the counts behind the heuristics that set a finding's confidence. */
 import type { Distribution } from '../../metrics.js';
-import { distributionOfBars } from '../ttl/bars.js';
-import { kindOf } from '../ttl/record.js';
+import { Histogram } from '../ttl/histogram.js';
 import type { Hold } from './finding.js';
+import { KeyGroups } from './key-groups.js';
 
+/** An entry of `locks` in the JSON output, which `lockproof ttl` reads. */
 export interface Measured {
   readonly kind: string;
-  /** The longest TTL that was given, in milliseconds; null without one. */
+  /** The longest TTL seen; null if there was none. */
   readonly ttlMs: number | null;
   readonly holdMs: Distribution | null;
-  /** Of the requests that got the lock. */
+  /** Of the requests that acquired the lock. */
   readonly waitMs: Distribution | null;
   /** Leases that ended before their holder released them. */
   readonly lost: number;
-  /** How many holds took so many milliseconds, which are rounded to two digits. */
+  readonly renewals: number;
+  /** The number of holds by duration in milliseconds, rounded up to two significant digits. */
   readonly holds: Readonly<Record<string, number>>;
 }
 
-/** Rounded, so that a long watch needs no more room than a short one. */
-class Times {
-  readonly #counts = new Map<number, number>();
+/** A behaviour counts as the norm when it is this many times as frequent as its exceptions. */
+const NORM = 10;
 
-  add(ms: number): void {
-    const rounded = Number(ms.toPrecision(2));
-    this.#counts.set(rounded, (this.#counts.get(rounded) ?? 0) + 1);
-  }
-
-  get sorted(): [ms: number, count: number][] {
-    return [...this.#counts].sort(([a], [b]) => a - b);
-  }
-
-  get distribution(): Distribution | null {
-    return distributionOfBars(this.sorted.map(([toMs, count]) => ({ toMs, count })));
-  }
+/** Bounds the size of a histogram. Rounding up keeps TTL advice on the safe side. */
+function roundUp(ms: number): number {
+  if (ms <= 0) return 0;
+  const step = 10 ** (Math.floor(Math.log10(ms)) - 1);
+  return Number((Math.ceil(ms / step) * step).toPrecision(2));
 }
 
-class Measure {
-  readonly holds = new Times();
-  readonly waits = new Times();
+export class PatternStats {
+  readonly holds = new Histogram();
+  readonly waits = new Histogram();
   ttlMs = 0;
-  lost = 0;
+  readonly counts = {
+    acquired: 0,
+    renewed: 0,
+    /** Includes late releases. */
+    released: 0,
+    /** Unguarded releases over another connection of the holder's program, and by another program. */
+    releasedInPool: 0,
+    releasedElsewhere: 0,
+    releasedWithoutTtl: 0,
+    /** Expired, with no release so far. */
+    abandoned: 0,
+    lost: 0,
+    /** SETNX followed by EXPIRE. */
+    expirySetLater: 0,
+    /** Deletes that are accidents if these keys are locks. */
+    undecided: 0,
+  };
+
+  addAcquire(waitMs: number): void {
+    this.counts.acquired += 1;
+    this.waits.add(roundUp(waitMs));
+  }
+
+  addRelease({ takenAtMs, ttlMs }: Hold, atMs: number): void {
+    this.counts.released += 1;
+    this.holds.add(roundUp(atMs - takenAtMs));
+    this.ttlMs = Math.max(this.ttlMs, ttlMs ?? 0);
+  }
+
+  /** Deduplication marks and cooldowns are also set with NX, but few of them are deleted. */
+  get isRarelyReleased(): boolean {
+    return this.counts.acquired > 2 * this.counts.released + 1;
+  }
+
+  get isNormallyReleased(): boolean {
+    return this.counts.released >= NORM * Math.max(1, this.counts.abandoned);
+  }
+
+  get isReleasedByOwnProgram(): boolean {
+    return this.counts.released >= NORM * (this.counts.releasedElsewhere + 1);
+  }
+
+  /** A lightly loaded pool reuses one connection for a long time, so this takes a larger sample. */
+  get isReleasedByOwnConnection(): boolean {
+    return this.counts.releasedInPool === 0 && this.counts.released >= NORM * NORM;
+  }
+
+  get normallySetsExpiryLater(): boolean {
+    return this.counts.expirySetLater >= NORM * Math.max(1, this.counts.releasedWithoutTtl);
+  }
+
+  merge(other: PatternStats): void {
+    this.holds.merge(other.holds);
+    this.waits.merge(other.waits);
+    this.ttlMs = Math.max(this.ttlMs, other.ttlMs);
+    for (const name of Object.keys(this.counts) as (keyof PatternStats['counts'])[])
+      this.counts[name] += other.counts[name];
+  }
 }
 
-export class Measures {
-  readonly #kinds = new Map<string, Measure>();
-
-  taken(key: string, waitMs: number): void {
-    this.#of(key).waits.add(waitMs);
+export class Measures extends KeyGroups<PatternStats> {
+  constructor() {
+    super(() => new PatternStats());
   }
 
-  ended(key: string, { takenAtMs, ttlMs }: Hold, atMs: number): void {
-    const measure = this.#of(key);
-    measure.holds.add(atMs - takenAtMs);
-    measure.ttlMs = Math.max(measure.ttlMs, ttlMs ?? 0);
-  }
-
-  lost(key: string): void {
-    this.#of(key).lost += 1;
-  }
-
-  /** Those with holds, the most first. */
+  /** The patterns with completed holds, busiest first. */
   get all(): Measured[] {
-    return [...this.#kinds]
-      .map(([kind, { holds, waits, ttlMs, lost }]) => ({
+    return this.entries
+      .filter(([, { counts }]) => counts.released > 0)
+      .sort(([, a], [, b]) => b.counts.released - a.counts.released)
+      .map(([kind, { holds, waits, ttlMs, counts }]) => ({
         kind,
         ttlMs: ttlMs || null,
         holdMs: holds.distribution,
         waitMs: waits.distribution,
-        lost,
-        holds: Object.fromEntries(holds.sorted),
-      }))
-      .filter(({ holdMs }) => holdMs !== null)
-      .sort((a, b) => (b.holdMs?.count ?? 0) - (a.holdMs?.count ?? 0));
+        lost: counts.lost,
+        renewals: counts.renewed,
+        holds: Object.fromEntries(holds.entries),
+      }));
   }
 
-  #of(key: string): Measure {
-    const kind = kindOf(key);
-    const measure = this.#kinds.get(kind) ?? new Measure();
-    this.#kinds.set(kind, measure);
-    return measure;
+  get undecided(): { kind: string; count: number }[] {
+    return this.entries
+      .map(([kind, { counts }]) => ({ kind, count: counts.undecided }))
+      .filter(({ count }) => count > 0);
   }
 }

@@ -1,62 +1,123 @@
-/** What was found, for people and as data. */
+/** The result of a watch, for the terminal and as JSON. */
 import type { Distribution } from '../../metrics.js';
 import { drawTimeline } from '../../testing/draw.js';
 import type { Call } from '../command.js';
-import { wrapped } from '../terminal.js';
+import { singleLine, wrapped } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
-import { timeText } from '../ttl/draw.js';
+import { formatDuration } from '../ttl/draw.js';
 import type { Finding } from './finding.js';
-import type { Measured } from './measures.js';
-import { raceOf } from './race.js';
+import type { Findings } from './findings.js';
+import type { Measured, Measures } from './measures.js';
+import { toTimeline } from './race.js';
 
-type Say = Pick<Call, 'terminal' | 'texts'>;
+type Output = Pick<Call, 'terminal' | 'texts'>;
 
-export function sayFinding({ terminal, texts }: Say, finding: Finding): void {
+/** The JSON output has all patterns. */
+export const MAX_PATTERNS_SHOWN = 20;
+
+export interface WatchResult {
+  readonly redis: string;
+  /** Describes the keys and databases that were watched. */
+  readonly scope: string;
+  readonly startedAt: Date;
+  readonly durationMs: number;
+  readonly commands: number;
+  readonly findings: Findings;
+  readonly locks: readonly Measured[];
+  readonly undecided: Measures['undecided'];
+  /** The reasons why accidents may have been missed. */
+  readonly gaps: readonly string[];
+}
+
+export function describeFinding(finding: Finding, { watch }: Texts): string {
+  return (
+    singleLine(watch.faults[finding.fault](finding)) + (finding.db === 0 ? '' : watch.inDatabase(finding.db))
+  );
+}
+
+/** Draws a race as `prove` does. Other findings have no drawing. */
+export function drawFinding(finding: Finding, { watch, prove }: Texts): string[] {
+  const race = toTimeline(finding);
+  return race ? [watch.actors(finding), ...drawTimeline(race, { note: prove.step })].map(singleLine) : [];
+}
+
+export function printFinding({ terminal, texts }: Output, finding: Finding): void {
   const { watch } = texts;
   const mark = finding.isSure
     ? terminal.styled('red', `✗ ${watch.surely}`)
     : terminal.styled('yellow', `! ${watch.probably}`);
-  terminal.say(`${mark}  ${watch.faults[finding.fault](finding)}`);
-  for (const line of drawingOf(finding, texts)) terminal.say(`    ${line}`);
+  terminal.say(`${mark}  ${describeFinding(finding, texts)}`);
+  for (const line of drawFinding(finding, texts)) terminal.say(`    ${line}`);
   terminal.say(`${wrapped(`→ ${watch.repairs[finding.fault]}`, '    ', terminal.width)}\n`);
 }
 
-/** The race as `prove` draws it; nothing for what is no race. */
-export function drawingOf(finding: Finding, { watch, prove }: Texts): string[] {
-  const race = raceOf(finding);
-  return race ? [watch.actors(finding), ...drawTimeline(race, { note: (step) => prove.step(step) })] : [];
+export const formatPercentiles = (values: Distribution | null): string[] =>
+  [values?.p50, values?.p95, values?.p99].map((ms) => (ms === undefined ? '–' : formatDuration(ms)));
+
+export function summarize(
+  { findings, gaps, undecided, commands }: WatchResult,
+  { watch }: Texts,
+): { color: 'red' | 'yellow' | 'green'; text: string } {
+  if (findings.total > 0) return { color: 'red', text: watch.found(findings.total) };
+  if (gaps.length > 0) return { color: 'yellow', text: watch.incomplete(commands) };
+  if (undecided.length > 0) return { color: 'yellow', text: watch.unconfirmed(commands) };
+  return { color: 'green', text: watch.clean(commands) };
 }
 
-/** Tokens stay here: they unlock. */
-export function asJson(finding: Finding, { watch }: Texts): object {
-  const { fault, isSure, key, atMs, command, by, holder, hold } = finding;
-  const { takenAtMs, ttlMs } = hold;
-  const text = watch.faults[fault](finding);
-  return {
-    fault,
-    isSure,
-    key,
-    atMs,
-    command,
-    by,
-    holder,
-    takenAtMs,
-    ttlMs,
-    text,
-    repair: watch.repairs[fault],
-  };
+export function listNotes({ locks, undecided }: WatchResult, { watch }: Texts): string[] {
+  const notes = undecided
+    .slice(0, MAX_PATTERNS_SHOWN)
+    .map(({ kind, count }) => watch.undecided(singleLine(kind), count));
+  const omitted = Math.max(locks.length, undecided.length) - MAX_PATTERNS_SHOWN;
+  if (omitted > 0) notes.push(watch.morePatterns(omitted));
+  if (locks.length === 0) notes.push(watch.noHolds);
+  return notes;
 }
 
-/** P50, P95 and P99. */
-export const threeOf = (values: Distribution | null): string[] =>
-  values ? [values.p50, values.p95, values.p99].map(timeText) : [];
-
-export function sayMeasures({ terminal, texts: { watch } }: Say, locks: readonly Measured[]): void {
-  for (const { kind, ttlMs, holdMs, waitMs, lost } of locks) {
-    terminal.say(
-      `${terminal.styled('bold', kind)}  ${watch.ttl(ttlMs)}, ${watch.holds(holdMs?.count ?? 0, lost)}`,
-    );
-    terminal.say(`    ${watch.waited}  P50, P95, P99: ${threeOf(waitMs).join(', ')}`);
-    terminal.say(`    ${watch.held}  P50, P95, P99: ${threeOf(holdMs).join(', ')}\n`);
+export function printSummary({ terminal, texts }: Output, result: WatchResult): void {
+  const { watch } = texts;
+  if (result.findings.notShown > 0) terminal.say(`${watch.moreFindings(result.findings.notShown)}\n`);
+  for (const lock of result.locks.slice(0, MAX_PATTERNS_SHOWN)) {
+    terminal.say(`${terminal.styled('bold', singleLine(lock.kind))}  ${watch.usageOf(lock)}`);
+    terminal.say(`    ${watch.waited}  P50, P95, P99: ${formatPercentiles(lock.waitMs).join(', ')}`);
+    terminal.say(`    ${watch.held}  P50, P95, P99: ${formatPercentiles(lock.holdMs).join(', ')}\n`);
   }
+  for (const note of listNotes(result, texts)) terminal.say(note);
+  const { color, text } = summarize(result, texts);
+  terminal.say(terminal.styled(color, text));
+}
+
+/** Omits stored values: a token is enough to release its lock. */
+export function toJson(
+  { redis, commands, startedAt, durationMs, findings, locks, undecided, gaps }: WatchResult,
+  texts: Texts,
+): object {
+  return {
+    redis,
+    commands,
+    startedAt,
+    durationMs,
+    complete: gaps.length === 0,
+    gaps,
+    totalFindings: findings.total,
+    findings: findings.kept.map((finding) => {
+      const { fault, isSure, key, db, atMs, command, by, holder, hold } = finding;
+      const wording = { text: describeFinding(finding, texts), repair: texts.watch.repairs[fault] };
+      return {
+        fault,
+        isSure,
+        key,
+        db,
+        atMs,
+        command,
+        by,
+        holder,
+        takenAtMs: hold.takenAtMs,
+        ttlMs: hold.ttlMs,
+        ...wording,
+      };
+    }),
+    undecided,
+    locks,
+  };
 }

@@ -3,27 +3,28 @@ import type { ObservedStep, TimelineReport } from '../../testing/run.js';
 import type { Step } from '../../testing/timelines.js';
 import type { Finding } from './finding.js';
 
-/** @returns null for what is no race of two */
-export function raceOf({ fault, key, atMs, hold, before }: Finding): TimelineReport | null {
-  if (fault !== 'deleted' || before?.isStolen === true) return null;
-  const began = before ?? hold;
+/** Returns null unless the finding is a race between two requests. */
+export function toTimeline({ fault, key, atMs, hold, stale }: Finding): TimelineReport | null {
+  if (fault !== 'deleted' || !stale || stale.claim.state === 'stolen') return null;
+  const expired = stale.reason === 'lost' ? stale.claim : null;
+  const first = expired ?? hold;
   const observed = (step: Step, at: number, seen: string = step.expected): ObservedStep => ({
     step,
-    atMs: at - began.takenAtMs,
+    atMs: at - first.takenAtMs,
     observed: seen,
     reply: null,
     ok: seen === step.expected,
   });
-  const takes = observed({ who: 'B', what: 'acquire', expected: 'taken' }, hold.takenAtMs);
-  const asks = before
+  const holderAcquires = observed({ who: 'B', what: 'acquire', expected: 'taken' }, hold.takenAtMs);
+  const attempts = expired
     ? [
-        observed({ who: 'A', what: 'acquire', expected: 'taken' }, before.takenAtMs),
-        observed({ who: 'A', what: 'pause', expected: 'expired' }, Math.min(before.untilMs, hold.takenAtMs)),
-        takes,
+        observed({ who: 'A', what: 'acquire', expected: 'taken' }, expired.takenAtMs),
+        observed({ who: 'A', what: 'pause', expected: 'expired' }, Math.min(expired.untilMs, hold.takenAtMs)),
+        holderAcquires,
       ]
-    : [takes, observed({ who: 'A', what: 'acquire', expected: 'busy' }, atMs)];
+    : [holderAcquires, observed({ who: 'A', what: 'acquire', expected: 'busy' }, stale.claim.takenAtMs)];
   const broken = observed({ who: 'redis', what: 'check', expected: 'B' }, atMs, 'nobody');
-  const steps = [...asks, observed({ who: 'A', what: 'release', expected: 'ended' }, atMs), broken];
+  const steps = [...attempts, observed({ who: 'A', what: 'release', expected: 'ended' }, atMs), broken];
   const timeline = { name: 'watched', title: key, steps: steps.map(({ step }) => step) };
-  return { timeline, key, ttlMs: hold.ttlMs ?? 0, held: false, brokenBy: broken, steps };
+  return { timeline, key, ttlMs: first.ttlMs ?? 0, held: false, brokenBy: broken, steps };
 }

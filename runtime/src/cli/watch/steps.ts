@@ -1,89 +1,107 @@
-/** Who runs which command, and what they have looked at before it without anybody between. */
-import { actsOf, type Act } from '../../testing/act.js';
-import type { Clients } from './clients.js';
-import type { Command } from './line.js';
+/** Attributes key operations to their client and enclosing script or transaction. MONITOR lists a script before its commands. */
+import { BoundedMap } from '../../testing/bounded-map.js';
+import { decodeCommand, decodeScriptCall, type Operation } from '../../testing/operations.js';
+import { MAX_CONNECTIONS, type Clients } from './clients.js';
+import type { MonitoredCommand } from './monitor-parser.js';
 
-export interface Step {
+export interface Origin {
   /** The address of the connection. */
   readonly by: string;
   readonly command: string;
   readonly atMs: number;
-  /** Keys whose value a script has read, or that WATCH guards. */
-  readonly compared: ReadonlySet<string>;
-  /** The values that were given to the script; null outside of one. */
-  readonly values: readonly string[] | null;
 }
 
-export interface Script extends Step {
-  readonly compared: Set<string>;
-  readonly values: readonly string[];
-  readonly changed: Set<string>;
+export interface Step extends Origin {
+  readonly db: number;
+  readonly operation: Operation;
+  /** What the sender has checked atomically with this operation: in its script, under WATCH or by an IFEQ option. */
+  readonly guard: 'value' | 'existence' | null;
+  /** The values that may be the sender's token: a script's ARGV, or the operand of IFEQ. */
+  readonly tokens: readonly string[];
+  readonly script: ScriptRun | null;
 }
 
-/** What a command does to a key. Keys of several databases have several ids. */
-interface KeyStep {
-  readonly id: string;
-  readonly act: Act;
-  readonly step: Step;
+export interface ScriptRun extends Origin {
+  readonly tokens: readonly string[];
+  /** By key id. */
+  readonly guards: Map<string, Step['guard']>;
+  readonly written: Set<string>;
+  /** It has changed a counter or a collection. */
+  mutatesData: boolean;
 }
 
-const SCRIPTS = /^(?:EVAL|EVALSHA|FCALL)(?:_RO)?$/;
-const NONE: ReadonlySet<string> = new Set();
+export const toKeyId = (db: number, key: string): string => `${db} ${key}`;
 
-export const keyOf = (id: string): string => id.slice(id.indexOf(' ') + 1);
-
-/** Puts the commands of scripts and transactions together: MONITOR shows a script before what it does. */
-export class Steps {
+export class StepDecoder {
   readonly #clients: Clients;
-  readonly #guarded = new Map<string, ReadonlySet<string>>();
-  #script: Script | null = null;
+  readonly #watchedKeys = new BoundedMap<string, Set<string>>(MAX_CONNECTIONS);
+  #script: ScriptRun | null = null;
 
-  /** @param clients learns the names that clients give themselves */
   constructor(clients: Clients) {
     this.#clients = clients;
   }
 
-  /** The script that has ended before this command. */
-  ended(from?: string): Script | null {
-    if (from === 'lua') return null;
+  /** Returns the script that was running, if any. */
+  endScript(): ScriptRun | null {
     const script = this.#script;
     this.#script = null;
     return script;
   }
 
-  /** What the next command does to keys. */
-  next({ args, atMs, db, from }: Command): KeyStep[] {
-    const [name = '', ...rest] = args;
-    const command = name.toUpperCase();
-    if (SCRIPTS.test(command)) {
-      const values = rest.slice(2 + Number(rest[1]));
-      this.#script = { by: from, command, atMs, compared: new Set(), changed: new Set(), values };
-      return [];
-    }
-    switch (command) {
-      case 'WATCH':
-        this.#guarded.set(from, new Set(rest.map((key) => `${db} ${key}`)));
-        return [];
-      case 'EXEC':
-      case 'DISCARD':
-      case 'UNWATCH':
-        this.#guarded.delete(from);
-        return [];
-      case 'CLIENT':
-      case 'HELLO': {
-        const at = rest.findIndex((arg) => arg.toUpperCase() === 'SETNAME');
-        if (at >= 0) this.#clients.rename(from, rest[at + 1] ?? '');
-        return [];
-      }
-    }
-    const script = from === 'lua' ? this.#script : null;
-    const compared = this.#guarded.get(from) ?? NONE;
-    const step: Step = script ?? { by: from, command, atMs, compared, values: null };
-    return actsOf(command, rest, atMs).map((act) => {
-      const id = `${db} ${act.key}`;
-      if (script && act.does === 'look') script.compared.add(id);
-      else script?.changed.add(id);
-      return { id, act, step };
+  decode({ args: [name = '', ...args], atMs, db, from }: MonitoredCommand): Step[] {
+    const origin = { by: from, command: name.toUpperCase(), atMs };
+    this.#updateConnection(origin, args, db);
+    const script = this.#script;
+    const sender = script ?? origin;
+    return decodeCommand(origin.command, args, atMs).map((operation) => {
+      const id = toKeyId(db, operation.key);
+      const token = 'ifEquals' in operation ? operation.ifEquals : undefined;
+      const guard =
+        token !== undefined || this.#watchedKeys.get(from)?.has(id)
+          ? 'value'
+          : (script?.guards.get(id) ?? null);
+      if (script) recordInScript(script, id, operation);
+      const tokens = token === undefined ? (script?.tokens ?? []) : [token];
+      return {
+        by: sender.by,
+        command: sender.command,
+        atMs: sender.atMs,
+        db,
+        operation,
+        guard,
+        tokens,
+        script,
+      };
     });
   }
+
+  #updateConnection(origin: Origin, args: readonly string[], db: number): void {
+    const { by, command } = origin;
+    const call = decodeScriptCall(command, args);
+    if (call) {
+      this.#script = {
+        ...origin,
+        tokens: call.values,
+        guards: new Map(),
+        written: new Set(),
+        mutatesData: false,
+      };
+    } else if (command === 'WATCH') {
+      const ids = this.#watchedKeys.get(by) ?? new Set();
+      for (const key of args) ids.add(toKeyId(db, key));
+      this.#watchedKeys.set(by, ids);
+    } else if (command === 'EXEC' || command === 'DISCARD' || command === 'UNWATCH') {
+      this.#watchedKeys.delete(by);
+    } else if (command === 'CLIENT' || command === 'HELLO') {
+      const index = args.findIndex((arg) => arg.toUpperCase() === 'SETNAME');
+      if (index >= 0) this.#clients.rename(by, args[index + 1] ?? '');
+    }
+  }
+}
+
+function recordInScript(script: ScriptRun, id: string, operation: Operation): void {
+  if (operation.type === 'mutate') script.mutatesData = true;
+  if (operation.type !== 'read') script.written.add(id);
+  else if (operation.returnsValue) script.guards.set(id, 'value');
+  else if (!script.guards.has(id)) script.guards.set(id, 'existence');
 }

@@ -1,111 +1,162 @@
-/** The command streams of a server, or of all masters of a Cluster. */
+/** Runs MONITOR on every primary of a deployment, and detects when commands may have been missed. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../redis/address.js';
 import { RedisConnection } from '../redis/connection.js';
-import { Keyspace } from '../redis/keyspace.js';
-import { ReplyError } from '../redis/resp.js';
+import { Deployment, isReplica, readServerInfo, type Primary } from '../redis/deployment.js';
+import type { Analysis } from './checker.js';
 import { Clients } from './clients.js';
 import type { Finding } from './finding.js';
-import { Holders } from './holders.js';
-import { Judge } from './judge.js';
-import { readLine } from './line.js';
 import { Measures } from './measures.js';
+import { MonitorParser } from './monitor-parser.js';
+import { Reporter } from './reporter.js';
+import { Tracker } from './tracker.js';
 
-/** How often names are asked for, and time is looked at. */
-const LOOK_MS = 2_000;
-/** A server keeps in its memory what we have not read: further behind than this, we end. */
-const MOST_BEHIND_MS = 15_000;
+const HEALTH_CHECK_MS = 2_000;
+/** The server buffers unread MONITOR output in memory, so the watch stops when it lags this far. */
+const MAX_LAG_MS = 15_000;
+/** The health check sends these, so they are not counted as traffic. */
+const HOUSEKEEPING = /^(?:ping|info|hello|cluster)$/i;
 
-/** Why a watch ended before its time. */
-type End = 'behind' | Error;
-
-export interface Watch {
-  readonly measures: Measures;
-  /** How many commands have been seen. */
-  readonly commands: () => number;
-  /** Resolves when the watch can't go on. */
-  readonly ended: Promise<End>;
-  /** Reports what only the end can tell. */
-  readonly finish: () => void;
-  /** Closes all connections. */
-  readonly close: () => void;
-}
+/** Why a watch stopped early. */
+export type Interruption = 'lagging' | 'failover' | 'replica' | Error;
 
 /**
- * Watches from now on.
+ * Starts watching.
  *
- * @throws ReplyError when the server refuses MONITOR, NoConnectionError when it can't be reached
+ * @param lockKeys if there are any, only matching keys are tracked, and all of them count as locks
+ * @throws ReplyError if the server refuses MONITOR, NoConnectionError if it is unreachable
  */
-export async function watch(address: Address, report: (finding: Finding) => void): Promise<Watch> {
-  const clients = new Clients();
-  const shared = { clients, measures: new Measures(), judge: new Judge(clients, report) };
-  const all: Holders[] = [];
-  const keyspace = new Keyspace(await RedisConnection.open(address));
-  const streams: RedisConnection[] = [];
-  let commands = 0;
-  let timer: NodeJS.Timeout | undefined;
-  const close = (): void => {
-    clearInterval(timer);
-    for (const stream of streams) stream.close();
-    keyspace.close();
-  };
+export async function watch(
+  address: Address,
+  onFinding: (finding: Finding) => void,
+  lockKeys: readonly RegExp[] = [],
+): Promise<Watch> {
+  const session = new Watch(await Deployment.open(address), onFinding, lockKeys);
   try {
-    const masters = await keyspace.masters();
-    const learn = (): Promise<unknown> => Promise.all(masters.map((master) => learnNames(master, clients)));
-    await learn();
-    const ends: Promise<End>[] = [];
-    for (const master of masters) {
-      const stream = await RedisConnection.open(master.address);
-      streams.push(stream);
-      const holders = new Holders(shared);
-      all.push(holders);
-      ends.push(
-        new Promise((resolve) => {
-          const isBehind = behind();
-          const ended = stream.listen((reply) => {
-            const command = readLine(String(reply));
-            if (!command) return;
-            commands += 1;
-            holders.see(command);
-            if (isBehind(command.atMs)) resolve('behind');
-          });
-          void ended.then((error) => {
-            if (error) resolve(error);
-          });
-        }),
-      );
-      await stream.send('MONITOR');
-    }
-    timer = setInterval(() => {
-      for (const holders of all) holders.pass();
-      shared.judge.settle();
-      learn().catch(() => undefined);
-    }, LOOK_MS);
-    const finish = (): void => {
-      for (const holders of all) holders.end();
-      shared.judge.settle(true);
-    };
-    return { measures: shared.measures, commands: () => commands, ended: Promise.race(ends), finish, close };
+    await session.start();
+    return session;
   } catch (error) {
-    close();
+    session.close();
     throw error;
   }
 }
 
-/** Without the right to ask, addresses stand for names. */
-async function learnNames(redis: RedisConnection, clients: Clients): Promise<void> {
-  try {
-    clients.learn(String(await redis.send('CLIENT', 'LIST')));
-  } catch (error) {
-    if (!(error instanceof ReplyError)) throw error;
+export class Watch {
+  readonly measures = new Measures();
+  /** The `lockKeys` that no command has matched yet. */
+  readonly unmatchedKeys: Set<RegExp>;
+  readonly interrupted: Promise<void>;
+  interruption: Interruption | null = null;
+  commands = 0;
+  readonly #deployment: Deployment;
+  readonly #lockKeys: readonly RegExp[];
+  readonly #analysis: Analysis;
+  readonly #nodes: { control: RedisConnection; stream: RedisConnection; tracker: Tracker }[] = [];
+  readonly #closed = new AbortController();
+  #topology = '';
+  #onInterrupt = (): void => undefined;
+
+  constructor(deployment: Deployment, onFinding: (finding: Finding) => void, lockKeys: readonly RegExp[]) {
+    const [clients, { measures }] = [new Clients(), this];
+    this.#deployment = deployment;
+    this.#lockKeys = lockKeys;
+    this.unmatchedKeys = new Set(lockKeys);
+    this.#analysis = {
+      clients,
+      measures,
+      reporter: new Reporter(clients, measures, lockKeys.length > 0, onFinding),
+    };
+    this.interrupted = new Promise((resolve) => (this.#onInterrupt = resolve));
+  }
+
+  get droppedLocks(): number {
+    return this.#nodes.reduce((sum, { tracker }) => sum + tracker.droppedLocks, 0);
+  }
+
+  async start(): Promise<void> {
+    const primaries = await this.#deployment.findPrimaries();
+    this.#topology = describeTopology(primaries);
+    for (const { address } of primaries) await this.#monitor(address);
+    this.#checkPeriodically().catch(this.#interrupt);
+  }
+
+  /** Reads the commands that are still in transit, disconnects, and reports what only the end can show. */
+  async finish(): Promise<void> {
+    if (!this.interruption)
+      await Promise.race([this.#checkHealth().catch(this.#interrupt), this.interrupted]);
+    this.close();
+    for (const { tracker } of this.#nodes) tracker.finish();
+    this.#analysis.reporter.flush();
+  }
+
+  readonly close = (): void => {
+    this.#closed.abort();
+    for (const { stream } of this.#nodes) stream.close();
+    this.#deployment.close();
+  };
+
+  readonly #interrupt = (cause: unknown): void => {
+    if (!this.#closed.signal.aborted) this.interruption ??= cause as Interruption;
+    this.#onInterrupt();
+  };
+
+  async #monitor(address: Address): Promise<void> {
+    const control = await this.#deployment.connect(address);
+    if (isReplica(await readServerInfo(control))) {
+      this.#interrupt('replica');
+      return;
+    }
+    const stream = await RedisConnection.open(address);
+    const tracker = new Tracker(this.#analysis, {
+      includes: (db, key) => (address.db ?? db) === db && this.#matchKey(key),
+    });
+    this.#nodes.push({ control, stream, tracker });
+    // The clocks may differ, so lag is measured against the smallest offset seen.
+    let minOffsetMs = Infinity;
+    const parser = new MonitorParser((command) => {
+      if (!HOUSEKEEPING.test(command.args[0] ?? '')) this.commands += 1;
+      tracker.apply(command);
+      const offsetMs = performance.now() - command.atMs;
+      minOffsetMs = Math.min(minOffsetMs, offsetMs);
+      if (offsetMs - minOffsetMs > MAX_LAG_MS) this.#interrupt('lagging');
+    });
+    await this.#readClientNames(control);
+    await stream.monitor(parser, this.#interrupt);
+    // Covers clients that connected in between; later ones name themselves in the stream.
+    await this.#readClientNames(control).catch(this.#interrupt);
+  }
+
+  /** If CLIENT LIST is denied, clients are shown by address. */
+  async #readClientNames(control: RedisConnection): Promise<void> {
+    this.#analysis.clients.addList(String(await control.trySend('CLIENT', 'LIST')));
+  }
+
+  #matchKey(key: string): boolean {
+    const matches = this.#lockKeys.filter((pattern) => pattern.test(key));
+    for (const pattern of matches) this.unmatchedKeys.delete(pattern);
+    return matches.length > 0 || this.#lockKeys.length === 0;
+  }
+
+  /** Rejects when the watch is closed or a connection fails. */
+  async #checkPeriodically(): Promise<never> {
+    for (;;) {
+      await sleep(HEALTH_CHECK_MS, null, { signal: this.#closed.signal });
+      await this.#checkHealth();
+      for (const { tracker } of this.#nodes) tracker.sweep();
+    }
+  }
+
+  async #checkHealth(): Promise<void> {
+    // The reply follows all earlier MONITOR output, and a silently dropped connection times out.
+    await Promise.all(this.#nodes.map(({ stream }) => stream.trySend('PING')));
+    const infos = await Promise.all(this.#nodes.map(({ control }) => readServerInfo(control)));
+    const topology = describeTopology(await this.#deployment.findPrimaries());
+    if (infos.some(isReplica) || topology !== this.#topology) this.#interrupt('failover');
   }
 }
 
-/** The clocks may differ: what counts is how much more than at first. */
-function behind(): (atMs: number) => boolean {
-  let leastMs = Infinity;
-  return (atMs) => {
-    const laterMs = Date.now() - atMs;
-    leastMs = Math.min(leastMs, laterMs);
-    return laterMs - leastMs > MOST_BEHIND_MS;
-  };
-}
+const describeTopology = (primaries: readonly Primary[]): string =>
+  primaries
+    .map(({ address }) => address.shown)
+    .sort()
+    .join();

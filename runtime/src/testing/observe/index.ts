@@ -1,115 +1,146 @@
-/** Watches the commands of a client, and tells where somebody else's lock was hit. */
-import { actsOf, type Act } from '../act.js';
-import { Claims, type Hit, type Sent } from './claims.js';
-import { listen } from './listen.js';
-import { Trace } from './trace.js';
+/** Observes a client's commands and reports those that change another request's lock. */
+import { isUtf8 } from 'node:buffer';
+import { performance } from 'node:perf_hooks';
+import { BoundedMap } from '../bounded-map.js';
+import { decodeCommand, decodeScriptCall, type Operation } from '../operations.js';
+import { hasMethod, Patches, type Batch } from './intercept.js';
+import { interceptIoredis } from './ioredis.js';
+import { interceptNodeRedis } from './node-redis.js';
+import { ObservedKey, type Violation } from './observed-key.js';
 
-/** A command has deleted or extended a lock that somebody else held. Its stack leads to the line that sent it. */
+/** A command deleted or extended another request's lock. The stack points to the line that sent it. */
 export class ForeignLockError extends Error {
   readonly code = 'LOCKPROOF_FOREIGN_LOCK';
   /** The key of the lock. */
   readonly key: string;
-  /** Where the lock was taken that was hit, such as `/shop/src/order.js:12:5`. */
+  /** Where the rightful holder acquired the lock, such as `/shop/src/order.js:12:5`. */
   readonly takenAt: string;
 
-  constructor(command: string, key: string, hit: Hit) {
-    super(messageOf(command, key, hit));
+  constructor(command: string, key: string, hit: Violation) {
+    super(describeViolation(command, key, hit));
     this.name = 'ForeignLockError';
     this.key = key;
-    this.takenAt = hit.holder.trace.place;
-    this.stack = [`${this.name}: ${this.message}`, ...hit.sent.trace.lines].join('\n');
+    this.takenAt = hit.holder.stack.location;
+    this.stack = [`${this.name}: ${this.message}`, ...hit.offender.stack.lines].join('\n');
   }
 }
 
 export interface ObserveOptions {
-  /** Throws where nobody can catch it: every test runner fails the test that runs. */
+  /** Throws an uncaught exception, which fails the running test in every test runner. */
   fail?: boolean;
-  /** Hears of each hit, in place of a warning of the process. */
+  /** Receives each error, in place of a process warning. */
   report?: (error: ForeignLockError) => unknown;
 }
 
-/** So many locks are remembered. */
-const MOST_LOCKS = 1_000;
+const MAX_KEYS = 10_000;
 
-/** By server and key, the latest last: all clients that are observed see each other's locks. */
-const locks = new Map<string, Claims>();
-
-function claimsOf(id: string): Claims {
-  const claims = locks.get(id) ?? new Claims();
-  locks.delete(id);
-  locks.set(id, claims);
-  const [oldest] = locks.keys();
-  if (locks.size > MOST_LOCKS && oldest !== undefined) locks.delete(oldest);
-  return claims;
-}
-
-/** Ends the observation of each client. */
-const stops = new WeakMap<object, () => void>();
+/** By key, then by server. All observed clients share it, so that each sees the others' locks. */
+const observedKeys = new BoundedMap<string, Map<string, ObservedKey>>(MAX_KEYS);
+const patchesByClient = new WeakMap<object, Patches>();
 
 /**
- * Observes the locks that a client takes with `SET … NX` or `SETNX`, and reports each `DEL` or `EXPIRE` that hits somebody
- * else's lock. Observe every client that takes locks. Releases by a script that compares the token are right, and stay unheard.
+ * Observes the locks that a client acquires with `SET … NX` or `SETNX`, and reports each `DEL` or `EXPIRE` that hits another
+ * request's lock, also in pipelines and transactions. Observe every client that acquires locks. Scripts are not checked.
  *
- * @param client a client of ioredis or node-redis
- * @returns ends the observation; another one of the same client ends it, too
- * @throws TypeError for another client
+ * @param client a client, pool or Cluster of ioredis or node-redis
+ * @returns a function that stops observing; observing the same client again also does
+ * @throws TypeError for any other client
  */
 export function observe(client: object, { fail = false, report }: ObserveOptions = {}): () => void {
-  stops.get(client)?.();
-  const tell = report ?? (fail ? throwAlone : warn);
-  const { server, stop } = listen(client, ([name = '', ...args], reply, sender) => {
-    const command = name.toUpperCase();
-    const [act, ...more] = actsOf(command, args, Date.now());
-    // Of several keys, the answer does not tell which were there.
-    if (!act || more.length > 0) return reply;
-    const id = `${server} ${act.key}`;
-    if (act.does !== 'ask' && !locks.has(id)) return reply;
-    const sent = { client, trace: new Trace(sender) };
-    const heard = reply.then(async (answer) => {
-      const hit = follow(claimsOf(id), act, sent, answer);
-      if (hit) await tell(new ForeignLockError(command, act.key, hit));
-      return answer;
-    });
-    // A pipeline looks at the reply itself.
-    heard.catch(() => undefined);
-    return heard;
-  });
-  stops.set(client, stop);
-  return stop;
-}
-
-function follow(claims: Claims, act: Act, sent: Sent, answer: unknown): Hit | null {
-  // In a transaction the answer comes later.
-  if (answer === 'QUEUED') return null;
-  const isDone = answer !== null && Number(answer) !== 0;
-  switch (act.does) {
-    case 'ask':
-      if (isDone) claims.take(sent);
-      else claims.refuse(sent);
-      return null;
-    case 'delete':
-      return act.compares ? null : claims.release(sent, isDone);
-    case 'expire':
-      return isDone ? claims.change(sent) : null;
-    default:
-      return null;
+  const isIoredis = hasMethod(client, 'defineCommand');
+  if (!hasMethod(client, 'sendCommand') || !(isIoredis || hasMethod(client, 'setNX'))) {
+    throw new TypeError('observe takes a client of ioredis or node-redis');
   }
+  patchesByClient.get(client)?.restore();
+  const patches = new Patches();
+  patchesByClient.set(client, patches);
+  const intercept = isIoredis ? interceptIoredis : interceptNodeRedis;
+  intercept(client, patches, (batch) => trackBatch(client, batch, report ?? (fail ? throwUncaught : warn)));
+  return () => {
+    patches.restore();
+  };
 }
 
-function messageOf(command: string, key: string, { asked, why, holder, isOneOfTwo }: Hit): string {
-  const lacked =
-    why === 'refused'
-      ? `was refused the lock at ${asked.trace.place}`
-      : `had taken the lock at ${asked.trace.place}, and its lease had ended`;
-  const held = `the lock that was taken at ${holder.trace.place}`;
-  const deed = isOneOfTwo
-    ? `two requests sent ${command} ${key} from here, and only one of them held ${held}: the other ${lacked}`
-    : `${command} ${key} hit ${held}: who sent it ${lacked}`;
-  return `${deed}. Change a lock only while it has your own value, in one script.`;
+function trackBatch(
+  client: object,
+  batch: Batch,
+  report: (error: ForeignLockError) => unknown,
+): Promise<unknown> {
+  const tracked = batch.commands.flatMap((words, index) => {
+    const [name = '', ...args] = words.map(toText);
+    const command = name.toUpperCase();
+    return decodeWrites(command, args).flatMap((operation, _, { length: keyCount }) => {
+      const servers = findServers(operation);
+      return servers ? [{ command, operation, servers, index, keyCount }] : [];
+    });
+  });
+  if (tracked.length === 0) return batch.result;
+  const sent = { client, stack: batch.captureStack(), sentAt: performance.now() };
+  const checked = batch.result.then(async (result) => {
+    const replies = batch.toReplies(result);
+    if (!Array.isArray(replies)) return result;
+    const [server, repliedAt] = [batch.identifyServer(), performance.now()];
+    const errors = tracked.flatMap(({ command, operation, servers, index, keyCount }) => {
+      const reply: unknown = replies[index];
+      if (reply instanceof Error || reply === 'QUEUED') return [];
+      const key = servers.get(server) ?? new ObservedKey();
+      servers.set(server, key);
+      const violation = key.apply(
+        operation,
+        { ...sent, command, repliedAt },
+        hasSucceeded(operation, reply, keyCount),
+      );
+      return violation ? [new ForeignLockError(violation.offender.command, operation.key, violation)] : [];
+    });
+    for (const error of errors) await report(error);
+    return result;
+  });
+  // A pipeline reads the original promise and ignores this one.
+  checked.catch(() => undefined);
+  return checked;
 }
 
-/** The command is answered after it, so that the test still runs. */
-const throwAlone = (error: ForeignLockError): Promise<void> =>
+/** Binary keys must stay distinct, which decoding them as UTF-8 would not ensure. */
+const toText = (word: unknown): string =>
+  Buffer.isBuffer(word) && !isUtf8(word) ? word.toString('latin1') : String(word);
+
+function decodeWrites(command: string, args: readonly string[]): Operation[] {
+  const script = decodeScriptCall(command, args);
+  if (script) return script.keys.map((key) => ({ type: 'unknown', key }));
+  return decodeCommand(command, args, Date.now()).filter(({ type }) => type !== 'read');
+}
+
+/** A key is tracked from its first acquire on. */
+function findServers({ type, key }: Operation): Map<string, ObservedKey> | undefined {
+  if (type === 'acquire') observedKeys.set(key, observedKeys.get(key) ?? new Map<string, ObservedKey>());
+  return observedKeys.get(key);
+}
+
+function hasSucceeded(operation: Operation, reply: unknown, keyCount: number): boolean | null {
+  if (operation.type === 'acquire' && operation.returnsOld) return reply === null;
+  if (operation.type === 'overwrite' && !operation.ifExists) return true;
+  if (reply === null || Number(reply) === 0) return false;
+  return operation.type === 'delete' && keyCount > 1 && Number(reply) < keyCount ? null : true;
+}
+
+function describeViolation(
+  command: string,
+  key: string,
+  { claim, reason, holder, isAmbiguous }: Violation,
+): string {
+  const cause =
+    reason === 'refused'
+      ? `was refused the lock at ${claim.stack.location}`
+      : `had acquired the lock at ${claim.stack.location}, and its lease had ended`;
+  const lock = `the lock that was taken at ${holder.stack.location}`;
+  const event = isAmbiguous
+    ? `two requests sent ${command} ${key} from here, and only one of them held ${lock}: the other ${cause}`
+    : `${command} ${key} hit ${lock}: the sender ${cause}`;
+  return `${event}. Change a lock only in a script that first compares its token.`;
+}
+
+/** The command resolves after the throw, so that the test is still running when it fails. */
+const throwUncaught = (error: ForeignLockError): Promise<void> =>
   new Promise((resolve) => {
     process.nextTick(() => {
       resolve();

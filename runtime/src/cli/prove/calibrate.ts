@@ -1,0 +1,124 @@
+/** Acquires and releases once, to learn the lock's key, TTL and calling convention. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LockFunctions } from '../../testing/prove.js';
+import { Problem } from '../command.js';
+import type { Texts } from '../texts/index.js';
+import { bindAcquire, bindFunctions, isRefusal, bindSection, type SharedArguments } from './calls.js';
+import { listDoubtfulParameters, formatSignatures, type Found } from './functions.js';
+import { probe, type Probe } from './probe.js';
+import type { Target } from './target.js';
+
+/** A lock that is ready for the timelines. */
+export interface Subject extends Probe {
+  readonly lock: LockFunctions;
+}
+
+/** Clients retry an unreachable server for much longer than this. */
+const TIMEOUT_MS = 20_000;
+/** How long to retry while a module may still be connecting. */
+const CONNECTING_MS = 5_000;
+const RETRY_MS = 50;
+/** How long a release may continue after it has returned. */
+const RELEASE_GRACE_MS = 100;
+
+/** What JavaScript writes where a value is missing. */
+const MISSING_VALUE = /undefined|NaN|\[object/;
+
+/**
+ * @param name the key to acquire
+ * @throws Problem if the trial fails or the functions seem to have been called wrongly, since no verdict would be valid
+ */
+export async function calibrate(
+  found: Found,
+  given: SharedArguments,
+  { keys, where, started }: Target,
+  name: string,
+  { prove }: Texts,
+): Promise<Subject> {
+  const called = [formatSignatures(found), listDoubtfulParameters(found)] as const;
+  const isTaken = async (): Promise<boolean> => (await keys.find(name)).length > 0;
+  const asked = acquireWhenReady(() => acquireOnce(found, given, name), isTaken);
+  const { first, calledAt } = await withTimeout(TIMEOUT_MS, asked).catch((error: unknown) => {
+    throw new Problem(prove.refused(error instanceof Error ? error.message : String(error)));
+  });
+  const seen = await probe(keys, name, calledAt, given.ttlMs);
+  if (!seen) {
+    if (first.refused) throw new Problem(prove.refused(null));
+    // A temporary server has no other writers.
+    const [other] = started ? await keys.find('') : [];
+    if (other !== undefined) throw new Problem(prove.otherKey(other, ...called));
+    throw new Problem(prove.elsewhere(where ?? prove.inMemory));
+  }
+  const key = seen.redisKey(name);
+  if (MISSING_VALUE.test(key.replaceAll(name, ''))) throw new Problem(prove.otherKey(key, ...called));
+  const lock = first.lockWith(seen.ttlMs ?? given.ttlMs);
+  if (!lock) throw new Problem(prove.noRelease);
+  // The timelines check the result.
+  await lock.release(name, first.handle).catch(() => undefined);
+  if (isGuessed(found, given)) {
+    const isThere = async (): Promise<boolean> => (await keys.get(key)) !== null;
+    if (await isThere()) await sleep(RELEASE_GRACE_MS);
+    if (await isThere()) throw new Problem(prove.keptKey(...called));
+  }
+  return { ...seen, lock };
+}
+
+/** True if an argument of the release was guessed or passed by the user. */
+const isGuessed = (found: Found, { args }: SharedArguments): boolean =>
+  found.kind === 'functions' &&
+  (found.release?.parameters.some(({ name, guessed }) => guessed || Object.hasOwn(args, name)) ?? false);
+
+interface FirstAcquire {
+  /** Returns null if there is no way to release. */
+  lockWith: (ttlMs: number) => LockFunctions | null;
+  handle: unknown;
+  /** The acquire reported failure. */
+  refused: boolean;
+}
+
+/** Retries while a free lock is refused: a module that was just loaded may still be connecting. */
+async function acquireWhenReady(
+  acquire: () => Promise<FirstAcquire>,
+  isTaken: () => Promise<boolean>,
+): Promise<{ first: FirstAcquire; calledAt: number }> {
+  const until = performance.now() + CONNECTING_MS;
+  for (;;) {
+    const calledAt = performance.now();
+    const [result] = await Promise.allSettled([acquire()]);
+    const isRefused = result.status === 'rejected' || result.value.refused;
+    if (!isRefused || performance.now() > until || (await isTaken())) {
+      if (result.status === 'rejected') throw result.reason;
+      return { first: result.value, calledAt };
+    }
+    await sleep(RETRY_MS);
+  }
+}
+
+async function acquireOnce(found: Found, given: SharedArguments, name: string): Promise<FirstAcquire> {
+  if (found.kind === 'section') {
+    const lock = bindSection(found, given);
+    const handle = await lock.acquire(name);
+    return { lockWith: () => lock, handle, refused: !handle };
+  }
+  const handle = await bindAcquire(found, given)(name);
+  const { result } = handle;
+  return {
+    lockWith: (ttlMs) => bindFunctions(found, given, result, ttlMs),
+    handle,
+    refused: isRefusal(result),
+  };
+}
+
+async function withTimeout<T>(ms: number, result: Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise<never>((_resolve, reject) => {
+    timer = setTimeout(() => {
+      reject(new Error(`no result withTimeout ${ms / 1_000} s`));
+    }, ms);
+  });
+  try {
+    return await Promise.race([result, late]);
+  } finally {
+    clearTimeout(timer);
+  }
+}

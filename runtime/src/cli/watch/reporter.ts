@@ -1,0 +1,110 @@
+/**
+ * Turns incidents into findings. Statistics over a key pattern set the confidence, but never discard an observed accident: if
+ * the key may be no lock at all, the accident is counted as undecided.
+ */
+import type { StaleClaim } from '../../testing/ownership.js';
+import type { Clients } from './clients.js';
+import type { Fault, Finding, Hold } from './finding.js';
+import { KeyGroups } from './key-groups.js';
+import type { WatchedKey } from './key.js';
+import type { Measures } from './measures.js';
+import type { Origin } from './steps.js';
+
+export interface Incident {
+  readonly fault: Fault;
+  readonly key: WatchedKey;
+  readonly origin: Origin;
+  readonly hold: Hold;
+  readonly stale?: StaleClaim<Hold> | null;
+  /** The commands have no other explanation, provided that the key is a lock. */
+  readonly isConclusive: boolean;
+}
+
+/** Per pattern. When so many incidents wait, the pattern's statistics are large enough to decide them. */
+const MAX_DEFERRED = 50;
+const LOCK_WORD = /(?<![a-z])(?:(?:red)?locks?|mutex|lease)(?![a-z])|锁/i;
+
+class Deferred {
+  readonly incidents: Incident[] = [];
+
+  merge({ incidents }: Deferred): void {
+    this.incidents.push(...incidents);
+  }
+}
+
+export class Reporter {
+  /** The user has named the lock keys, and only those are tracked. */
+  readonly hasDeclaredKeys: boolean;
+  readonly #clients: Clients;
+  readonly #measures: Measures;
+  readonly #onFinding: (finding: Finding) => void;
+  readonly #deferred = new KeyGroups(() => new Deferred());
+
+  constructor(
+    clients: Clients,
+    measures: Measures,
+    hasDeclaredKeys: boolean,
+    onFinding: (finding: Finding) => void,
+  ) {
+    this.#clients = clients;
+    this.#measures = measures;
+    this.hasDeclaredKeys = hasDeclaredKeys;
+    this.#onFinding = onFinding;
+  }
+
+  /** True if the key was declared or, as a heuristic, is named like a lock. */
+  isNamedLock({ name }: WatchedKey): boolean {
+    return this.hasDeclaredKeys || LOCK_WORD.test(name.replace(/(?<=[a-z])(?=[A-Z])/g, ' '));
+  }
+
+  /** Reports at once, unless this key was filled like a cache. */
+  report(incident: Incident): void {
+    const { fault, key, origin, hold, stale = null, isConclusive } = incident;
+    if (hold.followsMiss && stale?.claim.followsMiss !== false && !this.isNamedLock(key)) {
+      this.#countUndecided(incident);
+      return;
+    }
+    const isLock = this.hasDeclaredKeys || this.#measures.get(key.pattern).isNormallyReleased;
+    this.#onFinding({
+      fault,
+      isSure: isConclusive && isLock && hold.isSure,
+      key: key.name,
+      db: key.db,
+      atMs: origin.atMs,
+      command: origin.command,
+      by: this.#clients.nameOf(origin.by),
+      holder: this.#clients.nameOf(hold.by),
+      hold: { ...hold },
+      stale,
+    });
+  }
+
+  /** For sequences that are normal on a deduplication mark or a cooldown: waits for evidence of what the key is. */
+  reportUnlessMarker(incident: Incident): void {
+    if (this.isNamedLock(incident.key)) {
+      this.report(incident);
+      return;
+    }
+    const { incidents } = this.#deferred.get(incident.key.pattern);
+    incidents.push(incident);
+    if (incidents.length >= MAX_DEFERRED || this.#measures.get(incident.key.pattern).isNormallyReleased)
+      this.#decide(incidents);
+  }
+
+  flush(): void {
+    for (const [, { incidents }] of this.#deferred.entries) this.#decide(incidents);
+  }
+
+  #decide(incidents: Incident[]): void {
+    for (const incident of incidents.splice(0)) {
+      if (this.#measures.get(incident.key.pattern).isRarelyReleased) this.#countUndecided(incident);
+      else this.report(incident);
+    }
+  }
+
+  #countUndecided({ fault, key }: Incident): void {
+    // The other faults describe how a key expires, which is no accident in itself.
+    if (fault === 'deleted' || fault === 'extended' || fault === 'late')
+      this.#measures.get(key.pattern).counts.undecided += 1;
+  }
+}

@@ -1,0 +1,5 @@
+/** Earlier names of `lockproof/testing`. They are apart from the main entry's, which must load without Node. */
+import { lateReleaseTimeline, type Timeline } from './timelines.js';
+
+/** @deprecated Use {@link lateReleaseTimeline}. */
+export const foundingTimeline: Timeline = lateReleaseTimeline;
