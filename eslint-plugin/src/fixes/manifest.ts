@@ -1,21 +1,52 @@
-/** What the package around a file allows a fix to import. */
+/** What the package around a file allows a fix to do. */
+import type { OpenFile } from '../open-file.js';
 import { foldersAbove, join, realPath } from '../project/files.js';
-import { jsonAt } from '../project/json.js';
+import { jsonAt, type JsonFile } from '../project/json.js';
 
 export const RUNTIME = 'lockproof';
+/** The oldest major version in the runtime's `engines`. */
+const MIN_NODE_MAJOR = 20;
 
-/** True if the runtime is still there after `npm ci --omit=dev`. */
+/** Nearest first. A manifest such as `{ "type": "module" }` only sets the module format of a folder, and is skipped. */
+const manifestsAbove = (path: string): JsonFile[] =>
+  foldersAbove(path)
+    .flatMap((folder) => jsonAt(join(folder, 'package.json')) ?? [])
+    .filter(({ json }) => Object.keys(json).join() !== 'type');
+
+export const mayImportRuntime = ({ path, settings }: OpenFile): boolean =>
+  (settings.addsRuntime || isRuntimeInProduction(path)) && !supportsOlderNode(path);
+
+/** True if the runtime is still there after `npm ci --omit=dev`: as a dependency, or as a workspace. */
 export function isRuntimeInProduction(path: string): boolean {
-  for (const folder of foldersAbove(path)) {
-    const manifest = jsonAt(join(folder, 'package.json'))?.json;
-    // A manifest such as `{ "type": "module" }` only sets the module format of a folder.
-    if (!manifest || Object.keys(manifest).every((field) => field === 'type')) continue;
-    return RUNTIME in Object(manifest.dependencies) || isRuntimeAWorkspace(folder, manifest.workspaces);
-  }
-  return false;
+  const [manifest] = manifestsAbove(path);
+  if (!manifest) return false;
+  const { dependencies, workspaces } = manifest.json;
+  if (RUNTIME in Object(dependencies)) return true;
+  const installed = Array.isArray(workspaces) && realPath(join(manifest.path, '../node_modules', RUNTIME));
+  return (
+    !!installed &&
+    workspaces.some((folder) => realPath(join(manifest.path, '..', String(folder))) === installed)
+  );
 }
 
-function isRuntimeAWorkspace(root: string, workspaces: unknown): boolean {
-  const installed = Array.isArray(workspaces) && realPath(join(root, 'node_modules', RUNTIME));
-  return !!installed && workspaces.some((folder) => realPath(join(root, String(folder))) === installed);
+function supportsOlderNode(path: string): boolean {
+  const range = manifestsAbove(path)
+    .map(({ json }) => (json.engines as { node?: unknown } | null | undefined)?.node)
+    .find((node) => typeof node === 'string');
+  return !!range
+    ?.split('||')
+    .some((part) => /^\s*</.test(part) || Number(/\d+/.exec(part)?.[0]) < MIN_NODE_MAJOR);
 }
+
+/** Heuristic: other projects may import this package. `main` does not count, because `npm init` writes it. */
+export function isPublished(path: string): boolean {
+  const json = manifestsAbove(path)[0]?.json ?? {};
+  return (
+    json.private !== true &&
+    ['exports', 'types', 'typings', 'files', 'publishConfig'].some((field) => field in json)
+  );
+}
+
+/** Cloudflare Workers have a global `crypto`, and `node:crypto` only behind a flag. */
+export const targetsEdge = (path: string): boolean =>
+  'wrangler' in Object(manifestsAbove(path)[0]?.json.devDependencies);

@@ -4,6 +4,7 @@ import type { Texts } from '../text.js';
 /** What an editor's menu offers, for all rules: each fits on one line, and its finding names the lock. */
 export const SUGGESTIONS = {
   useLease: { en: 'Repair this lock with lockproof', zh: '用 lockproof 修复这把锁' },
+  useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
   keptToken: {
     en: 'Keep the token in this process: no other one can release the lock',
@@ -63,8 +64,10 @@ export const REASONS = {
   anyKey: { en: 'its release also deletes keys that are no locks', zh: '释放它的代码也会删除不是锁的键' },
   answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
   inPipeline: { en: 'one of its commands waits in a pipeline', zh: '有一条命令在 pipeline 里排队' },
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
+  lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
   newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
   onTimer: { en: 'nobody catches an error that a timer throws', zh: '定时器里抛出的错误没有代码处理' },
   otherClient: { en: 'lockproof has no adapter for this client', zh: 'lockproof 不支持这个客户端' },
@@ -72,6 +75,8 @@ export const REASONS = {
     en: "lockproof can't rewrite one of its commands",
     zh: 'lockproof 不会改写其中的一条命令',
   },
+  otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
+  outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   ownerRead: { en: 'other code reads who holds the lock', zh: '其他代码会读取持有者' },
   sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
   severalKeys: { en: 'one of its commands is about several keys', zh: '有一条命令涉及多个键' },
@@ -79,6 +84,7 @@ export const REASONS = {
     en: 'the release has to know whether the lock was taken',
     zh: '释放时要先知道有没有拿到锁',
   },
+  tooLarge: { en: 'the lock has too many uses to follow', zh: '这把锁的用法太多，无法全部追踪' },
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
   unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
@@ -93,6 +99,10 @@ export const REASONS = {
 export type Reason = keyof typeof REASONS;
 
 export const CHANGES = {
+  addsDependency: {
+    en: 'The code needs lockproof as a production dependency',
+    zh: '代码需要把 lockproof 作为生产依赖',
+  },
   addsTtl: {
     en: 'The lock now expires, even if the work is still running',
     zh: '锁现在会过期，即使工作还没有结束',
@@ -100,6 +110,45 @@ export const CHANGES = {
   behaviour: {
     en: 'Results, side effects or error handling may differ',
     zh: '返回值、副作用或错误处理可能改变',
+  },
+  deletesAllKeys: {
+    en: 'The call now deletes every key, not only the first',
+    zh: '这次调用会删除所有键，而不只是第一个',
+  },
+  holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
+  leavesTry: {
+    en: 'The catch and finally blocks no longer run when the acquire fails',
+    zh: '加锁失败时不再执行 catch 和 finally',
+  },
+  mockNeedsEval: {
+    en: 'A test mocks the client: its mock needs an `eval` that resolves to 1',
+    zh: '有测试模拟了客户端：需要为它添加返回 1 的 `eval`',
+  },
+  newTtl: { en: 'The TTL changes by a factor of 1000', zh: 'TTL 会相差 1000 倍' },
+  partialSearch: {
+    en: 'Not all files could be searched for readers of the value',
+    zh: '未能在所有文件中查找读取该值的代码',
+  },
+  releasesOnError: {
+    en: 'The lock is now also released after an error or early exit',
+    zh: '出错或提前退出时也会释放锁',
+  },
+  renews: {
+    en: 'The lease is renewed during the work, and losing it throws',
+    zh: '工作期间会自动续期，租约丢失时抛出错误',
+  },
+  sameObject: {
+    en: 'Only the object that acquired the lock can release it',
+    zh: '只有加锁的对象才能释放这把锁',
+  },
+  stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
+  testsSignature: {
+    en: 'A test uses the old signature and has to pass the token',
+    zh: '有测试仍使用旧的函数签名，需要传入令牌',
+  },
+  newerClient: {
+    en: 'The new call needs Spring Data Redis 2.1 or later',
+    zh: '新的调用需要 Spring Data Redis 2.1 或更高版本',
   },
   newSignature: {
     en: 'Callers outside this project must pass the token',
@@ -119,7 +168,11 @@ export const CHANGES = {
     en: 'Code that could not be analysed also uses the key',
     zh: '还有无法分析的代码在使用这个键',
   },
-  unverified: { en: 'The fixed code could not be verified', zh: '无法验证修复后的代码' },
 } satisfies Texts<string>;
 
 export type Change = keyof typeof CHANGES;
+
+export const MOCK_NOTE = {
+  en: 'If this test reaches the lock, its mock of the client needs an `eval` that resolves to 1',
+  zh: '如果该测试会执行到这把锁，它模拟的客户端需要添加返回 1 的 `eval`',
+};

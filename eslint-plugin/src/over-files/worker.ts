@@ -1,24 +1,27 @@
-/** The thread that works out a repair over files. */
-import { createRequire } from 'node:module';
+/** The thread behind the deprecated `repairOverFiles`. */
 import { parentPort, workerData } from 'node:worker_threads';
+import { createProject, type Fix } from '../project/api.js';
 import type { Order, Outcome } from './index.js';
-import { Obstacle, type Ts } from './nodes.js';
-import { Project } from './project.js';
-import { changeAll } from './repair.js';
 
-function carryOut({ typescript, folder, parts, texts }: Order): Outcome {
-  const ts = createRequire(typescript)(typescript) as Ts;
-  try {
-    const project = new Project(ts, folder, parts, texts);
-    const changed = changeAll(ts, project, parts);
-    const before = new Map([...changed.keys()].map((path) => [path, project.source(path).text]));
-    return { texts: changed, before };
-  } catch (error) {
-    if (!(error instanceof Obstacle)) throw error;
-    const source = error.node.getSourceFile();
-    const { line } = source.getLineAndCharacterOfPosition(error.node.getStart());
-    return { file: source.fileName, line: line + 1, what: error.message };
-  }
+async function planOrder({ folder, parts: [{ file, releases }], texts }: Order): Promise<Outcome> {
+  const project = createProject({
+    root: folder,
+    preset: 'strict',
+    configFor: () => ({ settings: { addsRuntime: true } }),
+  });
+  for (const [path, text] of texts) project.setText(path, text);
+  const { findings } = await project.summarize(file, { explicit: true });
+  const finding = findings.find(
+    ({ range, messageId }) => messageId === 'blindDelete' && releases.some(([start]) => start === range[0]),
+  );
+  if (!finding) return { file, line: null, what: 'the release is no longer reported' };
+  const fix = await (project as unknown as { planFix: (finding: unknown) => Promise<Fix> }).planFix(finding);
+  if (fix.kind === 'declined')
+    return { file: fix.blockedAt?.path ?? file, line: fix.blockedAt?.line ?? null, what: fix.message.en };
+  return {
+    texts: new Map(fix.files.map(({ path, after }) => [path, after])),
+    before: new Map(fix.files.map(({ path, before }) => [path, before])),
+  };
 }
 
-parentPort?.postMessage(carryOut(workerData as Order));
+void planOrder(workerData as Order).then((outcome) => parentPort?.postMessage(outcome));

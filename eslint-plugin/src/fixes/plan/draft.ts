@@ -24,6 +24,10 @@ export interface Draft {
   readonly edits: readonly DraftEdit[];
   /** Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
+  /** True if the difference in behaviour is the very defect, as with a call that always threw. */
+  readonly isCorrection?: boolean;
+  /** Functions whose parameters or result change. */
+  readonly signatures?: readonly Span[];
   /** Test files whose mock of the client needs `eval`. */
   readonly mocks?: readonly string[];
   /** Files in which the edits import the runtime. */

@@ -1,0 +1,161 @@
+/** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
+import { isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
+import { execute, type Plan, type Trace } from '../explore/trace.js';
+import { hasFresh, leavesOf } from '../interpreter/values.js';
+import { patternOf } from '../models/redis/keys.js';
+import type { Command, Ttl } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+
+/** `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. */
+export type Difference = 'effects' | 'lockState';
+
+type Fault = Partial<Plan> | null;
+
+/** One outside effect, with the keys that the request holds at that moment and their TTLs. */
+interface Step {
+  readonly effect: string;
+  readonly held: ReadonlyMap<string, string | null>;
+}
+
+export class PathComparison {
+  private readonly isChanged: (node: Node) => boolean;
+  private readonly patterns: ReadonlySet<string>;
+  private readonly before: Trace;
+  private readonly after: Trace;
+
+  constructor(before: Trace, after: Trace, isChanged: (node: Node) => boolean) {
+    this.before = before;
+    this.after = after;
+    this.isChanged = isChanged;
+    const keys = [before, after].flatMap(({ commands }) =>
+      commands.flatMap(({ effects, site }) =>
+        effects.filter(({ kind }) => kind === 'acquire' || isChanged(site)),
+      ),
+    );
+    this.patterns = new Set(keys.map(({ key }) => patternOf(key)));
+  }
+
+  findDifference(): Difference | null {
+    const { before, after } = this;
+    const alone = this.observe(after, null);
+    const difference = compareSteps(this.observe(before, null), alone);
+    if (difference) return difference;
+    const faults = this.listFaults(after);
+    for (const [index, fault] of this.listFaults(before).entries()) {
+      const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
+      if (!haveSameEffects(was, is) && !(index >= FIRST_FAULT_AFTER_WORK && isSparedRequest(was, is, alone)))
+        return 'effects';
+    }
+    const [first, second] = [before, after].map(runThreeRequests);
+    return first && second && countHeld(first) !== countHeld(second) ? 'lockState' : null;
+  }
+
+  private isOnLock({ site, args }: Command): boolean {
+    return this.isChanged(site) || args.some((arg) => this.patterns.has(patternOf(arg)));
+  }
+
+  /** The lock is busy; Redis is down from the acquire, from the next command on the lock, or from the last changed one. */
+  private listFaults(trace: Trace): Fault[] {
+    const own = trace.commands.filter((command) => this.isOnLock(command));
+    const keyState = own.flatMap(({ effects }) => effects).find(({ kind }) => kind === 'acquire')?.keyState;
+    const acquire = keyState?.acquire;
+    const later = own.filter(
+      (command) =>
+        command.number > (acquire?.number ?? -1) &&
+        !command.effects.some((effect) => keyState && isPartOfAcquire({ command, effect }, keyState)),
+    );
+    // A request that could not acquire does not go on to release.
+    const steps = trace.plan.steps.slice(0, acquire ? stepIndexOf(trace, acquire) + 1 : 0);
+    const failFrom = (command: Command | undefined): Fault =>
+      command ? { outage: [command.number, Infinity] } : null;
+    return [
+      acquire ? { steps, interleaving: { at: acquire.number, when: 'alreadyHeld' } } : null,
+      acquire ? { steps, ...failFrom(acquire) } : null,
+      failFrom(later[0]),
+      failFrom(later.findLast(({ site }) => this.isChanged(site))),
+    ];
+  }
+
+  private observe(baseline: Trace, fault: Fault): Step[] {
+    const { events, commands } = fault ? execute(baseline.context, { ...baseline.plan, ...fault }) : baseline;
+    const own = commands.filter((command) => this.isOnLock(command));
+    const tokens = baseline.commands.flatMap(({ effects }) =>
+      effects.flatMap(({ kind, keyState }) =>
+        kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
+      ),
+    );
+    return events.flatMap(({ kind, id, name, site }, index): Step[] => {
+      // New code may log a failure, but must stay silent while all goes well.
+      const isPartOfFix =
+        this.isChanged(site) &&
+        (kind === 'write' || kind === 'call' || (kind === 'log' && (!!fault || own.some(isFruitless))));
+      if (isPartOfFix || name === 'lost' || own.some(({ eventIndex }) => eventIndex === index)) return [];
+      if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
+      return [
+        {
+          effect: `${kind} ${tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
+          held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
+        },
+      ];
+    });
+  }
+}
+
+const FIRST_FAULT_AFTER_WORK = 2;
+
+const isFruitless = ({ effects }: Command): boolean =>
+  effects.every(({ kind }) => kind === 'read' || kind === 'miss');
+
+function heldAfter(commands: readonly Command[]): Step['held'] {
+  const held = new Map<string, string | null>();
+  for (const { kind, keyState, ttl } of commands.flatMap(({ effects }) => effects)) {
+    if (keyState && kind === 'delete') held.delete(keyState.symbolicKey);
+    else if (keyState && (kind === 'acquire' || kind === 'write' || kind === 'extend'))
+      held.set(keyState.symbolicKey, describeTtl(ttl));
+  }
+  return held;
+}
+
+/** Milliseconds where they are known, otherwise the inputs that they are computed from. */
+function describeTtl(ttl: Ttl | null): string | null {
+  if (ttl?.value.kind === 'constant') return String(Number(ttl.value.value) * (ttl.unit === 'EX' ? 1000 : 1));
+  return (
+    ttl &&
+    leavesOf(ttl.value)
+      .flatMap(({ kind, id }) => (kind === 'constant' ? [] : id))
+      .join()
+  );
+}
+
+function compareSteps(before: readonly Step[], after: readonly Step[]): Difference | null {
+  if (!haveSameEffects(before, after)) return holdSame(before.at(-1), after.at(-1)) ? 'effects' : 'lockState';
+  return before.every((step, index) => holdSame(step, after[index])) ? null : 'lockState';
+}
+
+/** A TTL that one side does not show, or has not set yet, counts as equal. */
+const holdSame = (before: Step | undefined, after: Step | undefined): boolean =>
+  before?.held.size === after?.held.size &&
+  [...(before?.held ?? [])].every(
+    ([key, ttl]) => after?.held.has(key) && (ttl === null || (after.held.get(key) ?? ttl) === ttl),
+  );
+
+const haveSameEffects = (before: readonly Step[], after: readonly Step[]): boolean =>
+  before.length === after.length && before.every(({ effect }, index) => effect === after[index]?.effect);
+
+/** A request that failed only because its release found no server may now complete: the lock expires by itself. */
+const isSparedRequest = (before: readonly Step[], after: readonly Step[], alone: readonly Step[]): boolean =>
+  before.at(-1)?.effect === 'throw throws ‹unreachable›' &&
+  haveSameEffects(before.slice(0, -1), after.slice(0, before.length - 1)) &&
+  haveSameEffects(after, alone);
+
+/** State that one request leaves in the process must not keep the next ones from releasing. */
+function runThreeRequests({ context, plan }: Trace): Trace | null {
+  const trace =
+    plan.steps.length === 1 && !plan.preheld
+      ? execute(context, { ...plan, steps: [...plan.steps, ...plan.steps, ...plan.steps] })
+      : null;
+  return trace?.stopped === null ? trace : null;
+}
+
+export const countHeld = ({ server }: Trace): number =>
+  server.keyStates.filter(({ holder }) => holder === 'A').length;

@@ -1,0 +1,108 @@
+/** Parameters, returns and error handlers of functions. */
+import { calleeName, functionOf, isFunction, parentOf, unwrap, wrapped } from '../../../../syntax/ast.js';
+import type {
+  CallExpression,
+  FunctionNode,
+  NewExpression,
+  Node,
+  TSESTree,
+  Variable,
+} from '../../../../types.js';
+import { ancestorsOf, bindingOf, isReassigned, isWithin, nodesIn, readsOf } from './workspace.js';
+
+export type Invocation = CallExpression | NewExpression;
+
+export const isInvocation = (node: Node | undefined): node is Invocation =>
+  node?.type === 'CallExpression' || node?.type === 'NewExpression';
+
+/** The parameters that callers fill, so without TypeScript's `this`. */
+export const parametersOf = (fn: FunctionNode): Node[] =>
+  fn.params.filter((one) => one.type !== 'Identifier' || one.name !== 'this');
+
+/** A parameter without its modifiers and default value. */
+export function patternOf(parameter: Node): Node {
+  if (parameter.type === 'TSParameterProperty') return patternOf(parameter.parameter);
+  return parameter.type === 'AssignmentPattern' ? parameter.left : parameter;
+}
+
+export const isOptional = (parameter: Node): boolean =>
+  parameter.type === 'AssignmentPattern' ||
+  parameter.type === 'RestElement' ||
+  ('optional' in parameter && parameter.optional === true);
+
+/** The plain, never reassigned parameter that an expression names. */
+export function asParameter(
+  expression: Node,
+): { fn: FunctionNode; index: number; variable: Variable } | null {
+  const variable = bindingOf(unwrap(expression));
+  const definition = variable?.defs[0];
+  const fn: Node | undefined = definition?.node;
+  if (!variable || !fn || !isFunction(fn) || isReassigned(variable)) return null;
+  const index = parametersOf(fn).findIndex((parameter) => patternOf(parameter) === definition?.name);
+  return index < 0 ? null : { fn, index, variable };
+}
+
+export const returnsOf = (fn: FunctionNode): TSESTree.ReturnStatement[] =>
+  nodesIn(fn.body)
+    .filter((node) => node.type === 'ReturnStatement')
+    .filter((node) => functionOf(node) === fn);
+
+export const resultsOf = (fn: FunctionNode): Node[] =>
+  fn.body.type === 'BlockStatement' ? returnsOf(fn).flatMap(({ argument }) => argument ?? []) : [fn.body];
+
+/** The call whose callee is this expression. */
+export function invocationOf(callee: Node): Invocation | null {
+  const outer = wrapped(callee);
+  const parent = parentOf(outer);
+  return isInvocation(parent) && parent.callee === outer ? parent : null;
+}
+
+/** The `.then(…)`, `.catch(…)` or other method call that is chained to an expression. */
+export function chainedCall(node: Node): CallExpression | null {
+  const member = parentOf(wrapped(node));
+  const call =
+    member?.type === 'MemberExpression' && member.object === wrapped(node) ? invocationOf(member) : null;
+  return call?.type === 'CallExpression' ? call : null;
+}
+
+/** Heuristic: functions that run their callback as a step of the caller's own request. */
+const RUNS_CALLBACK =
+  /^(?:map|flatMap|forEach|filter|some|every|then|catch|finally)$|retry|^with(?:Redis|Client|Connection|Timeout)/i;
+
+function runsInPlace(fn: FunctionNode): boolean {
+  const { parent } = fn;
+  if (parent.type === 'CallExpression')
+    return parent.callee === fn || RUNS_CALLBACK.test(calleeName(parent) ?? '');
+  if (parent.type === 'NewExpression')
+    return parent.callee.type === 'Identifier' && parent.callee.name === 'Promise';
+  const variable =
+    parent.type === 'VariableDeclarator' && fn.params.length === 0 ? bindingOf(parent.id) : null;
+  return (
+    !!variable && readsOf(variable).every((read) => invocationOf(read) && functionOf(read) === functionOf(fn))
+  );
+}
+
+/** The function, or the module, that runs once each time a request reaches the node. */
+export function activationOf(node: Node): Node {
+  const ancestors = ancestorsOf(node);
+  return (
+    ancestors.find((one) => isFunction(one) && !(functionOf(one) && runsInPlace(one))) ??
+    ancestors.at(-1) ??
+    node
+  );
+}
+
+/** True if a `catch` clause or a rejection handler in the same activation sees the call's error. */
+export function isErrorHandled(call: Node): boolean {
+  if (chainedCall(call)) return true;
+  const activation = activationOf(call);
+  return ancestorsOf(call).some(
+    (node) =>
+      isWithin(node, activation) &&
+      (node.type === 'TryStatement'
+        ? node.handler && isWithin(call, node.block)
+        : node.type === 'CallExpression' && /^(?:catch|allSettled)$|retry/i.test(calleeName(node) ?? '')),
+  );
+}
+
+export const isLoop = ({ type }: Node): boolean => /^(?:For|While|DoWhile)/.test(type);

@@ -1,0 +1,170 @@
+/** Identifies the Redis client behind a command, and how generated code can name it. */
+import { installedMajor } from '../../../../project/packages.js';
+import { hasOwnShape } from '../../../../syntax/annotations.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  isFunction,
+  propertyName,
+  unwrap,
+} from '../../../../syntax/ast.js';
+import { clientOf } from '../../../../syntax/clients.js';
+import type { RedisCommand } from '../../../../syntax/commands.js';
+import { libraryOfPackage, STORES, type Library } from '../../../../syntax/libraries.js';
+import { originOf, resolve } from '../../../../syntax/values.js';
+import type { Node } from '../../../../types.js';
+import { instantiate, valuesOf, type Definition } from '../flow/definitions.js';
+import { isInvocation, resultsOf } from '../flow/functions.js';
+import { isLogCall } from '../flow/trace.js';
+import { decline, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
+import { operandText } from '../text/edits.js';
+import { liftOperand, type Use } from './uses.js';
+
+export interface Client {
+  readonly library: Library | null;
+  /** `traced` to its package; `inferred` from the project's dependencies and the spelling of SET; or `guessed` from the spelling alone. */
+  readonly certainty: 'guessed' | 'inferred' | 'traced';
+}
+
+const BY_SPELLING: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
+  positional: 'ioredis',
+  upper: 'node-redis',
+  condition: 'node-redis',
+  lower: 'upstash',
+  glide: 'glide',
+};
+
+const PACKAGES: Partial<Record<Library, readonly string[]>> = {
+  ioredis: ['ioredis', 'iovalkey', 'egg-redis', '@fastify/redis'],
+  'node-redis': ['redis', '@redis/client'],
+  upstash: ['@upstash/redis', '@vercel/kv'],
+};
+
+/** Declines unless the command is a plain promise call on a real client. */
+export function identifyClient({ call, receiver, queued, callback, keys }: RedisCommand): Client {
+  if (queued) decline('inPipeline', call);
+  if (callback) decline('answersCallback', call);
+  if (!receiver || !calledOn(call) || calleeName(call)?.endsWith('Async')) decline('sentElsewhere', call);
+  if (keys.length !== 1 || nodesIn(call).some(({ type }) => type === 'SpreadElement'))
+    decline('severalKeys', call);
+  const { path } = fileOf(call);
+  const libraries = new Set([...valuesOf(receiver).flatMap(librariesOf), clientOf(sourceOf(call), receiver)]);
+  libraries.delete(null);
+  const [traced] = libraries;
+  if (
+    traced === false ||
+    traced === 'redis-mock' ||
+    libraries.size > 1 ||
+    hasOwnShape(sourceOf(call), receiver)
+  )
+    decline('otherClient', call);
+  const spelled = fileOf(call)
+    .facts()
+    .commands.find(
+      (other) =>
+        other.options.nx &&
+        other.op === 'set' &&
+        other.receiver &&
+        textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
+    );
+  const library = traced ?? BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
+  // Before version 4, node-redis returns no promises.
+  if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
+  if (traced) return { library, certainty: 'traced' };
+  const isInstalled = library && PACKAGES[library]?.some((name) => installedMajor(path, name) !== null);
+  return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
+}
+
+/** A module that cannot be read, or a foreign package, may export a wrapper. */
+function isUnresolvedImport(receiver: Node): boolean {
+  return (
+    originOf(sourceOf(receiver), resolve(sourceOf(receiver), receiver)).kind === 'import' &&
+    valuesOf(receiver).every(({ kind, node }) => kind === 'package' || !node)
+  );
+}
+
+/** False stands for an object that is surely no client. */
+function librariesOf(definition: Definition): (Library | false | null)[] {
+  switch (definition.kind) {
+    case 'package':
+      return [
+        STORES.has(definition.name) ||
+        (definition.node && /legacyMode:\s*true|\.legacy\(/.test(textOf(definition.node)))
+          ? false
+          : libraryOfPackage(definition.name),
+      ];
+    case 'instance':
+      return definition.node.superClass
+        ? instantiate(valuesOf(definition.node.superClass)).flatMap(librariesOf)
+        : [false];
+    case 'shape':
+      return [
+        definition.node.parent.type === 'TSInterfaceDeclaration' && definition.node.parent.extends.length > 0
+          ? null
+          : false,
+      ];
+    case 'unknown':
+      return [null];
+    default:
+      return [false];
+  }
+}
+
+/** An expression for the client at the place of a use. Behind a wrapper, that is the wrapper's own field or accessor. */
+export function clientText({ call, command, wrappers }: Use): string {
+  const { receiver } = command;
+  if (receiver && wrappers.length === 0) return operandText(receiver);
+  const fn = functionOf(command.call);
+  if (
+    !receiver ||
+    !fn ||
+    wrappers.length > 1 ||
+    !liftOperand(command.keys[0], wrappers) ||
+    !onlyForwards(fn, command)
+  )
+    decline('sentElsewhere', call);
+  const passed = liftOperand(receiver, wrappers);
+  if (passed) return operandText(passed);
+  const wrapper = calledOn(call);
+  const field = textOf(receiver);
+  if (!wrapper || !field.startsWith('this.')) decline('sentElsewhere', call);
+  if (wrapper.type === 'ThisExpression' && classOf(call) === classOf(fn)) return field;
+  for (const member of classOf(fn)?.body.body ?? []) {
+    if (
+      !('key' in member) ||
+      member.key.type !== 'Identifier' ||
+      (member.accessibility ?? 'public') !== 'public'
+    )
+      continue;
+    const access = `${operandText(wrapper)}.${member.key.name}`;
+    if (member.key.name === propertyName(receiver)) return access;
+    if (
+      member.type !== 'MethodDefinition' ||
+      !isFunction(member.value) ||
+      member.value.async ||
+      member.value.params.length > 0
+    )
+      continue;
+    if (resultsOf(member.value).map(textOf).join() === field)
+      return member.kind === 'get' ? access : `${access}()`;
+  }
+  return decline('sentElsewhere', call);
+}
+
+/** True if bypassing the wrapper loses nothing: it has no branch, no other call, and swallows no error. */
+export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
+  nodesIn(fn).every((node) => {
+    if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
+    return isInvocation(node) ? isWithin(node, call) || isLogCall(node) : node.type !== 'IfStatement';
+  });
+
+/** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */
+export function repliesWithBooleans(command: RedisCommand): boolean {
+  const { library } = identifyClient(command);
+  return (
+    library === 'glide' ||
+    (library === 'node-redis' && installedMajor(fileOf(command.call).path, 'redis') === 4)
+  );
+}

@@ -1,0 +1,265 @@
+/** The JavaScript and TypeScript side of the lock planner. */
+
+import { functionOf } from '../../../../syntax/ast.js';
+import { replyNode } from '../../../../syntax/commands.js';
+import type { Node } from '../../../../types.js';
+import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
+import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
+import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
+import { isDropped } from '../flow/replies.js';
+import { evaluateString, identityOf } from '../flow/strings.js';
+import { ancestorsOf, decline, projectOf, textOf } from '../flow/workspace.js';
+import { withoutDeadCode } from '../text/dead-code.js';
+import { quote, replace } from '../text/edits.js';
+import { ttlOf, writeAtomicCall } from './atomic-call.js';
+import { onlyForwards, repliesWithBooleans } from './client.js';
+import { carryExisting, carryInField } from './existing.js';
+import { trackHeld } from './held.js';
+import { carryInLease, findSection } from './lease.js';
+import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
+import { findMocks } from './mocks.js';
+import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
+import { mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
+import { Threading } from './threading.js';
+import type { TokenPlan, TokenRef } from './token.js';
+import type { KeyUses, Use } from './uses.js';
+
+export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan> {
+  readonly uses: readonly (LockUse | Use)[];
+  /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
+  readonly sites: readonly Site[];
+  private readonly all: readonly Site[];
+  private readonly reported: Node;
+  private readonly isUnique: boolean;
+
+  /** @param isUnique whether the stored value already differs between acquisitions */
+  constructor({ uses, gaps }: KeyUses, reported: Node, isUnique: boolean) {
+    this.all = pairUses(uses);
+    this.sites = selectSites(this.all, reported);
+    this.reported = reported;
+    this.isUnique =
+      isUnique &&
+      !this.sites.some(({ use }) => use.value && evaluateString(use.value).every((part) => 'text' in part));
+    const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
+    this.uses = [
+      ...this.sites.map(({ use }) => use),
+      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, this.all) })),
+      ...uses
+        .filter(({ command }) => command.options.get)
+        .map((use) => ({ ...use, role: 'readValue' as const })),
+      ...gaps.map((gap) => ({ ...gap, role: 'unknown' as const })),
+    ];
+  }
+
+  carry(carrier: Carrier): TokenPlan | null {
+    const { sites, isUnique } = this;
+    if (sites.length === 0) decline('otherCommand', this.reported);
+    if (sites.every(isAcquire)) return null;
+    const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
+    if (opaque) decline('sentElsewhere', opaque.call);
+    if (carrier === 'existing') return carryExisting(sites, isUnique);
+    if (!sites.some(isAcquire)) return null;
+    const isLocal = sites.every(({ partners }) => partners.length > 0);
+    if (carrier === 'local')
+      return isLocal ? (this.tryLease() ?? new Threading(sites, isUnique).carry('argument')) : null;
+    if (carrier === 'field') return carryInField(sites);
+    if (isLocal) return null;
+    const returned = attempt(() => new Threading(sites, isUnique).carry('result'));
+    return returned instanceof Obstacle ? new Threading(sites, isUnique).carry('argument') : returned;
+  }
+
+  /** A lease is acquired by a script and fails with errors of its own, so mocks and error handlers keep the user's SET. */
+  private tryLease(): TokenPlan | null {
+    const section = findSection(this.sites);
+    if (
+      !section ||
+      section.release.isAtomic ||
+      isErrorHandled(section.acquire.call) ||
+      findMocks(this.reported).length > 0
+    )
+      return null;
+    const { value, key } = section.acquire;
+    const inKey = identityOf(evaluateString(key));
+    return value && evaluateString(value).every((part) => 'text' in part || inKey.includes(part.hole))
+      ? carryInLease(section)
+      : null;
+  }
+
+  changesValue(plan: TokenPlan): boolean {
+    return plan.changesValue;
+  }
+
+  rewrite(use: LockUse | Use, plan: TokenPlan): DraftEdit[] {
+    const token = 'call' in use && plan.refs.get(use);
+    if (!token) return [];
+    const sendsOwnCommand =
+      use.role === 'acquire' || use.role === 'compareOwner' || (use.isAtomic && !token.isLease);
+    if (!sendsOwnCommand) return this.makeAtomic(use, token, plan);
+    return replaceValue(use, token, plan);
+  }
+
+  makeAtomic(use: Use, token: TokenRef, plan: TokenPlan): DraftEdit[] {
+    const { call, guard, command } = use;
+    const site = this.all.find((one) => one.use === use);
+    const isRenewal = use.role === 'renew';
+    const reader = guard?.read.wrappers.length ? functionOf(guard.read.command.call) : null;
+    if (guard && reader && !onlyForwards(reader, guard.read.command))
+      decline('sentElsewhere', guard.read.call);
+    if (use.wrappers.length > 0 && !isDropped(call)) decline('sentElsewhere', call);
+    const keepsTtl =
+      this.all.every(
+        (one) =>
+          (!isAcquire(one) && one.use.role !== 'renew') || ttlOf(one.use)?.identity === ttlOf(use)?.identity,
+      ) && this.all.some(isAcquire);
+    const callers = site
+      ? connect([site], ({ helper, partners }) => (partners.length > 0 ? [] : (helper?.callers ?? [])))
+      : [];
+    const throws =
+      !isDropped(call) ||
+      callers.some((one) => isErrorHandled(one.call)) ||
+      (!!guard && guard.branch.type === 'IfStatement' && /\breturn \w|\belse\b/.test(textOf(guard.branch)));
+    const atomic = writeAtomicCall(plan, use, token, {
+      throws,
+      keepsTtl,
+      heldFlag: site && !isRenewal ? trackHeld(plan, site) : null,
+    });
+    const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
+    const handler =
+      site && isRenewal && keepsTtl && !guard && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
+    const rewriting: Rewriting = {
+      names: plan.names,
+      call,
+      atomic,
+      flag: isRenewal ? 'renewed' : 'released',
+      onLoss: handler?.statement ?? (atomic.recordsLoss ? null : warning),
+      replies: repliesOf(use),
+    };
+    plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
+    if (!guard) return [...(handler?.edits ?? []), ...rewriteCommand(rewriting)];
+    if (command.value && guard.owner && textOf(command.value) !== textOf(guard.owner))
+      decline('newValue', call);
+    return (
+      mergeGuard(rewriting, guard) ?? [
+        ...(guard.owner ? replaceValue(use, token, plan) : []),
+        ...rewriteCommand(rewriting),
+        ...recordLossInGuard(guard, warning),
+      ]
+    );
+  }
+
+  finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
+    const { edits: imports, importsRuntime } = plan.names.finish();
+    const edits = [...plan.edits, ...rewritten];
+    const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
+    const mocks = sendsScript.flatMap(({ call }) => findMocks(call)).filter(({ hasEval }) => !hasEval);
+    const caveats: Caveat[] = [
+      ...plan.caveats,
+      ...mocks
+        .filter(({ isDirect }) => isDirect)
+        .map(({ path }) => ({ change: 'mockNeedsEval' as const, at: { path, range: [0, 0] as const } })),
+    ];
+    if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
+      caveats.push({ change: 'partialSearch' });
+    return {
+      title:
+        plan.changesValue || plan.signatures.length > 0
+          ? 'ownToken'
+          : sendsScript.every(({ role }) => role === 'renew')
+            ? 'renewByToken'
+            : 'releaseByToken',
+      edits: withoutDeadCode([...imports, ...edits], plan.replaced),
+      caveats,
+      importsRuntime,
+      signatures: plan.signatures,
+      mocks: mocks.filter(({ isDirect }) => !isDirect).map(({ path }) => path),
+    };
+  }
+}
+
+/** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
+function selectSites(all: readonly Site[], reported: Node): Site[] {
+  const direct = all.filter(({ call }) => call === reported);
+  const starts =
+    direct.length > 0
+      ? direct
+      : all
+          .filter(
+            (root) =>
+              root.use.command.call === reported ||
+              connect([root], ({ helper }) => helper?.callers ?? []).some(({ call }) => call === reported),
+          )
+          .slice(0, 1);
+  const isUnpaired = (site: Site): boolean => pairedSitesOf(site).length === 0;
+  const connected = connect(starts, (root) => {
+    const neighbours = all.filter(
+      (other) =>
+        isUnpaired(other) &&
+        other.helper &&
+        root.helper &&
+        other.use.path === root.use.path &&
+        other.use.role !== 'compareOwner',
+    );
+    if (isUnpaired(root)) return starts.includes(root) ? neighbours : [];
+    // An unused `extend(key, token)` beside the helpers follows them.
+    const unused = neighbours.filter(
+      ({ use, helper }) =>
+        isAcquire(root) &&
+        root.partners.length === 0 &&
+        needsToken(use) &&
+        use.value &&
+        asParameter(use.value) &&
+        helper?.callers.length === 0,
+    );
+    return [
+      ...pairedSitesOf(root).flatMap(({ partners }) =>
+        partners.flatMap((partner) => chainOf(partner).slice(-1)),
+      ),
+      ...unused,
+    ];
+  });
+  return all.filter((site) => connected.includes(site));
+}
+
+/** What a command means for this fix if the fix leaves it as it is. */
+function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
+  const site = all.find((one) => one.use === use);
+  if (!site) return use.role;
+  const isServed = (one: Site): boolean =>
+    one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
+  if (isAcquire(site) || isServed(site)) return 'testExists';
+  if (use.command.value) return 'overwrite';
+  return use.value ? 'readValue' : 'forceRelease';
+}
+
+function replaceValue({ value }: Use, token: TokenRef, plan: TokenPlan): DraftEdit[] {
+  if (!value || textOf(value) === token.text) return [];
+  plan.replaced.push(value);
+  return [replace(value, token.isNullable ? `${token.text} ?? ${quote(value, '')}` : token.text)].map(
+    (edit) =>
+      token.isNullable && value.parent?.type === 'BinaryExpression'
+        ? { ...edit, text: `(${edit.text})` }
+        : edit,
+  );
+}
+
+/** An error may stand for a lost lease only where the request itself awaits the renewal, or checks a timer's flag. */
+function mayFailWork({ call, partners }: Site): boolean {
+  const isCleanup = ancestorsOf(call).some(
+    (node) =>
+      node.type === 'CatchClause' || (node.parent?.type === 'TryStatement' && node.parent.finalizer === node),
+  );
+  const reply = replyNode(call);
+  const isAwaited = reply.type === 'AwaitExpression' && reply.parent.type === 'ExpressionStatement';
+  return (
+    !isCleanup &&
+    isDropped(call) &&
+    partners.some(
+      (acquire) => isOnTimer(call) || (isAwaited && functionOf(call) === activationOf(acquire.call)),
+    )
+  );
+}
+
+function repliesOf({ call, command }: Use): Rewriting['replies'] {
+  if (command.value) return [quote(call, 'OK'), 'null'];
+  return command.op === 'expire' && repliesWithBooleans(command) ? ['true', 'false'] : ['1', '0'];
+}

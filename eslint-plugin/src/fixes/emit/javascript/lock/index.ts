@@ -1,0 +1,79 @@
+/** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
+import type { Lock } from '../../../../locks/index.js';
+import { replyNode } from '../../../../syntax/commands.js';
+import type { CallExpression, Node } from '../../../../types.js';
+import { attempt, Obstacle, type Candidate, type Draft } from '../../../plan/draft.js';
+import { planLock, rewriteLock } from '../../../plan/lock.js';
+import { holderOf, outcomeAt } from '../flow/replies.js';
+import { decline, fileOf, isReassigned } from '../flow/workspace.js';
+import { identifyClient } from './client.js';
+import { JavaScriptEmitter } from './emitter.js';
+import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
+import { existingRef, TokenPlan, type TokenRef } from './token.js';
+import { findUses, type Use } from './uses.js';
+
+function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
+  const hasValueFinding = fileOf(reported)
+    .locks()
+    .told('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
+    .some((one) => one.lock === lock);
+  return new JavaScriptEmitter(
+    findUses(lock, reported),
+    reported,
+    !hasValueFinding && (lock.token.isOwn || !lock.acquire),
+  );
+}
+
+/** @param read the GET of a client-side check, which can be made atomic whatever the lock stores */
+export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
+  const emitter = attempt(() => createEmitter(lock, reported));
+  if (emitter instanceof Obstacle) {
+    yield emitter;
+    return;
+  }
+  yield* planLock(emitter);
+  if (read) yield attempt(() => makeCheckAtomic(emitter, reported, read));
+}
+
+function makeCheckAtomic(emitter: JavaScriptEmitter, reported: Node, read: CallExpression): Draft | null {
+  const use = emitter.sites.find(({ call }) => call === reported)?.use;
+  if (!use) return null;
+  const plan = new TokenPlan();
+  const token = use.guard?.owner ? existingRef(use.guard.owner, use.call) : referToValueRead(use, read);
+  plan.refs.set(use, token);
+  return emitter.finish(
+    emitter.makeAtomic(use.guard?.owner ? use : { ...use, guard: null }, token, plan),
+    plan,
+  );
+}
+
+/** Whatever the code concluded from the value holds as long as that value is still there. */
+function referToValueRead({ command, call, wrappers }: Use, read: CallExpression): TokenRef {
+  const variable = holderOf(replyNode(read));
+  const [name] = variable?.identifiers ?? [];
+  if (command.value) decline('newValue', call);
+  // Upstash and wrappers return what they have parsed.
+  if (
+    !variable ||
+    !name ||
+    isReassigned(variable) ||
+    wrappers.length > 0 ||
+    identifyClient(command).library === 'upstash'
+  )
+    decline('ownerRead', read);
+  return { text: name.name, isString: true, isNullable: outcomeAt(call, read) !== true };
+}
+
+/** Replaces a lock by the runtime's own: a lease, or `withLock`. */
+export function swapInRuntime(lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
+  const emitter = lock.acquire && createEmitter(lock, lock.acquire.call);
+  const section = emitter && findSection(emitter.sites);
+  if (!section || !isValuePrivate(section) || !onlyDeletes(section)) return null;
+  const plan = form === 'useLease' ? carryInLease(section) : wrapInWithLock(section);
+  const draft = plan && rewriteLock(emitter, plan);
+  return draft && { ...draft, title: form };
+}
+
+/** A script that does more than GET and DEL has to stay. */
+const onlyDeletes = ({ release: { command } }: Section): boolean =>
+  command.op !== 'script' || command.script?.text.match(/\.p?call\b/g)?.length === 2;

@@ -1,0 +1,94 @@
+/** Finds every place in the project that a lock's key reaches. Execution explores only some paths, so it cannot show that alone. */
+import { hasLockWord } from 'lockproof-engine/vocabulary';
+import type { Node } from '../../../../types.js';
+import type { Span } from '../../../plan/draft.js';
+import { asParameter } from '../flow/functions.js';
+import { callersOf } from '../flow/references.js';
+import { evaluateString, keyPatternOf, type CallStack, type Part } from '../flow/strings.js';
+import { traceValue, type Flow } from '../flow/trace.js';
+import { bindingOf, nodesIn, openProgram, projectOf, readsOf, searchFiles } from '../flow/workspace.js';
+
+export interface KeySink extends Flow {
+  /** False for a bare id or word, which the program may also use for other things than the lock. */
+  readonly isDistinctive: boolean;
+}
+
+const MAX_CALLER_DEPTH = 2;
+
+export function traceKey(keys: readonly Node[]): { sinks: KeySink[]; unreadable: Span[] } {
+  const spellings = keys.flatMap((key) => expandKey(key, []));
+  const patterns = [...new Set(spellings.map(keyPatternOf))];
+  const patternAt = ({ node, stack }: Flow['source']): string => keyPatternOf(evaluateString(node, stack));
+  const isKey = (pattern: string): boolean =>
+    patterns.some((own) => covers(own, pattern) || (hasLockWord(pattern) && covers(pattern, own)));
+  const isPartOfKey = (pattern: string): boolean =>
+    isKey(pattern) || patterns.some((own) => pattern.split('*').every((piece) => own.includes(piece)));
+
+  const unreadable: Span[] = [];
+  const needles = new Map(spellings.flatMap(rarestLiteral).map(({ text, node }) => [text, node]));
+  const literals = [...needles].flatMap(([text, from]) => findLiterals(from, text, unreadable));
+  const starts = [
+    ...keys,
+    ...spellings.flatMap(sourcesOf),
+    ...literals.filter((node) => isPartOfKey(patternAt({ node, stack: [] }))),
+  ];
+  const sinks = traceValue(starts, (built) => isPartOfKey(patternAt(built))).flatMap((flow) => {
+    const pattern = [flow, flow.source].map(patternAt).find((one) => one !== '*') ?? '*';
+    return isKey(pattern) ? [{ ...flow, isDistinctive: isDistinctive(pattern) }] : [];
+  });
+  return { sinks, unreadable };
+}
+
+const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
+
+/** A hole stands for one segment of a key. */
+function covers(general: string, specific: string): boolean {
+  if (!/\p{L}/u.test(general)) return general === specific;
+  return new RegExp(`^${general.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^:]+')}$`).test(specific);
+}
+
+/** The key as written, and as each caller of a lock helper completes it. */
+function expandKey(key: Node, stack: CallStack): Part[][] {
+  const parts = evaluateString(key, stack);
+  const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
+  const fn = parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
+  if (!fn || isSpecific || stack.length >= MAX_CALLER_DEPTH) return [parts];
+  return [parts, ...callersOf(fn).calls.flatMap((call) => expandKey(key, [...stack, call]))];
+}
+
+const literalsOf = (parts: readonly Part[]): Extract<Part, { text: string }>[] =>
+  parts.filter((part) => 'text' in part).filter(({ text }) => /\p{L}/u.test(text));
+
+function rarestLiteral(parts: readonly Part[]): Extract<Part, { text: string }>[] {
+  return literalsOf(parts)
+    .sort(
+      (a, b) =>
+        Number(isDistinctive(b.text)) - Number(isDistinctive(a.text)) || b.text.length - a.text.length,
+    )
+    .slice(0, 1);
+}
+
+/** Where the key's data flow starts: at its literals or, if it has none, at its variables. */
+function sourcesOf(parts: readonly Part[]): Node[] {
+  const literals = literalsOf(parts);
+  if (literals.length > 0) return literals.map(({ node }) => node);
+  return parts.flatMap(({ node }) => {
+    const variable = bindingOf(node);
+    return variable ? readsOf(variable) : node;
+  });
+}
+
+function findLiterals(from: Node, text: string, unreadable: Span[]): Node[] {
+  const quoted = new RegExp(`['"\`}][^'"\`\\s]{0,80}${text.replaceAll(/\W/g, '\\$&')}`);
+  return searchFiles(from, text).flatMap((path) => {
+    const offset = projectOf(from).textOf(path)?.search(quoted) ?? 0;
+    if (offset < 0) return [];
+    const program = openProgram(from, path);
+    if (!program && isDistinctive(text)) unreadable.push({ path, range: [offset, offset] });
+    return (program ? nodesIn(program) : []).filter((node) =>
+      node.type === 'TemplateLiteral'
+        ? node.quasis.some(({ value }) => value.raw.includes(text))
+        : node.type === 'Literal' && String(node.value).includes(text),
+    );
+  });
+}

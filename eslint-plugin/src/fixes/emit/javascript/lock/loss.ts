@@ -1,0 +1,131 @@
+/** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
+import {
+  calleeName,
+  classOf,
+  functionName,
+  functionOf,
+  functionsAround,
+  leaves,
+  variableNamed,
+} from '../../../../syntax/ast.js';
+import type { Node, TSESTree } from '../../../../types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { ancestorsOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
+import {
+  firstCommonStatement,
+  insertAfter,
+  insertBefore,
+  lines,
+  quote,
+  replaceRange,
+} from '../text/edits.js';
+import type { Names } from '../text/names.js';
+
+export function writeLossWarning(
+  at: Node,
+  key: Node | null,
+  action: 'release' | 'renewal' = 'release',
+): string {
+  const isPlain = key && /^(?:this\.)?[\w$]*key$/i.test(textOf(key));
+  const name = isPlain
+    ? `\${${textOf(key)}}`
+    : key && /^['"`][\w:${}. -]+['"`]$/.test(textOf(key)) && key.type === 'TemplateLiteral'
+      ? textOf(key).slice(1, -1)
+      : null;
+  return `${findLogger(at)}.warn(${name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`)});`;
+}
+
+/** A logger in scope that the file already warns through with a plain message; otherwise `console`. */
+function findLogger(at: Node): string {
+  const source = sourceOf(at);
+  for (const { 1: self = '', 2: name = '', index } of source.text.matchAll(
+    /(?<![\w.])(this\.)?(_?log|_?logger)\.warn\(\s*['"`{]/g,
+  )) {
+    const user = source.getNodeByRangeIndex(index);
+    const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
+    const isInScope =
+      user &&
+      (self
+        ? classOf(user) === classOf(at) && method?.type === 'MethodDefinition' && !method.static
+        : variableNamed(source, at, name) === variableNamed(source, user, name));
+    if (isInScope) return self + name;
+  }
+  return 'console';
+}
+
+export interface LossHandler {
+  /** The statement to run when a renewal fails. */
+  readonly statement: string;
+  readonly edits: readonly DraftEdit[];
+  /** True if it throws, so that the renewal has to be awaited. */
+  readonly throws: boolean;
+}
+
+/** Fails the work at once or, where an error would not reach it, at its end. Null if the end of the work is not in sight. */
+export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null {
+  const fail = `throw new Error(${quote(renewal, 'the lock was lost')});`;
+  const isTimed = isOnTimer(renewal);
+  const swallowing = isTimed ? null : findSwallowingTry(renewal);
+  if (!isTimed && !swallowing) return { statement: fail, edits: [], throws: true };
+  const work = swallowing ?? findWorkBesideTimer(renewal);
+  const start = work && firstCommonStatement([work, renewal]);
+  if (!work || !start?.parent) return null;
+  const flag = names.declare(start.parent, 'isLost');
+  const check = `if (${flag}) ${fail}`;
+  const edits = swallowing ? [insertAfter(swallowing, check)] : checkAtEnd(names, work.block, check);
+  return (
+    edits && {
+      statement: `${flag} = true;`,
+      throws: false,
+      edits: [insertBefore(start, `let ${flag} = false;`), ...edits],
+    }
+  );
+}
+
+const isTimer = (node: Node): boolean =>
+  node.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calleeName(node) ?? '');
+
+/** True if a timer runs the node, directly or by the name of a function around it. */
+export function isOnTimer(node: Node): boolean {
+  const names = functionsAround(node).map(functionName);
+  return nodesIn(sourceOf(node).ast).some(
+    (timer) =>
+      isTimer(timer) &&
+      (isWithin(node, timer) ||
+        nodesIn(timer).some((inner) => inner.type === 'Identifier' && names.includes(inner.name))),
+  );
+}
+
+const findSwallowingTry = (node: Node): TSESTree.TryStatement | undefined =>
+  ancestorsOf(node)
+    .filter((one) => one.type === 'TryStatement')
+    .findLast(
+      (one) =>
+        functionOf(one) === functionOf(node) &&
+        isWithin(node, one.block) &&
+        one.handler &&
+        !leaves(one.handler.body),
+    );
+
+const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =>
+  functionsAround(renewal)
+    .slice(1)
+    .flatMap((fn) =>
+      nodesIn(fn)
+        .filter((node) => node.type === 'TryStatement')
+        .filter((node) => node.finalizer && functionOf(node) === fn && node.range[1] > renewal.range[1]),
+    )[0];
+
+/** Null if the block ends in a promise that is not awaited. */
+function checkAtEnd(names: Names, work: TSESTree.BlockStatement, check: string): DraftEdit[] | null {
+  const last = work.body.at(-1);
+  if (!last || last.type === 'ThrowStatement') return null;
+  if (last.type !== 'ReturnStatement') return [insertAfter(last, check)];
+  if (last.argument?.type === 'CallExpression') return null;
+  if (last.argument?.type !== 'AwaitExpression') return [insertBefore(last, check)];
+  const result = names.declare(work, 'result');
+  return [
+    replaceRange(last, [last.range[0], last.range[0] + 'return'.length], `const ${result} =`),
+    insertAfter(last, lines(check, `return ${result};`)),
+  ];
+}

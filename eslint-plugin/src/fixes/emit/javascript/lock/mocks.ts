@@ -1,0 +1,35 @@
+/** Finds the tests that replace the Redis client of a file by a hand-written mock. */
+import type { Node } from '../../../../types.js';
+import { moduleNameOf } from '../flow/references.js';
+import { fileOf, projectOf } from '../flow/workspace.js';
+
+export interface Mock {
+  readonly path: string;
+  readonly hasEval: boolean;
+  /** True if the test imports the file itself, or the mock applies to all tests. */
+  readonly isDirect: boolean;
+}
+
+const mockedMethod = (name: string): RegExp =>
+  new RegExp(
+    `(?<![.\\w])(?:${name})\\s*[:(,]|\\.(?:${name})(?:\\s*=[^=]|\\.mock|\\))|(?:spyOn|stub|method)\\([^)]*['"](?:${name})['"]`,
+  );
+
+export function findMocks(node: Node): Mock[] {
+  const project = projectOf(node);
+  const { path: own } = fileOf(node);
+  const tests = new Set(['del', 'unlink'].flatMap((name) => project.filesContaining(name)));
+  return [...tests].flatMap((path) => {
+    const text = project.isTest(path) && path !== own ? (project.textOf(path) ?? '') : '';
+    if (!mockedMethod('del|unlink').test(text) || !mockedMethod('set|setnx|setNX').test(text)) return [];
+    const specifiers = [...text.matchAll(/(?:from |(?:require|import)\()['"]([^'"]+)/g)].map(
+      ([, specifier = '']) => specifier,
+    );
+    const isDirect =
+      path.includes('__mocks__') ||
+      specifiers.some(
+        (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
+      );
+    return [{ path, isDirect, hasEval: mockedMethod('eval').test(text) }];
+  });
+}

@@ -1,0 +1,286 @@
+/** Turns the places that a key reaches into commands with roles. */
+import { hasLockWord, isForcedName, isGenericName } from 'lockproof-engine/vocabulary';
+import type { Act, Lock } from '../../../../locks/index.js';
+import {
+  calledOn,
+  calleeName,
+  functionName,
+  functionOf,
+  functionsAround,
+  propertyName,
+} from '../../../../syntax/ast.js';
+import type { RedisCommand } from '../../../../syntax/commands.js';
+import { NOT_REDIS } from '../../../../syntax/libraries.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../types.js';
+import type { Span } from '../../../plan/draft.js';
+import type { LockUse } from '../../../plan/lock.js';
+import { targetOf, valuesOf } from '../flow/definitions.js';
+import { activationOf, asParameter } from '../flow/functions.js';
+import { isEquality, otherOperand, readsOfReply, testsPresence } from '../flow/replies.js';
+import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../flow/strings.js';
+import { fileOf, isWithin, spanOf, textOf } from '../flow/workspace.js';
+import { findGuard, type Guard } from './guard.js';
+import { traceKey, type KeySink } from './key-uses.js';
+
+export interface Use extends LockUse {
+  /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
+  readonly call: CallExpression;
+  readonly command: RedisCommand;
+  /** The wrapper calls between `command` and `call`. */
+  readonly wrappers: CallStack;
+  readonly key: Node;
+  /** The value that it stores, or expects to find. */
+  readonly value: Node | null;
+  /** True if Redis compares the owner within the command. */
+  readonly isAtomic: boolean;
+  /** The client-side check in front of a release or renewal. */
+  readonly guard: Guard | null;
+}
+
+export interface KeyUses {
+  readonly uses: readonly Use[];
+  readonly gaps: readonly Span[];
+}
+
+export function findUses(lock: Lock, reported: Node): KeyUses {
+  const acts = [...(lock.acquire ? [lock.acquire] : []), ...lock.releases, ...lock.renewals];
+  const keys = acts.flatMap(({ keyNode, call }) =>
+    keyNode && !(isWrapper(functionOf(call), keyNode) && call !== lock.acquire?.call) ? keyNode : [],
+  );
+  keys.push(...(fileOf(reported).facts().commandOf.get(reported)?.keys.slice(0, 1) ?? []));
+  const { sinks, unreadable } = traceKey([...keys, ...keys.flatMap(findNamesakes)]);
+  const uses = new Map<Node, Use>();
+  const gaps = [...unreadable];
+  for (const sink of sinks) {
+    const use = readSink(sink, lock, acts);
+    if (use === 'gap') gaps.push(spanOf(sink.node));
+    // A wrapper may choose between several commands; the conditional one makes it an acquire.
+    else if (use && (!uses.has(use.call) || use.command.options.nx)) uses.set(use.call, use);
+  }
+  const sorted = [...uses.values()].sort((a, b) => a.path.localeCompare(b.path) || a.range[0] - b.range[0]);
+  // The record adds what execution saw and data flow did not, such as a reader in another language.
+  const record = fileOf(reported).recordOf(lock);
+  const isExplained = ({ path, range }: Span): boolean =>
+    sorted.some((use) =>
+      [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),
+    );
+  gaps.push(
+    ...record.uses.filter(
+      ({ role, callStack }) =>
+        (role === 'readValue' || role === 'overwrite' || role === 'compareOwner') &&
+        !callStack.some(isExplained),
+    ),
+  );
+  return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), gaps };
+}
+
+/** Heuristic: `lockOwner(key)` beside `lock(key)` is about the same keys, even if no caller shows it. */
+function findNamesakes(key: Node): Node[] {
+  if (keyPatternOf(evaluateString(key)) !== '*') return [];
+  return fileOf(key)
+    .facts()
+    .commands.flatMap(({ call, keys: [other] }) => {
+      if (!other || textOf(other) !== textOf(key)) return [];
+      const name = namesAround(call).join(' ');
+      return isWithin(call, activationOf(key)) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
+        ? other
+        : [];
+    });
+}
+
+const namesAround = (node: Node): string[] => functionsAround(node).flatMap((fn) => functionName(fn) ?? []);
+
+/** True for a function such as `cache.del(key)`, which serves any key. */
+function isWrapper(fn: FunctionNode | null, key: Node): boolean {
+  const name = (fn && functionName(fn)) ?? '';
+  const isGeneric =
+    isGenericName(name) ||
+    /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
+      name,
+    );
+  const parts = evaluateString(key);
+  return (
+    isGeneric &&
+    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
+    parts.some(({ node }) => asParameter(node)?.fn === fn)
+  );
+}
+
+/** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
+export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {
+  return wrappers.reduce<Node | null>(
+    (node, call) => call.arguments[(node && asParameter(node))?.index ?? -1] ?? null,
+    operand ?? null,
+  );
+}
+
+const HARMLESS_COMMANDS =
+  /^(?:p?ttl|type|watch|publish|(?:un)?subscribe|keys|scan|scanStream|scanIterator)$/i;
+
+function readSink(
+  { node, stack, isDistinctive }: KeySink,
+  lock: Lock,
+  acts: readonly Act[],
+): Use | 'gap' | null {
+  const sender = node.parent;
+  if (sender?.type !== 'CallExpression')
+    return isDistinctive && /^(?:Assignment|New)Expression$/.test(sender?.type ?? '') ? 'gap' : null;
+  if (isLocalCollection(calledOn(sender)) || HARMLESS_COMMANDS.test(calleeName(sender) ?? '')) return null;
+  const command = fileOf(sender).facts().commandOf.get(sender);
+  let key = command?.keys.find((one) => isWithin(one, node)) ?? null;
+  if (!command || !key) return isDistinctive && command?.value !== node ? 'gap' : null;
+  let call = sender;
+  const wrappers: CallExpression[] = [];
+  while (isWrapper(functionOf(call), key)) {
+    const outer = stack[wrappers.length];
+    if (outer?.type !== 'CallExpression' || targetOf(outer.callee) !== functionOf(call)) return null;
+    wrappers.push((call = outer));
+    key = liftOperand(key, [outer]) ?? outer.arguments[0] ?? key;
+  }
+  const act = acts.find((one) => one.call === call);
+  const {
+    role,
+    value = null,
+    isAtomic = false,
+  } = act && act === lock.acquire && command.op !== 'script'
+    ? { role: 'acquire' as const, value: command.value }
+    : describeCommand(command, call, act && { act, lock });
+  return {
+    ...spanOf(call),
+    role,
+    call,
+    command,
+    wrappers,
+    key,
+    isAtomic,
+    guard: null,
+    value: command.op === 'get' ? value : liftOperand(value, wrappers),
+  };
+}
+
+const isLocalCollection = (receiver: Node | null): boolean =>
+  !!receiver &&
+  valuesOf(receiver).every(
+    ({ node }) => node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? ''),
+  );
+
+interface Description {
+  readonly role: Use['role'];
+  readonly value?: Node | null | undefined;
+  readonly isAtomic?: boolean;
+}
+
+function describeCommand(
+  command: RedisCommand,
+  call: CallExpression,
+  executed: { act: Act; lock: Lock } | undefined,
+): Description {
+  switch (command.op) {
+    case 'set':
+    case 'setnx':
+    case 'setex':
+      return { role: command.options.nx ? 'acquire' : 'overwrite', value: command.value };
+    case 'del':
+      return { role: !executed && namesAround(call).some(isForcedName) ? 'forceRelease' : 'release' };
+    case 'expire':
+      return { role: 'renew' };
+    case 'get':
+      return command.callback || command.queued ? { role: 'readValue' } : describeRead(call);
+    case 'mget':
+      return { role: 'readValue' };
+    case 'delex':
+      return { role: 'release', value: command.args.at(-1), isAtomic: true };
+    case 'releaseLease':
+    case 'renewLease':
+      if (command.call.arguments.length < 3) return { role: 'testExists' };
+      return {
+        role: command.op === 'renewLease' ? 'renew' : 'release',
+        value: command.call.arguments[2],
+        isAtomic: true,
+      };
+    case 'script':
+      return describeScript(command, executed);
+    // A lease brings its own token, and depends only on whether the key exists.
+    case 'acquireLease':
+    case 'withLock':
+    case 'exists':
+    case 'watch':
+      return { role: 'testExists' };
+    default:
+      return { role: 'unknown' };
+  }
+}
+
+function describeRead(call: CallExpression): Description {
+  const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node));
+  if (!read) return { role: 'testExists' };
+  return !another && isEquality(read.parent)
+    ? { role: 'compareOwner', value: otherOperand(read.parent, read) }
+    : { role: 'readValue' };
+}
+
+function describeScript(
+  { script, args, call }: RedisCommand,
+  executed: { act: Act; lock: Lock } | undefined,
+): Description {
+  const [first] = call.arguments;
+  const text = script?.text ?? (first ? identityOf(evaluateString(first)) : '');
+  if (/^\s*(?:return\s+)?redis\.call\(\s*['"](?:del|unlink)['"]\s*,\s*KEYS\[1\]\s*\);?\s*$/i.test(text))
+    return { role: 'release' };
+  if (/cjson|string\.|:(?:sub|match|find)\b|tonumber\((?!ARGV)/.test(text)) return { role: 'readValue' };
+  if (/['"]p?set(?:nx|ex)?['"]/i.test(text) || (executed && !executed.act.compares))
+    return { role: 'unknown' };
+  const compared = /[=~]=\s*ARGV\[(\d)\]|ARGV\[(\d)\]\s*[=~]=/.exec(text);
+  const position = Number(compared?.[1] ?? compared?.[2] ?? (executed && args.length === 1 ? 1 : 0));
+  const value = args[position - 1];
+  // The value may also be published or stored, and is then more than a token.
+  if (!value || text.split(`ARGV[${position}]`).length > 2) return { role: 'unknown' };
+  const releases = executed
+    ? executed.lock.releases.includes(executed.act)
+    : /['"](?:del|unlink)['"]/i.test(text);
+  return { role: releases ? 'release' : 'renew', value, isAtomic: true };
+}
+
+/** Roles that depend on the acquire. */
+function refineRole(use: Use, all: readonly Use[]): Use {
+  const acquires = all.filter(({ role }) => role === 'acquire');
+  const { role, value, command, call } = use;
+  if (
+    role === 'overwrite' &&
+    value &&
+    (command.op === 'setex' || command.options.ttl) &&
+    !command.options.get
+  ) {
+    const storesSame = acquires.some(
+      (acquire) =>
+        acquire.value && identityOf(evaluateString(acquire.value)) === identityOf(evaluateString(value)),
+    );
+    return storesSame ? { ...use, role: 'renew' } : use;
+  }
+  // The EXPIRE after SETNX is the second half of the acquire, and has a fix of its own.
+  const completesAcquire =
+    command.op === 'expire' &&
+    acquires.some(
+      (acquire) =>
+        !acquire.command.options.ttl &&
+        all[all.indexOf(acquire) + 1] === use &&
+        activationOf(acquire.call) === activationOf(call),
+    );
+  return completesAcquire ? { ...use, role: 'testExists' } : use;
+}
+
+/** Merges each client-side check into the release or renewal that it guards. */
+function attachGuards(uses: readonly Use[]): Use[] {
+  const reads = uses.filter(({ command }) => command.op === 'get' || command.op === 'exists');
+  const guarded = uses.map((use): Use => {
+    if ((use.role !== 'release' && use.role !== 'renew') || use.isAtomic) return use;
+    const sameKey = reads.filter(
+      (read) => identityOf(evaluateString(read.key)) === identityOf(evaluateString(use.key)),
+    );
+    const guard = sameKey.map((read) => findGuard(read, use.call)).findLast(Boolean) ?? null;
+    return { ...use, guard, value: guard?.owner ?? use.value };
+  });
+  return guarded.filter(
+    (use) => use.role === 'readValue' || !guarded.some(({ guard }) => guard?.read === use),
+  );
+}

@@ -1,0 +1,68 @@
+/** Applies edits to a text, and maps offsets of the new text back to the old one. */
+import type { Range } from '../../types.js';
+import type { Edit } from '../result.js';
+
+/** Sorts edits and joins those that touch. Null if edits overlap. */
+export function normalizeEdits(edits: readonly Edit[]): Edit[] | null {
+  const distinct = new Map(edits.map((edit) => [`${edit.range.join()} ${edit.text}`, edit]));
+  const sorted = [...distinct.values()].sort((a, b) => a.range[0] - b.range[0] || a.range[1] - b.range[1]);
+  const joined: Edit[] = [];
+  for (const { range, text } of sorted) {
+    const last = joined.at(-1);
+    if (!last || range[0] > last.range[1]) joined.push({ range, text });
+    else if (range[0] === last.range[1])
+      joined.splice(-1, 1, { range: [last.range[0], range[1]], text: last.text + text });
+    else return null;
+  }
+  return joined;
+}
+
+/** @param edits sorted and disjoint */
+export const applyEdits = (text: string, edits: readonly Edit[]): string =>
+  edits.reduceRight(
+    (result, { range, text: added }) => result.slice(0, range[0]) + added + result.slice(range[1]),
+    text,
+  );
+
+/** A range of the new text that differs from the old one. */
+interface Difference {
+  readonly after: Range;
+  readonly before: Range;
+}
+
+/** Inserted text maps to fractional offsets, so that old nodes keep their offsets and new ones get distinct ones. */
+export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: number) => number {
+  let growth = 0;
+  const differences = edits.flatMap((edit) => {
+    const found = alignWords(text, edit, edit.range[0] + growth);
+    growth += edit.text.length - (edit.range[1] - edit.range[0]);
+    return found;
+  });
+  return (offset) => {
+    const difference = differences.findLast(({ after }) => after[0] <= offset);
+    if (!difference) return offset;
+    const {
+      after: [from, to],
+      before: [start, end],
+    } = difference;
+    if (offset >= to) return offset + end - to;
+    const fraction = (offset - from) / (to - from);
+    return start === end ? start - 1 + (fraction + 1) / 2 : start + fraction * (end - start);
+  };
+}
+
+const WORD = /[\w$]+/g;
+
+/** Words in both texts keep their offsets, as `client()` does from `client().del(key)` to `release(client(), key)`. */
+function alignWords(text: string, { range, text: added }: Edit, newStart: number): Difference[] {
+  const words = [...added.matchAll(WORD)];
+  const differences: Difference[] = [];
+  let [before, after] = [range[0], newStart];
+  for (const { 0: word, index } of text.slice(...range).matchAll(WORD)) {
+    const same = words.find((other) => newStart + other.index >= after && other[0] === word);
+    if (!same) continue;
+    differences.push({ after: [after, newStart + same.index], before: [before, range[0] + index] });
+    [before, after] = [range[0] + index + word.length, newStart + same.index + word.length];
+  }
+  return [...differences, { after: [after, newStart + added.length], before: [before, range[1]] }];
+}

@@ -1,0 +1,102 @@
+/** Turns a draft into a safe, unsafe or declined fix. */
+import type { FixVerifier } from 'lockproof-engine';
+import { groupBy } from '../../groups.js';
+import { once } from '../../once.js';
+import type { OpenFile } from '../../open-file.js';
+import { basename } from '../../project/files.js';
+import type { Text } from '../../text.js';
+import { isRuntimeInProduction } from '../manifest.js';
+import type { FixRequest } from '../request.js';
+import type { Declined, FileChange, Rewrite } from '../result.js';
+import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS } from '../texts.js';
+import { applyEdits, normalizeEdits } from './apply.js';
+import { Obstacle, type Caveat, type Draft, type Span } from './draft.js';
+import { createVerifiers } from './verify.js';
+
+/** @throws {Obstacle} if the edits conflict, or do not remove the finding */
+export function assessDraft(request: FixRequest, draft: Draft, verify: boolean): Rewrite {
+  const { file } = request;
+  const files = applyDraft(file, draft);
+  const caveats = [...(draft.caveats ?? []), ...(verify ? verifyDraft(request, draft, files) : [])];
+  const changes = new Map(
+    caveats.map(({ change, at }) => withLocation(CHANGES[change], file, at)).map((text) => [text.en, text]),
+  );
+  return {
+    kind: caveats.length > 0 ? 'unsafe' : 'safe',
+    id: draft.title,
+    title: SUGGESTIONS[draft.title],
+    files,
+    changes: [...changes.values()],
+    notes: [...new Set(draft.mocks)].map((path) => withLocation(MOCK_NOTE, file, { path, range: [0, 0] })),
+    needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
+  };
+}
+
+const readText = (file: OpenFile, path: string): string =>
+  path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
+
+export function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
+  const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
+    const before = readText(file, path);
+    const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
+    if (!edits) throw new Obstacle('largerEdit');
+    return edits.length > 0 ? [{ path, before, edits, after: applyEdits(before, edits) }] : [];
+  });
+  if (changes.length === 0) throw new Obstacle('wholeLock');
+  return changes;
+}
+
+/** The findings of one lock come in a row and share their edits, so each analysis keeps its last verifiers. */
+const lastVerifiers = once<object, { id?: string; verifiers?: FixVerifier[] }>(() => ({}));
+
+export function verifiersFor(
+  file: OpenFile,
+  { signatures = [] }: Draft,
+  files: readonly FileChange[],
+): FixVerifier[] {
+  const last = lastVerifiers(file.locks());
+  const id = files.map(({ after }) => after).join('\0');
+  if (last.id !== id || !last.verifiers) last.verifiers = createVerifiers(file, files, signatures);
+  last.id = id;
+  return last.verifiers;
+}
+
+function verifyDraft({ file, finding }: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
+  const verifiers = verifiersFor(file, draft, files);
+  if (!finding) return [];
+  if (!verifiers[0]?.removesFinding(finding)) throw new Obstacle('wholeLock');
+  if (draft.isCorrection) return [];
+  const differences = verifiers.flatMap((verifier) => verifier.findDifferences());
+  // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
+  const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
+  if (differences.includes('lockState') && !changesState) throw new Obstacle('lockState');
+  return differences.length > 0 && !changesState ? [{ change: 'behaviour' }] : [];
+}
+
+const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
+  'addsTtl',
+  'behaviour',
+  'holdsLonger',
+  'newTtl',
+  'releasesOnError',
+  'renews',
+  'stopsRenewal',
+  'stopsWhenBusy',
+]);
+
+export const declineFix = (file: OpenFile, { reason, at }: Obstacle): Declined => ({
+  kind: 'declined',
+  reason,
+  message: withLocation(REASONS[reason], file, at),
+  blockedAt: at && { path: at.path, line: lineOf(file, at) },
+});
+
+const lineOf = (file: OpenFile, { path, range }: Span): number =>
+  readText(file, path).slice(0, range[0]).split('\n').length;
+
+function withLocation(text: Text, file: OpenFile, at: Span | null | undefined): Text {
+  if (!at) return text;
+  const line = lineOf(file, at);
+  const other = at.path === file.path ? null : basename(at.path) + (at.range[1] > 0 ? `:${line}` : '');
+  return { en: `${text.en} (${other ?? `line ${line}`})`, zh: `${text.zh}（${other ?? `第 ${line} 行`}）` };
+}

@@ -1,0 +1,62 @@
+/** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
+import { listAlternatives, listCandidates } from '../emit/javascript/index.js';
+import type { FixRequest } from '../request.js';
+import type { Fix, Rewrite } from '../result.js';
+import { assessDraft, declineFix } from './assess.js';
+import { attempt, Obstacle, type Candidate, type Draft } from './draft.js';
+
+export interface PlanOptions {
+  /** False skips the verifier: the result then predicts a fix, and must not be applied. */
+  readonly verify?: boolean | undefined;
+  /** For ESLint, which cannot edit other files. */
+  readonly singleFile?: boolean | undefined;
+}
+
+export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
+  chooseFix(request, options).fix;
+
+/** The best fix, then other ways to write the lock, such as `withLock`. */
+export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[] {
+  const best = planFix(request, options);
+  if (best.kind === 'declined' || request.file.language) return [best];
+  const others = listAlternatives(request).map((candidate) => assess(request, candidate, options));
+  return [best, ...others.filter((fix): fix is Rewrite => fix !== null && !(fix instanceof Obstacle))];
+}
+
+export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
+  let unsafe: { fix: Rewrite; draft: Draft } | undefined;
+  let obstacle: Obstacle | undefined;
+  for (const draft of candidatesFor(request)) {
+    const fix = assess(request, draft, options);
+    if (fix instanceof Obstacle) obstacle ??= fix;
+    else if (!fix || !draft || draft instanceof Obstacle) continue;
+    else if (fix.kind === 'safe') return { fix, draft };
+    else unsafe ??= { fix, draft };
+  }
+  return unsafe ?? { fix: declineFix(request.file, obstacle ?? new Obstacle('largerEdit')), draft: null };
+}
+
+function candidatesFor(request: FixRequest): Iterable<Candidate> {
+  const { file, lock, finding } = request;
+  if (!file.language) return listCandidates(request);
+  const candidates = (lock && finding && file.language.fix?.({ file, lock, finding })) ?? [];
+  // Frontends are bundled separately, with their own copy of the class.
+  return candidates.map((one) => (one && 'reason' in one ? new Obstacle(one.reason, one.at) : one));
+}
+
+function assess(
+  request: FixRequest,
+  candidate: Candidate,
+  { verify = true, singleFile }: PlanOptions,
+): Rewrite | Obstacle | null {
+  if (!candidate || candidate instanceof Obstacle) return candidate;
+  const foreign = singleFile
+    ? candidate.edits.find(({ path }) => path && path !== request.file.path)
+    : undefined;
+  if (foreign?.path)
+    return new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', {
+      path: foreign.path,
+      range: foreign.range,
+    });
+  return attempt(() => assessDraft(request, candidate, verify));
+}

@@ -1,0 +1,122 @@
+/** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
+import { childrenOf, FixVerifier, type Host } from 'lockproof-engine';
+import type { OpenFile } from '../../open-file.js';
+import { fileOf } from '../../project/parse/index.js';
+import { functionOf } from '../../syntax/ast.js';
+import type { Node, Program, SourceCode } from '../../types.js';
+import type { FileChange } from '../result.js';
+import { mapOffsetsBack } from './apply.js';
+import { Obstacle, type Span } from './draft.js';
+
+/** Returns a verifier for the reported file, then one for each other changed file. */
+export function createVerifiers(
+  origin: OpenFile,
+  changes: readonly FileChange[],
+  signatures: readonly Span[],
+): FixVerifier[] {
+  const files = [
+    origin,
+    ...changes.flatMap(({ path }) => (path === origin.path ? [] : (origin.project.open(path) ?? []))),
+  ];
+  const changeOf = (path: string | undefined): FileChange | undefined =>
+    changes.find((change) => change.path === path);
+  const fixed = files.map((file) => ({
+    file,
+    path: file.path,
+    program: parseFixed(file, changeOf(file.path)),
+  }));
+  const editsAt = (node: Node): FileChange['edits'] =>
+    changeOf(fileOf(node)?.path ?? origin.path)?.edits ?? [];
+  const isChanged = (node: Node): boolean =>
+    !Number.isInteger(node.range[0]) ||
+    editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
+  const isBesideEdit = (node: Node): boolean => {
+    const [start, end] = functionOf(node)?.range ?? [0, Infinity];
+    return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
+  };
+  return fixed.map(({ file, path, program }) => {
+    const host = file.host();
+    const resolve: Host['resolve'] = (from, specifier) => {
+      const found = host.resolve(from, specifier);
+      return fixed.find((one) => one.path === found?.path) ?? found;
+    };
+    const hasNewSignature = ({ range }: Node): boolean =>
+      signatures.some((span) => span.path === path && span.range[1] === range[1]);
+    return new FixVerifier(
+      file.locks().verdict,
+      { program, isChanged, isBesideEdit, hasNewSignature },
+      { ...host, resolve },
+    );
+  });
+}
+
+function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
+  const { sourceCode } = file.facts();
+  if (!change) return sourceCode.ast;
+  const program = file.parse(change.after);
+  const parsed = program && fileOf(program);
+  if (!parsed) throw new Obstacle('largerEdit');
+  const mapBack = mapOffsetsBack(change.before, change.edits);
+  const unbound = file.language
+    ? undefined
+    : findUnboundName(sourceCode, parsed.sourceCode, (offset) =>
+        change.edits.some(({ range }) => range[0] - 1 < mapBack(offset) && mapBack(offset) <= range[1]),
+      );
+  if (unbound)
+    throw new Obstacle('outOfScope', {
+      path: file.path,
+      range: [Math.ceil(mapBack(unbound.range[0])), Math.ceil(mapBack(unbound.range[1]))],
+    });
+  // The engine names values by the offsets of their nodes, so equal offsets make the traces comparable.
+  const nodes = new Set<Node>([program]);
+  for (const node of nodes) {
+    node.range = [mapBack(node.range[0]), mapBack(node.range[1])];
+    for (const child of childrenOf(node)) nodes.add(child);
+  }
+  return program;
+}
+
+/** Globals that fixes write. */
+const GLOBALS = [
+  'Boolean',
+  'Error',
+  'Number',
+  'Promise',
+  'String',
+  'console',
+  'crypto',
+  'require',
+  'undefined',
+];
+
+/** A name that lost its declaration, or that new code reads without or ahead of one. */
+function findUnboundName(
+  before: SourceCode,
+  after: SourceCode,
+  isNew: (offset: number) => boolean,
+): Node | undefined {
+  const referencesIn = ({ scopeManager }: SourceCode) =>
+    scopeManager?.scopes.flatMap(({ references }) => references) ?? [];
+  const globals = new Set([
+    ...GLOBALS,
+    ...referencesIn(before).flatMap(({ resolved, identifier }) =>
+      resolved?.defs.length ? [] : identifier.name,
+    ),
+  ]);
+  const declared = new Set(
+    before.scopeManager?.scopes.flatMap(({ variables }) =>
+      variables.flatMap(({ name, defs }) => (defs.length > 0 ? name : [])),
+    ),
+  );
+  return referencesIn(after).find(({ identifier: { name, range }, resolved, from, init }) => {
+    const declaration: Node | undefined = resolved?.defs[0]?.node;
+    if (!declaration) return !globals.has(name) && (isNew(range[0]) || declared.has(name));
+    return (
+      !init &&
+      isNew(range[0]) &&
+      declaration.type === 'VariableDeclarator' &&
+      range[0] < declaration.range[1] &&
+      from.variableScope === resolved?.scope.variableScope
+    );
+  })?.identifier;
+}
