@@ -2,7 +2,7 @@
 
 const BUNDLER_RUNTIME =
   /__webpack_(?:require|modules)__|__commonJS(?:Min)?\b|\bparcelRequire\b|\bdefine\.amd\b/;
-const LONG_LINE = 1_000;
+const LONG_LINE = 500;
 /** Minified code has a statement or a block at least this often; a long constant does not. */
 const MAX_CHARS_PER_STATEMENT = 200;
 

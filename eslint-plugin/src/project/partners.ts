@@ -25,15 +25,18 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
 }
 
 const findPartners = (model: ProjectModel, file: OpenFile): Partners | null =>
-  pairGroups(listGroups(file), (pattern, { acts }) => {
-    // Most unpaired commands are cache deletes, which do not justify following a key through constants.
-    const isLockLike = acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')));
-    return (isLockLike ? findKeyFiles : findLiteralFiles)(model, pattern, file.path)
-      .filter((path) => path !== file.path && model.mayContainLock(path))
-      .sort((a, b) => sharedPrefixLength(b, file.path) - sharedPrefixLength(a, file.path))
-      .slice(0, MAX_CANDIDATES)
-      .flatMap((path) => readGroups(model, path).filter((group) => group.pattern === pattern));
-  });
+  pairGroups(
+    model.derive('groups', file.path, () => listGroups(file)),
+    (pattern, { acts }) => {
+      // Most unpaired commands are cache deletes, which do not justify following a key through constants.
+      const isLockLike = acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')));
+      return (isLockLike ? findKeyFiles : findLiteralFiles)(model, pattern, file.path)
+        .filter((path) => path !== file.path && model.mayContainLock(path))
+        .sort((a, b) => sharedPrefixLength(b, file.path) - sharedPrefixLength(a, file.path))
+        .slice(0, MAX_CANDIDATES)
+        .flatMap((path) => readGroups(model, path).filter((group) => group.pattern === pattern));
+    },
+  );
 
 const listGroups = ({ path, localLocks }: OpenFile): FileGroup[] =>
   groupCommands(localLocks())

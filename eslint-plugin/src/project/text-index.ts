@@ -3,6 +3,10 @@ import type { Inputs } from './cache.js';
 import { textOf, type FileStore } from './store.js';
 
 const BUCKETS = 2 ** 16;
+/** Building the index costs about as much as this many scans of all files, and most projects need fewer. */
+const MAX_SCANS = 12;
+/** The texts of more files may not fit in the store's cache, so each scan would read them again. */
+const MAX_SCANNED_FILES = 4_000;
 const MAX_SEARCHES = 20_000;
 
 export class TextIndex {
@@ -10,27 +14,29 @@ export class TextIndex {
   private readonly inputs: Inputs;
   /** Entries are never removed; a stale one only costs a look at the text. */
   private readonly buckets = new Array<string[] | undefined>(BUCKETS);
-  private readonly indexed = new Set<string>();
+  private readonly files = new Set<string>();
   /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
   private readonly searches = new Map<string, { needles: readonly string[]; paths: Set<string> }>();
-  /** Changed since they were indexed, so every search reads them. */
-  private readonly edited = new Set<string>();
+  /** New or changed files, which every search scans. */
+  private readonly pending = new Set<string>();
+
+  private scans = 0;
 
   constructor(store: FileStore, inputs: Inputs) {
     this.store = store;
     this.inputs = inputs;
     store.onChange((path) => {
-      if (!this.indexed.has(path)) return;
-      this.edited.add(path);
+      if (!this.files.has(path)) return;
+      this.pending.add(path);
       this.updateSearches(path);
     });
   }
 
   add(paths: readonly string[]): void {
     for (const path of paths) {
-      if (this.indexed.has(path)) continue;
-      this.indexed.add(path);
-      for (const hash of hashWords(this.read(path))) (this.buckets[hash] ??= []).push(path);
+      if (this.files.has(path)) continue;
+      this.files.add(path);
+      this.pending.add(path);
       this.updateSearches(path);
     }
   }
@@ -41,10 +47,14 @@ export class TextIndex {
     this.inputs.markRead(id);
     let paths = this.searches.get(id)?.paths;
     if (!paths) {
-      const [rarest = this.indexed] = hashWords(needles.join(' '))
+      if (++this.scans > MAX_SCANS || this.pending.size > MAX_SCANNED_FILES) this.indexPending();
+      const longestFirst = needles.toSorted((a, b) => b.length - a.length);
+      const [rarest = this.files] = hashWords(needles.join(' '))
         .map((hash) => this.buckets[hash] ?? [])
         .sort((a, b) => a.length - b.length);
-      paths = new Set([...rarest, ...this.edited].filter((path) => containsAll(this.read(path), needles)));
+      paths = new Set(
+        [...rarest, ...this.pending].filter((path) => containsAll(this.read(path), longestFirst)),
+      );
       this.searches.set(id, { needles, paths });
     }
     return [...paths].sort();
@@ -56,10 +66,18 @@ export class TextIndex {
     this.searches.clear();
   }
 
+  private indexPending(): void {
+    // A few files that are being edited are cheaper to scan than to index again.
+    if (this.pending.size <= MAX_SCANS) return;
+    for (const path of this.pending)
+      for (const hash of hashWords(this.read(path))) (this.buckets[hash] ??= []).push(path);
+    this.pending.clear();
+    this.scans = 0;
+  }
+
   private updateSearches(path: string): void {
-    const text = this.read(path);
     for (const [id, { needles, paths }] of this.searches) {
-      if (containsAll(text, needles) === paths.has(path)) continue;
+      if (containsAll(this.read(path), needles) === paths.has(path)) continue;
       if (!paths.delete(path)) paths.add(path);
       this.inputs.markChanged(id);
     }
@@ -70,19 +88,24 @@ export class TextIndex {
   }
 }
 
-const isAlphanumeric = (code: number): boolean =>
-  (code >= 97 && code <= 122) || (code >= 65 && code <= 90) || (code >= 48 && code <= 57);
+const ALPHANUMERIC = Uint8Array.from({ length: 256 }, (_, code) =>
+  Number(/[a-z\d]/i.test(String.fromCharCode(code))),
+);
+
+const isAlphanumeric = (code: number): boolean => ALPHANUMERIC[code] === 1;
 
 /** Scratch space of `hashWords`; all zero between calls. */
 const isSeen = new Uint8Array(BUCKETS);
 
-/** The distinct hashes of a text's words. A character loop, because it allocates no strings. */
+/** The distinct hashes of a text's words. A loop over bytes, because it allocates no strings. */
 function hashWords(text: string): number[] {
   const hashes: number[] = [];
+  const bytes = Buffer.from(`${text} `);
   let hash = 0;
-  for (let index = 0; index <= text.length; index++) {
-    const code = index < text.length ? text.charCodeAt(index) : 0;
-    if (isAlphanumeric(code)) hash = (hash * 31 + code) & (BUCKETS - 1);
+  // eslint-disable-next-line @typescript-eslint/prefer-for-of -- an iterator is several times slower here
+  for (let index = 0; index < bytes.length; index++) {
+    const code = bytes[index] ?? 0;
+    if (ALPHANUMERIC[code] === 1) hash = (hash * 31 + code) & (BUCKETS - 1);
     else if (hash !== 0) {
       if (isSeen[hash] === 0) hashes.push(hash);
       isSeen[hash] = 1;
