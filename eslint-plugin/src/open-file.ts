@@ -1,7 +1,5 @@
 /** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
-import { parseAll, reparse } from './fixes/reparse.js';
-import { testerOf, type FixVerifier } from './fixes/trial.js';
 import type { Language } from './frontends/traits.js';
 import { findLocks, type Lock, type Locks } from './locks/index.js';
 import { lazy } from './once.js';
@@ -33,8 +31,6 @@ export interface OpenFile {
   readonly recordOf: (lock: Lock) => LockFragment;
   /** Parses an edited version of the file; null on a syntax error. */
   readonly parse: (text: string) => Program | null;
-  /** Runs the file as a fix would leave it. */
-  readonly tester: () => FixVerifier;
 }
 
 /** The repository around an open file. */
@@ -78,15 +74,6 @@ export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: S
     host,
     recordOf: (lock) => crossCheck(model, describeLock(file, lock), path),
     parse,
-    tester: lazy(() =>
-      testerOf(
-        () => locks().verdict,
-        host,
-        (edits) => (traits.language ? parseAll : reparse)(sourceCode, edits, parse),
-        // Without the runtime, no fix can stop the work when a renewal fails.
-        traits.language ? ['droppedRenewal'] : [],
-      ),
-    ),
   };
   return file;
 }

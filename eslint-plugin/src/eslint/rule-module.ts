@@ -82,7 +82,7 @@ function checkCode(
     .filter((report) => meetsConfidence(report, file))
     .map((report) => {
       rememberReport(context.id, file, report);
-      const { reason, ...offer } = offerFix({ ...report, file, filename: file.path }, rule.fix === 'fix');
+      const { reason, ...offer } = offerFix({ ...report, file }, rule.fix === 'fix');
       const data = { ...report.data, byHand: reason ? byHand(reason, rule.name) : '' };
       return {
         node: report.node,

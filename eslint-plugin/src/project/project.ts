@@ -2,21 +2,25 @@
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Preset } from '../define-rule.js';
+import { fixedRace, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
+import type { Declined, Fix } from '../fixes/result.js';
+import { REASONS } from '../fixes/texts.js';
 import { groupBy } from '../groups.js';
 import installFolder from '../install-folder.cjs';
 import { presetRules, presetSettings } from '../presets.js';
+import type { LockRace } from '../race.js';
 import { readSettings, type LockproofSettings } from '../settings.js';
 import type { Text } from '../text.js';
 import type { RuleEntries } from './config.js';
 import type { FileContent } from './encoding.js';
-import { CancelledError, Interruption } from './errors.js';
+import { attempt, CancelledError, Interruption } from './errors.js';
 import { joinLock, omitHelpers } from './join.js';
-import { needsFrontend, type FrontendId, type LanguageId } from './languages.js';
+import { languageOfFile, needsFrontend, type FrontendId, type LanguageId } from './languages.js';
 import { ProjectModel } from './model.js';
 import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from './parse/index.js';
 import { parseJavaScript } from './parse/javascript.js';
-import type { FileSummary, Lock } from './records.js';
-import { summarizeFile, type SummaryRequest } from './summarize.js';
+import type { FileSummary, Finding, Lock } from './records.js';
+import { listReports, summarizeFile, type SummaryRequest } from './summarize.js';
 import { Workspace } from './workspace.js';
 
 /** The part of a host's own configuration that applies to one file. */
@@ -44,6 +48,16 @@ export interface ProjectOptions {
 export interface RequestOptions {
   /** Polled during the analysis; true rejects the request with a `CancelledError`. */
   readonly isCancelled?: (() => boolean) | undefined;
+}
+
+type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
+
+function declineFix({ path }: FindingId, error?: Error): Declined {
+  const reason = languageOfFile(path) === 'lua' ? 'callersToken' : 'largerEdit';
+  const message = error
+    ? { en: `planning the fix failed (${error.message})`, zh: `生成修复时出错（${error.message}）` }
+    : REASONS[reason];
+  return { kind: 'declined', reason, message, blockedAt: null };
 }
 
 class FrontendNeeded extends Interruption {
@@ -101,6 +115,24 @@ export class Project {
     return omitHelpers(locks);
   }
 
+  /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
+  async planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
+    const fix = await this.plan(finding, options, (request) => planFix(request, options));
+    return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
+  }
+
+  /** The best fix, then its alternatives. */
+  async planFixes(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<readonly Fix[]> {
+    const fixes = await this.plan(finding, options, (request) => planFixes(request, options));
+    return !fixes || fixes instanceof Error ? [declineFix(finding, fixes)] : fixes;
+  }
+
+  /** The steps of the finding's race after its best fix. */
+  async fixedRace(finding: FindingId, options: RequestOptions = {}): Promise<LockRace['steps'] | null> {
+    const steps = await this.plan(finding, options, fixedRace);
+    return !steps || steps instanceof Error ? null : steps;
+  }
+
   /** Overlays a file with unsaved text; null returns to the text on disk. */
   setText(path: string, text: string | null): void {
     this.workspace.store.setText(path, text);
@@ -118,6 +150,23 @@ export class Project {
 
   isExcluded(path: string): boolean {
     return this.workspace.configOf(path).excludes(path);
+  }
+
+  private plan<T>(
+    { path, messageId, range }: FindingId,
+    options: RequestOptions,
+    compute: (request: FixRequest) => T,
+  ): Promise<T | Error | undefined> {
+    return this.run(options, () =>
+      attempt(() => {
+        const file = this.model.open(path);
+        if (!file) return undefined;
+        const found = listReports(this.requestFor(path), file).find(
+          ({ report }) => report.messageId === messageId && report.range[0] === range[0],
+        );
+        return found && compute({ ...found.report, file });
+      }),
+    );
   }
 
   /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */

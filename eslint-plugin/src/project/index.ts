@@ -1,1 +1,0 @@
-export { canResolve, installedMajor, moduleTypeOf } from './packages.js';
