@@ -79,3 +79,18 @@ describe('an imported helper is followed for what it sends', () => {
     expect(defects('await')).not.toContain('uncheckedAcquire');
   });
 });
+
+test.each([
+  ["return redis.call('del', key)", ['undefinedVariable key']],
+  ["if redis.call('get', KEYS[1]) == ARGV[2] then return 1 end", ['missingArgument ARGV[2]']],
+  ["local ttl = ARGV[2] return redis.pcall('expire', KEYS[1], ttl)", ['missingArgument ARGV[2]']],
+  ["return 'a' .. KEYS[2]", ['runtime attempt to concatenate a nil value']],
+  ['if KEYS[1] then return 1', ["syntax 'end' expected near '<eof>'"]],
+  ["if ARGV[2] == 'force' or ARGV[3] ~= nil then return 1 end return ARGV[2] or struct.size('b')", []],
+  ["error('not yours')", []],
+])('the mistakes of the script %s', (lua, expected) => {
+  const commands = commandsOf(
+    inFunction(`await redis.setnx(key, token); await redis.eval("${lua}", 1, key, token)`),
+  );
+  expect(commands[1]?.scriptErrors.map(({ kind, detail }) => `${kind} ${detail}`)).toEqual(expected);
+});

@@ -3,19 +3,10 @@ import type { Node, Program } from '../syntax.js';
 import type { CallCost } from './call-budget.js';
 import { raise, Stopped } from './flow.js';
 import type { Module } from './module.js';
+import { PathCondition } from './path-condition.js';
 import { Scheduler } from './scheduler.js';
 import type { Scope } from './scope.js';
-import {
-  bool,
-  isNullish,
-  leavesOf,
-  truth,
-  unknown,
-  type Class,
-  type Function,
-  type Unknown,
-  type Value,
-} from './values.js';
+import { leavesOf, unknown, type Class, type Function, type Unknown, type Value } from './values.js';
 
 /** A call of something that the program did not write. */
 export interface ExternalCall {
@@ -124,7 +115,7 @@ function truthFromCompetitor(value: Value): boolean | null {
   return from.some(isTheirs) || null;
 }
 
-export class Run {
+export class Run extends PathCondition {
   readonly scheduler = new Scheduler();
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
@@ -158,15 +149,13 @@ export class Run {
   steps = 0;
   /** Those of loading other files are counted apart, so that the first run gets as far as the others. */
   hiddenSteps = 0;
-  /** What is known of unknowns by the conditions that were passed. */
-  private readonly truths = new Map<string, boolean>();
-  private readonly equals = new Map<string, Value>();
 
   readonly externals: Externals;
   readonly steering: Steering;
   private calls = 0;
 
   constructor(externals: Externals, steering: Steering = {}) {
+    super();
     this.externals = externals;
     this.steering = steering;
   }
@@ -200,11 +189,6 @@ export class Run {
     this.events.push(event);
   }
 
-  /** What an unknown turned out to be on this way, else the value itself. */
-  refine(value: Value): Value {
-    return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
-  }
-
   /** Which way does a condition go? Where that can't be known, the run takes the planned way, else the `usual` one, and remembers. */
   decide(value: Value, usual: boolean, site: Node | null = null): boolean {
     const settled = this.truthOf(value);
@@ -221,55 +205,6 @@ export class Run {
     });
     this.learn(value, taken);
     return taken;
-  }
-
-  /** What is known already; null where it is open. */
-  truthOf(value: Value): boolean | null {
-    const known = truth(this.refine(value));
-    if (known !== null) return known;
-    const remembered = this.truths.get(value.id);
-    if (remembered !== undefined || value.kind !== 'unknown' || !value.predicate) return remembered ?? null;
-    const { predicate } = value;
-    if (predicate.kind === 'not') {
-      const inner = this.truthOf(predicate.of);
-      return inner === null ? null : !inner;
-    }
-    const [left, right] = [this.refine(predicate.left), this.refine(predicate.right)];
-    if (left.id === right.id) return true;
-    if (left.kind === 'constant' && right.kind === 'constant') return false;
-    const [a, b] = [this.isMissing(left), this.isMissing(right)];
-    return a !== null && b !== null && a !== b ? false : null;
-  }
-
-  /** It is known to be there: neither null nor empty. */
-  assume(value: Value): void {
-    if (value.kind === 'unknown') this.truths.set(value.id, true);
-  }
-
-  /** Is it null or undefined? */
-  isMissing(value: Value): boolean | null {
-    const known = isNullish(this.refine(value));
-    return known ?? (this.truths.get(value.id) === true ? false : null);
-  }
-
-  private learn(value: Value, holds: boolean): void {
-    this.truths.set(value.id, holds);
-    if (value.kind !== 'unknown' || !value.predicate) return;
-    const { predicate } = value;
-    if (predicate.kind === 'not') {
-      if (this.truthOf(predicate.of) === null) this.learn(predicate.of, !holds);
-    } else if (holds) {
-      const [open, told] =
-        predicate.left.kind === 'unknown'
-          ? [predicate.left, predicate.right]
-          : [predicate.right, predicate.left];
-      if (open.kind === 'unknown') this.equals.set(open.id, told);
-    }
-  }
-
-  asBoolean(value: Value): Value {
-    const known = this.truthOf(value);
-    return known === null ? value : bool(known);
   }
 
   /** Runs `make` as part of loading: what it makes is there once for all requests. */

@@ -47,15 +47,10 @@ export function stringValue(literal: lua.StringLiteral): string {
 /** Names that the statements assign, or change through `table.insert(name, …)` and `name[…] = …`. */
 export function assignedNames(body: readonly lua.Statement[]): Set<string> {
   const names = new Set<string>();
-  const pending: unknown[] = [...body];
-  while (pending.length > 0) {
-    const node = pending.pop() as lua.Node;
+  for (const node of nodesIn(body)) {
     if (node.type === 'AssignmentStatement') for (const target of node.variables) addRoot(names, target);
     if (node.type === 'CallExpression' && node.arguments[0] && isInsert(node.base))
       addRoot(names, node.arguments[0]);
-    for (const child of Object.values(node).flat()) {
-      if (typeof child === 'object' && child !== null && 'type' in child) pending.push(child);
-    }
   }
   return names;
 }
@@ -70,4 +65,13 @@ function addRoot(names: Set<string>, target: lua.Expression): void {
   let node = target;
   while (node.type === 'MemberExpression' || node.type === 'IndexExpression') node = node.base;
   if (node.type === 'Identifier') names.add(node.name);
+}
+
+/** All nodes of some statements. It does not recurse, because scripts may nest deeply. */
+export function nodesIn(body: readonly lua.Statement[]): lua.Node[] {
+  const nodes: lua.Node[] = [...body];
+  for (const node of nodes)
+    for (const child of Object.values(node).flat() as unknown[])
+      if (typeof child === 'object' && child !== null && 'type' in child) nodes.push(child as lua.Node);
+  return nodes;
 }

@@ -1,12 +1,10 @@
-/** What the plugin's own side needs of the reader of Redis scripts. */
+/** Parsing and standalone analysis of Redis scripts. */
 export { rangeOf, type lua } from './ast.js';
 export { parseLua } from './parse.js';
-export { effectName, isBuilt, keyName, lockFindings, type LockContext } from './verdict/findings.js';
+export { analyzeScript, type ScriptEffect } from './standalone/analyze.js';
+export { effectName, findUnguardedLockEffects, isBuilt, keyName } from './standalone/findings.js';
 export {
-  isCompareAndDelete,
-  isCompareAndExtend,
-  judgeScript,
-  type Effect,
-  type KeyOrigin,
-  type ScriptVerdict,
-} from './verdict/verdict.js';
+  analyzeScript as judgeScript,
+  type ScriptAnalysis as ScriptVerdict,
+  type ScriptEffect as Effect,
+} from './standalone/analyze.js';

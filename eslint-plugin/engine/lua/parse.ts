@@ -1,4 +1,5 @@
 /** Lua 5.1, the language of Redis scripts, from text to a syntax tree. */
+import { memoizeByName } from '../memoize.js';
 import type { lua } from './ast.js';
 import luaparse from './luaparse.cjs';
 
@@ -6,8 +7,8 @@ export type LuaParse =
   | { ok: true; chunk: lua.Chunk; comments: readonly lua.Comment[] }
   | { ok: false; message: string; offset: number };
 
-/** The last text: ESLint has a `.lua` file parsed first, and rules ask for the verdict on it right after. */
-let last: { text: string; parse: LuaParse } | undefined;
+/** Every run of a program sends the same few scripts again. */
+const MAX_CACHED_SCRIPTS = 32;
 
 const OPTIONS = { luaVersion: '5.1', ranges: true, locations: true, comments: true } as const;
 
@@ -17,10 +18,7 @@ const OPTIONS = { luaVersion: '5.1', ranges: true, locations: true, comments: tr
  *
  * @returns the tree, or what is wrong and where. There is no recovery: luaparse stops at the first error.
  */
-export function parseLua(text: string): LuaParse {
-  if (last?.text !== text) last = { text, parse: parse(text) };
-  return last.parse;
-}
+export const parseLua = memoizeByName(parse, MAX_CACHED_SCRIPTS);
 
 function parse(text: string): LuaParse {
   try {

@@ -1,17 +1,17 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
 import { NotConcrete } from '../interpreter/built-in/regexp.js';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
-import { rangeOf, type lua } from './ast.js';
-import { LuaError, TooLong } from './interpreter/errors.js';
+import { memoizeByNode } from '../memoize.js';
+import { nodesIn, rangeOf, type lua } from './ast.js';
+import { callValue } from './interpreter/calls.js';
+import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';
 import { GLOBALS } from './interpreter/library/index.js';
 import { refuseWith, toReply } from './interpreter/library/redis.js';
 import { Scope } from './interpreter/scope.js';
 import { Script, type ScriptHost } from './interpreter/script.js';
-import { at, sequence } from './interpreter/values.js';
+import { at, sequence, type Lua } from './interpreter/values.js';
 import { parseLua } from './parse.js';
-
-export type { ScriptHost };
 
 /**
  * Runs a script as EVAL does.
@@ -28,26 +28,54 @@ export function runScript(
 ): Value | null {
   const source = sourceOf(script);
   const parse = source && parseLua(source.text);
-  if (!source || !parse?.ok) return null;
-  const { chunk } = parse;
-  const given = [keys, args].map((values) => values.map(asArgument)) as [Value[], Value[]];
-  const run = new Script({
-    host,
-    holes: source.holes,
-    calls: callsIn(chunk),
-    given: new Set(given.flat().map(({ id }) => id)),
-  });
-  const scope = new Scope(null, { script: run, rest: [], end: source.text.length, hurries: false });
+  if (!source || !parse) return null;
+  if (!parse.ok) {
+    // A hole may stand for whole statements, and a bare word may be a hash or a function's name.
+    if (source.holes.size === 0 && /\s/.test(source.text))
+      host.onError?.({ kind: 'syntax', detail: parse.message, range: [parse.offset, parse.offset] });
+    return null;
+  }
+  const given = [...keys, ...args].map(asArgument);
+  const ids = given.map(({ id }) => id);
+  const run = new Script({ host, holes: source.holes, calls: callsIn(parse.chunk), given: new Set(ids) });
+  const reply = runChunk(
+    parse.chunk,
+    run,
+    sequence('KEYS', given.slice(0, keys.length)),
+    sequence('ARGV', given.slice(keys.length)),
+  );
+  return reply ?? unknown(`script(${[script.id, ...ids].join()})`, 'result');
+}
+
+/**
+ * Runs a parsed script. Of a function library, it runs the function that the host's decisions select.
+ *
+ * @returns the reply; null if a limit of the interpreter ended the run
+ * @throws Thrown if the script ends with an error
+ */
+export function runChunk(chunk: lua.Chunk, script: Script, keys: Lua, args: Lua): Value | null {
+  const scope = new Scope(null, { script, rest: [], end: rangeOf(chunk)[1], hurries: false });
   for (const [name, value] of GLOBALS) scope.declare(name, value);
-  scope.declare('KEYS', sequence('KEYS', given[0]));
-  scope.declare('ARGV', sequence('ARGV', given[1]));
+  scope.declare('KEYS', keys);
+  scope.declare('ARGV', args);
   try {
     const end = runBody(chunk.body, scope.inner());
-    return toReply(at(end === null || end === 'break' ? [] : end, 0));
+    const called = script.registered.find(({ id }) =>
+      script.decide(unknown(`calls ${id}`, 'parameter'), true),
+    );
+    const results = called ? callValue(called, [keys, args], { script, node: chunk }) : end;
+    return toReply(at(results === null || results === 'break' ? [] : results, 0));
   } catch (error) {
+    if (error instanceof RuntimeError && error.value.kind === 'constant')
+      script.host.onError?.({
+        kind: 'runtime',
+        detail: String(error.value.value),
+        range: rangeOf(script.statement),
+      });
     if (error instanceof LuaError) return refuseWith(error.value);
-    if (!(error instanceof TooLong || error instanceof NotConcrete)) throw error;
-    return unknown(`script(${[script, ...given.flat()].map(({ id }) => id).join()})`, 'result');
+    // A table that contains itself overflows the stack.
+    if (error instanceof TooLong || error instanceof NotConcrete || error instanceof RangeError) return null;
+    throw error;
   }
 }
 
@@ -74,21 +102,7 @@ function sourceOf(script: Value): Source | null {
 const asArgument = (value: Value): Value =>
   value.kind === 'constant' ? constant(String(value.value ?? '')) : unwrapTemplate(value);
 
-const places = new WeakMap<lua.Chunk, readonly number[]>();
-
-/** Where the text calls functions. */
-function callsIn(chunk: lua.Chunk): readonly number[] {
-  const known = places.get(chunk);
-  if (known) return known;
-  const found: number[] = [];
-  const pending: unknown[] = [...chunk.body];
-  while (pending.length > 0) {
-    const node = pending.pop() as lua.Node;
-    if (node.type.endsWith('CallExpression')) found.push(rangeOf(node)[0]);
-    for (const child of Object.values(node).flat()) {
-      if (typeof child === 'object' && child !== null && 'type' in child) pending.push(child);
-    }
-  }
-  places.set(chunk, found);
-  return found;
-}
+/** The offsets of a script's calls. */
+export const callsIn = memoizeByNode(({ body }: lua.Chunk): readonly number[] =>
+  nodesIn(body).flatMap((node) => (node.type.endsWith('CallExpression') ? rangeOf(node)[0] : [])),
+);

@@ -1,18 +1,19 @@
 /** Lock scripts of this file that act on a key without comparing its owner. */
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
-import { lockFindings, type Effect } from 'lockproof-engine/lua';
+import { analyzeScript, findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
 import type { RedisCommand } from '../syntax/commands.js';
 import type { FileFacts } from '../syntax/file.js';
 import { placeOf } from '../syntax/place.js';
-import { verdictOf, type ScriptSource } from '../syntax/scripts.js';
+import type { ScriptSource } from '../syntax/scripts.js';
 import { resolve } from '../syntax/values.js';
 import type { Node, SourceCode, TSESTree } from '../types.js';
 import type { Lock, Locks } from './index.js';
 
 export interface ScriptFinding {
   node: Node;
+  range: readonly [number, number];
   loc: TSESTree.SourceLocation;
-  effect: Effect;
+  effect: ScriptEffect;
   command: RedisCommand;
   /** The lock that the script acts on, where this file takes it. */
   lock: Lock | null;
@@ -25,23 +26,23 @@ export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Loc
   return commands.flatMap((command) => {
     if (command.op !== 'script' || !command.script) return [];
     const { script, call, keys } = command;
-    const verdict = verdictOf(script);
+
     const place = placeOf(call);
     const texts = keys.flatMap((key) =>
       [key, resolve(sourceCode, key)].map((node) => sourceCode.getText(node)),
     );
     const words = `${texts.join(' ')} ${place.words}`;
     const lock = locks.at(call);
-    const effects = lockFindings(verdict, {
-      speaksOfLock: hasLockWord(words),
-      // A key that another call takes as a lock speaks of one, too.
-      namesAct: lock !== null && !place.names.some(isForcedName),
+    const effects = findUnguardedLockEffects(script.text, {
+      hasLockName: hasLockWord(words),
+      isReleaseOrRenewal: lock !== null && !place.names.some(isForcedName),
       hits: locks
         .told('unguardedScript')
         .flatMap(({ act, finding: { range } }) => (act.call === call && range ? [range] : [])),
-      isLockWord: hasLockWord,
     });
-    const isAlone = verdict.effects.length === 1 && verdict.acquisitions.length === 0;
+    if (effects.length === 0) return [];
+    const analysis = analyzeScript(script.text);
+    const isAlone = analysis.effects.length === 1 && analysis.acquisitions.length === 0;
     return effects.flatMap((effect) => {
       const id = `${String(script.node.range[0])}:${String(effect.range[0])}`;
       if (seen.has(id)) return [];
@@ -56,12 +57,13 @@ function placeInText(
   sourceCode: SourceCode,
   { node, text }: ScriptSource,
   range: readonly [number, number],
-): { node: Node; loc: TSESTree.SourceLocation } {
+): Pick<ScriptFinding, 'node' | 'range' | 'loc'> {
   const start = node.range[0] + 1;
   const verbatim = sourceCode.text.slice(start, start + text.length) === text;
-  if (!verbatim) return { node, loc: node.loc };
+  if (!verbatim) return { node, range: node.range, loc: node.loc };
   return {
     node,
+    range: [start + range[0], start + range[1]],
     loc: {
       start: sourceCode.getLocFromIndex(start + range[0]),
       end: sourceCode.getLocFromIndex(start + range[1]),

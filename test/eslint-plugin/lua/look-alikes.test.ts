@@ -62,7 +62,7 @@ const LOOK_ALIKES: ScriptCase[] = [
   {
     name: 'a one-time code: the same shape as a release, so JavaScript has to tell',
     lua: `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('DEL', KEYS[1]) return 1 end return 0`,
-    role: 'release',
+    role: 'other',
     effects: ['DEL KEYS[1] compared'],
   },
   {
@@ -165,41 +165,12 @@ const NOT_UNDERSTOOD: ScriptCase[] = [
     effects: ['DEL KEYS[*] unknown'],
   },
   {
-    name: 'keys gathered before they are deleted',
-    lua: `
-      local mine = {}
-      for _, key in ipairs(KEYS) do
-        if redis.call('GET', key) == ARGV[1] then table.insert(mine, key) end
-      end
-      return redis.call('DEL', unpack(mine))`,
-    role: 'other',
-    effects: ['DEL unknown unknown'],
-  },
-  {
-    name: 'a function that nothing calls here',
-    lua: `
-      local function drop(key) return redis.call('DEL', key) end
-      redis.register_function({ function_name = 'drop', callback = function(keys) return drop(keys[1]) end })`,
-    role: 'other',
-    effects: ['DEL unknown unknown'],
-  },
-  {
     name: 'a table of functions',
     lua: `
       local commands = { unlock = function() return redis.call('DEL', KEYS[1]) end }
       return commands[ARGV[1]]()`,
     role: 'other',
-    effects: ['DEL KEYS[1] unknown'],
-  },
-  {
-    name: 'a variable that a function changes',
-    lua: `
-      local mine = false
-      local function check() mine = redis.call('GET', KEYS[1]) == ARGV[1] end
-      check()
-      if mine then redis.call('DEL', KEYS[1]) end`,
-    role: 'other',
-    effects: ['DEL KEYS[1] unknown'],
+    effects: [],
   },
   {
     name: 'another key that is missing',

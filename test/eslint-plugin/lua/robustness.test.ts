@@ -1,6 +1,6 @@
 /** Whatever text arrives, there is a verdict, and in time. */
 import { describe, expect, it } from 'vitest';
-import { judgeScript } from '../../../eslint-plugin/engine/dist/lua/verdict/verdict.js';
+import { analyzeScript } from '../../../eslint-plugin/engine/dist/lua/index.js';
 
 const SEED = `
 local rcall, key, token = redis.call, KEYS[1], ARGV[1]
@@ -45,7 +45,7 @@ const lines = (count: number, line: (i: number) => string): string =>
 
 describe('any text', () => {
   it('300 mutations of a script', () => {
-    const verdicts = Array.from({ length: 300 }, (_, seed) => judgeScript(mutated(seed + 1)));
+    const verdicts = Array.from({ length: 300 }, (_, seed) => analyzeScript(mutated(seed + 1)));
     const parsed = verdicts.filter((verdict) => verdict.parsed).length;
     // Neither only nonsense nor only valid scripts.
     expect(parsed).toBeGreaterThan(30);
@@ -71,13 +71,13 @@ describe('any text', () => {
       lines(500, (i) => `local function f${String(i)}() ${`f${String(i - 1)}() `.repeat(3)} end`),
     ],
   ])('%s', (_, text) => {
-    expect(judgeScript(text)).toHaveProperty('parsed');
+    expect(analyzeScript(text)).toHaveProperty('parsed');
   });
 });
 
 it('does not look into what is nested too deeply, and says nothing about it', () => {
   const lua = `${'do '.repeat(500)}redis.call('DEL', KEYS[1])${' end'.repeat(500)}`;
-  expect(judgeScript(lua)).toMatchObject({ parsed: true, effects: [] });
+  expect(analyzeScript(lua)).toMatchObject({ parsed: true, effects: [] });
 });
 
 it('a script of 5,000 lines', () => {
@@ -89,7 +89,7 @@ if v${String(i)} == ARGV[1] then
 end
 if unknown(${String(i)}) then x = ${String(i)} end`;
   });
-  const verdict = judgeScript(lua);
+  const verdict = analyzeScript(lua);
   expect(lua.split('\n')).toHaveLength(5_000);
   expect(verdict.effects).toHaveLength(1_000);
   expect(verdict.effects.every((effect) => effect.guard === 'compared')).toBe(true);

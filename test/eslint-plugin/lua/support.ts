@@ -1,26 +1,21 @@
-import { judgeScript, type KeyOrigin } from '../../../eslint-plugin/engine/dist/lua/verdict/verdict.js';
+import { analyzeScript, type ScriptEffect } from '../../../eslint-plugin/engine/dist/lua/index.js';
 
-/** A script, and the verdict as `summary` writes it. */
+/** A script, and its analysis as `summary` writes it. */
 export interface ScriptCase {
   name: string;
   lua: string;
   role: string;
-  /** `COMMAND key guard`, in the order of the text. */
+  /** `COMMAND key guard`, in source order. */
   effects: readonly string[];
-  /** Told only where it matters. */
-  answers?: boolean;
 }
 
-export function summary(lua: string): Omit<ScriptCase, 'name' | 'lua'> & { answers: boolean } {
-  const verdict = judgeScript(lua);
+export function summary(lua: string): Omit<ScriptCase, 'name' | 'lua'> {
+  const { parsed, effects, acquisitions } = analyzeScript(lua);
   return {
-    role: verdict.parsed ? verdict.role : 'no Lua',
-    effects: verdict.effects.map((effect) => `${effect.command} ${keyText(effect.key)} ${effect.guard}`),
-    answers: verdict.answers,
+    role: parsed ? (acquisitions.length > 0 ? 'acquire' : 'other') : 'no Lua',
+    effects: effects.map((effect) => `${effect.command} ${keyText(effect)} ${effect.guard}`),
   };
 }
 
-function keyText(key: KeyOrigin): string {
-  if (key.kind === 'KEYS') return `KEYS[${String(key.index ?? '*')}]`;
-  return key.kind;
-}
+const keyText = ({ key }: ScriptEffect): string =>
+  key.kind === 'KEYS' ? `KEYS[${key.index ?? '*'}]` : key.kind;

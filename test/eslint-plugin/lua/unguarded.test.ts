@@ -1,6 +1,6 @@
 /** Scripts that delete or extend with no ownership check on some path, and nothing in them that might be one. */
 import { describe, expect, it } from 'vitest';
-import { isCompareAndDelete, judgeScript } from '../../../eslint-plugin/engine/dist/lua/verdict/verdict.js';
+import { analyzeScript } from '../../../eslint-plugin/engine/dist/lua/index.js';
 import { summary, type ScriptCase } from './support.js';
 
 const BLIND = ['DEL KEYS[1] unguarded'];
@@ -108,7 +108,7 @@ const UNGUARDED: ScriptCase[] = [
       if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('PEXPIRE', KEYS[1], ARGV[2]) return 1 end
       redis.call('DEL', KEYS[1])
       return 0`,
-    role: 'renew',
+    role: 'other',
     effects: ['PEXPIRE KEYS[1] compared', 'DEL KEYS[1] unguarded'],
   },
   {
@@ -167,29 +167,36 @@ const UNGUARDED: ScriptCase[] = [
     role: 'other',
     effects: BLIND,
   },
+  {
+    name: 'a library function that is registered with options',
+    lua: `
+      local function drop(key) return redis.call('DEL', key) end
+      redis.register_function({ function_name = 'drop', callback = function(keys) return drop(keys[1]) end })`,
+    role: 'other',
+    effects: ['DEL KEYS[1] unguarded'],
+  },
 ];
 
 describe('an unguarded script', () => {
   it.each(UNGUARDED)('$name', ({ lua, role, effects }) => {
     expect(summary(lua)).toMatchObject({ role, effects });
-    expect(isCompareAndDelete(judgeScript(lua))).toBe(false);
   });
 
   it('tells where the call stands', () => {
     const lua = `-- é, ü\r\nlocal k = KEYS[1]\r\nreturn redis.call ( 'DEL' , k )\r\n`;
-    const [effect] = judgeScript(lua).effects;
+    const [effect] = analyzeScript(lua).effects;
     expect(lua.slice(...(effect?.range ?? []))).toBe(`redis.call ( 'DEL' , k )`);
   });
 
   it('tells which acquisition it found', () => {
     const lua = `local ok = redis.call('setnx', KEYS[2], ARGV[1])\nreturn ok`;
-    expect(judgeScript(lua).acquisitions).toEqual([
+    expect(analyzeScript(lua).acquisitions).toEqual([
       { command: 'SETNX', key: { kind: 'KEYS', index: 2 }, range: [11, 48] },
     ]);
   });
 
   it('tells what a key is made of', () => {
-    const keys = (lua: string): unknown[] => judgeScript(lua).effects.map((effect) => effect.key);
+    const keys = (lua: string): unknown[] => analyzeScript(lua).effects.map((effect) => effect.key);
     expect(keys(`redis.call('DEL', 'lock:' .. ARGV[1])`)).toEqual([
       { kind: 'built', text: `'lock:'..ARGV[1]` },
     ]);

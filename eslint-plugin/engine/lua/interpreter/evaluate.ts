@@ -1,10 +1,11 @@
 /** Expressions: one function for each kind of node. */
 import { bool, concat, constant, unknown, unwrapTemplate } from '../../interpreter/values.js';
-import { callArguments, isCall, stringValue, type Call, type lua } from '../ast.js';
+import { callArguments, isCall, rangeOf, stringValue, type Call, type lua } from '../ast.js';
+import { HOLE } from '../parse.js';
 import { callValue, makeRoutine } from './calls.js';
 import { binary, unary } from './operators.js';
 import type { Scope } from './scope.js';
-import { at, NIL, read, table, write, type Lua } from './values.js';
+import { at, isNil, NIL, read, table, write, type Lua } from './values.js';
 
 type Evaluators = {
   readonly [Type in lua.Expression['type']]?: (
@@ -29,11 +30,21 @@ const EVALUATORS: Evaluators = {
   NumericLiteral: ({ value }) => constant(value),
   StringLiteral: (node, scope) => filledIn(stringValue(node), scope),
   VarargLiteral: (_, { frame }) => at(frame.rest, 0),
-  Identifier: ({ name }, scope) =>
-    scope.read(name) ?? whole(name, scope) ?? unknown(name, 'global', { name }),
+  Identifier: (node, scope) => scope.read(node.name) ?? whole(node.name, scope) ?? readUndefined(node, scope),
   FunctionDeclaration: makeRoutine,
   MemberExpression: ({ base, identifier }, scope) => read(evaluate(base, scope), constant(identifier.name)),
-  IndexExpression: ({ base, index }, scope) => read(evaluate(base, scope), evaluate(index, scope)),
+  IndexExpression(node, scope) {
+    const [base, index] = [evaluate(node.base, scope), evaluate(node.index, scope)];
+    const value = read(base, index);
+    if (!isNil(value) || (base.id !== 'KEYS' && base.id !== 'ARGV')) return value;
+    const nil = constant(null);
+    scope.script.missingArguments.set(nil, {
+      kind: 'missingArgument',
+      detail: `${base.id}[${index.id}]`,
+      range: rangeOf(node),
+    });
+    return nil;
+  },
   CallExpression: (node, scope) => at(call(node, scope), 0),
   StringCallExpression: (node, scope) => at(call(node, scope), 0),
   TableCallExpression: (node, scope) => at(call(node, scope), 0),
@@ -65,7 +76,17 @@ const EVALUATORS: Evaluators = {
   },
 };
 
-const HOLES = /(__js_\d+__)/;
+/** Globals that Redis provides and the interpreter does not model. */
+const UNMODELLED = /^(?:_G|_VERSION|collectgarbage|coroutine|gcinfo|load|loadstring|print|struct|xpcall)$/;
+
+function readUndefined(node: lua.Identifier, { script }: Scope): Lua {
+  const { name } = node;
+  if (!UNMODELLED.test(name) && !HOLE.test(name))
+    script.host.onError?.({ kind: 'undefinedVariable', detail: name, range: rangeOf(node) });
+  return unknown(name, 'global', { name });
+}
+
+const HOLES = new RegExp(`(${HOLE.source})`);
 
 /** A text with what JavaScript fills in. */
 const filledIn = (written: string, { script }: Scope): Lua =>

@@ -27,6 +27,7 @@ export function runBody(body: readonly lua.Statement[], scope: Scope): End {
   return scope.script.nested(() => {
     for (const statement of body) {
       scope.script.step();
+      scope.script.statement = statement;
       const runner = RUNNERS[statement.type] as ((node: lua.Statement, scope: Scope) => End) | undefined;
       const end = runner?.(statement, scope) ?? null;
       if (end) return end;

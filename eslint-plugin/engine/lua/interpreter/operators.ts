@@ -30,6 +30,8 @@ export function binary(operator: string, left: Lua, right: Lua, script: Script):
 
 function compared(left: Lua, right: Lua, script: Script): Value {
   if (left === right) return bool(true);
+  if (right.kind !== 'constant') script.requireArgument(left);
+  if (left.kind !== 'constant') script.requireArgument(right);
   for (const [value, other] of [
     [left, right],
     [right, left],

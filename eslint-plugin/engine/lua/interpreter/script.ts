@@ -1,8 +1,8 @@
 /** One run of a script: its host, the names that it uses up, and how much it has done. */
 import { not } from '../../interpreter/operators.js';
 import { unknown, type Unknown, type Value } from '../../interpreter/values.js';
-import { rangeOf, type Range } from '../ast.js';
-import { TooLong } from './errors.js';
+import { rangeOf, type Call, type Range } from '../ast.js';
+import { TooLong, type ScriptError } from './errors.js';
 import { NIL, type Lua } from './values.js';
 
 export interface ScriptHost {
@@ -15,7 +15,9 @@ export interface ScriptHost {
    * @returns what the server answers: 'OK', numbers, texts, null, lists
    * @throws Thrown where the server answers with an error
    */
-  readonly send: (command: string, args: readonly Value[], range: Range) => Value;
+  readonly send: (command: string, args: readonly Value[], range: Range, call: Call) => Value;
+  /** Receives the script's mistakes. After an undefined variable the run continues, to show what the script was meant to do. */
+  readonly onError?: (error: ScriptError) => void;
   /** Which way does a condition go that can't be known? */
   readonly decide: (value: Value, usual: boolean) => boolean;
 }
@@ -26,7 +28,7 @@ export interface Site {
   readonly node: object;
 }
 
-const MAX_STEPS = 20_000;
+const MAX_STEPS = 40_000;
 const DEEPEST = 200;
 const CONDITION = 'condition';
 
@@ -42,7 +44,13 @@ export class Script {
   readonly holes: ReadonlyMap<string, Value>;
   /** How many conditions could not be known. */
   guesses = 0;
-  private steps = 0;
+  /** The callbacks given to `redis.register_function`. */
+  readonly registered: Lua[] = [];
+  /** The nils that were read from KEYS and ARGV. Each is a mistake only if the script then relies on it. */
+  readonly missingArguments = new Map<Lua, ScriptError>();
+  /** The statement that is running. */
+  statement: object = {};
+  steps = 0;
   private depth = 0;
   private readonly visits = new Map<number, number>();
   /** Ids of texts that the caller gave: they are never missing. */
@@ -50,6 +58,12 @@ export class Script {
 
   constructor(options: Pick<Script, 'host' | 'calls' | 'holes'> & { given: ReadonlySet<string> }) {
     ({ host: this.host, calls: this.calls, holes: this.holes, given: this.given } = options);
+  }
+
+  /** Reports a value that is an entry of KEYS or ARGV which the call did not pass. */
+  requireArgument(value: Lua): void {
+    const error = this.missingArguments.get(value);
+    if (error) this.host.onError?.(error);
   }
 
   step(): void {

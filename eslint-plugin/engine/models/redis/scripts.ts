@@ -83,6 +83,7 @@ export function runOnServer(
   { server, command, decide }: Execution,
 ): Value {
   const answer = runScript(script, keys, args, {
+    onError: (error) => command.scriptErrors.push(error),
     decide,
     send: (name, given, range) =>
       executeCommand(name.toLowerCase(), given, { server, command, range, decide }),

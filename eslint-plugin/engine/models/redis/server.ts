@@ -5,6 +5,7 @@
 import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Request, type Value } from '../../interpreter/values.js';
 import type { CommandKind } from '../../knowledge/commands.js';
+import type { ScriptError } from '../../lua/interpreter/errors.js';
 import type { Node } from '../../syntax.js';
 import { competitorToken, competitorValue } from './competitor.js';
 import { isPartOf, mayAlias, patternOf, symbolicKeyOf } from './keys.js';
@@ -109,6 +110,8 @@ export interface Command {
   /** The arguments as the program passed them at `site`. */
   readonly written: readonly Value[];
   readonly effects: Effect[];
+  /** The mistakes that its script made on this path. An unknown list of arguments counts as one argument. */
+  readonly scriptErrors: ScriptError[];
   /** How much others had seen before. */
   readonly eventIndex: number;
   /** Was it sent by a lock library, which compares tokens by itself? */
@@ -169,11 +172,11 @@ export class Server {
   }
 
   /** To be called before a command does anything: this is when B strikes. */
-  begin(command: Omit<Command, 'number' | 'effects' | 'reply' | 'transaction'>): Command {
+  begin(command: Omit<Command, 'number' | 'effects' | 'scriptErrors' | 'reply' | 'transaction'>): Command {
     const number = this.commands.length;
     const [first, next] = this.transaction;
     const transaction = number < next ? first : null;
-    const begun: Command = { number, transaction, effects: [], reply: null, ...command };
+    const begun: Command = { number, transaction, effects: [], scriptErrors: [], reply: null, ...command };
     this.commands.push(begun);
     const { preheld } = this.plan;
     if (preheld?.at === begun.number) this.prehold(preheld.key, begun);

@@ -2,11 +2,22 @@
 import { Thrown } from '../../../interpreter/flow.js';
 import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
 import { commandSpec } from '../../../knowledge/commands.js';
-import { rangeOf } from '../../ast.js';
+import { rangeOf, type Call } from '../../ast.js';
 import { messageOf, raiseReplyError } from '../../reply-error.js';
 import { LuaError, raise } from '../errors.js';
 import type { Site } from '../script.js';
-import { asText, at, derived, itemsOf, sequence, table, type Lua, type Routine } from '../values.js';
+import {
+  asText,
+  at,
+  derived,
+  itemsOf,
+  NIL,
+  read,
+  sequence,
+  table,
+  type Lua,
+  type Routine,
+} from '../values.js';
 import { library } from './define.js';
 import { isJsonNull } from './json.js';
 
@@ -14,6 +25,7 @@ const status = (text: Lua): Lua => table(`status:${text.id}`, [[constant('ok'), 
 const failure = (text: Lua): Lua => table(`error:${text.id}`, [[constant('err'), text]]);
 
 function send(args: readonly Lua[], { script, node }: Site): Lua {
+  for (const arg of args) script.requireArgument(arg);
   const [name, ...texts] = args.map(
     // Redis spells numbers out to the last digit.
     (arg) => asText(arg, 17) ?? raise('Lua redis lib command arguments must be strings or integers'),
@@ -21,7 +33,7 @@ function send(args: readonly Lua[], { script, node }: Site): Lua {
   if (!name) raise('Please specify at least one argument for this redis.call() call');
   if (name.kind !== 'constant') return unknown(script.name(node), 'result', { from: [name, ...texts] });
   const command = String(name.value).toUpperCase();
-  const reply = script.host.send(command, texts, rangeOf(node));
+  const reply = script.host.send(command, texts, rangeOf(node), node as Call);
   const isText = texts.some((text) => text.kind === 'constant' && String(text.value).toUpperCase() === 'GET');
   return commandSpec(command.toLowerCase())?.reply === 'status' &&
     !(command === 'SET' && isText) &&
@@ -99,6 +111,10 @@ export const REDIS = library('redis', {
   error_reply: (args) => [failure(at(args, 0))],
   status_reply: (args) => [status(at(args, 0))],
   sha1hex: (args) => [derived('sha1hex', args)],
+  register_function: ([first = NIL, callback], { script }) => {
+    script.registered.push(callback ?? read(first, constant('callback')));
+    return [];
+  },
   log: nothing,
   breakpoint: nothing,
   debug: nothing,

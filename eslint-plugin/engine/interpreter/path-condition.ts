@@ -1,0 +1,62 @@
+/** What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. */
+import { bool, isNullish, truth, type Value } from './values.js';
+
+export class PathCondition {
+  private readonly truths = new Map<string, boolean>();
+  private readonly equals = new Map<string, Value>();
+
+  /** What an unknown turned out to be on this way, else the value itself. */
+  refine(value: Value): Value {
+    return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
+  }
+
+  /** What is known already; null where it is open. */
+  truthOf(value: Value): boolean | null {
+    const known = truth(this.refine(value));
+    if (known !== null) return known;
+    const remembered = this.truths.get(value.id);
+    if (remembered !== undefined || value.kind !== 'unknown' || !value.predicate) return remembered ?? null;
+    const { predicate } = value;
+    if (predicate.kind === 'not') {
+      const inner = this.truthOf(predicate.of);
+      return inner === null ? null : !inner;
+    }
+    const [left, right] = [this.refine(predicate.left), this.refine(predicate.right)];
+    if (left.id === right.id) return true;
+    if (left.kind === 'constant' && right.kind === 'constant') return false;
+    const [a, b] = [this.isMissing(left), this.isMissing(right)];
+    return a !== null && b !== null && a !== b ? false : null;
+  }
+
+  /** It is known to be there: neither null nor empty. */
+  assume(value: Value): void {
+    if (value.kind === 'unknown') this.truths.set(value.id, true);
+  }
+
+  /** Is it null or undefined? */
+  isMissing(value: Value): boolean | null {
+    const known = isNullish(this.refine(value));
+    return known ?? (this.truths.get(value.id) === true ? false : null);
+  }
+
+  /** Records which way a condition went. */
+  learn(value: Value, holds: boolean): void {
+    this.truths.set(value.id, holds);
+    if (value.kind !== 'unknown' || !value.predicate) return;
+    const { predicate } = value;
+    if (predicate.kind === 'not') {
+      if (this.truthOf(predicate.of) === null) this.learn(predicate.of, !holds);
+    } else if (holds) {
+      const [open, told] =
+        predicate.left.kind === 'unknown'
+          ? [predicate.left, predicate.right]
+          : [predicate.right, predicate.left];
+      if (open.kind === 'unknown') this.equals.set(open.id, told);
+    }
+  }
+
+  asBoolean(value: Value): Value {
+    const known = this.truthOf(value);
+    return known === null ? value : bool(known);
+  }
+}
