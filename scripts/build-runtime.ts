@@ -1,5 +1,5 @@
 /** Runs after tsc: minifies the library and bundles the CLI, so that the package has no dependencies. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 
@@ -47,7 +47,7 @@ async function bundleCli(): Promise<void> {
   rmSync(outdir, { recursive: true, force: true });
   const { metafile } = await build({
     ...SHARED,
-    entryPoints: { main: 'src/cli/main.ts' },
+    entryPoints: { main: 'src/cli/main.ts', worker: 'src/cli/check/worker.ts' },
     outdir,
     bundle: true,
     splitting: true,
@@ -59,6 +59,9 @@ async function bundleCli(): Promise<void> {
     plugins: [externalLibrary],
   });
   writeFileSync(join(outdir, 'THIRD-PARTY-LICENSES.txt'), collectLicenses(metafile));
+  // `explain` and `report` read the code examples of the language guides.
+  for (const guide of ['go.md', 'java.md', 'python.md'])
+    cpSync(join(root, '../docs', guide), join(outdir, guide));
 }
 
 // Node detects the exports of a CommonJS module only in the syntax that tsc emits, so that syntax stays.

@@ -20,7 +20,7 @@ jobs:
           node-version: 22
           cache: npm
       - run: npm ci
-      - run: npx lockproof check --sarif lockproof.sarif
+      - run: npx --no lockproof check --format github --sarif lockproof.sarif
       - uses: github/codeql-action/upload-sarif@v4
         # A finding ends the step before with an error.
         if: ${{ !cancelled() }}

@@ -3,7 +3,7 @@ lockproof:
   image: node:22
   script:
     - npm ci
-    - npx lockproof check --gitlab gl-code-quality-report.json
+    - npx --no lockproof check --gitlab gl-code-quality-report.json
   artifacts:
     # A finding ends the script with an error.
     when: always

@@ -10,7 +10,7 @@ const read = (name: string): unknown => parse(readFileSync(join(root, 'examples'
 
 /** Runs the command among some lines of a job, on a wrong lock, and reads the file that the job uploads. */
 async function uploaded(lines: readonly (string | undefined)[], file: string): Promise<unknown> {
-  const [, args = ''] = lines.map((line = '') => /^npx lockproof (.*)$/.exec(line)).find(Boolean) ?? [];
+  const [, args = ''] = lines.map((line = '') => /^npx --no lockproof (.*)$/.exec(line)).find(Boolean) ?? [];
   const wrong = readFileSync(join(root, 'test/full/fixtures/shop/src/lock.js'), 'utf8');
   const folder = project(['eslint', 'eslint-plugin-lockproof'], { 'lock.js': wrong });
   expect(existsSync(join(folder, file))).toBe(false);

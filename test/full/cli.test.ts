@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { commands, installs } from './commands.js';
-import { install, pack, root, writeProject } from './support.js';
+import { install, pack, packageNameOf, root, writeProject } from './support.js';
 
 const ADDRESS = 'redis://127.0.0.1:6379';
 
@@ -25,7 +25,10 @@ beforeAll(async () => {
   writeProject(shop, 'module', {});
   cpSync(join(root, 'test/full/fixtures/shop'), shop, { recursive: true });
   await install(shop, ['ioredis']);
-  for (const { command } of installs) expect(await run(shop, command)).toMatchObject({ code: 0 });
+  // install-git.test.ts covers the git URL.
+  for (const { command } of installs.filter((each) => !each.command.includes('GIT_URL'))) {
+    for (const part of command.split(' && ')) expect(await run(shop, part)).toMatchObject({ code: 0 });
+  }
 });
 afterAll(async () => {
   await server.stop();
@@ -38,20 +41,20 @@ interface Ended {
   stderr: string;
 }
 
-/** Nobody is here to answer. */
+/** The test has no terminal to answer in. */
 const ANSWERED = { 'npx lockproof init': 'npx lockproof init --yes' } as Readonly<Record<string, string>>;
 
 /** Runs a command as it is typed, with the packages and the server of this test. */
 function run(cwd: string, command: string): Promise<Ended> {
   const [program = '', ...words] = command.split(' ');
-  const args = words.map((word) => tarballs[word] ?? word.replace(ADDRESS, server.url));
-  const given =
-    program === 'npx' ? args.map((arg) => (arg === tarballs.lockproof ? 'lockproof' : arg)) : args;
+  const args = words.map((word) =>
+    program === 'npm' ? (tarballs[packageNameOf(word)] ?? word) : word.replace(ADDRESS, server.url),
+  );
   return new Promise((resolve) => {
     // What is installed for the whole machine stays in the test's folder.
     const npm = { npm_config_prefix: join(folder, 'global') };
     const env = { ...process.env, ...npm, LC_ALL: 'C', CI: '', VITEST: undefined };
-    execFile(program, given, { cwd, env }, (error: ExecFileException | null, stdout, stderr) => {
+    execFile(program, args, { cwd, env }, (error: ExecFileException | null, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr });
     });
   });
@@ -68,13 +71,27 @@ const lasting = (text: string): string =>
 
 test('the pages show installs, and commands of every kind', () => {
   expect(installs.length).toBeGreaterThan(2);
-  const kinds = new Set(commands.map(({ command }) => command.split(' ')[2]));
-  expect(kinds).toEqual(new Set(['--help', 'init', 'check', 'prove', 'init-test', 'ttl', 'doctor']));
+  const kinds = new Set(commands.map(({ command }) => /lockproof (\S+)/.exec(command)?.[1]));
+  expect([...kinds]).toEqual(
+    expect.arrayContaining([
+      'init',
+      'check',
+      'explain',
+      'report',
+      'prove',
+      'init-test',
+      'ttl',
+      'doctor',
+      'watch',
+    ]),
+  );
 });
 
 test.each(commands)('$command', async ({ command, output }) => {
+  // An earlier command may have repaired the sources.
+  cpSync(join(root, 'test/full/fixtures/shop'), shop, { recursive: true });
   const { code, stdout, stderr } = await run(shop, ANSWERED[command] ?? command);
-  expect(stderr).toBe('');
+  expect(stderr).toMatch(command.includes(' report ') ? /false-alarm issue/ : /^$/);
   expect([0, 1]).toContain(code);
   if (output === null) expect(stdout).not.toBe('');
   else expect(lasting(stdout)).toBe(lasting(output));

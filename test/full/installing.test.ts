@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readMarkdown } from '../support/markdown.js';
-import { install, pack, root, run, writeProject } from './support.js';
+import { install, pack, packageNameOf, root, run, writeProject } from './support.js';
 
 const readme = readFileSync(join(root, 'eslint-plugin/README.md'), 'utf8');
 const { fences } = readMarkdown('eslint-plugin/README.md', readme);
@@ -24,7 +24,8 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const packed = (names: readonly string[]): string[] => names.map((name) => tarballs[name] ?? name);
+const packed = (names: readonly string[]): string[] =>
+  names.map((name) => tarballs[packageNameOf(name)] ?? name);
 
 const LOCK = `const redis = new Redis();
 export async function run(key, work) {

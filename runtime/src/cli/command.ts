@@ -1,13 +1,13 @@
-/** What a command is, and how its arguments are read. */
+/** The interface of a command, and argument parsing. */
 import { parseArgs } from 'node:util';
 import type { Terminal } from './terminal.js';
 import type { Texts } from './texts/index.js';
 
 interface Option {
   type: 'string' | 'boolean';
-  /** What stands for the value in the help, such as `FILE`. */
+  /** The value's placeholder in the help, such as `FILE`. */
   value?: string;
-  /** One letter that means the same. */
+  /** A one-letter alias. */
   short?: string;
   /** It may be given more than once. */
   multiple?: boolean;
@@ -25,15 +25,15 @@ type Values<O extends Options> = {
     (O[Name] extends { multiple: true } ? ValueOf[O[Name]['type']][] : ValueOf[O[Name]['type']]) | undefined;
 };
 
-/** How a command ends: nothing is wrong; something is; it could not find out. */
-export const EXIT = { fine: 0, found: 1, failed: 2 } as const;
+/** `failed` means that the command could not finish its job. */
+export const EXIT = { fine: 0, found: 1, failed: 2, interrupted: 130 } as const;
 export type Exit = (typeof EXIT)[keyof typeof EXIT];
 
-/** How a command ends. */
+/** Hooks into the end of the process. */
 export interface Life {
-  /** Undoes something when the command ends, however it ends: the last thing first. */
+  /** Registers a clean-up. They run in reverse order, however the command ends. */
   readonly atEnd: (undo: () => unknown) => void;
-  /** Resolves at Ctrl-C, which then leaves the command the time to tell what it has found. */
+  /** Resolves at Ctrl-C or SIGTERM. A command that calls it must then end by itself. */
   readonly untilStopped: () => Promise<void>;
 }
 
@@ -62,10 +62,13 @@ export const COMMON = {
   help: { type: 'boolean', short: 'h' },
 } as const satisfies Options;
 
-/** Said in one line, without a stack: what is wrong, and the way out. */
+/** A user's mistake. It is printed without a stack trace, so its message names the cause and the remedy. */
 export class Problem extends Error {
   override readonly name = 'Problem';
 }
+
+/** The command stopped early because of a signal. */
+export class Interrupted extends Problem {}
 
 export interface Arguments {
   paths: string[];
@@ -83,7 +86,7 @@ export function readArguments(args: readonly string[], options: Options, texts: 
   });
   for (const token of tokens) {
     if (token.kind !== 'option') continue;
-    const option = options[token.name];
+    const option = Object.hasOwn(options, token.name) ? options[token.name] : undefined;
     if (!option) throw new Problem(texts.unknownOption(token.rawName));
     // An option where a value should be: the value was forgotten.
     const value = token.inlineValue === false && token.value.startsWith('--') ? '' : token.value;

@@ -1,4 +1,4 @@
-/** The help, from the options of a command and what the language says of them. */
+/** Generates the help from a command's options and its message catalog. */
 import type { Options } from './command.js';
 import { rowsOf, type Terminal } from './terminal.js';
 import type { Texts } from './texts/index.js';
@@ -18,8 +18,7 @@ const COMMAND_NAMES = [
 
 export type CommandName = (typeof COMMAND_NAMES)[number];
 
-/** What a language says of a command. */
-interface Described {
+interface HelpTexts {
   summary: string;
   usage: string;
   about: string;
@@ -40,8 +39,8 @@ export function generalHelp(texts: Texts, terminal: Terminal): string {
 }
 
 export function commandHelp(name: CommandName, options: Options, texts: Texts, terminal: Terminal): string {
-  const { summary, usage, about, options: own, examples }: Described = texts[name];
-  const described: Described['options'] = { ...texts.common, ...own };
+  const { summary, usage, about, options: own, examples }: HelpTexts = texts[name];
+  const described: HelpTexts['options'] = { ...texts.common, ...own };
   const rows = Object.entries(options).map(
     ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
   );

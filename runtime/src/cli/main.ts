@@ -1,4 +1,6 @@
 /** The `lockproof` process: signals, clean-up and exit. */
+import { setFlagsFromString } from 'node:v8';
+import { EXIT } from './command.js';
 import { run } from './run.js';
 import { Terminal } from './terminal.js';
 
@@ -10,6 +12,7 @@ const DUPLICATE_SIGNAL_MS = 1_000;
 
 const cleanups: (() => unknown)[] = [];
 let isExiting = false;
+let signalExit: number = SIGNAL_EXIT.SIGINT;
 /** Set by a command that handles Ctrl-C itself. */
 let onStop: (() => void) | null = null;
 
@@ -33,8 +36,9 @@ function exit(code: number): void {
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.on(signal, () => {
+    signalExit = SIGNAL_EXIT[signal];
     if (onStop) onStop();
-    else exit(SIGNAL_EXIT[signal]);
+    else exit(signalExit);
     setTimeout(() => process.removeAllListeners(signal), DUPLICATE_SIGNAL_MS);
   });
 }
@@ -46,10 +50,13 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 const args = process.argv.slice(2);
+// Node 20 optimises functions sooner than a check of a few seconds repays. Later versions do not have this flag.
+if (args[0] === 'check' && process.versions.node.startsWith('20.'))
+  setFlagsFromString('--interrupt-budget=1500000');
 const terminal = new Terminal(args.includes('--json'));
 const code = await run(args, terminal, {
   atEnd: (cleanup) => cleanups.push(cleanup),
   untilStopped: () => new Promise((resolve) => (onStop = resolve)),
 });
 await terminal.flush();
-exit(code);
+exit(code === EXIT.interrupted ? signalExit : code);

@@ -1,62 +1,77 @@
-/** The runtime as a dependency of a project: in `package.json`, where nothing else changes. */
+/** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { ancestorsOf, relativePath } from './paths.js';
 
 const RUNTIME = 'lockproof';
+const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;
+const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
 type Packages = Readonly<Record<string, string>>;
+type Manifest = Readonly<Partial<Record<(typeof SECTIONS)[number], Packages>>>;
 
-interface Manifest {
-  readonly main?: string;
-  readonly dependencies?: Packages;
-  readonly devDependencies?: Packages;
-  readonly peerDependencies?: Packages;
-  readonly optionalDependencies?: Packages;
+/** @throws SyntaxError */
+export const parseManifest = (text: string): Manifest =>
+  (JSON.parse(text.replace(/^\uFEFF/, '')) as Manifest | null) ?? {};
+
+/** The `package.json` that lists a file's dependencies. One that only sets `type` does not count. */
+export const manifestFor = (file: string): string | null =>
+  ancestorsOf(dirname(file))
+    .map((folder) => join(folder, 'package.json'))
+    .find(
+      (path) => existsSync(path) && /"(?:name|\w*[dD]ependencies)"\s*:/.test(readFileSync(path, 'utf8')),
+    ) ?? null;
+
+/**
+ * Finds an installable source of the runtime: the one that this package or its workspace already declares. A version range of our
+ * own would make the package manager download a name that we have not published.
+ *
+ * @returns null if none is declared
+ */
+export function findRuntimeSpec(manifest: string): string | null {
+  for (const folder of ancestorsOf(dirname(manifest))) {
+    const spec = readRuntimeSpec(join(folder, 'package.json'));
+    if (spec === undefined) continue;
+    const [, protocol = 'file:', path] = /^(?:(file:|link:|portal:)|(?=\.))(.+)/.exec(spec) ?? [];
+    if (path === undefined || isAbsolute(path) || path.startsWith('~')) return spec;
+    return protocol + relativePath(resolve(folder, path), dirname(manifest));
+  }
+  return null;
 }
 
-/** The `package.json` that says what a file may import; null where there is none. */
-export function manifestFor(file: string): string | null {
-  for (let folder = dirname(file); ; folder = dirname(folder)) {
-    const path = join(folder, 'package.json');
-    // Some only say how the files of a folder are to be read: `{ "type": "module" }`.
-    if (existsSync(path) && /"(?:name|\w*[dD]ependencies)"\s*:/.test(readFileSync(path, 'utf8'))) return path;
-    if (folder === dirname(folder)) return null;
+function readRuntimeSpec(path: string): string | undefined {
+  try {
+    const manifest = parseManifest(readFileSync(path, 'utf8'));
+    return SECTIONS.map((section) => manifest[section]?.[RUNTIME]).find(Boolean);
+  } catch {
+    return undefined;
   }
 }
 
 /**
- * A `package.json` with the runtime among its dependencies. From those for development it moves: the code needs it wherever it runs.
+ * Adds the runtime to `dependencies`, or moves it there from `devDependencies`.
  *
- * @returns null when it is there
+ * @returns null if it is a production dependency already
  */
-export function withRuntime(text: string, version: string): string | null {
-  const manifest = JSON.parse(text.replace(/^\uFEFF/, '')) as Manifest;
-  const { dependencies, devDependencies, peerDependencies, optionalDependencies } = manifest;
-  if ([dependencies, peerDependencies, optionalDependencies].some((list) => list && RUNTIME in list))
-    return null;
-  const { [RUNTIME]: range = `^${version}`, ...others } = devDependencies ?? {};
-  const entries = Object.entries(dependencies ?? {});
-  const place = entries.findIndex(([name]) => name > RUNTIME);
-  const all = Object.fromEntries(entries.toSpliced(place < 0 ? entries.length : place, 0, [RUNTIME, range]));
-  const moved =
-    devDependencies && RUNTIME in devDependencies ? withField(text, 'devDependencies', others) : text;
-  return withField(moved, 'dependencies', all);
+export function addRuntime(text: string, spec: string): string | null {
+  const manifest = parseManifest(text);
+  if (PRODUCTION.some((section) => manifest[section]?.[RUNTIME] !== undefined)) return null;
+  const { [RUNTIME]: devSpec, ...devDependencies } = manifest.devDependencies ?? {};
+  const entries = Object.entries(manifest.dependencies ?? {});
+  const next = entries.findIndex(([name]) => name > RUNTIME);
+  entries.splice(next < 0 ? entries.length : next, 0, [RUNTIME, devSpec ?? spec]);
+  const moved = devSpec === undefined ? text : withField(text, 'devDependencies', devDependencies);
+  return withField(moved, 'dependencies', Object.fromEntries(entries));
 }
 
-/** Can other packages import what is in the files around a `package.json`? */
-export function isLibrary(path: string): boolean {
-  const manifest = JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) as Manifest;
-  // `npm init` names a main file that many programs never get.
-  const hasMain = manifest.main !== undefined && existsSync(join(dirname(path), manifest.main));
-  return hasMain || ['exports', 'module', 'types', 'typings'].some((field) => field in manifest);
-}
+export const withRuntime = (text: string, version: string): string | null => addRuntime(text, `^${version}`);
 
-/** Writes one field of the outermost object anew, in the style of the file. */
+/** Sets a top-level field, with the file's indentation and line endings. */
 function withField(text: string, field: string, value: Packages): string {
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
   const indent = /\n([\t ]+)/.exec(text)?.[1] ?? '  ';
   const json = JSON.stringify(value, null, indent).replaceAll('\n', newline + indent);
-  const found = objectIn(text, field);
+  const found = findObject(text, field);
   if (found) return text.slice(0, found[0]) + json + text.slice(found[1]);
   const end = text.lastIndexOf('}');
   const members = text.slice(0, end).trimEnd();
@@ -64,8 +79,8 @@ function withField(text: string, field: string, value: Packages): string {
   return `${members}${comma}${newline}${indent}"${field}": ${json}${newline}${text.slice(end)}`;
 }
 
-/** Where the object behind a field of the outermost object stands. */
-function objectIn(text: string, field: string): readonly [start: number, end: number] | null {
+/** The range of a top-level field's object value. */
+function findObject(text: string, field: string): readonly [start: number, end: number] | null {
   let depth = 0;
   let name = '';
   let start = -1;

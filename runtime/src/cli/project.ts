@@ -1,27 +1,23 @@
-/** The project that the command runs in: its packages, and how it installs them. */
+/** The user's project: its installed packages and its package manager. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
+import { ancestorsOf } from './paths.js';
 
-/** Of this package. */
-export const { version } = createRequire(import.meta.url)('lockproof/package.json') as { version: string };
+const require = createRequire(import.meta.url);
 
-/** Can packages be installed in a folder? Not for a project in another language. */
-export const hasManifest = (folder: string): boolean =>
-  existsSync(join(folder, 'package.json')) || (folder !== dirname(folder) && hasManifest(dirname(folder)));
-
-/** Where the command finds its tools: in the project, or beside itself where that has no packages. */
-const homeOfTools = (): string =>
-  hasManifest(process.cwd()) ? process.cwd() : dirname(fileURLToPath(import.meta.url));
+export const { version } = require('lockproof/package.json') as { version: string };
+/** Where this package is installed. */
+export const packageFolder = dirname(require.resolve('lockproof/package.json'));
 
 /**
- * Finds a package as the code of a file would.
+ * Resolves a package as the project's code would.
  *
  * @param from a file or folder of the project
- * @returns the address to import; null when it is not installed
+ * @returns the URL to import; null if it is not installed
  */
-export function findPackage(name: string, from: string = homeOfTools()): string | null {
+export function findPackage(name: string, from: string = process.cwd()): string | null {
   try {
     return pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href;
   } catch {
@@ -29,50 +25,30 @@ export function findPackage(name: string, from: string = homeOfTools()): string 
   }
 }
 
-/** The folder with a page for each rule, in the plugin that the project has installed; null when it is not. */
-export function rulePages(): string | null {
-  const manifest = findPackage('eslint-plugin-lockproof/package.json');
-  return manifest && join(dirname(fileURLToPath(manifest)), 'docs/rules');
-}
-
-/** Writes a file, and the folders above it where they are missing. */
+/** Writes a file and creates its missing parent folders. */
 export function writeInto(file: string, text: string): void {
   mkdirSync(dirname(resolve(file)), { recursive: true });
   writeFileSync(file, text);
 }
 
+const NPM = { name: 'npm', lockFiles: ['package-lock.json'], addDev: 'install --save-dev' };
 const MANAGERS = [
-  ['pnpm-lock.yaml', 'pnpm'],
-  ['yarn.lock', 'yarn'],
-  ['bun.lock', 'bun'],
-  ['bun.lockb', 'bun'],
-  ['package-lock.json', 'npm'],
-] as const;
-const ADDING = {
-  npm: 'npm install --save-dev',
-  pnpm: 'pnpm add --save-dev',
-  yarn: 'yarn add --dev',
-  bun: 'bun add --dev',
-};
+  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], addDev: 'add --save-dev' },
+  { name: 'yarn', lockFiles: ['yarn.lock'], addDev: 'add --dev' },
+  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], addDev: 'add --dev' },
+  NPM,
+];
 
-/** The package manager of a project, told by its lock file. */
-function managerOf(folder: string): keyof typeof ADDING {
-  const found = MANAGERS.find(([lock]) => existsSync(join(folder, lock)));
-  if (found) return found[1];
-  return folder === dirname(folder) ? 'npm' : managerOf(dirname(folder));
+const detectManager = (folder: string): typeof NPM =>
+  ancestorsOf(folder).flatMap((ancestor) =>
+    MANAGERS.filter(({ lockFiles }) => lockFiles.some((file) => existsSync(join(ancestor, file)))),
+  )[0] ?? NPM;
+
+/** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
+export function installing(packages: readonly string[], folder: string = process.cwd()): string {
+  const { name, addDev } = detectManager(folder);
+  return [name, addDev, ...packages].join(' ');
 }
 
-/** The line that installs packages for development, with the package manager of the project. */
-export const installing = (packages: readonly string[], folder: string = process.cwd()): string =>
-  [ADDING[managerOf(folder)], ...packages].join(' ');
-
-/** The line that installs what `package.json` names. */
-export const installingAll = (folder: string): string => `${managerOf(folder)} install`;
-
-/** The root of the repository that a folder is in; the folder itself where there is none. */
-export function repositoryOf(folder: string): string {
-  for (let at = folder; ; at = dirname(at)) {
-    if (existsSync(join(at, '.git'))) return at;
-    if (at === dirname(at)) return folder;
-  }
-}
+/** The command that installs what `package.json` lists. */
+export const installingAll = (folder: string): string => `${detectManager(folder).name} install`;

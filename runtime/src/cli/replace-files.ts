@@ -1,5 +1,4 @@
 /** Replaces the contents of several files: all of them or none. */
-import { isUtf8 } from 'node:buffer';
 import {
   accessSync,
   chmodSync,
@@ -12,34 +11,11 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { linesOf, runsBetween } from './lines.js';
 
 export interface Replacement {
   readonly path: string;
-  readonly before: Buffer;
-  readonly after: Buffer;
-}
-
-/**
- * The bytes of a new text. Those of lines that stay are taken from the file as it is, whatever its encoding.
- *
- * @param before what the file holds; `text` was read from it as UTF-8
- * @returns null when a new line holds characters of another encoding
- */
-export function encode(before: Buffer, text: string): Buffer | null {
-  if (isUtf8(before)) return Buffer.from(text);
-  // Each character is one byte: no byte is lost.
-  const bytes = linesOf(before.toString('latin1'));
-  const [old, young] = [linesOf(before.toString()), linesOf(text)];
-  const parts: string[] = [];
-  let at = 0;
-  for (const run of runsBetween(old, young)) {
-    const added = young.slice(...run.after).join('');
-    if (added.includes('\uFFFD')) return null;
-    parts.push(...bytes.slice(at, run.before[0]), Buffer.from(added).toString('latin1'));
-    at = run.before[1];
-  }
-  return Buffer.from([...parts, ...bytes.slice(at)].join(''), 'latin1');
+  readonly before: Uint8Array;
+  readonly after: Uint8Array;
 }
 
 /** Another program wrote the file after it was read. */

@@ -1,5 +1,16 @@
-/** Finds the command that is meant, and runs it. */
-import { COMMON, EXIT, Problem, readArguments, type Command, type Life, type Options } from './command.js';
+/** Dispatches to a command, and prints its errors. */
+import type { ConfigError } from 'eslint-plugin-lockproof/project';
+import { languageOf } from 'eslint-plugin-lockproof/text';
+import {
+  COMMON,
+  EXIT,
+  Interrupted,
+  Problem,
+  readArguments,
+  type Command,
+  type Life,
+  type Options,
+} from './command.js';
 import { version } from './project.js';
 import { commandHelp, generalHelp, type CommandName } from './help.js';
 import { NoConnectionError } from './redis/connection.js';
@@ -30,7 +41,7 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
   const [name = '--help', ...rest] = args;
   let texts = textsFor(process.env);
   try {
-    texts = languageOf(args, texts);
+    texts = selectTexts(args, texts);
     if (/^(?:--help|-h|--lang(?:=.*)?)$/.test(name)) {
       terminal.say(generalHelp(texts, terminal));
       return EXIT.fine;
@@ -49,25 +60,28 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
     }
     return await command.run({ paths, values, terminal, texts, ...life });
   } catch (error) {
-    terminal.aside(`lockproof: ${textOf(error)}`);
-    return EXIT.failed;
+    terminal.aside(`lockproof: ${describeError(error, texts)}`);
+    return error instanceof Interrupted ? EXIT.interrupted : EXIT.failed;
   }
 }
 
-/** What the user can mend needs no stack. */
-function textOf(error: unknown): string {
+/** Only a bug of ours gets a stack trace. */
+function describeError(error: unknown, texts: Texts): string {
   if (!(error instanceof Error)) return String(error);
-  // Errors of the file system name the call that failed, and the file.
+  // ConfigError is matched by name, because its class lives in the lazily loaded plugin.
+  if (error.name === 'ConfigError')
+    return (error as Error & Pick<ConfigError, 'text'>).text[languageOf(texts.language)];
   const isKnown =
     'syscall' in error || [Problem, NoConnectionError, ReplyError].some((Kind) => error instanceof Kind);
   return isKnown ? error.message : (error.stack ?? error.message);
 }
 
-function languageOf(args: readonly string[], usual: Texts): Texts {
+function selectTexts(args: readonly string[], usual: Texts): Texts {
   const at = args.findIndex((arg) => arg === '--lang' || arg.startsWith('--lang='));
   if (at < 0) return usual;
   const name = args[at]?.split('=')[1] ?? args[at + 1] ?? '';
-  const texts = LANGUAGES[name === 'zh' ? 'zh-CN' : name];
+  const tag = name === 'zh' ? 'zh-CN' : name;
+  const texts = Object.hasOwn(LANGUAGES, tag) ? LANGUAGES[tag] : undefined;
   if (!texts) throw new Problem(usual.unknownLanguage(name));
   return texts;
 }

@@ -1,8 +1,7 @@
 /** All output of the CLI: results on stdout, diagnostics on stderr, control characters escaped on both. */
 import { createInterface } from 'node:readline/promises';
-import { styleText } from 'node:util';
-import stringWidth from 'string-width';
-import wrapAnsi from 'wrap-ansi';
+import { stripVTControlCharacters, styleText } from 'node:util';
+import { eastAsianWidth } from 'get-east-asian-width';
 
 export type Style = Parameters<typeof styleText>[0];
 
@@ -27,8 +26,14 @@ const markStyles = (text: string): string => text.replaceAll(ESC, STYLE_MARK);
 /** Escapes line breaks and tabs too, for a name that must stay on its line. */
 export const singleLine = (text: string): string => text.replace(/\p{Cc}/gu, escapeCharacter);
 
-/** The columns that a text occupies when printed. */
-export const widthOf = (text: string): number => stringWidth(render(text));
+/** The columns that a text occupies when printed. `string-width` also joins emoji sequences, but takes 90 ms to load. */
+export function widthOf(text: string): number {
+  let width = 0;
+  for (const character of stripVTControlCharacters(render(text)).replace(/\p{Mn}/gu, '')) {
+    width += eastAsianWidth(character.codePointAt(0) ?? 0);
+  }
+  return width;
+}
 
 export class Terminal {
   /** With `--json`, stdout carries one JSON value and nothing else. */
@@ -88,7 +93,8 @@ export class Terminal {
     if (!this.isInteractive) return;
     this.#clearProgress();
     const columns = (this.#stderr.columns || 80) - 1;
-    const [line = ''] = wrapAnsi(render(text), columns, { hard: true, wordWrap: false }).split('\n');
+    let line = escapeControls(text).slice(0, columns);
+    while (widthOf(line) > columns) line = line.slice(0, -1);
     this.#stderr.write(line);
     this.#showsProgress = true;
   }
@@ -140,8 +146,23 @@ export function rowsOf(rows: readonly Row[]): string[] {
   return rows.map(([name, text]) => `  ${name}${' '.repeat(width - widthOf(name))}  ${text}`);
 }
 
-/** Wraps and indents a paragraph. Chinese may break anywhere; other text breaks between words, so paths stay whole. */
+/** A line may break after a space or before a Chinese character, so paths stay whole and no line starts with punctuation. */
+const BREAK = /(?<= )|(?<![（“])(?=\p{Script=Han})/u;
+
+/** Wraps and indents a text. */
 export function wrapped(text: string, indent: string, width: number): string {
-  const hard = /\p{Script=Han}/u.test(text);
-  return markStyles(wrapAnsi(render(text), width - indent.length, { hard })).replace(/^/gm, indent);
+  const lines: string[] = [];
+  for (const paragraph of text.split('\n')) {
+    let [line, column] = [indent, indent.length];
+    for (const word of paragraph.split(BREAK)) {
+      if (line !== indent && column + widthOf(word.trimEnd()) > width) {
+        lines.push(line.trimEnd());
+        [line, column] = [indent, indent.length];
+      }
+      line += word;
+      column += widthOf(word);
+    }
+    lines.push(line);
+  }
+  return lines.join('\n');
 }

@@ -1,6 +1,7 @@
 /** What coding agents read: short enough for them, and nothing in it that the command refuses. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { lockproofHere, root } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
@@ -12,16 +13,25 @@ test('--format agent prints a line for each finding, with its repair', async () 
   expect(stdout.split('\n')).toEqual([
     expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `'a: b'` → lockproof check --fix/),
     expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `'a: b'` without .* owns it → /),
-    '2 findings in 1 file. --fix repairs 2 of them.',
+    '2 findings in 1 file. --fix repairs 2 of them. 1 lock: 0 pass, 1 wrong, 0 undecided',
     '',
   ]);
   expect(code).toBe(1);
 });
 
-const RULES = readdirSync(join(root, 'eslint-plugin/src/rules')).map((file) => file.replace('.ts', ''));
+test.each([
+  [['go'], {}, 'rdb.SetNX('],
+  [['src/Order.java:3:1'], {}, 'setIfAbsent('],
+  [[], { 'pyproject.toml': '' }, 'def '],
+])('explain %j beside %j shows code in that language', async (args, files, code) => {
+  const { stdout } = await lockproofHere(['explain', 'no-blind-release', ...args], {
+    cwd: project(LINTER, files),
+  });
+  expect(stdout).toContain(code);
+});
 
 test.each(['en', 'zh-CN'])('explain tells each rule in thirty lines (%s)', async (language) => {
-  for (const rule of RULES) {
+  for (const rule of Object.keys(RULES)) {
     const { stdout } = await lockproofHere(['explain', `lockproof/${rule}`, '--lang', language]);
     const lines = stdout.trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(30);
@@ -38,7 +48,7 @@ test('explain lists the rules when it does not know the name', async () => {
 
 test('the command takes every line of the skill', async () => {
   const skill = readFileSync(join(root, 'runtime/skills/redis-locks/SKILL.md'), 'utf8');
-  const calls = [...skill.matchAll(/^npx lockproof (.+)$/gm)].map(([, args = '']) => args.split(' '));
+  const calls = [...skill.matchAll(/^npx --no lockproof (.+)$/gm)].map(([, args = '']) => args.split(' '));
   expect(calls.length).toBeGreaterThan(3);
   for (const args of calls) expect(await lockproofHere([...args, '--help'])).toMatchObject({ code: 0 });
 });

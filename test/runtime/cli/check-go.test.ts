@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockproof } from './lockproof.js';
+import { check, type CheckJson } from './lockproof.js';
 import { WRONG } from '../../support/wrong-go.js';
 
 function goProject(files: Readonly<Record<string, string>>): string {
@@ -18,28 +18,31 @@ function goProject(files: Readonly<Record<string, string>>): string {
   return folder;
 }
 
-const check = (cwd: string, ...args: string[]) => lockproof(['check', ...args], { cwd, env: { CI: '' } });
-
-test('findings are printed with their places and the page that shows the right code, in both languages', async () => {
+test('findings are printed with their places and the command that shows the right code, in both languages', async () => {
   const folder = goProject({ 'order/order.go': WRONG });
   const english = await check(folder);
   expect(english).toMatchObject({ code: 1, stderr: '' });
   expect(english.stdout).toMatch(/^order\/order\.go:5:6 {2}error {2}lockproof\/require-unique-token$/m);
   expect(english.stdout).toMatch(/^order\/order\.go:8:8 {2}error {2}lockproof\/no-blind-release$/m);
-  expect(english.stdout).toContain('docs/go.md#right');
+  expect(english.stdout).toContain('no-blind-release go');
   expect(english.stdout).toContain('2 findings in 1 file.');
   const chinese = await check(folder, '--lang', 'zh-CN');
-  expect(chinese.stdout).toContain('docs/go.zh-CN.md#right');
+  expect(chinese.stdout).toContain('no-blind-release go');
 });
 
-test('a finding names its quick fix, where there is one', async () => {
+test('--fix repairs two files of one package, which then share one script', async () => {
   const order = WRONG.replace('\n\n', '\n\nimport "github.com/redis/go-redis/v9"\n\n');
-  const { stdout } = await check(goProject({ 'order.go': order }), '--json');
-  const { findings } = JSON.parse(stdout) as { findings: { suggestions: string[] }[] };
-  expect(findings.map(({ suggestions }) => suggestions)).toEqual([
-    ['Give each request a token of its own'],
-    ['Delete the lock only while it is yours'],
+  const folder = goProject({
+    'order.go': order,
+    'seat.go': order.replace('run', 'book').replace('order:', 'seat:'),
+  });
+  const { code, stdout } = await check(folder, '--fix', '--json');
+  const { changes } = JSON.parse(stdout) as CheckJson;
+  expect(changes.map(({ file, diff }) => [file, diff.includes('redis.call')])).toEqual([
+    ['order.go', true],
+    ['seat.go', false],
   ]);
+  expect(code).toBe(0);
 });
 
 test('tests, and what is copied into vendor, are left out; --json has the same findings', async () => {
@@ -74,5 +77,5 @@ func Lock(ctx context.Context, rdb *redis.Client, id string) (bool, error) {
   });
   const { stdout } = await check(folder);
   expect(stdout).toMatch(/^end\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/m);
-  expect(stdout).toContain('taken in `take.go`');
+  expect(stdout).toContain('acquired in `take.go`');
 });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockproof } from './lockproof.js';
+import { checkJson, lockproofHere } from './lockproof.js';
 
 const JAVA = `package com.shop;
 
@@ -73,7 +73,7 @@ test.each([
   '$language: findings with their places; a key that Node deletes is the same lock; tests are left out',
   async ({ language, text, service, itsTest, places: [taken, released] }) => {
     const folder = folderWith({ [service]: text, [itsTest]: text, 'end.js': END });
-    const { code, stdout, stderr } = await lockproof(['check', '--languages', language], {
+    const { code, stdout, stderr } = await lockproofHere(['check', '--languages', language], {
       cwd: folder,
       env: { CI: '' },
     });
@@ -84,13 +84,16 @@ test.each([
       `${service}:${taken}  error  lockproof/require-unique-token`,
       `${service}:${released}  error  lockproof/no-blind-release`,
     ]);
-    expect(stdout).toContain('→ Delete the lock only while it is yours');
+    // The Node service has no token to release with, so the lock can be repaired only without it.
+    expect(await checkJson(folder, '--fix')).toMatchObject({ code: 1, changes: [] });
+    rmSync(join(folder, 'end.js'));
+    expect(await checkJson(folder, '--fix')).toMatchObject({ code: 0, changes: [{ file: service }] });
   },
 );
 
 test('all languages are read, unless --languages leaves some out: then the output says so', async () => {
   const cwd = folderWith({ 'OrderService.java': JAVA, 'orders.py': PYTHON });
-  const check = (...args: string[]) => lockproof(['check', ...args], { cwd, env: { CI: '' } });
+  const check = (...args: string[]) => lockproofHere(['check', ...args], { cwd, env: { CI: '' } });
   const usual = await check();
   expect(usual.stdout).toContain('\nOrderService.java:');
   expect(usual.stdout).toContain('\norders.py:');
@@ -98,10 +101,10 @@ test('all languages are read, unless --languages leaves some out: then the outpu
   const asked = await check('--languages', 'go,python');
   expect(asked.stdout).toContain('\norders.py:');
   expect(asked.stdout).not.toContain('\nOrderService.java:');
-  expect(asked.stdout).toContain('(OrderService.java): add --languages go,java,python');
+  expect(asked.stdout).toContain('(OrderService.java): --languages leaves out java');
 
   expect(await check('--languages', 'pascal')).toMatchObject({
     code: 2,
-    stderr: 'lockproof: --languages does not know pascal; it knows go,java,python\n',
+    stderr: 'lockproof: --languages does not accept pascal; choose from go, java, python\n',
   });
 });

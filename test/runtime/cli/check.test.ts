@@ -5,7 +5,7 @@ import Ajv from 'ajv';
 import draft04 from 'ajv/lib/refs/json-schema-draft-04.json' with { type: 'json' };
 import { expect, test } from 'vitest';
 import { unpacked } from '../../../scripts/npm-package.mjs';
-import { lockproof, lockproofHere } from './lockproof.js';
+import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
 const PARSER = ['@typescript-eslint/parser', 'typescript'];
@@ -26,18 +26,8 @@ export async function run(key, work) {
 `;
 const FOUND = ['4 lockproof/require-unique-token', '6 lockproof/no-blind-release'];
 
-interface Result {
-  files: number;
-  findings: { file: string; line: number; rule: string }[];
-  unread: { file: string }[];
-  generated: string[];
-}
-
-/** Runs it outside of CI, as a person does. */
-const check = (cwd: string, ...args: string[]) => lockproofHere(['check', ...args], { cwd, env: { CI: '' } });
-
 const found = (stdout: string): string[] =>
-  (JSON.parse(stdout) as Result).findings.map(({ line, rule }) => `${line} ${rule}`);
+  (JSON.parse(stdout) as CheckJson).findings.map(({ line, rule }) => `${line} ${rule}`);
 
 test('findings are printed with their place, and --fix repairs them', async () => {
   const folder = project([...LINTER, 'lockproof'], {
@@ -50,9 +40,11 @@ test('findings are printed with their place, and --fix repairs them', async () =
   expect(before.stdout).toContain('2 findings in 2 files. --fix repairs 2 of them.');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(/^ {2}writes {2}the files that it repairs$/m);
-  expect(fixed.stdout).toMatch(/\n\n1 file was repaired\.\nNothing to report in 2 files\.\n$/);
+  expect(fixed.stdout).toMatch(
+    /\n\n1 file was repaired\.\nNothing to report in 2 files\.\n1 lock: 1 pass, 0 wrong, 0 undecided\n$/,
+  );
   expect(fixed.code).toBe(0);
-  expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(redis, key, token)');
+  expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(lease)');
 });
 
 test('a lock that one file takes and another releases is checked as one, also after a repair', async () => {
@@ -65,7 +57,7 @@ test('a lock that one file takes and another releases is checked as one, also af
   for (const args of [[], ['--fix']]) {
     const { stdout } = await check(folder, ...args);
     expect(stdout).toMatch(/^finish\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/m);
-    expect(stdout).toContain('taken in `start.js`');
+    expect(stdout).toContain('acquired in `start.js`');
   }
 });
 
@@ -82,24 +74,19 @@ test('TypeScript, Lua and CommonJS are read, and told of by the names of the fil
     'release.lua': "return redis.call('del', KEYS[1])\n",
     ...Object.fromEntries(more.map((name) => [name, WRONG])),
   });
-  const { findings } = JSON.parse((await check(folder, '--json')).stdout) as Result;
+  const { findings } = JSON.parse((await check(folder, '--json')).stdout) as CheckJson;
   const files = [...new Set(findings.map(({ file }) => file))];
   expect(files).toEqual(['a.ts', 'b.cjs', ...more, 'release.lua']);
 });
 
-test('without a parser for TypeScript it says so, once, for files with a lock', async () => {
-  const folder = project(LINTER, { 'a.ts': WRONG_TS, 'b.ts': WRONG_TS, 'types.ts': 'export type A = 1;\n' });
-  const { code, stdout } = await check(folder);
-  expect(code).toBe(2);
-  expect(stdout).toContain(
-    '2 TypeScript files with a lock not read (a.ts, …): npm install --save-dev @typescript-eslint/parser typescript@6',
-  );
+test('TypeScript is read without ESLint or a parser in the project', async () => {
+  expect(found((await check(project([], { 'a.ts': WRONG_TS }), '--json')).stdout)).toEqual(FOUND);
 });
 
 test('a file that does not parse matters when it holds a lock', async () => {
   const folder = project(LINTER, { 'a.js': `${WRONG}}`, 'flow.js': 'type A = 1;\n' });
   const { code, stdout } = await check(folder, '--json');
-  expect((JSON.parse(stdout) as Result).unread).toMatchObject([{ file: 'a.js' }]);
+  expect((JSON.parse(stdout) as CheckJson).unread).toMatchObject([{ file: 'a.js' }]);
   expect(code).toBe(2);
 });
 
@@ -132,7 +119,7 @@ test('a new baseline is no failure, in CI as anywhere', async () => {
 
 test.each([
   ['src', '--baseline needs a file, and src is a folder: write --baseline src/baseline.json'],
-  ['package.json', 'package.json is no baseline. Name a new file'],
+  ['package.json', 'package.json is not a baseline. Name a new file'],
 ])('--baseline %s is refused, and nobody is told to delete it', async (path, message) => {
   const folder = project(LINTER, { 'src/a.js': WRONG });
   const { code, stderr } = await check(folder, '--baseline', path);
@@ -141,11 +128,12 @@ test.each([
   expect(stderr).not.toContain('delete');
 });
 
-test('a warning is a finding', async () => {
+test('a warning fails the run, except with --fail-on error', async () => {
   const folder = project(LINTER, { 'a.js': UNHEARD });
   const { code, stdout } = await check(folder);
   expect(stdout).toMatch(/^a\.js:10:\d+ {2}warning {2}lockproof\/no-unchecked-release$/m);
   expect(code).toBe(1);
+  expect(await check(folder, '--fail-on', 'error')).toMatchObject({ code: 0 });
 });
 
 test('the findings are in the language of the command', async () => {
@@ -164,7 +152,7 @@ test('what people did not write is skipped', async () => {
     'public/bundle.js': `${WRONG}__webpack_require__(1);\n`,
     'src/a.js': WRONG,
   });
-  const { findings, generated } = JSON.parse((await check(folder, '--json')).stdout) as Result;
+  const { findings, generated } = JSON.parse((await check(folder, '--json')).stdout) as CheckJson;
   expect(new Set(findings.map(({ file }) => file))).toEqual(new Set(['src/a.js']));
   expect(generated).toEqual(['public/bundle.js', 'public/shop.js']);
 });
@@ -175,7 +163,7 @@ test('a folder without code hides nothing of the others', async () => {
 });
 
 test.each([
-  ['without code', {}, 'No file was found to look at.'],
+  ['without code', {}, 'No file to check.'],
   ['without a lock', { 'a.js': 'export const a = 1;\n' }, 'Nothing to report in 1 file.'],
 ])('a project %s gets a closing line', async (_name, files, line) => {
   const { code, stdout } = await check(project(LINTER, files));
@@ -205,14 +193,17 @@ test('SARIF fits its schema, with paths from the root of the repository', async 
 });
 
 test.each([
-  [[], [], /eslint, eslint-plugin-lockproof not found in this project: pnpm add --save-dev eslint eslint-/],
-  [['eslint'], [], /eslint-plugin-lockproof not found/],
-  [LINTER, ['nowhere.js'], /there is no file to look at: nowhere\.js/],
-  [LINTER, ['--preset', 'loud'], /there is no preset loud; there are recommended, strict, all/],
-  [LINTER, ['--baseline', 'package.json'], /package\.json is no baseline/],
-  [LINTER, ['--sarif', 'package.json/out.sarif'], /^lockproof: E\w+: .*package\.json.*\n$/],
-])('with %j, %j is refused with the way out', async (packages, args, message) => {
-  const folder = project(packages, { 'pnpm-lock.yaml': '', 'a.js': WRONG });
+  [['nowhere.js'], /no source file matches nowhere\.js/],
+  [['--preset', 'loud'], /--preset does not accept loud; choose from recommended, strict, all/],
+  [['--fail-on', 'info'], /choose from error, warning, undecided/],
+  [['--threads', '0'], /--threads does not accept 0/],
+  [['--unsafe-fixes'], /--unsafe-fixes needs --fix/],
+  [['--since', 'main'], /--since cannot compare with main/],
+  [['--baseline', 'gone.json', '--require-baseline'], /the baseline gone\.json does not exist/],
+  [['--baseline', 'a.js'], /a\.js is not valid JSON/],
+  [['--sarif', 'package.json/out.sarif'], /^lockproof: E\w+: .*package\.json.*\n$/],
+])('%j is refused with its cause', async (args, message) => {
+  const folder = project(LINTER, { 'a.js': WRONG });
   const { code, stderr } = await check(folder, ...args);
   expect(code).toBe(2);
   expect(stderr).toMatch(message);

@@ -1,12 +1,12 @@
 /** `lockproof init` adds the rules to the ESLint configuration of a project, in its style. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import * as espree from 'espree';
+import { parse } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
-import { apply, shownChange } from '../../../runtime/src/cli/init/edits.js';
+import { apply, listChangedLines } from '../../../runtime/src/cli/init/edits.js';
 import { addToEslintrc } from '../../../runtime/src/cli/init/eslintrc.js';
 import { addToFlat } from '../../../runtime/src/cli/init/flat.js';
-import { exported, parse } from '../../../runtime/src/cli/init/syntax.js';
+import { exported, type Node } from '../../../runtime/src/cli/init/syntax.js';
 import { lockproof, lockproofHere } from './lockproof.js';
 import { project } from './project.js';
 
@@ -19,10 +19,12 @@ const WRONG = `export async function run(redis, work) {
 }
 `;
 
+const parseBody = (text: string): Node[] => parse('config.js', text).body as unknown as Node[];
+
 describe('an eslint.config file', () => {
   const changeOf = (text: string): string[] | null => {
-    const edits = addToFlat(text, parse(espree, text, 'module'));
-    return edits && shownChange(text, edits);
+    const edits = addToFlat(text, parseBody(text), 'eslint-plugin-lockproof');
+    return edits && listChangedLines(text, apply(text, edits));
   };
   const IMPORT = "+ import lockproof from 'eslint-plugin-lockproof';";
 
@@ -51,8 +53,8 @@ describe('an eslint.config file', () => {
       'CommonJS, by name',
       "'use strict';\nconst config = [{ rules: {} }];\nmodule.exports = config;\n",
       [
-        "+ const lockproof = require('eslint-plugin-lockproof');",
         '- const config = [{ rules: {} }];',
+        "+ const lockproof = require('eslint-plugin-lockproof');",
         '+ const config = [{ rules: {} }, lockproof.configs.recommended];',
       ],
     ],
@@ -60,8 +62,8 @@ describe('an eslint.config file', () => {
       'one object',
       'export default { rules: {} };\n',
       [
-        IMPORT,
         '- export default { rules: {} };',
+        IMPORT,
         '+ export default [{ rules: {} }, lockproof.configs.recommended];',
       ],
     ],
@@ -81,7 +83,7 @@ describe('an .eslintrc', () => {
     ['module.exports = { root: true };', "{ extends: ['plugin:lockproof/legacy-recommended'], root: true }"],
     ['module.exports = {};', "{ extends: ['plugin:lockproof/legacy-recommended'] }"],
   ])('%s', (text, after) => {
-    const config = exported(parse(espree, text, 'commonjs'));
+    const config = exported(parseBody(text));
     const edits = config && addToEslintrc(text, config, false);
     expect(apply(text, edits ?? [])).toBe(`module.exports = ${after};`);
   });
@@ -93,6 +95,19 @@ test('where nobody can answer, nothing is written', async () => {
   expect(asked).toMatchObject({ code: 2 });
   expect(asked.stderr).toContain('lockproof init --yes writes without asking');
   expect(existsSync(join(folder, 'eslint.config.mjs'))).toBe(false);
+});
+
+test('a project without ESLint gets lockproof.config.json, and the runtime as a production dependency', async () => {
+  const runtime = { lockproof: 'file:lockproof.tgz' };
+  const folder = project(['eslint-plugin-lockproof'], {
+    'package.json': JSON.stringify({ devDependencies: runtime }),
+    'a.js': WRONG,
+  });
+  const readJson = (file: string): unknown => JSON.parse(readFileSync(join(folder, file), 'utf8'));
+  expect(await lockproofHere(['init', '--yes'], { cwd: folder })).toMatchObject({ code: 1, stderr: '' });
+  expect(readJson('package.json')).toEqual({ dependencies: runtime, devDependencies: {} });
+  const { $schema } = readJson('lockproof.config.json') as { $schema: string };
+  expect(readJson($schema)).toHaveProperty('properties.exclude');
 });
 
 test('a project without a configuration gets one, and its first check', async () => {

@@ -1,9 +1,12 @@
-/** The command: built, in a process of its own, or in the one of the test, which spares the loading of a linter. */
+/** Runs the CLI, either built in a child process or from source in the test's process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
+import type { toJson } from '../../../runtime/src/cli/check/formats/json.js';
 import { run as runHere } from '../../../runtime/src/cli/run.js';
 import { Terminal } from '../../../runtime/src/cli/terminal.js';
+
+export type CheckJson = ReturnType<typeof toJson>;
 
 export const root = join(import.meta.dirname, '../../..');
 const BIN = join(root, 'runtime/bin/lockproof.js');
@@ -51,7 +54,7 @@ export async function lockproofHere(
   args: readonly string[],
   { cwd = root, env = {}, stopped = new Promise(() => undefined) }: RunHere = {},
 ): Promise<Run> {
-  const [out, aside] = [new Heard(), new Heard()];
+  const [out, aside] = [new Capture(), new Capture()];
   const before = { cwd: process.cwd(), env: process.env };
   const undos: (() => unknown)[] = [];
   process.chdir(cwd);
@@ -70,10 +73,23 @@ export async function lockproofHere(
   }
 }
 
+export const check = (cwd: string, ...args: string[]): Promise<Run> =>
+  lockproofHere(['check', ...args], { cwd });
+
+/** Adds the exit code, and the files that have findings. */
+export async function checkJson(
+  cwd: string,
+  ...args: string[]
+): Promise<CheckJson & Run & { wrongFiles: string[] }> {
+  const run = await check(cwd, '--json', ...args);
+  if (run.stdout === '') throw new Error(run.stderr);
+  const json = JSON.parse(run.stdout) as CheckJson;
+  return { ...json, ...run, wrongFiles: [...new Set(json.findings.map(({ file }) => file))] };
+}
+
 type Screen = NodeJS.WriteStream;
 
-/** What would go to a screen. */
-class Heard extends Writable {
+class Capture extends Writable {
   text = '';
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {

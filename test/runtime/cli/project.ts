@@ -1,11 +1,10 @@
-/** Projects of users, outside of this repository, with the packages of it that they have installed. */
+/** Temporary user projects, with links to the workspace's packages. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { root } from './lockproof.js';
 
-/** What `lockproof check` needs. */
 export const LINTER = ['eslint', 'eslint-plugin-lockproof'];
 
 /** A file with a fixed value on line 4 and a blind DEL on line 6. */
@@ -24,7 +23,10 @@ export async function run(key, work) {
  * @param packages their names, as below `node_modules`
  * @param files their texts by their paths
  */
-export function project(packages: readonly string[], files: Readonly<Record<string, string>>): string {
+export function project(
+  packages: readonly string[],
+  files: Readonly<Record<string, string | Buffer>>,
+): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-cli-'));
   onTestFinished(() => {
     rmSync(folder, { recursive: true, force: true });
@@ -34,7 +36,9 @@ export function project(packages: readonly string[], files: Readonly<Record<stri
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(root, 'node_modules', name), link);
   }
-  for (const [file, text] of Object.entries({ 'package.json': '{"type":"module"}', ...files })) {
+  const dependencies = packages.includes('lockproof') ? { lockproof: 'file:lockproof.tgz' } : undefined;
+  const manifest = JSON.stringify({ type: 'module', dependencies });
+  for (const [file, text] of Object.entries({ 'package.json': manifest, ...files })) {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, file), text);
   }

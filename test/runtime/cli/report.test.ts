@@ -27,14 +27,68 @@ test('the code around a finding is printed with other names, and has the same fi
   expect(stdout).not.toMatch(/acme|phoenix|voucher|metrics|s3cret|refund|invoices/i);
   expect(stdout).toMatch(/ {2}async lockName(\d)\(name\1\) \{\n {4}this\.name\d\.count\(\);/);
   expect(stdout).toMatch(/^\d+: lockproof\/no-blind-release: This deletes `name\d:lock:/m);
-  expect(stderr).toContain('template=false-alarm.yml');
+  expect(stderr).toContain('false-alarm issue');
+});
+
+const GO = `package phoenix
+
+import "github.com/redis/go-redis/v9"
+
+func refund() int { return 4711 }
+
+// For ACME only
+func redeemVoucher(ctx context.Context, rdb *redis.Client) {
+	if rdb.SetNX(ctx, "phoenix:lock", "acme", time.Minute).Val() {
+		defer rdb.Del(ctx, "phoenix:lock")
+		redeem(ctx, "10.20.30.40")
+	}
+}
+`;
+const JAVA = `package com.acme;
+
+@Service
+public class Phoenix {
+  private static final String VOUCHER = "phoenix:lock";
+  @Autowired private StringRedisTemplate redis;
+  int refund() { return 4711; }
+  void redeemVoucher() {
+    if (!redis.opsForValue().setIfAbsent(VOUCHER, "acme", 8, TimeUnit.SECONDS)) return;
+    try { redeem(); } finally { redis.delete(VOUCHER); }
+  }
+}
+`;
+const PYTHON = `import redis
+
+class Phoenix:
+    def __init__(self):
+        self.r = redis.Redis()  # ACME's
+
+    def redeem_voucher(self, voucher):
+        if self.r.set(f"lock:{voucher}", "acme", nx=True, ex=8):
+            redeem(voucher)
+            self.r.delete(f"lock:{voucher}")
+
+    def refund(self):
+        return 4711
+`;
+
+test.each([
+  ['a.go', GO],
+  ['A.java', JAVA],
+  ['a.py', PYTHON],
+])('%s is cut down and anonymised too', async (file, text) => {
+  const { stdout } = await lockproofHere(['report', `${file}:10`], {
+    cwd: project(LINTER, { [file]: text }),
+  });
+  expect(stdout).not.toMatch(/acme|phoenix|voucher|redeem|4711|10\.20/i);
+  expect(stdout).toMatch(/^\d+: lockproof\/no-blind-release: /m);
 });
 
 test.each([
   ['shop.js', /name one place, such as src\/lock\.js:10/],
   ['shop.js:99', /line 99 has no code/],
   ['none.js:1', /there is no file none\.js/],
-  ['order.go:14', /only code in JavaScript and TypeScript can be printed.*order\.go by hand/],
+  ['package.json:1', /package\.json cannot be analysed/],
 ])('report %s is refused with the way out', async (place, message) => {
   const run = await lockproofHere(['report', place], { cwd: project(LINTER, { 'shop.js': SHOP }) });
   expect(run.code).toBe(2);

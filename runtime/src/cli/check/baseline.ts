@@ -1,103 +1,120 @@
-/** Findings of old code that nobody has to repair today. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+/**
+ * Baselines hold accepted findings by their code, so that they survive moved lines and formatters.
+ *
+ * Version 1 stores a finding's line, with paths from the folder where `check` ran. Version 2 adds the reported expression, and its
+ * paths start at the baseline file.
+ */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { Problem } from '../command.js';
+import { ancestorsOf, relativePath } from '../paths.js';
+import type { Model } from '../plugin.js';
 import { writeInto } from '../project.js';
 import type { Texts } from '../texts/index.js';
-import type { Finding } from './findings.js';
-import type { Linted } from './lint.js';
+import type { BaselineSummary, ReportedFinding } from './result.js';
 
-/** Findings of one rule in the same line of code. Lines may move: only their text counts. */
-interface Known {
+const VERSION = 2;
+
+interface Code {
+  readonly code: string;
+  readonly expression?: string;
+}
+
+interface Entry extends Code {
   readonly file: string;
   readonly rule: string;
-  readonly code: string;
-  readonly count: number;
+  count: number;
 }
 
-const idOf = ({ file, rule, code }: Omit<Known, 'count'>): string => JSON.stringify([file, rule, code]);
+/** Drops what formatters change: white space, quotes, parentheses, separators and the case of numbers. */
+const normalize = (code: string): string =>
+  code.replace(/[\s'"`\\(),;]/g, '').replace(/\b\d\w*/g, (number) => number.toLowerCase());
 
-function toBaseline(findings: readonly Finding[]): Known[] {
-  const counted = new Map<string, Known>();
-  for (const { file, rule, code } of findings) {
-    const id = idOf({ file, rule, code });
-    counted.set(id, { file, rule, code, count: (counted.get(id)?.count ?? 0) + 1 });
-  }
-  return [...counted].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, known]) => known);
-}
-
-interface Compared {
-  /** Findings that the baseline does not know. */
-  readonly fresh: Finding[];
-  /** How many it knows. */
-  readonly old: number;
-  /** How many of its findings are gone. */
-  readonly repaired: number;
-}
-
-/** @param looked the files that were linted: nothing is known of the others */
-function compare(
-  findings: readonly Finding[],
-  baseline: readonly Known[],
-  looked: ReadonlySet<string>,
-): Compared {
-  const left = new Map(
-    baseline.filter(({ file }) => looked.has(file)).map((known) => [idOf(known), known.count]),
-  );
-  const fresh = findings.filter((finding) => {
-    const id = idOf(finding);
-    const count = left.get(id) ?? 0;
-    if (count > 0) left.set(id, count - 1);
-    return count === 0;
-  });
-  const repaired = [...left.values()].reduce((sum, count) => sum + count, 0);
-  return { fresh, old: findings.length - fresh.length, repaired };
-}
-
-/** What was left out, and where that is written. */
-export interface Baseline {
-  readonly file: string;
-  /** How many findings it was written with; null for one that was there. */
-  readonly written: number | null;
-  readonly old: number;
-  readonly repaired: number;
-}
+/** From strict to lenient, so that an unchanged finding claims its entry before a similar new one can. */
+const MATCHERS: readonly ((entry: Code, finding: Required<Code>) => boolean)[] = [
+  (entry, { code, expression }) => entry.code === code && (entry.expression ?? expression) === expression,
+  (entry, { expression }) => entry.expression === expression,
+  // Version 1, after a formatter has split or joined the line.
+  (entry, { code, expression }) =>
+    entry.expression === undefined && (entry.code.includes(expression) || code.includes(entry.code)),
+];
 
 /**
- * Reads a baseline.
- *
- * @returns null when there is no such file yet
- * @throws Problem when it is something else
+ * @returns the entries, with absolute paths; null if the file does not exist
+ * @throws Problem if it is not a baseline
  */
-export function readBaseline(file: string, { check }: Texts): Known[] | null {
+export function readBaseline(file: string, { decode }: Model, { check }: Texts): Entry[] | null {
   if (!existsSync(file)) return null;
   if (statSync(file).isDirectory())
     throw new Problem(check.folderAsBaseline(file, join(file, 'baseline.json')));
+  const text = decode(readFileSync(file))?.text ?? '';
+  let stored: { version?: number; findings?: unknown } | null;
   try {
-    const { findings } = JSON.parse(readFileSync(file, 'utf8')) as { findings?: Known[] };
-    if (Array.isArray(findings)) return findings;
-  } catch {
-    // Said below: it is no JSON either.
+    stored = JSON.parse(text) as typeof stored;
+  } catch (error) {
+    throw new Problem(check.invalidJson(file, (error as Error).message));
   }
-  throw new Problem(check.noBaseline(file));
+  const { version = 1, findings } = stored ?? {};
+  if (version > VERSION) throw new Problem(check.newerBaseline(file, version));
+  if (!Array.isArray(findings) || !findings.every(isEntry)) throw new Problem(check.noBaseline(file));
+  const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
+  return findings.map((entry) => ({ ...entry, file: realPathOf(resolve(base, entry.file)) }));
 }
 
-/**
- * Leaves out what a baseline knows; writes one where there is none.
- *
- * @param file undefined: no baseline is wanted
- * @param known what it knows; null when it is to be written
- */
-export function withBaseline(
-  { findings, looked }: Pick<Linted, 'findings' | 'looked'>,
-  file: string | undefined,
-  known: readonly Known[] | null,
-): { findings: Finding[]; baseline: Baseline | null } {
-  if (file === undefined) return { findings, baseline: null };
-  if (known === null) {
-    writeInto(file, `${JSON.stringify({ version: 1, findings: toBaseline(findings) }, null, 2)}\n`);
-    return { findings: [], baseline: { file, written: findings.length, old: 0, repaired: 0 } };
+const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), relativePath(path, dirname(path)));
+const folderOf = (file: string): string => realPathOf(dirname(resolve(file)));
+
+function isEntry(value: unknown): value is Entry {
+  const { file, rule, code, expression = '', count } = (value ?? {}) as Record<string, unknown>;
+  return (
+    [file, rule, code, expression].every((field) => typeof field === 'string') && Number.isInteger(count)
+  );
+}
+
+/** Version 1 does not record where its paths start: this picks the folder in which most of them exist. */
+function inferBase(entries: readonly Entry[], folder: string): string {
+  const countFiles = (base: string): number =>
+    entries.filter(({ file }) => existsSync(resolve(base, file))).length;
+  return [process.cwd(), ...ancestorsOf(folder), ...ancestorsOf(process.cwd())].reduce((best, base) =>
+    countFiles(base) > countFiles(best) ? base : best,
+  );
+}
+
+export function writeBaseline(file: string, findings: readonly ReportedFinding[]): BaselineSummary {
+  const base = folderOf(file);
+  const entries = new Map<string, Entry>();
+  for (const { path, rule, code, expression } of findings) {
+    const entry = { file: relativePath(path, base), rule, code, expression: normalize(expression) };
+    const id = JSON.stringify(entry);
+    entries.set(id, { ...entry, count: (entries.get(id)?.count ?? 0) + 1 });
   }
-  const { fresh, old, repaired } = compare(findings, known, looked);
-  return { findings: fresh, baseline: { file, written: null, old, repaired } };
+  const sorted = [...entries.keys()].sort().map((id) => entries.get(id));
+  writeInto(file, `${JSON.stringify({ version: VERSION, findings: sorted }, null, 2)}\n`);
+  return { file, written: findings.length, old: 0, repaired: 0 };
+}
+
+/** @param analysed only entries of these files can count as repaired */
+export function subtractBaseline(
+  findings: readonly ReportedFinding[],
+  entries: readonly Entry[],
+  analysed: ReadonlySet<string>,
+): { fresh: readonly ReportedFinding[]; repaired: number } {
+  const groups = new Map<string, Entry[]>();
+  for (const entry of entries) {
+    const group = groups.get(entry.rule + entry.file) ?? [];
+    group.push({ ...entry, code: normalize(entry.code) });
+    groups.set(entry.rule + entry.file, group);
+  }
+  let fresh = findings;
+  for (const matches of MATCHERS) {
+    fresh = fresh.filter(({ path, rule, code, expression }) => {
+      const normalized = { code: normalize(code), expression: normalize(expression) };
+      const entry = groups.get(rule + path)?.find((each) => each.count > 0 && matches(each, normalized));
+      if (entry) entry.count -= 1;
+      return !entry;
+    });
+  }
+  const unmatched = [...groups.values()].flat().filter(({ file }) => analysed.has(file));
+  return { fresh, repaired: unmatched.reduce((sum, { count }) => sum + count, 0) };
 }

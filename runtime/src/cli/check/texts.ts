@@ -1,150 +1,284 @@
-/** What `lockproof check` says. */
+/** The messages of `lockproof check`. */
+import { message } from 'eslint-plugin-lockproof/text';
 
-export const en = {
-  summary: 'find wrong Redis locks, without an ESLint config',
-  usage: 'lockproof check [PATH…] [options]',
-  about:
-    'Checks the JavaScript, TypeScript, Lua, Go, Java and Python files in this folder, or in the paths that you give. It skips whatever .gitignore ignores, bundles and minified files. It uses the ESLint, the plugin and the TypeScript parser of your project.',
+const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+export const catalog = {
+  summary: { en: 'find wrong Redis locks, and repair them', zh: '查找并修复错误的 Redis 锁' },
+  usage: { en: 'lockproof check [PATH…] [options]', zh: 'lockproof check [PATH…] [选项]' },
+  about: {
+    en: 'Checks the JavaScript, TypeScript, Go, Java, Python and Lua files in this folder, or in the given paths and globs. It needs no configuration, and honours lockproof.config.json and the Lockproof settings of your ESLint configuration.',
+    zh: '检查当前目录（或指定的路径、glob）中的 JavaScript、TypeScript、Go、Java、Python 和 Lua 文件。无需配置；如果有 lockproof.config.json，或 ESLint 配置里有 Lockproof 设置，则按其执行。',
+  },
   options: {
-    fix: 'repair everything that needs no decision from you, in all files',
-    'fix-dry-run': 'show what --fix would change, without writing it',
-    languages: 'what to read beside JavaScript, TypeScript and Lua; all by default',
-    preset: 'which rules to use; recommended by default',
-    format: 'one line for each finding, with its repair: for coding agents and scripts',
-    baseline:
-      'report only findings that are not in FILE; if it does not exist, write the current findings into it',
-    sarif: 'also write the findings to FILE for code scanning (SARIF 2.1.0)',
-    gitlab: 'also write the findings to FILE for merge requests of GitLab (Code Quality)',
+    fix: { en: 'apply the safe fixes', zh: '应用安全的修复' },
+    'fix-dry-run': {
+      en: 'print what --fix would change, as a patch',
+      zh: '以补丁形式显示 --fix 的修改，不写文件',
+    },
+    'unsafe-fixes': {
+      en: 'with --fix: also apply fixes that change behaviour, and list the changes',
+      zh: '配合 --fix：同时应用会改变行为的修复，并列出变化',
+    },
+    locks: {
+      en: 'list every lock with its key, TTL, uses, verdict and evidence',
+      zh: '列出每把锁的键、TTL、使用位置、结论和依据',
+    },
+    since: {
+      en: 'check only what changed since this branch left the git ref',
+      zh: '只检查当前分支从该 git 引用分出后的改动',
+    },
+    exclude: {
+      en: 'skip paths, in .gitignore syntax; repeatable',
+      zh: '排除路径，语法同 .gitignore；可多次指定',
+    },
+    languages: {
+      en: 'what to read beside JavaScript, TypeScript and Lua; all by default',
+      zh: '除 JavaScript、TypeScript 和 Lua 之外检查哪些语言；默认全部',
+    },
+    preset: { en: 'which rules to use; recommended by default', zh: '使用哪组规则；默认 recommended' },
+    'no-eslint-config': { en: 'do not load the ESLint configuration', zh: '不加载 ESLint 配置' },
+    'fail-on': {
+      en: 'the lowest level that gives exit code 1; warning by default',
+      zh: '达到哪个级别时退出码为 1；默认 warning',
+    },
+    format: {
+      en: 'agent: one line per finding; github: annotations for GitHub Actions',
+      zh: 'agent：每个问题一行；github：GitHub Actions 注解',
+    },
+    baseline: {
+      en: 'report only findings that are not in FILE; creates a missing FILE',
+      zh: '只报告 FILE 中没有的问题；文件不存在时自动创建',
+    },
+    'require-baseline': { en: 'fail if the baseline is missing', zh: '基线文件不存在时报错' },
+    sarif: {
+      en: 'also write a SARIF 2.1.0 report for code scanning',
+      zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',
+    },
+    gitlab: { en: 'also write a GitLab Code Quality report', zh: '同时生成 GitLab Code Quality 报告' },
+    threads: {
+      en: 'the number of threads; by default only long runs use several',
+      zh: '线程数；默认只在耗时较长时启用多线程',
+    },
   },
   examples: [
     'lockproof check',
     'lockproof check src --fix',
-    'lockproof check --baseline lockproof-baseline.json',
-    'lockproof check --format agent',
+    'lockproof check --locks',
+    'lockproof check --since origin/main --format github',
   ],
 
-  /** @param languages beside those that are always read */
-  files: (paths: readonly string[], languages: readonly string[]) =>
-    `JavaScript, TypeScript, Lua, ${languages.join(', ')} in ${paths.join(', ') || 'this folder'}, without what .gitignore ignores`,
-  repairedFiles: 'the files that it repairs',
-  missing: (names: string, install: string) => `${names} not found in this project: ${install}`,
-  oldEslint: (install: string) => `the ESLint of this project is older than 8.57: ${install}`,
-  noPreset: (name: string, names: string) => `there is no preset ${name}; there are ${names}`,
-  noLanguage: (name: string, all: string) => `--languages does not know ${name}; it knows ${all}`,
-  noFormat: (name: string) => `there is no format ${name}; write --format agent`,
-  repair: {
-    fix: 'lockproof check --fix repairs it',
-    byHand: (reason: string, rule: string) => `by hand, because ${reason}; see lockproof explain ${rule}`,
-    choice: (title: string, rule: string) => `${title}; see lockproof explain ${rule}`,
-  },
-  nothingAt: (pattern: string) => `there is no file to look at: ${pattern}`,
-  noBaseline: (file: string) => `${file} is no baseline. Name a new file, and this run writes it`,
-  folderAsBaseline: (folder: string, file: string) =>
-    `--baseline needs a file, and ${folder} is a folder: write --baseline ${file}`,
-  levels: { error: 'error', warning: 'warning' },
-  untyped: (files: readonly string[], install: string) =>
-    `${files.length} TypeScript ${files.length === 1 ? 'file' : 'files'} with a lock not read (${files[0] ?? ''}${files.length > 1 ? ', …' : ''}): ${install}`,
-  noParser: 'no parser for TypeScript is installed',
-  oldForLua: (files: readonly string[]) =>
-    `${files.length} Lua ${files.length === 1 ? 'script' : 'scripts'} not read (${files[0] ?? ''}${files.length > 1 ? ', …' : ''}): ${en.needsLanguages}`,
-  needsLanguages: 'Lua files need ESLint 9.7 or later',
-  skipped: (files: readonly string[], option: string) =>
-    `${files.length} ${files.length === 1 ? 'file' : 'files'} with a lock skipped (${files[0] ?? ''}${files.length > 1 ? ', …' : ''}): ${en.notAsked(option)}`,
-  notAsked: (option: string) => `add ${option} to check this language, too`,
-  generated: (files: readonly string[]) =>
-    `${files.length} ${files.length === 1 ? 'file' : 'files'} skipped, written by a bundler or a minifier: ${files[0] ?? ''}${files.length > 1 ? ', …' : ''}`,
-  baselineWritten: (file: string, count: number) =>
-    `${count} ${count === 1 ? 'finding' : 'findings'} written to ${file}: from now on only new ones are reported. Commit the file: if it is missing, the next run creates it again and reports nothing.`,
-  baselineKnows: (file: string, count: number) => `${count} known findings in ${file} are not shown.`,
-  baselineRepaired: (file: string, count: number) =>
-    `${count} others are repaired: delete ${file} and run again to write a shorter one.`,
-  repaired: (files: number) => `${files} ${files === 1 ? 'file was' : 'files were'} repaired.`,
-  runtimeAdded: (manifests: readonly string[], install: string) =>
-    `lockproof was added to the dependencies in ${manifests.join(', ')}. Install it before you run the code: ${install}`,
-  notWritten: (files: number) =>
-    files === 0
-      ? '--fix would change nothing.'
-      : `--fix would change ${files} ${files === 1 ? 'file' : 'files'} like this. Nothing was written.`,
-  otherEncoding: (file: string) =>
-    `nothing was written: ${file} is not in UTF-8, and a line that has to change holds characters of its encoding. Save it in UTF-8 and try again`,
-  changedMeanwhile: (file: string) =>
-    `nothing was written: ${file} has changed since it was read. Run the command again`,
-  found: (count: number, files: number, fixable: number) => {
-    if (files === 0) return 'No file was found to look at.';
-    const seen = `in ${files} ${files === 1 ? 'file' : 'files'}`;
-    if (count === 0) return `Nothing to report ${seen}.`;
-    const repair = fixable > 0 ? ` --fix repairs ${fixable} of them.` : '';
-    return `${count} ${count === 1 ? 'finding' : 'findings'} ${seen}.${repair}`;
-  },
-};
+  files: message({
+    en: (paths: readonly string[], languages: readonly string[]) =>
+      `${languages.join(', ')} in ${paths.join(', ') || 'this folder'}`,
+    zh: (paths, languages) => `${paths.join('、') || '当前目录'} 中的 ${languages.join('、')} 文件`,
+  }),
+  repairedFiles: { en: 'the files that it repairs', zh: '自动修复的文件' },
+  needsFlag: message({
+    en: (flag: string, needed: string) => `${flag} needs ${needed}`,
+    zh: (flag, needed) => `${flag} 需要与 ${needed} 一起使用`,
+  }),
+  noMatch: message({
+    en: (pattern: string) => `no source file matches ${pattern}`,
+    zh: (pattern) => `没有与 ${pattern} 匹配的源文件`,
+  }),
+  gitFailed: message({
+    en: (ref: string, cause: string) =>
+      `--since cannot compare with ${ref} (${cause}). In a shallow clone, fetch its history first`,
+    zh: (ref, cause) => `--since 无法与 ${ref} 比较（${cause}）。如果是浅克隆，请先拉取它的历史`,
+  }),
+  noMergeBase: { en: 'no common ancestor', zh: '没有共同祖先' },
+  noEslint: { en: 'ESLint 8.57 or later is not installed', zh: '未安装 ESLint 8.57 或更高版本' },
+  brokenEslintConfig: message({
+    en: (cause: string) =>
+      `its Lockproof settings cannot be read (${cause}); --no-eslint-config checks without them`,
+    zh: (cause) => `无法读取其中的 Lockproof 设置（${cause}）；加上 --no-eslint-config 可跳过该配置`,
+  }),
+  invalidJson: message({
+    en: (file: string, cause: string) => `${file} is not valid JSON: ${cause}`,
+    zh: (file, cause) => `${file} 不是有效的 JSON：${cause}`,
+  }),
+  interrupted: { en: 'the check was interrupted and wrote nothing', zh: '检查已中断，没有写入任何文件' },
 
-export const zhCN: typeof en = {
-  summary: '查找错误的 Redis 锁，不需要 ESLint 配置',
-  usage: 'lockproof check [PATH…] [选项]',
-  about:
-    '检查当前目录（或给出的路径）中的 JavaScript、TypeScript、Lua、Go、Java 和 Python 文件，跳过 .gitignore 忽略的文件，以及打包或压缩工具生成的文件。使用项目里安装的 ESLint、插件和 TypeScript 解析器。',
-  options: {
-    fix: '在所有文件中自动修复不需要人来选择的问题',
-    'fix-dry-run': '显示 --fix 会做的修改，不写任何文件',
-    languages: '除 JavaScript、TypeScript 和 Lua 之外检查哪些语言；默认全部',
-    preset: '检查的严格程度；默认 recommended',
-    format: '每个问题一行，附上修复方法：供编程助手和脚本使用',
-    baseline: '不报告 FILE 中已有的问题；文件不存在时，把今天的问题写进去',
-    sarif: '同时写出供代码扫描使用的结果（SARIF 2.1.0）',
-    gitlab: '同时写出供 GitLab 合并请求显示的结果（Code Quality）',
+  levels: {
+    error: { en: 'error', zh: '错误' },
+    warning: { en: 'warning', zh: '警告' },
   },
-  examples: [
-    'lockproof check',
-    'lockproof check src --fix',
-    'lockproof check --baseline lockproof-baseline.json',
-    'lockproof check --format agent',
-  ],
+  verdicts: {
+    pass: { en: 'Passing lock', zh: '通过的锁' },
+    wrong: { en: 'Wrong lock', zh: '错误的锁' },
+    undecided: { en: 'Undecided', zh: '待确认' },
+  },
+  confidence: {
+    confirmed: { en: 'not fully checked', zh: '未能完整检查' },
+    likely: { en: 'probably a lock', zh: '很可能是锁' },
+    undecided: { en: 'may be a lock', zh: '可能是锁' },
+  },
+  unknownTtl: { en: 'no known TTL', zh: 'TTL 未知' },
+  roles: {
+    acquire: { en: 'acquire', zh: '加锁' },
+    compareOwner: { en: 'owner check', zh: '校验持有者' },
+    forceRelease: { en: 'forced release', zh: '强制释放' },
+    overwrite: { en: 'overwrite', zh: '覆盖写入' },
+    readValue: { en: 'read', zh: '读取值' },
+    release: { en: 'release', zh: '释放锁' },
+    renew: { en: 'renew', zh: '续期' },
+    testExists: { en: 'existence check', zh: '检查是否存在' },
+    unknown: { en: 'other use', zh: '其他用法' },
+  },
+  next: {
+    fix: { en: 'lockproof check --fix repairs it', zh: 'lockproof check --fix 可以自动修复' },
+    unsafeFix: message({
+      en: (title: string, topic: string) => `${title} (--fix --unsafe-fixes); see lockproof explain ${topic}`,
+      zh: (title, topic) => `${title}（--fix --unsafe-fixes）；见 lockproof explain ${topic}`,
+    }),
+    byHand: message({
+      en: (reason: string, topic: string) => `by hand, because ${reason}; see lockproof explain ${topic}`,
+      zh: (reason, topic) => `请手动修复，因为${reason}；见 lockproof explain ${topic}`,
+    }),
+    notApplied: {
+      en: 'the fix was not applied: it also edits a file that this run leaves out',
+      zh: '未应用修复：它还需要修改本次检查范围之外的文件',
+    },
+    seeAbove: message({
+      en: (places: string) => `see above: ${places}`,
+      zh: (places) => `见上文：${places}`,
+    }),
+    settle: message({
+      en: (isLock: string, isNotLock: string) =>
+        `settle it with a comment above the acquire: \`${isLock}\` or \`${isNotLock}\``,
+      zh: (isLock, isNotLock) => `请在加锁语句上方用注释确认：\`${isLock}\` 或 \`${isNotLock}\``,
+    }),
+    review: message({
+      en: (isNotLock: string) =>
+        `review what the analysis could not follow; if this is not a lock, write \`${isNotLock}\` above the acquire`,
+      zh: (isNotLock) => `请人工检查分析未覆盖的位置；如果这不是锁，在加锁语句上方写 \`${isNotLock}\``,
+    }),
+  },
+  byHandAdvice: message({
+    en: (reason: string) => `Repair it by hand, because ${reason}`,
+    zh: (reason) => `请手动修复，因为${reason}`,
+  }),
 
-  files: (paths, languages) =>
-    `${paths.join('、') || '当前目录'} 中的 JavaScript、TypeScript、Lua、${languages.join('、')} 文件，跳过 .gitignore 忽略的文件`,
-  repairedFiles: '自动修复的文件',
-  missing: (names, install) => `项目里没有 ${names}：${install}`,
-  oldEslint: (install) => `项目里的 ESLint 低于 8.57：${install}`,
-  noPreset: (name, names) => `没有预设 ${name}；现有：${names}`,
-  noLanguage: (name, all) => `--languages 不认识 ${name}；可用的有 ${all}`,
-  noFormat: (name) => `没有格式 ${name}；请写 --format agent`,
-  repair: {
-    fix: 'lockproof check --fix 可以自动修复',
-    byHand: (reason, rule) => `请手动修复，因为${reason}；见 lockproof explain ${rule}`,
-    choice: (title, rule) => `${title}；见 lockproof explain ${rule}`,
+  statuses: {
+    partial: { en: 'partly analysed', zh: '仅部分分析' },
+    skipped: { en: 'skipped', zh: '已跳过' },
+    failed: { en: 'not analysed', zh: '未能分析' },
   },
-  nothingAt: (pattern) => `没有可检查的文件：${pattern}`,
-  noBaseline: (file) => `${file} 不是基线文件。请给出一个新的文件名，本次运行就会写出它`,
-  folderAsBaseline: (folder, file) => `--baseline 需要一个文件，而 ${folder} 是目录：请写 --baseline ${file}`,
-  levels: { error: '错误', warning: '警告' },
-  untyped: (files, install) =>
-    `有 ${files.length} 个含锁的 TypeScript 文件没有读取（${files[0] ?? ''}${files.length > 1 ? ' 等' : ''}）：${install}`,
-  noParser: '没有安装 TypeScript 解析器',
-  oldForLua: (files) =>
-    `有 ${files.length} 个 Lua 脚本没有读取（${files[0] ?? ''}${files.length > 1 ? ' 等' : ''}）：${zhCN.needsLanguages}`,
-  needsLanguages: '读取 Lua 文件需要 ESLint 9.7 或更高版本',
-  skipped: (files, option) =>
-    `跳过 ${files.length} 个含锁的文件（${files[0] ?? ''}${files.length > 1 ? ' 等' : ''}）：${zhCN.notAsked(option)}`,
-  notAsked: (option) => `要检查这种语言，请加上 ${option}`,
-  generated: (files) =>
-    `跳过 ${files.length} 个由打包或压缩工具生成的文件：${files[0] ?? ''}${files.length > 1 ? ' 等' : ''}`,
-  baselineWritten: (file, count) =>
-    `${count} 个问题已写入 ${file}：今后只报告新问题。请提交这个文件：找不到它时，命令会重新写出，并且什么都不报告。`,
-  baselineKnows: (file, count) => `略过 ${count} 个问题：${file} 里已有。`,
-  baselineRepaired: (file, count) =>
-    `其中 ${count} 个已经修复：删除 ${file} 再运行一次，就会写出更小的基线。`,
-  repaired: (files) => `已修复 ${files} 个文件。`,
-  runtimeAdded: (manifests, install) =>
-    `已把 lockproof 加入 ${manifests.join('、')} 的 dependencies。运行代码之前请先安装：${install}`,
-  notWritten: (files) =>
-    files === 0 ? '--fix 没有可以修改的内容。' : `--fix 会这样修改 ${files} 个文件。现在没有写入任何文件。`,
-  otherEncoding: (file) =>
-    `没有写入任何文件：${file} 不是 UTF-8 编码，而需要修改的行里有该编码的字符。请把它存成 UTF-8 再试`,
-  changedMeanwhile: (file) => `没有写入任何文件：${file} 在读取之后又改变了。请重新运行命令`,
-  found: (count, files, fixable) => {
-    if (files === 0) return '没有找到可以检查的文件。';
-    if (count === 0) return `检查了 ${files} 个文件，没有发现问题。`;
-    const repair = fixable > 0 ? `--fix 可以修复其中 ${fixable} 个。` : '';
-    return `检查了 ${files} 个文件，发现 ${count} 个问题。${repair}`;
+  excluded: { en: 'excluded', zh: '已排除' },
+  danglingLink: { en: "the link's target does not exist", zh: '链接目标不存在' },
+  folderLink: { en: 'links to folders are not followed', zh: '不跟随指向目录的链接' },
+  languageOff: message({
+    en: (language: string) => `--languages leaves out ${language}`,
+    zh: (language) => `--languages 未包含 ${language}`,
+  }),
+  skipped: message({
+    en: (files: number, first: string, reason: string) =>
+      `${plural(files, 'file')} skipped (${first}${files > 1 ? ', …' : ''}): ${reason}`,
+    zh: (files, first, reason) => `跳过 ${files} 个文件（${first}${files > 1 ? ' 等' : ''}）：${reason}`,
+  }),
+  findingsOutside: message({
+    en: (files: string) => `These locks also have findings outside the checked paths: ${files}`,
+    zh: (files) => `这些锁在检查范围之外还有问题：${files}`,
+  }),
+
+  noBaseline: message({
+    en: (file: string) => `${file} is not a baseline. Name a new file to create one`,
+    zh: (file) => `${file} 不是基线文件。要创建基线，请指定一个新文件名`,
+  }),
+  newerBaseline: message({
+    en: (file: string, version: number) =>
+      `${file} has format version ${version}, which needs a newer Lockproof`,
+    zh: (file, version) => `${file} 的格式版本为 ${version}，请升级 Lockproof`,
+  }),
+  missingBaseline: message({
+    en: (file: string) =>
+      `the baseline ${file} does not exist. Run once without --require-baseline to create it`,
+    zh: (file) => `基线文件 ${file} 不存在。去掉 --require-baseline 运行一次即可创建`,
+  }),
+  folderAsBaseline: message({
+    en: (folder: string, file: string) =>
+      `--baseline needs a file, and ${folder} is a folder: write --baseline ${file}`,
+    zh: (folder, file) => `--baseline 需要一个文件，而 ${folder} 是目录：请写 --baseline ${file}`,
+  }),
+  baselineWritten: message({
+    en: (file: string, count: number) =>
+      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and add --require-baseline in CI.`,
+    zh: (file, count) =>
+      `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并在 CI 中加上 --require-baseline。`,
+  }),
+  baselineKnows: message({
+    en: (file: string, count: number) =>
+      `${plural(count, 'known finding')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
+    zh: (file, count) => `已隐藏 ${file} 中记录的 ${count} 个问题。`,
+  }),
+  baselineRepaired: message({
+    en: (file: string, count: number) =>
+      `${count} ${count === 1 ? 'other is' : 'others are'} repaired: delete ${file} and run again to write a shorter one.`,
+    zh: (file, count) => `另有 ${count} 个已修复：删除 ${file} 后重新运行，即可更新基线。`,
+  }),
+
+  fixKinds: {
+    safe: { en: 'fix', zh: '修复' },
+    unsafe: { en: 'unsafe fix', zh: '需复核的修复' },
   },
+  repaired: message({
+    en: (files: number) => `${files} ${files === 1 ? 'file was' : 'files were'} repaired.`,
+    zh: (files) => `已修复 ${files} 个文件。`,
+  }),
+  runtimeAdded: message({
+    en: (manifests: readonly string[], install: string) =>
+      `lockproof was added to the dependencies in ${manifests.join(', ')}. Install it before you run the code: ${install}`,
+    zh: (manifests, install) =>
+      `已把 lockproof 加入 ${manifests.join('、')} 的 dependencies。运行代码之前请先安装：${install}`,
+  }),
+  notWritten: message({
+    en: (files: number) =>
+      files === 0
+        ? '--fix would change nothing.'
+        : `--fix would change ${plural(files, 'file')} like this. Nothing was written.`,
+    zh: (files) =>
+      files === 0
+        ? '--fix 没有可修改的内容。'
+        : `--fix 将按上述内容修改 ${files} 个文件。本次未写入任何文件。`,
+  }),
+  otherEncoding: message({
+    en: (file: string) =>
+      `nothing was written: the fix adds characters that the encoding of ${file} cannot hold. Save it as UTF-8 and try again`,
+    zh: (file) => `没有写入任何文件：${file} 的编码无法保存修复所需的字符。请转为 UTF-8 后重试`,
+  }),
+  changedMeanwhile: message({
+    en: (file: string) => `nothing was written: ${file} has changed since it was read. Run the command again`,
+    zh: (file) => `没有写入任何文件：${file} 在读取后被修改过。请重新运行`,
+  }),
+  writeFailed: message({
+    en: (cause: string) => `the changes could not be written: ${cause}`,
+    zh: (cause) => `无法写入修改：${cause}`,
+  }),
+
+  found: message({
+    en: (count: number, files: number, fixable: number) => {
+      if (files === 0) return 'No file to check.';
+      if (count === 0) return `Nothing to report in ${plural(files, 'file')}.`;
+      return `${plural(count, 'finding')} in ${plural(files, 'file')}.${fixable > 0 ? ` --fix repairs ${fixable} of them.` : ''}`;
+    },
+    zh: (count, files, fixable) => {
+      if (files === 0) return '没有可检查的文件。';
+      if (count === 0) return `检查了 ${files} 个文件，没有发现问题。`;
+      return `检查了 ${files} 个文件，发现 ${count} 个问题。${fixable > 0 ? `--fix 可以修复其中 ${fixable} 个。` : ''}`;
+    },
+  }),
+  lockCount: message({
+    en: (pass: number, wrong: number, undecided: number) =>
+      `${plural(pass + wrong + undecided, 'lock')}: ${pass} pass, ${wrong} wrong, ${undecided} undecided`,
+    zh: (pass, wrong, undecided) =>
+      `共 ${pass + wrong + undecided} 把锁：${pass} 把通过，${wrong} 把错误，${undecided} 把待确认`,
+  }),
+  incompleteCount: message({
+    en: (failed: number, partial: number) =>
+      (failed > 0 ? `; ${plural(failed, 'file')} not analysed` : '') +
+      (partial > 0 ? `; ${plural(partial, 'file')} partly analysed` : ''),
+    zh: (failed, partial) =>
+      (failed > 0 ? `；${failed} 个文件未能分析` : '') + (partial > 0 ? `；${partial} 个文件仅部分分析` : ''),
+  }),
 };

@@ -1,31 +1,63 @@
-/** `lockproof explain`: the page of a rule, in a few lines. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+/** `lockproof explain`: the short form of a rule's page. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { LanguageId } from 'eslint-plugin-lockproof/project';
+import { languageOf } from 'eslint-plugin-lockproof/text';
 import { defineCommand, EXIT, Problem } from '../command.js';
-import { installing, rulePages } from '../project.js';
+import { ancestorsOf, relativePath } from '../paths.js';
+import { loadModel, type Model } from '../plugin.js';
 import { wrapped } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
-import { explanationIn } from './page.js';
+import { parseExplanation, readGuide } from './page.js';
 
-const PLUGIN = 'eslint-plugin-lockproof';
+const BUILD_FILES: readonly (readonly [LanguageId, ...string[]])[] = [
+  ['go', 'go.mod'],
+  ['java', 'pom.xml', 'build.gradle', 'build.gradle.kts'],
+  ['python', 'pyproject.toml', 'requirements.txt', 'setup.py'],
+  ['typescript', 'package.json'],
+];
 
-export const command = defineCommand({}, ({ paths, terminal, texts }) => {
-  const page = pageOf(paths[0]?.replace(/^lockproof\//, '') ?? '', texts);
-  const { rule, description, why, right } = explanationIn(readFileSync(page, 'utf8'));
-  const shown = relative(process.cwd(), page);
-  terminal.say(`${terminal.styled('bold', rule)}: ${description}`);
-  terminal.say(`\n${wrapped(why, '', terminal.width)}`);
-  terminal.say(`\n${texts.explain.right}\n\n${right}`);
-  terminal.say(texts.explain.more(shown));
-  if (terminal.json) terminal.result({ rule, description, why, right, page: shown });
-  return Promise.resolve(EXIT.fine);
-});
+export const command = defineCommand(
+  {},
+  async ({ paths: [ruleArgument, languageArgument], terminal, texts }) => {
+    const model = await loadModel(texts);
+    const path = findPage(ruleArgument?.replace(/^lockproof\//, ''), model, texts);
+    const language =
+      languageArgument === undefined ? detectLanguage() : readLanguage(languageArgument, model, texts);
+    const explanation = parseExplanation(readFileSync(path, 'utf8'));
+    const { rule, description, why } = explanation;
+    const { right } = model.needsFrontend(language) ? parseExplanation(readGuide(language)) : explanation;
+    const page = relativePath(path);
+    terminal.say(`${terminal.styled('bold', rule)}: ${description}`);
+    terminal.say(`\n${wrapped(why, '', terminal.width)}`);
+    terminal.say(`\n${texts.explain.right}\n\n${right}`);
+    terminal.say(texts.explain.more(page));
+    if (terminal.json) terminal.result({ rule, description, why, right, page, language });
+    return EXIT.fine;
+  },
+);
 
-/** @throws Problem that lists the rules when there is none of this name */
-function pageOf(rule: string, texts: Texts): string {
-  const folder = rulePages();
-  if (folder === null) throw new Problem(texts.check.missing(PLUGIN, installing([PLUGIN])));
-  const rules = readdirSync(folder).flatMap((file) => /^([\w-]+)\.md$/.exec(file)?.[1] ?? []);
-  if (!rules.includes(rule)) throw new Problem(texts.explain.noRule(rule, rules.join(', ')));
-  return join(folder, `${rule}${texts.language === 'en' ? '' : `.${texts.language}`}.md`);
+function findPage(rule: string | undefined, { RULES, pageOf }: Model, texts: Texts): string {
+  const names = Object.keys(RULES).sort().join(', ');
+  if (rule === undefined) throw new Problem(texts.notOneFile(texts.explain.rule(names)));
+  if (!Object.hasOwn(RULES, rule)) throw new Problem(texts.explain.noRule(rule, names));
+  return fileURLToPath(pageOf(rule, languageOf(texts.language)));
+}
+
+/** Accepts a language, an extension, or a finding's position. */
+function readLanguage(argument: string, { LANGUAGES, languageOfFile }: Model, texts: Texts): LanguageId {
+  const ids = Object.keys(LANGUAGES) as LanguageId[];
+  const name = argument.toLowerCase().replace(/(?::\d+)+$/, '');
+  const language = ids.find((id) => id === name) ?? languageOfFile(`file.${name}`);
+  if (language === null) throw new Problem(texts.invalidChoice('explain', argument, ids.join(', ')));
+  return language;
+}
+
+function detectLanguage(): LanguageId {
+  for (const folder of ancestorsOf(process.cwd())) {
+    const match = BUILD_FILES.find(([, ...files]) => files.some((file) => existsSync(join(folder, file))));
+    if (match) return match[0];
+  }
+  return 'typescript';
 }

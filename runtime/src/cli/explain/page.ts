@@ -1,11 +1,17 @@
-/** What the page of a rule says first. All pages have one shape, in every language. */
+/** Reads the installed rule pages and language guides. All rule pages share one structure. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { packageFolder } from '../project.js';
+
+export const readGuide = (language: string): string =>
+  readFileSync(join(packageFolder, `dist/cli/${language}.md`), 'utf8');
 
 interface Explanation {
   readonly rule: string;
   readonly description: string;
   /** What goes wrong without the rule. */
   readonly why: string;
-  /** Code that the rule is content with. */
+  /** Code that the rule accepts. */
   readonly right: string;
 }
 
@@ -16,8 +22,8 @@ const PARTS = {
   right: /^```\w+ right.*\n([^]*?)^```$/m,
 };
 
-export function explanationIn(page: string): Explanation {
-  const text = (part: RegExp): string => part.exec(page)?.[1] ?? '';
+export function parseExplanation(page: string): Explanation {
+  const text = (part: RegExp): string => part.exec(page.replaceAll('\r\n', '\n'))?.[1] ?? '';
   return {
     rule: text(PARTS.rule),
     description: text(PARTS.description),

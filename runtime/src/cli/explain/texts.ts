@@ -1,26 +1,30 @@
-/** What `lockproof explain` says. The rest stands in the page of the rule. */
+/** The messages of `lockproof explain`. */
 import { message } from 'eslint-plugin-lockproof/text';
 
 export const catalog = {
-  summary: {
-    en: 'tell in short what a rule is about, and show the right code',
-    zh: '简短说明一条规则，并给出正确写法',
+  summary: { en: 'explain a rule, and show correct code', zh: '说明一条规则，并给出正确写法' },
+  usage: {
+    en: 'lockproof explain RULE [LANGUAGE|FILE] [options]',
+    zh: 'lockproof explain RULE [LANGUAGE|FILE] [选项]',
   },
-  usage: { en: 'lockproof explain RULE [options]', zh: 'lockproof explain RULE [选项]' },
   about: {
-    en: 'Prints the beginning of the page of a rule, from the plugin that the project has installed.',
-    zh: '输出规则页面的开头，取自项目里安装的插件。',
+    en: 'Prints why a rule exists, and correct code in TypeScript, Go, Java or Python. By default it uses the language of the project.',
+    zh: '说明规则的原因，并给出 TypeScript、Go、Java 或 Python 的正确写法。默认使用当前项目的语言。',
   },
   options: {},
-  examples: ['lockproof explain no-blind-release'],
+  examples: ['lockproof explain no-blind-release', 'lockproof explain no-blind-release go'],
 
+  rule: message({
+    en: (names: string) => `rule: ${names}`,
+    zh: (names) => `规则：${names}`,
+  }),
   noRule: message({
     en: (name: string, names: string) => `there is no rule ${name}; there are ${names}`,
     zh: (name, names) => `没有规则 ${name}；现有：${names}`,
   }),
   right: { en: 'Right:', zh: '正确写法：' },
   more: message({
-    en: (page: string) => `More, also how to repair it by hand: ${page}`,
-    zh: (page) => `更多内容，包括如何手动修复：${page}`,
+    en: (page: string) => `Details, and how to repair it by hand: ${page}`,
+    zh: (page) => `详细说明和手动修复方法：${page}`,
   }),
 };

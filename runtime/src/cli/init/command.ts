@@ -1,91 +1,122 @@
-/** `lockproof init`: puts the rules into the project's ESLint configuration, and runs the first check. */
-import { rmSync } from 'node:fs';
-import { relative } from 'node:path';
-import { exitOf } from '../check/command.js';
-import { chosenLanguages } from '../check/languages.js';
-import { lint } from '../check/lint.js';
-import { asJson, sayResult } from '../check/print.js';
-import { loadTools, type Tools } from '../check/tools.js';
+/** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
+import { rmSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { planManifest, writeReplacements } from '../check/fix-plan.js';
+import { toJson } from '../check/formats/json.js';
+import { printText } from '../check/formats/text.js';
+import { readOptions } from '../check/options.js';
+import type { Session } from '../check/progress.js';
+import { exitCodeOf } from '../check/result.js';
+import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
-import { repositoryOf, writeInto } from '../project.js';
+import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
+import { manifestFor } from '../manifest.js';
+import { relativePath } from '../paths.js';
+import { loadModel } from '../plugin.js';
+import { installingAll } from '../project.js';
+import type { Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
-import { apply, shownChange, type Edit } from './edits.js';
-import { planConfig, type Plan } from './plan.js';
+import { listChangedLines } from './edits.js';
+import { planConfig, type ConfigPlan } from './plan.js';
 
 export const command = defineCommand({ yes: { type: 'boolean', short: 'y' } }, async (call) => {
   const { texts, terminal, values } = call;
-  const folder = process.cwd();
-  const tools = await loadTools(texts);
-  const root = repositoryOf(folder);
-  const plan = planConfig(tools, folder, root);
-  const file = relative(folder, plan.file);
-  let problem = await whyNot(plan, file, tools, texts);
-  const edits = problem === null && Array.isArray(plan.edits) ? (plan.edits as readonly Edit[]) : null;
+  const model = await loadModel(texts);
+  const dependency = planDependency(texts);
+  const plan = planConfig(model, process.cwd());
+  let problem = await findObstacle(plan, texts);
+  const editsConfig = problem === null && plan.after !== plan.before;
+  if (
+    !(await confirm([...(editsConfig ? [plan] : []), ...(dependency ? [dependency] : [])], values.yes, call))
+  ) {
+    terminal.say(texts.init.cancelled);
+    return EXIT.fine;
+  }
+  if (editsConfig) problem = await writeConfig(plan, texts);
+  const install = writeDependency(call);
 
-  terminal.sayFirst([[texts.writes, edits ? file : texts.nothing]]);
-  if (edits) {
-    for (const line of shownChange(plan.text, edits)) {
+  const config = relativePath(plan.path);
+  const changed = editsConfig && problem === null;
+  const { unconfigured, written, configured } = texts.init;
+  if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
+  terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
+  const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
+  if (terminal.json) terminal.result({ config, changed, problem, install, check: toJson(run) });
+  else printText(run);
+  return problem === null ? exitCodeOf(run.result, run.options) : EXIT.failed;
+});
+
+async function confirm(
+  changes: readonly (ConfigPlan | Replacement)[],
+  yes: boolean | undefined,
+  { terminal, texts }: Session,
+): Promise<boolean> {
+  const files = changes.map(({ path }) => relativePath(path)).join(', ');
+  terminal.sayFirst([[texts.writes, files || texts.nothing]]);
+  for (const { before, after } of changes) {
+    for (const line of listChangedLines(
+      Buffer.from(before ?? '').toString(),
+      Buffer.from(after ?? '').toString(),
+    )) {
       terminal.say(`  ${terminal.styled(line.startsWith('+') ? 'green' : 'red', line)}`);
     }
     terminal.say();
-    const agreed = values.yes ?? (await terminal.ask(texts.init.question(file)));
-    if (agreed === null) throw new Problem(texts.init.nobody);
-    if (!agreed) {
-      terminal.say(texts.init.kept(file));
-      return EXIT.fine;
-    }
-    problem = await write(plan, edits, file, tools, texts);
   }
-  if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
-  const { anyway, written, there } = texts.init;
-  terminal.say(`${problem !== null ? anyway : edits ? written(file) : there(file)}\n`);
-
-  const languages = chosenLanguages(tools, undefined, texts);
-  const linted = await lint(tools, { paths: [], preset: 'recommended', languages, folder, root }, call);
-  const result = { ...linted, baseline: null, repairs: null };
-  const changed = edits !== null && problem === null;
-  if (terminal.json) terminal.result({ config: file, changed, problem, check: asJson(result, texts) });
-  else sayResult(call, result);
-  return problem === null ? exitOf(result) : EXIT.failed;
-});
-
-/** Why the configuration cannot be changed; null when it can, or need not be. */
-async function whyNot(
-  { kind, text, edits }: Plan,
-  file: string,
-  tools: Tools,
-  { init }: Texts,
-): Promise<string | null> {
-  const broken = text === '' ? null : await whyNotLoaded(tools, kind);
-  if (broken !== null) return init.broken(file, broken);
-  return edits === 'unclear' ? init.unclear[kind](file) : null;
+  const answer = changes.length === 0 || (yes ?? (await terminal.ask(texts.init.question(files))));
+  if (answer === null) throw new Problem(texts.init.notInteractive);
+  return answer;
 }
 
-/** Changes the configuration; when ESLint does not take the change, the old one is back, and the answer says why. */
-async function write(
-  { file, kind, text }: Plan,
-  edits: readonly Edit[],
-  shown: string,
-  tools: Tools,
-  { init }: Texts,
-): Promise<string | null> {
-  writeInto(file, apply(text, edits));
-  const refused = await whyNotLoaded(tools, kind, 'lockproof/no-blind-release');
-  if (refused === null) return null;
-  if (text === '') rmSync(file);
-  else writeInto(file, text);
-  return `${init.refused(refused)} ${init.unclear[kind](shown)}`;
+function planDependency(texts: Texts): Replacement | null {
+  const manifest = manifestFor(resolve('package.json'));
+  return manifest === null ? null : planManifest(manifest, texts);
 }
 
-/** Why ESLint does not load its configuration, or does not turn this rule on; null when it does. */
-async function whyNotLoaded(tools: Tools, kind: Plan['kind'], rule?: string): Promise<string | null> {
-  const ESLint = await tools.loadESLint({ useFlatConfig: kind === 'flat' });
+/** Plans again, because `package.json` may also hold the ESLint configuration. Returns the command that updates the lock file. */
+function writeDependency({ terminal, texts }: Session): string | null {
+  const manifest = planDependency(texts);
+  if (!manifest) return null;
+  writeReplacements([manifest], texts);
+  const install = installingAll(dirname(manifest.path));
+  terminal.say(texts.check.runtimeAdded([relativePath(manifest.path)], install));
+  return install;
+}
+
+/** Returns why the configuration cannot be edited, or null. */
+async function findObstacle(
+  { path, eslint, before, after }: ConfigPlan,
+  texts: Texts,
+): Promise<string | null> {
+  if (!eslint || before === null) return null;
+  const error = await findLoadError(eslint.kind, texts);
+  if (error !== null) return texts.init.broken(relativePath(path), error);
+  return after === null ? texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin) : null;
+}
+
+/** If ESLint rejects the new configuration, restores the old one and returns the reason. */
+async function writeConfig(
+  { path, eslint, before, after }: ConfigPlan,
+  texts: Texts,
+): Promise<string | null> {
+  if (after !== null) writeFileSync(path, after);
+  if (!eslint) return null;
+  const error = await findLoadError(eslint.kind, texts, 'lockproof/no-blind-release');
+  if (error === null) return null;
+  if (before === null) rmSync(path);
+  else writeFileSync(path, before);
+  return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin)}`;
+}
+
+/** @param rule must be enabled by the configuration */
+async function findLoadError(kind: ConfigKind, texts: Texts, rule?: string): Promise<string | null> {
   try {
-    const config = (await new ESLint().calculateConfigForFile('lock.js')) as { rules?: object } | undefined;
-    const isOff = config && rule !== undefined && !Object.hasOwn(config.rules ?? {}, rule);
-    return isOff ? `${rule} is not on` : null;
+    const eslint = await createEslint(process.cwd(), kind);
+    if (!eslint) return texts.check.noEslint;
+    const config = (await eslint.calculateConfigForFile('lock.js')) as { rules?: object } | undefined;
+    return config && rule !== undefined && !Object.hasOwn(config.rules ?? {}, rule)
+      ? texts.init.ruleOff(rule)
+      : null;
   } catch (error) {
-    // What follows the first line is advice for people who write configurations.
-    return String(error instanceof Error ? error.message : error).split('\n', 1)[0] ?? '';
+    return describeConfigError(error);
   }
 }

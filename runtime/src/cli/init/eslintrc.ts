@@ -1,4 +1,4 @@
-/** Adds the rules to an `.eslintrc`, whose object stands in JSON or behind `module.exports`. */
+/** Adds the rules to an `.eslintrc`, in JSON or CommonJS. */
 import type { Edit } from './edits.js';
 import { append, nameOf, type Node } from './syntax.js';
 
@@ -7,7 +7,7 @@ const EXTENDED = 'plugin:lockproof/legacy-recommended';
 export const propertyOf = (object: Node, name: string): Node | undefined =>
   (object.properties as Node[]).find(({ key }) => nameOf(key) === name)?.value as Node | undefined;
 
-/** @returns null when its `extends` is neither a text nor a list */
+/** @returns null when its `extends` is neither a string nor an array */
 export function addToEslintrc(text: string, config: Node, isJson: boolean): Edit[] | null {
   const added = isJson ? `"${EXTENDED}"` : `'${EXTENDED}'`;
   const value = propertyOf(config, 'extends');

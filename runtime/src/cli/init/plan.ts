@@ -1,97 +1,89 @@
-/** Which file of a project configures ESLint, and what to change in it. */
+/** Chooses the configuration file that `init` writes, and computes its new text. */
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import type { Tools } from '../check/tools.js';
+import { basename, join } from 'node:path';
+import { findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
+import { ancestorsOf, findRepository } from '../paths.js';
+import { PLUGIN, type Model } from '../plugin.js';
+import { findPackage } from '../project.js';
+import { apply, type Edit } from './edits.js';
 import { addToEslintrc, propertyOf } from './eslintrc.js';
-import type { Edit } from './edits.js';
 import { addToFlat, newConfig } from './flat.js';
-import { exported, parse, type Node } from './syntax.js';
+import { exported, type Node } from './syntax.js';
 
-/** In the order in which ESLint looks for them. */
-const FLAT = ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((ending) => `eslint.config.${ending}`);
-const ESLINTRC = ['.js', '.cjs', '.yaml', '.yml', '.json', ''].map((ending) => `.eslintrc${ending}`);
+/** An install from git exports the plugin as a sub-path. */
+const PLUGIN_SPECIFIERS = [PLUGIN, 'lockproof/eslint-plugin'];
+const SCHEMAS = PLUGIN_SPECIFIERS.map((name) => `./node_modules/${name}/dist/config.schema.json`);
 
-export interface Plan {
-  readonly file: string;
-  readonly kind: 'flat' | 'eslintrc';
-  /** Empty for a file that is new. */
-  readonly text: string;
-  /** Null: it has the plugin already. `unclear`: only a person can tell where it belongs. */
-  readonly edits: readonly Edit[] | 'unclear' | null;
+export interface ConfigPlan {
+  readonly path: string;
+  /** Null for `lockproof.config.json`. */
+  readonly eslint: { readonly kind: ConfigKind; readonly plugin: string } | null;
+  /** Null for a new file. */
+  readonly before: string | null;
+  /** Null if the file has to be edited by hand. */
+  readonly after: string | null;
 }
 
-/**
- * @param folder where the command runs
- * @param root the root of the repository: ESLint looks in the folders up to it
- */
-export function planConfig(tools: Tools, folder: string, root: string): Plan {
-  const folders = foldersUpTo(root, folder);
-  const flat = firstOf(folders, FLAT);
-  if (flat !== null) return planFlat(tools, flat);
-  const eslintrc =
-    tools.major < 10 ? (firstOf(folders, ESLINTRC) ?? manifestWithConfig(tools, folders)) : null;
-  if (eslintrc !== null) return planEslintrc(tools, eslintrc);
-  const text = newConfig(tools.typescript !== null);
-  return {
-    file: join(folder, 'eslint.config.mjs'),
-    kind: 'flat',
-    text: '',
-    edits: [{ range: [0, 0], text }],
-  };
+export function planConfig(model: Model, folder: string): ConfigPlan {
+  const plugin = PLUGIN_SPECIFIERS.find((name) => findPackage(name) !== null);
+  if (plugin === undefined || findPackage('eslint') === null)
+    return planOwnConfig(join(folder, model.CONFIG_FILE));
+  const folders = ancestorsOf(folder, findRepository(folder) ?? folder);
+  const find = (kind: ConfigKind): string | undefined =>
+    folders.map((each) => findEslintConfig(each, kind)).find(Boolean);
+  const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
+
+  const flat = find('flat');
+  if (flat)
+    return planEdit(flat, { kind: 'flat', plugin }, (text) =>
+      text.includes(plugin) ? [] : addToFlat(text, parse(flat, text), plugin),
+    );
+  const eslintrc = readsEslintrc(folder) && find('eslintrc');
+  if (eslintrc) {
+    return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN }, (text) =>
+      text.includes('plugin:lockproof/')
+        ? []
+        : editEslintrc(eslintrc, text, (code) => parse('eslintrc.cjs', code)),
+    );
+  }
+  const after = newConfig(plugin, findPackage('@typescript-eslint/parser') !== null);
+  return { path: join(folder, 'eslint.config.mjs'), eslint: { kind: 'flat', plugin }, before: null, after };
 }
 
-const foldersUpTo = (root: string, folder: string): string[] =>
-  folder === root || folder === dirname(folder) ? [folder] : [folder, ...foldersUpTo(root, dirname(folder))];
-
-const firstOf = (folders: readonly string[], names: readonly string[]): string | null =>
-  folders.flatMap((folder) => names.map((name) => join(folder, name))).find((file) => existsSync(file)) ??
-  null;
-
-const manifestWithConfig = (tools: Tools, folders: readonly string[]): string | null =>
-  folders
-    .map((folder) => join(folder, 'package.json'))
-    .find(
-      (file) => existsSync(file) && propertyOf(jsonIn(tools, readFileSync(file, 'utf8')), 'eslintConfig'),
-    ) ?? null;
-
-/** As JavaScript, which also reads the comments of an `.eslintrc`. Two brackets stand around it. */
-const jsonIn = ({ javascript }: Tools, text: string): Node =>
-  parse(javascript, `(${text}\n)`, 'commonjs')[0]?.expression as Node;
-
-function planFlat({ javascript, typescript }: Tools, file: string): Plan {
-  const text = readFileSync(file, 'utf8');
-  const parser = file.endsWith('ts') ? typescript : javascript;
-  const edits = text.includes('eslint-plugin-lockproof')
-    ? null
-    : orUnclear(() => parser && addToFlat(text, parse(parser, text, 'module')));
-  return { file, kind: 'flat', text, edits };
+function planOwnConfig(path: string): ConfigPlan {
+  const before = existsSync(path) ? readFileSync(path, 'utf8') : null;
+  const config = { $schema: SCHEMAS.find(existsSync), preset: 'recommended', exclude: [], rules: {} };
+  return { path, eslint: null, before, after: before ?? `${JSON.stringify(config, null, 2)}\n` };
 }
 
-function planEslintrc(tools: Tools, file: string): Plan {
-  const text = readFileSync(file, 'utf8');
-  const change = /\.c?js$/.test(file) ? inJavaScript : inJson;
-  const edits = text.includes('plugin:lockproof/') ? null : orUnclear(() => change(tools, text, file));
-  return { file, kind: 'eslintrc', text, edits };
-}
-
-/** A file that does not parse, such as one in YAML, is a person's matter, too. */
-function orUnclear(plan: () => Edit[] | null | undefined): Edit[] | 'unclear' {
+function planEdit(
+  path: string,
+  eslint: ConfigPlan['eslint'],
+  edit: (text: string) => Edit[] | null,
+): ConfigPlan {
+  const before = readFileSync(path, 'utf8');
+  const newline = before.includes('\r\n') ? '\r\n' : '\n';
   try {
-    return plan() ?? 'unclear';
+    const edits = edit(before)?.map(({ range, text }) => ({ range, text: text.replace(/\r?\n/g, newline) }));
+    return { path, eslint, before, after: edits ? apply(before, edits) : null };
   } catch {
-    return 'unclear';
+    // The file does not parse as JavaScript, as with YAML.
+    return { path, eslint, before, after: null };
   }
 }
 
-function inJavaScript({ javascript }: Tools, text: string): Edit[] | null {
-  const config = exported(parse(javascript, text, 'commonjs'));
-  return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false) : null;
-}
-
-function inJson(tools: Tools, text: string, file: string): Edit[] | null | undefined {
-  const json = jsonIn(tools, text);
-  const config = basename(file) === 'package.json' ? propertyOf(json, 'eslintConfig') : json;
-  const edits = config && addToEslintrc(`(${text}`, config, true);
-  // Without the bracket that was put before the text.
-  return edits?.map(({ range: [start, end], text: added }) => ({ range: [start - 1, end - 1], text: added }));
+function editEslintrc(path: string, text: string, parse: (code: string) => Node[]): Edit[] | null {
+  if (/\.c?js$/.test(path)) {
+    const config = exported(parse(text));
+    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false) : null;
+  }
+  // In parentheses, JSON with comments parses as an expression; the edits then move back by one character.
+  const code = `(${text}\n)`;
+  const json = parse(code)[0]?.expression as Node;
+  const config = basename(path) === 'package.json' ? propertyOf(json, 'eslintConfig') : json;
+  const edits = config && addToEslintrc(code, config, true);
+  return (
+    edits?.map(({ range: [start, end], text: added }) => ({ range: [start - 1, end - 1], text: added })) ??
+    null
+  );
 }

@@ -1,20 +1,11 @@
-/** The little that is asked of a configuration's syntax tree. */
-import type { Linter } from 'eslint';
+/** Queries on the syntax tree of an ESLint configuration. */
 import type { Edit } from './edits.js';
 
-/** A node of ESTree, read with care. */
+/** An ESTree node with untyped fields. */
 export interface Node {
   readonly type: string;
   readonly range: readonly [number, number];
   readonly [field: string]: unknown;
-}
-
-/** The statements of a text. */
-export function parse(parser: Linter.Parser, text: string, sourceType: 'module' | 'commonjs'): Node[] {
-  const options = { ecmaVersion: 'latest', sourceType, range: true };
-  const program =
-    'parseForESLint' in parser ? parser.parseForESLint(text, options).ast : parser.parse(text, options);
-  return (program as { body: Node[] }).body;
 }
 
 export const nameOf = (node: unknown): string | undefined => {
@@ -23,28 +14,30 @@ export const nameOf = (node: unknown): string | undefined => {
   return type === 'Identifier' ? (name as string) : typeof value === 'string' ? value : undefined;
 };
 
-/** What `export default` or `module.exports =` gives out, behind the names and types that stand before it. */
+/** The value of `export default` or `module.exports =`, resolved through variables and type assertions. */
 export function exported(body: readonly Node[]): Node | null {
   for (const statement of body) {
-    if (statement.type === 'ExportDefaultDeclaration') return behind(statement.declaration as Node, body);
+    if (statement.type === 'ExportDefaultDeclaration')
+      return resolveValue(statement.declaration as Node, body);
     const { type, left, right } = (statement.expression ?? {}) as Partial<Node>;
-    if (type === 'AssignmentExpression' && nameOf(left) === 'exports') return behind(right as Node, body);
+    if (type === 'AssignmentExpression' && nameOf(left) === 'exports')
+      return resolveValue(right as Node, body);
   }
   return null;
 }
 
-function behind(node: Node, body: readonly Node[]): Node {
+function resolveValue(node: Node, body: readonly Node[]): Node {
   if (['TSAsExpression', 'TSSatisfiesExpression', 'AwaitExpression'].includes(node.type)) {
-    return behind((node.expression ?? node.argument) as Node, body);
+    return resolveValue((node.expression ?? node.argument) as Node, body);
   }
   if (node.type !== 'Identifier') return node;
   const declared = body
     .flatMap(({ declarations }) => (declarations as Node[] | undefined) ?? [])
     .find(({ id }) => nameOf(id) === node.name);
-  return declared?.init ? behind(declared.init as Node, body) : node;
+  return declared?.init ? resolveValue(declared.init as Node, body) : node;
 }
 
-/** Adds to a list, behind its last part: on a line of its own where that one has it. */
+/** Appends to a list, on a new line if the last element has its own. */
 export function append(text: string, range: Node['range'], parts: readonly Node[], added: string): Edit {
   const last = parts.at(-1);
   if (!last) return { range: [range[1] - 1, range[1] - 1], text: added };

@@ -1,60 +1,62 @@
-/** What `lockproof init` says. */
+/** The messages of `lockproof init`. */
 import { message } from 'eslint-plugin-lockproof/text';
 
 export const catalog = {
-  summary: {
-    en: 'put the rules into your ESLint configuration, and run the first check',
-    zh: '把规则加进你的 ESLint 配置，并做第一次检查',
-  },
+  summary: { en: 'configure Lockproof, and run the first check', zh: '配置 Lockproof，并执行首次检查' },
   usage: { en: 'lockproof init [options]', zh: 'lockproof init [选项]' },
   about: {
-    en: 'Adds the rules to your ESLint configuration and runs lockproof check. It shows the change and asks before it writes. If you have no configuration, it creates an eslint.config.mjs.',
-    zh: '找到项目的 ESLint 配置，显示要加的内容，询问之后写入，然后运行 lockproof check。没有配置的项目会得到一个 eslint.config.mjs。',
+    en: 'Adds the rules to your ESLint configuration, or creates lockproof.config.json in a project without ESLint. Makes lockproof a production dependency, because fixes import it. Shows the changes and asks before it writes.',
+    zh: '把规则加入 ESLint 配置；没有 ESLint 的项目则创建 lockproof.config.json。修复后的代码会导入 lockproof，因此同时把它设为生产依赖。写入前会显示修改并请求确认。',
   },
-  options: { yes: { en: 'write without asking', zh: '不询问，直接写入' } },
+  options: {
+    yes: { en: 'write without asking', zh: '不询问，直接写入' },
+  },
   examples: ['lockproof init', 'lockproof init --yes'],
 
   question: message({
-    en: (file: string) => `Write this to ${file}?`,
-    zh: (file) => `写入 ${file} 吗？`,
+    en: (files: string) => `Write this to ${files}?`,
+    zh: (files) => `写入 ${files} 吗？`,
   }),
-  nobody: {
+  notInteractive: {
     en: 'nothing was written, because there is no terminal to ask in: lockproof init --yes writes without asking',
-    zh: '没有写入任何内容，因为没有可以询问的终端：lockproof init --yes 不询问，直接写入',
+    zh: '当前不是交互式终端，没有写入任何内容；lockproof init --yes 可跳过确认',
   },
-  kept: message({
-    en: (file: string) => `${file} stays as it is.`,
-    zh: (file) => `${file} 保持不变。`,
-  }),
+  cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
   written: message({
-    en: (file: string) => `${file} is written: npx eslint now finds wrong locks. The first check:`,
-    zh: (file) => `已写入 ${file}：现在 npx eslint 能找出错误的锁。第一次检查：`,
+    en: (file: string) => `Wrote ${file}. The first check:`,
+    zh: (file) => `已写入 ${file}。首次检查：`,
   }),
-  there: message({
-    en: (file: string) => `${file} has the plugin already. A check:`,
-    zh: (file) => `${file} 已经有这个插件。检查结果：`,
+  configured: message({
+    en: (file: string) => `${file} configures Lockproof already. A check:`,
+    zh: (file) => `${file} 已配置 Lockproof。检查结果：`,
   }),
-  refused: message({
-    en: (reason: string) => `ESLint did not take the change, so it was undone (${reason}).`,
-    zh: (reason) => `ESLint 不接受这处修改，已经撤销（${reason}）。`,
+  rejected: message({
+    en: (reason: string) => `ESLint rejected the change, so it was undone (${reason}).`,
+    zh: (reason) => `ESLint 无法加载修改后的配置，已撤销修改（${reason}）。`,
+  }),
+  ruleOff: message({
+    en: (rule: string) => `${rule} is not on`,
+    zh: (rule) => `${rule} 未启用`,
   }),
   broken: message({
     en: (file: string, reason: string) =>
       `${file} stays as it is, because ESLint cannot load it (${reason}). Repair that first, then run lockproof init again.`,
     zh: (file, reason) =>
-      `${file} 保持不变，因为 ESLint 无法加载它（${reason}）。请先修好它，再运行 lockproof init。`,
+      `ESLint 无法加载 ${file}（${reason}），因此未作修改。请先修复，再运行 lockproof init。`,
   }),
-  anyway: { en: 'The first check, which needs no configuration:', zh: '第一次检查，不需要配置：' },
-  unclear: {
+  unconfigured: { en: 'The first check, which needs no configuration:', zh: '首次检查（无需配置）：' },
+  byHand: {
     flat: message({
-      en: (file: string) =>
-        `Add to ${file} by hand: import lockproof from 'eslint-plugin-lockproof', and lockproof.configs.recommended as the last configuration`,
-      zh: (file) =>
-        `请手动修改 ${file}：import lockproof from 'eslint-plugin-lockproof'，并把 lockproof.configs.recommended 放在最后一项`,
+      en: (file: string, plugin: string) =>
+        `Add to ${file} by hand: import lockproof from '${plugin}', and lockproof.configs.recommended as the last configuration`,
+      zh: (file, plugin) =>
+        `请手动修改 ${file}：import lockproof from '${plugin}'，并把 lockproof.configs.recommended 放在最后一项`,
     }),
     eslintrc: message({
-      en: (file: string) => `Add to ${file} by hand, under extends: plugin:lockproof/legacy-recommended`,
-      zh: (file) => `请手动修改 ${file}：在 extends 里加上 plugin:lockproof/legacy-recommended`,
+      en: (file: string, plugin: string) =>
+        `Install ${plugin}, and add to ${file} by hand, under extends: plugin:lockproof/legacy-recommended`,
+      zh: (file, plugin) =>
+        `请安装 ${plugin}，并在 ${file} 的 extends 里手动加上 plugin:lockproof/legacy-recommended`,
     }),
   },
 };

@@ -1,75 +1,81 @@
-/** `lockproof report`: code to paste into an issue, without the names that tell whose it is. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import type { Linter, SourceCode } from 'eslint';
-import { configFor } from '../check/config.js';
-import { isOurs } from '../check/findings.js';
-import { loadTools, type Tools } from '../check/tools.js';
+/** `lockproof report`: an anonymised excerpt to paste into a bug report. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { extname, resolve } from 'node:path';
+import type { FileSummary, LanguageId } from 'eslint-plugin-lockproof/project';
+import { languageOf } from 'eslint-plugin-lockproof/text';
+import { readEslintConfigs } from '../check/eslint-config.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
-import { repositoryOf, rulePages, version } from '../project.js';
-import type { Texts } from '../texts/index.js';
-import { excerptOf } from './excerpt.js';
-import { renamer, vocabularyOf } from './names.js';
-
-const ISSUE = 'https://github.com/lockproof/lockproof/issues/new?template=false-alarm.yml';
-
-interface Read {
-  readonly source: SourceCode;
-  readonly messages: readonly Linter.LintMessage[];
-}
+import { readGuide } from '../explain/page.js';
+import { loadModel, type Model } from '../plugin.js';
+import { version } from '../project.js';
+import { selectExcerpt } from './excerpt.js';
+import { createRenamer } from './names.js';
+import { tokenize } from './tokens.js';
 
 export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
-  const [, file, place] = /^(.+?):(\d+)(?::\d+)?$/.exec(paths[0] ?? '') ?? [];
+  const [, file, lineText] = /^(.+?):(\d+)(?::\d+)?$/.exec(paths[0] ?? '') ?? [];
   if (file === undefined) throw new Problem(texts.notOneFile(texts.report.place));
-  if (/\.(?:go|java|py)$/.test(file)) throw new Problem(texts.report.byHand(file, ISSUE));
-  const line = Number(place);
-  const tools = await loadTools(texts);
-  const { source, messages } = read(tools, file, textOf(file, texts), texts);
-  if (!source.lines[line - 1]?.trim()) throw new Problem(texts.report.nothingThere(line));
-  const found = messages.filter((message) => message.line === line);
-  const steps = found.flatMap((message) => tools.plugin.lockBehind(source, message)?.steps ?? []);
-  const here = source.getIndexFromLoc({ line, column: source.lines[line - 1]?.search(/\S/) ?? 0 });
-  const code = excerptOf(source, [here, ...steps.map(({ range }) => range[0])], renamer(vocabulary()));
+  if (!existsSync(file)) throw new Problem(texts.noFile(file));
+  const [path, line] = [realpathSync(file), Number(lineText)];
+  const model = await loadModel(texts);
+  const { configs } = await readEslintConfigs([path], texts);
+  const project = model.createProject({
+    root: process.cwd(),
+    preset: 'all',
+    language: languageOf(texts.language),
+    configFor: () => ({ settings: { ...configs.get(path)?.settings, tests: true } }),
+  });
+  const summary = await project.summarize(path, { explicit: true });
+  const { outcome } = summary;
+  if (outcome.status === 'failed' || outcome.status === 'skipped')
+    throw new Problem(texts.report.notRead(file, outcome.message));
+  const source = project.read(path)?.text ?? '';
+  const lineMatch = [...source.matchAll(/.*(?:\r\n|[^]|$)/g)][line - 1];
+  if (!lineMatch?.[0].trim()) throw new Problem(texts.report.nothingThere(line));
+  const language = model.languageOfFile(path, source) ?? 'javascript';
+  const code = anonymize(source, [lineMatch.index, ...listLockOffsets(summary, line)], language, model);
 
-  const rules = new Set(found.map(({ ruleId }) => ruleId));
-  const again = read(tools, file, code, texts).messages.filter(({ ruleId }) => rules.has(ruleId));
-  const findings = again.map((message) => `${message.line}: ${message.ruleId ?? ''}: ${message.message}`);
-  terminal.say(['```ts', code, '```', '', ...findings, `lockproof ${version}`].join('\n'));
-  if (terminal.json) terminal.result({ code, findings, version });
-  if (found.length === 0) terminal.aside(`\n${texts.report.silent}`);
-  else if (again.length === 0) terminal.aside(`\n${texts.report.matters}`);
-  terminal.aside(`\n${texts.report.next(ISSUE)}`);
+  // Away from the project, the messages cannot name its files, and the excerpt has to stand alone.
+  const extension = extname(path) || `.${model.LANGUAGES[language].extensions[0]}`;
+  const excerpt = resolve(`/lockproof-report/excerpt${extension}`);
+  project.setText(excerpt, code);
+  const rules = new Set(summary.findings.filter((finding) => finding.line === line).map(({ rule }) => rule));
+  const findings = (await project.summarize(excerpt, { explicit: true })).findings
+    .filter(({ rule }) => rules.has(rule))
+    .map((finding) => `${finding.line}: ${finding.rule}: ${finding.message}`);
+
+  terminal.say(
+    [`\`\`\`${extension.slice(1)}`, code, '```', '', ...findings, `lockproof ${version}`].join('\n'),
+  );
+  if (terminal.json) terminal.result({ code, findings, version, language });
+  if (findings.length === 0)
+    terminal.aside(`\n${rules.size === 0 ? texts.report.silent : texts.report.notReproduced}`);
+  terminal.aside(`\n${texts.report.next}`);
   return EXIT.fine;
 });
 
-/** Whatever the rules of all presets say. @throws Problem when the text does not parse */
-function read({ Linter, ...tools }: Tools, file: string, text: string, texts: Texts): Read {
-  const folder = process.cwd();
-  const linter = new Linter({ cwd: folder, configType: 'flat' });
-  const quiet = (): void => undefined;
-  const config = configFor(
-    { Linter, ...tools },
-    { preset: 'all', folder, root: repositoryOf(folder) },
-    texts.language,
-    { look: quiet, onGenerated: quiet, textMatters: () => true },
-    { onUntyped: quiet, onLua: quiet, onOther: quiet },
+/** The offsets of all calls in the file that belong to a lock on this line. */
+function listLockOffsets({ path, locks, findings }: FileSummary, line: number): number[] {
+  return locks.flatMap(({ id, uses }) => {
+    const places = [
+      ...uses,
+      ...uses.flatMap(({ callStack }) => callStack),
+      ...findings.filter(({ lockId }) => lockId === id),
+    ].filter((place) => place.path === path);
+    return places.some((place) => place.line === line) ? places.map(({ range }) => range[0]) : [];
+  });
+}
+
+/** The words of our own pages are public, so they stay. */
+function anonymize(source: string, offsets: readonly number[], language: LanguageId, model: Model): string {
+  const pages = Object.keys(model.RULES).map((rule) =>
+    readFileSync(new URL(model.pageOf(rule, 'en')), 'utf8'),
   );
-  const messages = linter.verify(text, config, { filename: resolve(file) });
-  const failed = messages.find(({ fatal }) => fatal);
-  if (failed) throw new Problem(texts.report.notRead(file, failed.message));
-  return { source: linter.getSourceCode(), messages: messages.filter(isOurs) };
-}
-
-function textOf(file: string, texts: Texts): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    throw new Problem(texts.noFile(file));
-  }
-}
-
-/** The pages of the rules say what is said about locks. */
-function vocabulary(): ReadonlySet<string> {
-  const pages = rulePages() ?? '';
-  return vocabularyOf(readdirSync(pages).map((page) => readFileSync(join(pages, page), 'utf8')));
+  const rename = createRenamer(model.needsFrontend(language) ? [...pages, readGuide(language)] : pages);
+  return selectExcerpt(tokenize(source, language), offsets)
+    .map((token) => token.space + rename(token))
+    .join('')
+    .replace(/[ \t]+$/gm, '')
+    .replace(/\n{3,}/g, '\n\n')
+    .trim();
 }

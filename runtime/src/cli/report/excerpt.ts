@@ -1,81 +1,89 @@
-/** The part of a file that belongs to some places in it: their functions, and what these use of the file. */
-import type { Rule, SourceCode } from 'eslint';
-import type { Token } from './names.js';
-
-type Range = readonly [start: number, end: number];
-type Placed = Token & { readonly range: Range };
-
-interface Node {
-  readonly type: string;
-  readonly range: Range;
-  readonly id?: { readonly name?: string } | null;
-  readonly key?: { readonly range: Range };
-  readonly declaration?: Node | null;
-  readonly body?: { readonly body: readonly Node[] };
-}
-
-/** A statement of the file, or a member of one of its classes. */
-interface Part {
-  readonly range: Range;
-  /** What other parts call it. */
-  readonly names: readonly string[];
-  readonly uses: ReadonlySet<string>;
-}
-
-const within = ([start, end]: Range, place: number): boolean => start <= place && place < end;
-
 /**
- * @param places offsets in the text
- * @param print what stands for a token
- * @returns code without comments; empty where there is none at these places
+ * Cuts a file down to the declarations at some offsets and those that they refer to. Declarations are found by a heuristic that
+ * works in every language, their indentation; the caller checks that the excerpt still reproduces the finding.
  */
-export function excerptOf(
-  source: SourceCode,
-  places: readonly number[],
-  print: (token: Token) => string,
-): string {
-  const tokens = source.ast.tokens as unknown as readonly Placed[];
-  const parts = partsOf(source, tokens);
-  const partAt = (place: number): Part | undefined => parts.findLast(({ range }) => within(range, place));
-  const kept = new Set(places.map(partAt));
-  // A set goes on with what is added meanwhile.
-  for (const part of kept) {
-    for (const other of parts) if (other.names.some((name) => part?.uses.has(name))) kept.add(other);
-  }
-  kept.delete(undefined);
-  const shown = tokens.map((token, index) => {
-    if (!kept.has(partAt(token.range[0]))) return '';
-    const gap = source.text.slice(tokens[index - 1]?.range[1] ?? 0, token.range[0]);
-    return gap.replace(/\/\*[^]*?\*\/|\/\/.*/g, '') + print(token);
-  });
-  return shown
-    .join('')
-    .replace(/[ \t]+$/gm, '')
-    .replace(/\n{3,}/g, '\n\n')
-    .trim();
+import type { Token } from './tokens.js';
+
+interface Declaration {
+  /** For a class, without its members. */
+  readonly tokens: readonly Token[];
+  readonly parent: Declaration | null;
+  /** Its code without strings and decorator lines. */
+  readonly code: string;
 }
 
-/** Members stand behind their class, which has what is left of it. */
-function partsOf(source: SourceCode, tokens: readonly Placed[]): Part[] {
-  const namesIn = (range: Range, without: readonly Node[] = []): string[] =>
-    tokens
-      .filter(({ type, range: [start] }) => type !== 'Punctuator' && within(range, start))
-      .filter(({ range: [start] }) => !without.some((node) => within(node.range, start)))
-      .map(({ value }) => value);
-  return (source.ast.body as unknown as readonly Node[]).flatMap((statement) => {
-    const declared = statement.declaration ?? statement;
-    const members = declared.type === 'ClassDeclaration' ? (declared.body?.body ?? []) : [];
-    const names = declared.id?.name
-      ? [declared.id.name]
-      : source.getDeclaredVariables(declared as unknown as Rule.Node).map(({ name }) => name);
-    return [
-      { range: statement.range, names, uses: new Set(namesIn(statement.range, members)) },
-      ...members.map(({ range, key }) => {
-        const uses = namesIn(range);
-        const own = key ? namesIn(key.range) : [];
-        // A constructor declares fields.
-        return { range, names: own.includes('constructor') ? uses : own, uses: new Set([...names, ...uses]) };
-      }),
-    ];
-  });
+const CONTINUATION = /^(?:[)\]{}.]|else|elif|except|finally|end)$/;
+const CLASS = /^[\w ]*\bclass\b/;
+/** Imports, constructors and grouped declarations bind many names, so they stay whenever their parent does. */
+const PREAMBLE =
+  /^(?:(?:package|import|from)\b|(?:const|var|type) *[({]|<\/?script|[\w ]*\b(?:constructor|__init__)\()/;
+const DECLARED_NAME =
+  /(?<=\b(?:class|const|enum|function|interface|let|type|var) )[\w$]+|[\w$]+(?= *[(=;:<])/g;
+
+export function selectExcerpt(tokens: readonly Token[], offsets: readonly number[]): Token[] {
+  const declarations = splitDeclarations(tokens, null);
+  const anchors = new Set(offsets.map((at) => tokens.find(({ offset, text }) => offset + text.length > at)));
+  const isPreamble = (each: Declaration, parent: Declaration | null): boolean =>
+    each.parent === parent && PREAMBLE.test(each.code);
+  const names = new Map(declarations.map((each) => [each, listDeclaredNames(each)]));
+  const kept = new Set(
+    declarations.filter((each) => isPreamble(each, null) || each.tokens.some((token) => anchors.has(token))),
+  );
+  // Iterating a Set also visits what is added meanwhile.
+  for (const declaration of kept) {
+    if (declaration.parent) kept.add(declaration.parent);
+    const used = new Set(declaration.tokens.flatMap(listUsedNames));
+    for (const [other, declared] of names) {
+      if (isPreamble(other, declaration) || declared.some((name) => used.has(name))) kept.add(other);
+    }
+  }
+  return [...kept].flatMap((each) => each.tokens).sort((a, b) => a.offset - b.offset);
+}
+
+/** In a string, only the names that follow a brace can be interpolated. */
+const listUsedNames = ({ kind, text }: Token): string[] =>
+  kind === 'name' ? [text] : (text.match(/(?<=\{[\w$.]*)[\w$]+/g) ?? []);
+
+function listDeclaredNames({ code }: Declaration): string[] {
+  const header = /^[^={\n]*=?/.exec(code.replace(/^func (?:\(.*?\))?/, ''))?.[0] ?? '';
+  return header.replace(/\(.*/, '(').match(DECLARED_NAME) ?? [];
+}
+
+/** Null unless the token starts a line. */
+const indentOf = ({ space }: Token): number | null =>
+  space.includes('\n') ? space.length - space.lastIndexOf('\n') - 1 : null;
+
+function splitDeclarations(tokens: readonly Token[], parent: Declaration | null): Declaration[] {
+  const level = tokens[0] && indentOf(tokens[0]);
+  const groups: Token[][] = [];
+  let isDecorated = false;
+  let depth = 0;
+  for (const token of tokens) {
+    if (groups.length === 0 || (depth === 0 && indentOf(token) === level && !CONTINUATION.test(token.text))) {
+      if (!isDecorated) groups.push([]);
+      isDecorated = token.text === '@';
+    }
+    if (token.kind === 'other')
+      depth += Number('([{'.includes(token.text)) - Number(')]}'.includes(token.text));
+    if (token.text === ';') isDecorated = false;
+    groups.at(-1)?.push(token);
+  }
+  return groups.flatMap((group) => toDeclarations(group, parent));
+}
+
+function toDeclarations(tokens: readonly Token[], parent: Declaration | null): Declaration[] {
+  const code = tokens
+    .map(({ kind, space, text }) => space + (kind === 'string' ? '' : text))
+    .join('')
+    .replace(/^\s*(?:@[\w.]+(?:\([^)]*\))?\s*)*/, '');
+  const keyword = CLASS.test(code) ? tokens.findIndex(({ text }) => text === 'class') : Infinity;
+  const start = tokens.findIndex(
+    (token, index) =>
+      index > keyword && indentOf(token) !== null && /^[{:]$/.test(tokens[index - 1]?.text ?? ''),
+  );
+  if (start < 0) return [{ tokens, parent, code }];
+  const end =
+    tokens[start - 1]?.text === '{' ? tokens.findLastIndex(({ text }) => text === '}') : tokens.length;
+  const shell = { tokens: [...tokens.slice(0, start), ...tokens.slice(end)], parent, code };
+  return [shell, ...splitDeclarations(tokens.slice(start, end), shell)];
 }

@@ -1,50 +1,46 @@
-/** Replaces the words that tell whose code it is. The code stays what it was: one word becomes one other, everywhere. */
+/** Replaces the words that could identify a project. Each word gets one replacement throughout, so the code keeps its meaning. */
+import type { Token } from './tokens.js';
 
-export interface Token {
-  readonly type: string;
-  readonly value: string;
-}
+/** Keywords, standard libraries and Redis clients of the supported languages. */
+const PUBLIC_WORDS = `
+  abstract accessor and any assert asserts async await bool boolean break byte case catch chan char class const continue debugger
+  declare def default defer del delete double elif else elseif end enum except export extends fallthrough false final finally float
+  for from func function global goto implements import infer instanceof int interface keyof lambda let local long namespace native
+  never new nil none nonlocal not null override package pass private protected public raise range readonly record repeat return
+  satisfies select self short static struct super switch synchronized then this throw throws transient true try type typeof uint
+  unique unknown until var void volatile while with yield
+  append args asyncio autowired background classmethod cls com concurrent contextlib contextmanager duration enter equals err errorf
+  exception exit fmt github hex init isinstance java kwargs lang len make millis millisecond minute nano org panic recover resource
+  script setup sprintf staticmethod str strconv sync thread threading ticker unix util uuid aenter aexit
+  absent aioredis bucket cache conn core ctx django gomodule jedis lettuce ops params pool redigo redisson redsync rueidis setnx
+  springframework strict template val`;
 
-/** Words of TypeScript that parsers take for names. */
-const TYPESCRIPT =
-  'abstract accessor asserts declare implements infer interface keyof namespace override readonly satisfies unique';
-
-const HAS_NAMES = /^(?:JSX|Private)?(?:Identifier|String|Template|Text|RegularExpression)$/;
-const HAS_TEXT = /String|Template|Text|RegularExpression/;
-
-/** Escapes, which stay; in texts, also what mixes letters and digits, as secrets do; then words as people join them: `orderLock`. */
 const ESCAPE = String.raw`\\(?:u\{?[\da-fA-F]+\}?|x[\da-fA-F]{2}|.)`;
+/** Splits `orderLock` and `ORDER_LOCK` into words. */
 const WORD = String.raw`\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|\p{Lo}+`;
-const MIXED = String.raw`\p{L}+\p{N}[\p{L}\p{N}]*|\p{N}+\p{L}[\p{L}\p{N}]*`;
-const IN_NAMES = new RegExp(WORD, 'gu');
-const IN_TEXTS = new RegExp(`${ESCAPE}|${MIXED}|${WORD}`, 'gu');
+/** Secrets mix letters and digits; IP addresses and long numbers identify hosts and accounts. */
+const SECRET = String.raw`\p{L}+\p{N}[\p{L}\p{N}]*|\p{N}+\p{L}[\p{L}\p{N}]*|\d+(?:\.\d+){3}|\d{6,}`;
+const PATTERNS = { name: new RegExp(WORD, 'gu'), string: new RegExp(`${ESCAPE}|${SECRET}|${WORD}`, 'gu') };
 
-/** The words of a text, in small letters. */
-const wordsOf = (text: string): string[] => (text.match(IN_NAMES) ?? []).map((word) => word.toLowerCase());
-
-/** What everybody's code may say: the language with its library, and these texts. */
-export function vocabularyOf(texts: readonly string[]): ReadonlySet<string> {
-  const names = Object.getOwnPropertyNames(globalThis).flatMap((name) => {
-    const value = (globalThis as unknown as Record<string, { prototype?: object } | undefined>)[name];
-    const members = [value, value?.prototype].flatMap((owner) =>
-      owner instanceof Object ? Object.getOwnPropertyNames(owner) : [],
-    );
-    return [name, ...members];
+/** Reads descriptors, because some of Node's globals are getters that load a module or print a warning. */
+const listBuiltIns = (): string[] =>
+  Object.entries(Object.getOwnPropertyDescriptors(globalThis)).flatMap(([name, descriptor]) => {
+    const value = descriptor.value as { prototype?: object } | undefined;
+    return [name, ...[value, value?.prototype].flatMap((owner) => Object.getOwnPropertyNames(owner ?? {}))];
   });
-  return new Set(wordsOf([TYPESCRIPT, ...names, ...texts].join(' ')));
-}
 
-/** @returns the text to put in the place of a token */
-export function renamer(vocabulary: ReadonlySet<string>): (token: Token) => string {
-  const given = new Map<string, string>();
+/** @param publicTexts their words are kept too */
+export function createRenamer(publicTexts: readonly string[]): (token: Token) => string {
+  const words = [PUBLIC_WORDS, ...listBuiltIns(), ...publicTexts].join(' ').match(PATTERNS.name) ?? [];
+  const vocabulary = new Set(words.map((word) => word.toLowerCase()));
+  const replacements = new Map<string, string>();
   const rename = (word: string): string => {
-    const small = word.toLowerCase();
-    if (word.startsWith('\\') || word.length < 3 || vocabulary.has(small)) return word;
-    const name = given.get(small) ?? `name${given.size + 1}`;
-    given.set(small, name);
-    if (word === small) return name;
+    const lower = word.toLowerCase();
+    if (/^\\|^\w{1,2}$/.test(word) || vocabulary.has(lower)) return word;
+    const name = replacements.get(lower) ?? `name${replacements.size + 1}`;
+    replacements.set(lower, name);
+    if (word === lower) return name;
     return word === word.toUpperCase() ? name.toUpperCase() : `N${name.slice(1)}`;
   };
-  return ({ type, value }) =>
-    HAS_NAMES.test(type) ? value.replace(HAS_TEXT.test(type) ? IN_TEXTS : IN_NAMES, rename) : value;
+  return ({ kind, text }) => (kind === 'other' ? text : text.replace(PATTERNS[kind], rename));
 }

@@ -1,19 +1,19 @@
-/** What more than one command says. */
+/** The messages that several commands share. */
 import { message } from 'eslint-plugin-lockproof/text';
 export const catalog = {
-  /** As the settings of the linter name it. */
+  /** The BCP 47 tag. */
   language: { en: 'en', zh: 'zh-CN' },
   usage: { en: 'Usage', zh: '用法' },
   options: { en: 'Options', zh: '选项' },
   examples: { en: 'Examples', zh: '示例' },
   commands: { en: 'Commands', zh: '命令' },
   more: message({
-    en: (command: string) => `lockproof ${command} --help tells more of each.`,
+    en: (command: string) => `lockproof ${command} --help shows its options.`,
     zh: (command) => `lockproof ${command} --help 显示每个命令的详细说明。`,
   }),
   exits: {
-    en: 'Exit codes: 0 nothing is wrong; 1 something is; 2 it could not find out (wrong argument, something missing); 130 stopped by Ctrl-C.',
-    zh: '退出码：0 没有问题；1 有问题；2 无法判断（参数错误或缺少依赖）；130 被 Ctrl-C 停止。',
+    en: 'Exit codes: 0 no problem found; 1 problems found; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',
+    zh: '退出码：0 没有问题；1 有问题；2 未能完成（参数错误、文件无法读取或缺少依赖）；130 被 Ctrl-C 停止。',
   },
   common: {
     json: { en: 'print one JSON object and nothing else', zh: '只输出一个 JSON 对象' },
@@ -55,6 +55,16 @@ export const catalog = {
     en: (text: string) =>
       `--arg needs the name of a parameter and its value, as in --arg date=2026-01-01, not ${text}`,
     zh: (text) => `--arg 需要参数名和值，例如 --arg date=2026-01-01，而不是 ${text}`,
+  }),
+  invalidChoice: message({
+    en: (name: string, value: string, choices: string) =>
+      `${name} does not accept ${value}; choose from ${choices}`,
+    zh: (name, value, choices) => `${name} 不支持 ${value}；可选值：${choices}`,
+  }),
+  missingPackage: message({
+    en: (name: string, guide: string) =>
+      `${name} is not installed, or is too old. Install it from its tarball: see ${guide}`,
+    zh: (name, guide) => `未安装 ${name}，或版本过旧。请用 tarball 安装，见 ${guide}`,
   }),
   noFile: message({
     en: (path: string) => `there is no file ${path}`,

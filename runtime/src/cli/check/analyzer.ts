@@ -1,0 +1,99 @@
+/** Analyses one file at a time. The main thread and each worker have their own instance. */
+import { dirname } from 'node:path';
+import type {
+  FileSummary,
+  Finding,
+  HostConfig,
+  Location,
+  Project,
+  Rewrite,
+} from 'eslint-plugin-lockproof/project';
+import type { Text } from 'eslint-plugin-lockproof/text';
+import { findRuntimeSpec, manifestFor } from '../manifest.js';
+import { ancestorsOf } from '../paths.js';
+import type { Model } from '../plugin.js';
+import type { SourceFile } from './discover.js';
+import type { CheckOptions } from './options.js';
+import type { FixDescription, ReportedFinding } from './result.js';
+
+/** Plain data, which workers receive too. */
+export interface AnalyzerSetup extends Pick<CheckOptions, 'preset'> {
+  readonly root: string;
+  readonly language: keyof Text;
+  readonly configs: ReadonlyMap<string, HostConfig>;
+  /** Without it, a finding is called fixable on the strength of its plan alone. */
+  readonly verifiesFixes: boolean;
+}
+
+export interface FileReport extends FileSummary {
+  readonly findings: readonly ReportedFinding[];
+}
+
+export class Analyzer {
+  readonly project: Project;
+  readonly setup: AnalyzerSetup;
+  readonly #canAddRuntime = new Map<string, boolean>();
+
+  constructor(model: Model, setup: AnalyzerSetup) {
+    const { root, language, preset } = setup;
+    this.setup = setup;
+    this.project = model.createProject({
+      root,
+      language,
+      preset,
+      configFor: (path) => this.#configFor(path),
+    });
+  }
+
+  async analyze({ path, explicit }: SourceFile): Promise<FileReport> {
+    const summary = await this.project.summarize(path, { explicit });
+    const findings: ReportedFinding[] = [];
+    for (const finding of summary.findings) findings.push(await this.#describeFinding(finding));
+    return { ...summary, findings };
+  }
+
+  describeFix({ kind, title, changes, notes }: Rewrite): FixDescription {
+    const localize = (text: Text): string => text[this.setup.language];
+    return { kind, title: localize(title), changes: changes.map(localize), notes: notes.map(localize) };
+  }
+
+  /** The whole lines that a location touches. */
+  readLines({ path, range: [start, end], column }: Location): string[] {
+    const text = this.project.read(path)?.text ?? '';
+    const rest = /.*/.exec(text.slice(end))?.[0] ?? '';
+    return (text.slice(start - column + 1, end) + rest).split(/\r\n|[\r\n\u2028\u2029]/);
+  }
+
+  async #describeFinding(finding: Finding): Promise<ReportedFinding> {
+    const { language, verifiesFixes } = this.setup;
+    const fix = await this.project.planFix(finding, { verify: verifiesFixes });
+    return {
+      ...finding,
+      code: this.readLines(finding)[0]?.trim() ?? '',
+      expression: this.project.read(finding.path)?.text.slice(...finding.range) ?? '',
+      fix:
+        fix.kind === 'declined' ? { kind: fix.kind, reason: fix.message[language] } : this.describeFix(fix),
+    };
+  }
+
+  #configFor(path: string): HostConfig {
+    const { configs } = this.setup;
+    const config =
+      configs.size > 0
+        ? ancestorsOf(path)
+            .map((each) => configs.get(each))
+            .find(Boolean)
+        : undefined;
+    return { ...config, settings: { ...config?.settings, addsRuntime: this.#isRuntimeInstallable(path) } };
+  }
+
+  #isRuntimeInstallable(path: string): boolean {
+    let isInstallable = this.#canAddRuntime.get(dirname(path));
+    if (isInstallable === undefined) {
+      const manifest = manifestFor(path);
+      isInstallable = manifest !== null && findRuntimeSpec(manifest) !== null;
+      this.#canAddRuntime.set(dirname(path), isInstallable);
+    }
+    return isInstallable;
+  }
+}

@@ -1,0 +1,38 @@
+/** `--format agent`: one line per finding, for coding agents and scripts. */
+import { ruleName } from '../result.js';
+import type { Run } from '../run.js';
+import { printSummary } from './summary.js';
+import {
+  describeDoubt,
+  describeNextStep,
+  describeSettling,
+  formatPosition,
+  locateLock,
+  nameLock,
+} from './wording.js';
+
+/** A message names the defect, then its consequence. A colon inside backticks belongs to code. */
+const firstClause = (message: string): string =>
+  /^(?:`[^`]*`|[^`])*?(?=: |\. |\.$|[：。])/.exec(message)?.[0] ?? message;
+
+export function printForAgent(run: Run): void {
+  const { result, options, terminal } = run;
+  const printLine = (text: string): void => {
+    terminal.say(text.replace(/\r?\n\s*/g, ' '));
+  };
+  for (const finding of options.fix === 'preview' ? [] : result.findings) {
+    printLine(
+      `${formatPosition(finding)} ${ruleName(finding)}: ${firstClause(finding.message)} → ${describeNextStep(finding, run)}`,
+    );
+  }
+  for (const lock of result.locks) {
+    const location = locateLock(lock);
+    if (!location || !(options.listsLocks || lock.verdict === options.failOn)) continue;
+    const text =
+      lock.verdict === 'undecided'
+        ? `${describeDoubt(lock, run)} → ${describeSettling(lock, run)}`
+        : `\`${nameLock(lock)}\``;
+    printLine(`${formatPosition(location)} ${lock.verdict}: ${text}`);
+  }
+  printSummary(run, ' ');
+}

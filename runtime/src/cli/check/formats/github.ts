@@ -1,0 +1,58 @@
+/** `--format github`: workflow commands, which GitHub Actions shows as annotations on a pull request. */
+import type { Location } from 'eslint-plugin-lockproof/project';
+import { relativePath } from '../../paths.js';
+import { listIncomplete, listUndecided } from '../result.js';
+import type { Run } from '../run.js';
+import { printSummary } from './summary.js';
+import { describeDoubt, describeNextStep, describeSettling, locateLock, type Position } from './wording.js';
+
+type Span = Position & Partial<Pick<Location, 'endLine' | 'endColumn'>>;
+
+const escapeData = (text: string): string => text.replace(/[%\r\n]/g, encodeURIComponent);
+const escapeProperty = (text: string): string => escapeData(text).replace(/[:,]/g, encodeURIComponent);
+
+export function printForGithub(run: Run): void {
+  const {
+    result,
+    options,
+    terminal,
+    texts: { check },
+  } = run;
+  const annotate = (level: string, span: Span, title: string, ...lines: string[]): void => {
+    const { path, line, endLine, column, endColumn } = span;
+    const file = relativePath(path, run.analyzer.setup.root);
+    // GitHub accepts columns only within one line.
+    const properties = Object.entries({
+      file,
+      line,
+      endLine,
+      ...(line === endLine && { col: column, endColumn }),
+      title,
+    }).flatMap(([name, value]) => (value ? `${name}=${escapeProperty(String(value))}` : []));
+    terminal.say(`::${level} ${properties.join(',')}::${escapeData(lines.join('\n'))}`);
+  };
+  for (const finding of result.findings) {
+    annotate(finding.severity, finding, finding.rule, finding.message, describeNextStep(finding, run));
+  }
+  const undecidedLevel = options.failOn === 'undecided' ? 'error' : 'notice';
+  for (const lock of listUndecided(result)) {
+    const location = locateLock(lock);
+    if (location)
+      annotate(
+        undecidedLevel,
+        location,
+        check.verdicts.undecided,
+        describeDoubt(lock, run),
+        describeSettling(lock, run),
+      );
+  }
+  for (const outcome of listIncomplete(result)) {
+    annotate(
+      outcome.status === 'failed' ? 'error' : undecidedLevel,
+      outcome,
+      check.statuses[outcome.status],
+      outcome.message,
+    );
+  }
+  printSummary(run, '\n');
+}

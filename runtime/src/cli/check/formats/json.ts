@@ -1,0 +1,89 @@
+/** `--json`. Scripts depend on these fields: add new ones, but never remove or rename one. */
+import type { Gap, Location, Lock } from 'eslint-plugin-lockproof/project';
+import { relativePath } from '../../paths.js';
+import { countFiles, countLocks, findingId, ruleName, type ReportedFinding } from '../result.js';
+import type { Run } from '../run.js';
+import { installCommandOf, listDiffs } from './fixes.js';
+import { describeSettling } from './wording.js';
+
+const withFile = <Item extends { path: string }>({ path, ...rest }: Item) => ({
+  file: relativePath(path),
+  ...rest,
+});
+
+const toLocation = ({ path, line, column, endLine, endColumn }: Location) =>
+  withFile({ path, line, column, endLine, endColumn });
+
+const toGap = (gap: Gap) => ({ ...toLocation(gap), kind: gap.kind, message: gap.message });
+
+export function toJson(run: Run) {
+  const { result, options } = run;
+  const { findings, outcomes, plan } = result;
+  const indexes = new Map(findings.map((finding, index) => [findingId(finding), index]));
+  const analysed = result.analysed.map((path) => ({ path, status: 'analysed' }));
+  return {
+    files: countFiles(result),
+    repairedFiles: plan && options.fix === 'write' ? plan.sources.length : 0,
+    changes: plan ? listDiffs(plan, run) : [],
+    install: plan && installCommandOf(plan),
+    fixes: plan?.fixes.map(withFile) ?? [],
+    findings: findings.map((finding) => toFinding(finding, run)),
+    summary: { locks: result.locks.length, ...countLocks(result) },
+    locks: result.locks.map((lock) => toLock(lock, indexes, run)),
+    gaps: result.gaps.map(toGap),
+    unread: outcomes
+      .filter(({ status, reason }) => status !== 'skipped' || reason === 'language')
+      .map(({ path, status, line, message }) =>
+        withFile({ path, reason: line === null ? message : `${line}: ${message}`, status }),
+      ),
+    generated: outcomes.filter(({ reason }) => reason === 'generated').map(({ path }) => relativePath(path)),
+    unmatched: result.unmatched,
+    baseline: result.baseline,
+    outcomes: [...outcomes, ...analysed].map(withFile),
+  };
+}
+
+function toFinding(finding: ReportedFinding, { model, analyzer, texts }: Run) {
+  const { severity, rule, messageId, message, code, lockId, fix } = finding;
+  const page = `${model.pageOf(ruleName(finding), analyzer.setup.language)}#by-hand`;
+  return {
+    ...toLocation(finding),
+    severity,
+    rule,
+    messageId,
+    message,
+    fixable: fix.kind === 'safe',
+    suggestions: fix.kind === 'unsafe' ? [fix.title] : [],
+    byHand:
+      fix.kind === 'declined'
+        ? { advice: texts.check.byHandAdvice(fix.reason), reason: fix.reason, page }
+        : null,
+    code,
+    lockId,
+    fix,
+  };
+}
+
+function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
+  const { id, key, keyPattern, ttlMs, verdict, confidence } = lock;
+  return {
+    id,
+    key,
+    keyPattern,
+    ttlMs,
+    verdict,
+    confidence,
+    uses: lock.uses.map((use) => ({
+      role: use.role,
+      ...toLocation(use),
+      callStack: use.callStack.map(toLocation),
+    })),
+    evidence: lock.evidence.map(({ location, ...rest }) => ({
+      ...rest,
+      location: location && toLocation(location),
+    })),
+    gaps: lock.gaps.map(toGap),
+    findings: lock.findings.flatMap((finding) => indexes.get(findingId(finding)) ?? []),
+    advice: verdict === 'undecided' ? describeSettling(lock, run) : null,
+  };
+}

@@ -1,0 +1,83 @@
+/** SARIF 2.1.0 for code scanning: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
+import { isAbsolute, join, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import { relativePath } from '../../paths.js';
+import { version } from '../../project.js';
+import { countLocks, hasFailed, listIncomplete, listUndecided, ruleName } from '../result.js';
+import type { Run } from '../run.js';
+import { createFingerprinter } from './fingerprint.js';
+import { describeDoubt } from './wording.js';
+
+const MAX_RELATED_LOCATIONS = 20;
+
+export function toSarif(run: Run): object {
+  const { model, result, analyzer } = run;
+  const rules = Object.entries(model.RULES).map(([name, { description, url }]) => ({
+    id: `lockproof/${name}`,
+    shortDescription: { text: description.en },
+    help: { text: `npx lockproof explain ${name}` },
+    helpUri: url,
+  }));
+  return {
+    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+    version: '2.1.0',
+    runs: [
+      {
+        tool: { driver: { name: 'Lockproof', version, rules } },
+        originalUriBaseIds: { ROOT: { uri: pathToFileURL(join(analyzer.setup.root, sep)).href } },
+        columnKind: 'utf16CodeUnits',
+        invocations: [
+          { executionSuccessful: !hasFailed(result), toolExecutionNotifications: toNotifications(run) },
+        ],
+        results: toResults(run),
+        properties: { locks: countLocks(result) },
+      },
+    ],
+  };
+}
+
+function toResults(run: Run): object[] {
+  const { model, result, texts } = run;
+  const fingerprint = createFingerprinter();
+  const uses = new Map<string | null, Lock['uses']>(result.locks.map((lock) => [lock.id, lock.uses]));
+  return result.findings.map((finding) => ({
+    ruleId: finding.rule,
+    ruleIndex: Object.keys(model.RULES).indexOf(ruleName(finding)),
+    level: finding.severity,
+    message: { text: finding.message },
+    locations: [toLocation(finding, run)],
+    relatedLocations: uses
+      .get(finding.lockId)
+      ?.slice(0, MAX_RELATED_LOCATIONS)
+      .map((use, id) => ({ id, message: { text: texts.check.roles[use.role] }, ...toLocation(use, run) })),
+    partialFingerprints: { 'lockproof/v1': fingerprint(finding) },
+    properties: { fix: finding.fix.kind },
+  }));
+}
+
+const toNotifications = (run: Run): object[] => [
+  ...listIncomplete(run.result).map(({ path, message }) => ({
+    level: 'warning',
+    message: { text: message },
+    locations: [{ physicalLocation: { artifactLocation: toArtifact(path, run) } }],
+  })),
+  ...listUndecided(run.result).map((lock) => ({
+    level: 'note',
+    message: { text: describeDoubt(lock, run) },
+    locations: lock.uses.slice(0, 1).map((use) => toLocation(use, run)),
+  })),
+];
+
+const toLocation = ({ path, line, column, endLine, endColumn }: Location, run: Run): object => ({
+  physicalLocation: {
+    artifactLocation: toArtifact(path, run),
+    region: { startLine: line, startColumn: column, endLine, endColumn },
+  },
+});
+
+function toArtifact(path: string, { analyzer }: Run): object {
+  const file = relativePath(path, analyzer.setup.root);
+  if (file.startsWith('../') || isAbsolute(file)) return { uri: pathToFileURL(path).href };
+  return { uri: file.split('/').map(encodeURIComponent).join('/'), uriBaseId: 'ROOT' };
+}

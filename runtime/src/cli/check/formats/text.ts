@@ -1,0 +1,112 @@
+/** The default output: one entry per lock. */
+import type { Lock } from 'eslint-plugin-lockproof/project';
+import { wrapped } from '../../terminal.js';
+import { findingId, listUndecided, type ReportedFinding } from '../result.js';
+import type { Run } from '../run.js';
+import { drawFrame } from './frame.js';
+import { printSummary } from './summary.js';
+import { describeNextStep, describeSettling, formatPosition, nameLock } from './wording.js';
+
+const COLORS = { pass: 'green', wrong: 'red', undecided: 'yellow', error: 'red', warning: 'yellow' } as const;
+/** A shared helper can have hundreds of callers; `--locks` lists them all. */
+const MAX_FRAMES_PER_ROLE = 2;
+
+export function printText(run: Run): void {
+  const { options, result } = run;
+  // A preview prints the patch in place of the findings, so that `git apply` can read the output.
+  if (options.fix !== 'preview') {
+    if (options.listsLocks)
+      for (const lock of result.locks) if (lock.verdict === 'pass') printLock(lock, [], run);
+    for (const lock of listUndecided(result))
+      printLock(lock, [paragraph(`→ ${describeSettling(lock, run)}`, run)], run);
+    printWrongLocks(run);
+  }
+  printSummary(run, '\n');
+}
+
+/** A finding in a shared helper is printed with its first lock; the other locks refer to it. */
+function printWrongLocks(run: Run): void {
+  const { result, options, terminal, texts } = run;
+  const reported = new Map(result.findings.map((finding) => [findingId(finding), finding]));
+  const pending = new Set(result.findings);
+  for (const lock of result.locks.filter(({ verdict }) => verdict === 'wrong')) {
+    const findings = lock.findings.flatMap((finding) => reported.get(findingId(finding)) ?? []);
+    if (findings.length === 0 && !options.listsLocks) continue;
+    const printed = new Set(findings.filter((finding) => !pending.has(finding)).map(formatPosition));
+    const lines = formatFindings(
+      findings.filter((finding) => pending.delete(finding)),
+      run,
+    );
+    if (printed.size > 0)
+      lines.push(paragraph(`→ ${texts.check.next.seeAbove([...printed].join(', '))}`, run));
+    printLock(lock, lines, run);
+  }
+  for (const finding of pending) {
+    const [heading, ...rest] = formatFindings([finding], run);
+    terminal.say([heading, ...drawFrame(finding, run), ...rest, ''].join('\n'));
+  }
+}
+
+function printLock(lock: Lock, conclusion: readonly string[], run: Run): void {
+  const {
+    terminal,
+    options,
+    texts: { check },
+  } = run;
+  const { verdict, ttlMs, confidence } = lock;
+  const facts = [
+    ttlMs === null ? options.listsLocks && check.unknownTtl : `TTL ${ttlMs} ms`,
+    confidence !== 'confirmed' && check.confidence[confidence],
+  ];
+  const heading = [
+    terminal.styled(COLORS[verdict], check.verdicts[verdict]),
+    terminal.styled('bold', nameLock(lock)),
+    facts.filter(Boolean).join(', '),
+  ];
+  const reasons = options.listsLocks || verdict === 'undecided' ? formatReasons(lock, run) : [];
+  terminal.say(
+    [heading.join('  ').trimEnd(), ...formatUses(lock, run), ...reasons, ...conclusion, ''].join('\n'),
+  );
+}
+
+function formatUses({ uses, verdict }: Lock, run: Run): string[] {
+  const framed = new Set(
+    (verdict === 'wrong' ? ['acquire', 'compareOwner', 'renew', 'release'] : []).flatMap((wanted) =>
+      uses.filter(({ role }) => role === wanted).slice(0, MAX_FRAMES_PER_ROLE),
+    ),
+  );
+  if (verdict !== 'pass' && uses[0]) framed.add(uses[0]);
+  return uses
+    .filter((use) => run.options.listsLocks || framed.has(use))
+    .flatMap((use) => [
+      `  ${run.texts.check.roles[use.role]}  ${formatPosition(use)}`,
+      ...(framed.has(use) ? drawFrame(use, run) : []),
+    ]);
+}
+
+function formatReasons({ evidence, gaps }: Lock, run: Run): string[] {
+  const lines = [
+    ...evidence.map(({ message }) => `· ${message}`),
+    ...gaps.map((gap) => `? ${formatPosition(gap)}: ${gap.message}`),
+  ];
+  return [...new Set(lines)].map((line) => paragraph(line, run));
+}
+
+/** Each finding starts with `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. */
+function formatFindings(findings: readonly ReportedFinding[], run: Run): string[] {
+  const { terminal, texts } = run;
+  const steps = new Map<string, string[]>();
+  const lines = findings.flatMap((finding) => {
+    const { severity, rule, message, fix } = finding;
+    const changes = fix.kind === 'unsafe' ? fix.changes.map((change) => `! ${change}`) : [];
+    steps.set(JSON.stringify(fix.kind === 'safe' || fix), [
+      `→ ${describeNextStep(finding, run)}`,
+      ...changes,
+    ]);
+    const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
+    return [`${formatPosition(finding)}  ${level}  ${terminal.styled('dim', rule)}`, paragraph(message, run)];
+  });
+  return [...lines, ...[...steps.values()].flat().map((step) => paragraph(step, run))];
+}
+
+const paragraph = (text: string, { terminal }: Run): string => wrapped(text, '  ', terminal.width);

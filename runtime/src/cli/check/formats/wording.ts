@@ -1,0 +1,43 @@
+/** Phrases that several output formats share. */
+import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import { relativePath } from '../../paths.js';
+import { singleLine } from '../../terminal.js';
+import { ruleName, type ReportedFinding } from '../result.js';
+import type { Run } from '../run.js';
+
+export interface Position {
+  readonly path: string;
+  readonly line?: number | null;
+  readonly column?: number;
+}
+
+export const formatPosition = ({ path, line, column }: Position): string =>
+  [singleLine(relativePath(path)) || '.', line, column].filter(Boolean).join(':');
+
+export const nameLock = ({ keyPattern, key }: Lock): string => (keyPattern ?? key).replace(/\s+/g, ' ');
+
+export const locateLock = ({ uses, gaps }: Lock): Location | undefined => uses[0] ?? gaps[0];
+
+export function describeNextStep(finding: ReportedFinding, { model, texts, options }: Run): string {
+  const { fix } = finding;
+  const { next } = texts.check;
+  const language = model.languageOfFile(finding.path);
+  const topic = ruleName(finding) + (model.needsFrontend(language) ? ` ${language}` : '');
+  if (fix.kind === 'declined') return next.byHand(fix.reason, topic);
+  if (fix.kind === 'unsafe') return next.unsafeFix(fix.title, topic);
+  return options.fix === 'write' ? next.notApplied : next.fix;
+}
+
+/** A confirmed lock is undecided only because of its gaps, which no comment closes. */
+export function describeSettling(lock: Lock, { model, texts: { check } }: Run): string {
+  const path = locateLock(lock)?.path ?? '';
+  const [isLock, isNotLock] = [model.annotationFor(path, 'lock'), model.annotationFor(path, 'not-a-lock')];
+  return lock.confidence === 'confirmed'
+    ? check.next.review(isNotLock)
+    : check.next.settle(isLock, isNotLock);
+}
+
+export function describeDoubt(lock: Lock, { texts }: Run): string {
+  const reason = lock.gaps[0]?.message ?? texts.check.confidence[lock.confidence];
+  return `\`${nameLock(lock)}\`: ${reason}`;
+}

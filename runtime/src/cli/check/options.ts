@@ -1,0 +1,90 @@
+/** The flags of `lockproof check`. */
+import { availableParallelism } from 'node:os';
+import { Problem, type Call, type Options } from '../command.js';
+import type { Texts } from '../texts/index.js';
+
+const PRESETS = ['recommended', 'strict', 'all'] as const;
+const FORMATS = ['text', 'agent', 'github'] as const;
+const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
+
+/** Each thread compiles and warms up its own analyser, so more of them mostly add memory. */
+const MAX_DEFAULT_THREADS = 4;
+
+export const FLAGS = {
+  fix: { type: 'boolean' },
+  'fix-dry-run': { type: 'boolean' },
+  'unsafe-fixes': { type: 'boolean' },
+  locks: { type: 'boolean' },
+  since: { type: 'string', value: 'REF' },
+  exclude: { type: 'string', value: 'PATTERN', multiple: true },
+  languages: { type: 'string', value: 'go,java,python' },
+  preset: { type: 'string', value: PRESETS.join('|') },
+  'no-eslint-config': { type: 'boolean' },
+  'fail-on': { type: 'string', value: THRESHOLDS.join('|') },
+  format: { type: 'string', value: FORMATS.join('|') },
+  baseline: { type: 'string', value: 'FILE' },
+  'require-baseline': { type: 'boolean' },
+  sarif: { type: 'string', value: 'FILE' },
+  gitlab: { type: 'string', value: 'FILE' },
+  threads: { type: 'string', value: 'N' },
+} as const satisfies Options;
+
+type Flags = Call<typeof FLAGS>['values'];
+
+export interface CheckOptions extends Pick<Flags, 'baseline' | 'gitlab' | 'sarif' | 'since'> {
+  readonly paths: readonly string[];
+  readonly exclude: readonly string[];
+  /** Undefined selects all languages. */
+  readonly languages: readonly string[] | undefined;
+  /** Undefined leaves the choice to the configuration. */
+  readonly preset: (typeof PRESETS)[number] | undefined;
+  readonly format: (typeof FORMATS)[number];
+  readonly failOn: (typeof THRESHOLDS)[number];
+  readonly fix: 'write' | 'preview' | null;
+  readonly unsafeFixes: boolean;
+  readonly listsLocks: boolean;
+  readonly readsEslintConfig: boolean;
+  readonly requiresBaseline: boolean;
+  readonly threads: { readonly count: number; readonly isForced: boolean };
+}
+
+/** @throws Problem for an invalid value or combination */
+export function readOptions(paths: readonly string[], flags: Flags, texts: Texts): CheckOptions {
+  const choose = <Choice>(flag: keyof Flags, choices: readonly Choice[]): Choice | undefined => {
+    const choice = choices.find((each) => each === flags[flag]);
+    if (choice === flags[flag]) return choice;
+    throw new Problem(texts.invalidChoice(`--${flag}`, String(flags[flag]), choices.join(', ')));
+  };
+  const { baseline, gitlab, sarif, since } = flags;
+  const fix = flags['fix-dry-run'] ? 'preview' : flags.fix ? 'write' : null;
+  if (flags['unsafe-fixes'] && !fix) throw new Problem(texts.check.needsFlag('--unsafe-fixes', '--fix'));
+  if (flags['require-baseline'] && !baseline) {
+    throw new Problem(texts.check.needsFlag('--require-baseline', '--baseline FILE'));
+  }
+  return {
+    paths,
+    baseline,
+    gitlab,
+    sarif,
+    since,
+    fix,
+    exclude: (flags.exclude ?? []).map((pattern) => pattern.replace(/^\.\//, '/')),
+    languages: flags.languages?.toLowerCase().split(/\s*,\s*/),
+    preset: choose('preset', PRESETS),
+    format: choose('format', FORMATS) ?? 'text',
+    failOn: choose('fail-on', THRESHOLDS) ?? 'warning',
+    unsafeFixes: flags['unsafe-fixes'] ?? false,
+    listsLocks: flags.locks ?? false,
+    readsEslintConfig: !flags['no-eslint-config'],
+    requiresBaseline: flags['require-baseline'] ?? false,
+    threads: readThreads(flags.threads, texts),
+  };
+}
+
+function readThreads(value: string | undefined, texts: Texts): CheckOptions['threads'] {
+  // V8's compiler and garbage collector keep a second core busy for each thread.
+  const count = Math.min(MAX_DEFAULT_THREADS, Math.ceil(availableParallelism() / 2));
+  if (value === undefined) return { count, isForced: false };
+  if (!/^[1-9]\d?$/.test(value)) throw new Problem(texts.invalidChoice('--threads', value, '1–99'));
+  return { count: Number(value), isForced: true };
+}

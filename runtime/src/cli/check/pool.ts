@@ -1,0 +1,67 @@
+/** Analyses files on the main thread, and adds worker threads once a run proves long enough to repay their start. */
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { packageFolder } from '../project.js';
+import type { Analyzer, AnalyzerSetup, FileReport } from './analyzer.js';
+import type { SourceFile } from './discover.js';
+import type { CheckOptions } from './options.js';
+import type { Progress } from './progress.js';
+
+/** A worker needs about this long to load the analyser, index the project and reach full speed. */
+const WARM_UP_MS = 2_000;
+/** Neighbouring files share imports, so a thread takes several at once. */
+const BATCH_SIZE = 16;
+
+export interface Job {
+  readonly modelUrl: string;
+  readonly setup: AnalyzerSetup;
+  readonly files: readonly SourceFile[];
+  /** The index of the next unclaimed file, in shared memory. */
+  readonly cursor: Int32Array;
+}
+
+export function* claimFiles({ files, cursor }: Job): Generator<SourceFile> {
+  for (;;) {
+    const start = Atomics.add(cursor, 0, BATCH_SIZE);
+    if (start >= files.length) return;
+    yield* files.slice(start, start + BATCH_SIZE);
+  }
+}
+
+export interface Pool extends Pick<CheckOptions, 'threads'>, Pick<Job, 'modelUrl'> {
+  readonly analyzer: Analyzer;
+  readonly progress: Progress;
+}
+
+/** @returns the reports in the order of `files` */
+export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Promise<FileReport[]> {
+  const { analyzer, progress, threads, modelUrl } = pool;
+  const job = { modelUrl, setup: analyzer.setup, files, cursor: new Int32Array(new SharedArrayBuffer(4)) };
+  const reports = new Map<string, FileReport>();
+  const workers: Worker[] = [];
+  const analyze = async (file: SourceFile): Promise<void> => {
+    await progress.step(reports.size, files.length, file.path);
+    if (!reports.has(file.path)) reports.set(file.path, await analyzer.analyze(file));
+  };
+  const start = performance.now();
+  try {
+    for (const file of claimFiles(job)) {
+      const elapsed = performance.now() - start;
+      const remaining = elapsed * (files.length / reports.size - 1);
+      if (threads.isForced || (elapsed > WARM_UP_MS && remaining > 2 * WARM_UP_MS)) {
+        while (workers.length < threads.count - 1) workers.push(startWorker(job, reports));
+      }
+      await analyze(file);
+    }
+    // Taking over what the workers have not delivered also covers a worker that failed.
+    for (const file of files.toReversed()) if (!reports.has(file.path)) await analyze(file);
+    return files.flatMap(({ path }) => reports.get(path) ?? []);
+  } finally {
+    await Promise.all(workers.map((worker) => worker.terminate()));
+  }
+}
+
+const startWorker = (job: Job, reports: Map<string, FileReport>): Worker =>
+  new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job })
+    .on('message', (report: FileReport) => reports.set(report.path, report))
+    .on('error', () => undefined);

@@ -1,0 +1,100 @@
+/** What a run of `check` produces, and the exit code that follows from it. */
+import type { Finding, Gap, Lock, Outcome } from 'eslint-plugin-lockproof/project';
+import { EXIT, type Exit } from '../command.js';
+import type { Replacement } from '../replace-files.js';
+import type { CheckOptions } from './options.js';
+
+/** A file that was not fully analysed. Discovery and configuration add reasons of their own to the model's. */
+export interface FileOutcome {
+  readonly path: string;
+  readonly status: Exclude<Outcome['status'], 'analysed'>;
+  readonly reason: string;
+  readonly message: string;
+  readonly line: number | null;
+}
+
+export const outcomeOf = (
+  path: string,
+  status: FileOutcome['status'],
+  reason: string,
+  message: string,
+): FileOutcome => ({ path, status, reason, message, line: null });
+
+/** A fix without its edits, in the user's language. */
+export interface FixDescription {
+  readonly kind: 'safe' | 'unsafe';
+  readonly title: string;
+  readonly changes: readonly string[];
+  readonly notes: readonly string[];
+}
+
+export interface ReportedFinding extends Finding {
+  /** The finding's first line, trimmed. */
+  readonly code: string;
+  /** The text of the finding's range. */
+  readonly expression: string;
+  readonly fix: FixDescription | { readonly kind: 'declined'; readonly reason: string };
+}
+
+export interface AppliedFix extends FixDescription, Pick<Finding, 'path' | 'line' | 'rule'> {}
+
+export interface FixPlan {
+  readonly fixes: readonly AppliedFix[];
+  readonly sources: readonly Replacement[];
+  /** The `package.json` files that gain the runtime. */
+  readonly manifests: readonly Replacement[];
+}
+
+export interface BaselineSummary {
+  readonly file: string;
+  /** The number of findings in a new baseline; null if the file existed. */
+  readonly written: number | null;
+  readonly old: number;
+  readonly repaired: number;
+}
+
+export interface CheckResult {
+  /** Without the findings that the baseline holds. */
+  readonly findings: readonly ReportedFinding[];
+  readonly locks: readonly Lock[];
+  /** The gaps that belong to no lock. */
+  readonly gaps: readonly Gap[];
+  readonly analysed: readonly string[];
+  readonly outcomes: readonly FileOutcome[];
+  /** The arguments that matched no file. */
+  readonly unmatched: readonly string[];
+  readonly baseline: BaselineSummary | null;
+  readonly plan: FixPlan | null;
+}
+
+export const ruleName = ({ rule }: Pick<Finding, 'rule'>): string => rule.replace('lockproof/', '');
+
+export const findingId = ({ path, range, rule, messageId }: Finding): string =>
+  [path, range, rule, messageId].join();
+
+/** The files that may hold a lock which was not checked. */
+export const listIncomplete = ({ outcomes }: CheckResult): FileOutcome[] =>
+  outcomes.filter(({ status }) => status !== 'skipped');
+
+export const listUndecided = ({ locks }: CheckResult): Lock[] =>
+  locks.filter(({ verdict }) => verdict === 'undecided');
+
+/** The `files` figure of the JSON output, which includes tests. */
+export const countFiles = ({ analysed, outcomes }: CheckResult): number =>
+  analysed.length + outcomes.filter(({ status, reason }) => status !== 'skipped' || reason === 'test').length;
+
+export function countLocks({ locks }: CheckResult): Record<Lock['verdict'], number> {
+  const counts = { pass: 0, wrong: 0, undecided: 0 };
+  for (const { verdict } of locks) counts[verdict] += 1;
+  return counts;
+}
+
+export const hasFailed = ({ outcomes, unmatched }: CheckResult): boolean =>
+  unmatched.length > 0 || outcomes.some(({ status }) => status === 'failed');
+
+export function exitCodeOf(result: CheckResult, { failOn }: CheckOptions): Exit {
+  if (hasFailed(result)) return EXIT.failed;
+  if (result.findings.some(({ severity }) => severity === 'error' || failOn !== 'error')) return EXIT.found;
+  const isUndecided = listUndecided(result).length + listIncomplete(result).length > 0;
+  return failOn === 'undecided' && isUndecided ? EXIT.found : EXIT.fine;
+}

@@ -1,0 +1,70 @@
+/** Decides which files a run analyses: the discovered ones, narrowed by `--since`, `--exclude` and `--languages`. */
+import { join, sep } from 'node:path';
+import type { LanguageId } from 'eslint-plugin-lockproof/project';
+import { Problem } from '../command.js';
+import { ancestorsOf } from '../paths.js';
+import type { Model } from '../plugin.js';
+import type { Texts } from '../texts/index.js';
+import { Discovery, type SourceFile } from './discover.js';
+import type { CheckOptions } from './options.js';
+import { outcomeOf, type FileOutcome } from './result.js';
+import { listChangedPaths } from './since.js';
+
+export interface Selection {
+  readonly files: readonly SourceFile[];
+  /** The files that only `--since` left out. */
+  readonly unchanged: readonly SourceFile[];
+  readonly outcomes: readonly FileOutcome[];
+  readonly unmatched: readonly string[];
+  readonly isExcluded: (path: string) => boolean;
+}
+
+export const byPath = (a: { path: string }, b: { path: string }): number =>
+  Number(a.path > b.path) - Number(a.path < b.path);
+
+/** `--languages` chooses among Go, Java and Python; the others are always read. */
+export function selectLanguages(
+  { LANGUAGES, needsFrontend }: Model,
+  { languages }: CheckOptions,
+  texts: Texts,
+): LanguageId[] {
+  const all = Object.keys(LANGUAGES) as LanguageId[];
+  const unknown = languages?.find((name) => !Object.hasOwn(LANGUAGES, name));
+  if (unknown !== undefined)
+    throw new Problem(texts.invalidChoice('--languages', unknown, all.filter(needsFrontend).join(', ')));
+  return all.filter((id) => !needsFrontend(id) || (languages?.includes(id) ?? true));
+}
+
+export function selectFiles(model: Model, root: string, options: CheckOptions, texts: Texts): Selection {
+  const languages = selectLanguages(model, options, texts);
+  const isExcluded = compileExcludes(model, root, options.exclude);
+  const changed = options.since === undefined ? null : listChangedPaths(options.since, root, texts);
+  const isChanged = ({ path }: { path: string }): boolean =>
+    !changed || ancestorsOf(path, root).some((each) => changed.has(each));
+
+  const discovery = new Discovery(model, isExcluded, texts);
+  const unmatched = (options.paths.length > 0 ? options.paths : ['.']).filter((path) => !discovery.add(path));
+  const { outcomes } = discovery;
+  const files: SourceFile[] = [];
+  const unchanged: SourceFile[] = [];
+  for (const file of [...discovery.files.values()].sort(byPath)) {
+    const { path, language } = file;
+    if (isExcluded(path)) outcomes.push(outcomeOf(path, 'skipped', 'excluded', texts.check.excluded));
+    else if (language !== null && !languages.includes(language)) {
+      outcomes.push(outcomeOf(path, 'skipped', 'language', texts.check.languageOff(language)));
+    } else (isChanged(file) ? files : unchanged).push(file);
+  }
+  return { files, unchanged, outcomes: outcomes.filter(isChanged), unmatched, isExcluded };
+}
+
+/** Joins `--exclude` and the configuration's `exclude`. Patterns start at the working folder, or at its common ancestor with the file. */
+function compileExcludes(model: Model, root: string, patterns: readonly string[]): (path: string) => boolean {
+  const project = model.createProject({ root });
+  if (patterns.length === 0) return (path) => project.isExcluded(path);
+  const scopes = ancestorsOf(process.cwd()).map((folder) => ({
+    prefix: join(folder, sep),
+    matches: model.compilePatterns(folder, patterns),
+  }));
+  return (path) =>
+    project.isExcluded(path) || scopes.find(({ prefix }) => path.startsWith(prefix))?.matches(path) === true;
+}

@@ -1,0 +1,43 @@
+/** The project's own ESLint and its configuration files. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type * as EslintModule from 'eslint';
+import { findPackage } from './project.js';
+
+/** In ESLint's order of precedence. */
+const FLAT = ['js', 'mjs', 'cjs', 'ts', 'mts', 'cts'].map((extension) => `eslint.config.${extension}`);
+const ESLINTRC = ['.js', '.cjs', '.yaml', '.yml', '.json', ''].map((extension) => `.eslintrc${extension}`);
+
+export type ConfigKind = 'flat' | 'eslintrc';
+
+/** The configuration file of one kind that stands directly in a folder. */
+export function findEslintConfig(folder: string, kind: ConfigKind): string | undefined {
+  const file = (kind === 'flat' ? FLAT : ESLINTRC).map((name) => join(folder, name)).find(existsSync);
+  if (file !== undefined || kind === 'flat') return file;
+  const manifest = join(folder, 'package.json');
+  return existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"eslintConfig"')
+    ? manifest
+    : undefined;
+}
+
+/** ESLint 10 no longer reads `.eslintrc` files. */
+export function readsEslintrc(folder: string): boolean {
+  const manifest = findPackage('eslint/package.json', folder);
+  if (manifest === null) return true;
+  const { version } = JSON.parse(readFileSync(new URL(manifest), 'utf8')) as { version: string };
+  return Number.parseInt(version) < 10;
+}
+
+/** @returns null unless ESLint 8.57 or later is installed */
+export async function createEslint(cwd: string, kind: ConfigKind): Promise<EslintModule.ESLint | null> {
+  const url = findPackage('eslint', cwd);
+  if (url === null) return null;
+  const { loadESLint } = (await import(url)) as Partial<typeof EslintModule>;
+  const load: ((options: object) => Promise<typeof EslintModule.ESLint>) | undefined = loadESLint;
+  const ESLint = await load?.({ useFlatConfig: kind === 'flat' });
+  return ESLint ? new ESLint({ cwd }) : null;
+}
+
+/** The cause of a configuration error, without ESLint's advice on the following lines. */
+export const describeConfigError = (error: unknown): string =>
+  String(error instanceof Error ? error.message : error).split('\n', 1)[0] ?? '';

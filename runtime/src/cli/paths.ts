@@ -1,0 +1,14 @@
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
+
+/** A folder and its ancestors, nearest first, ending at `last` or at the root of the file system. */
+export const ancestorsOf = (folder: string, last?: string): string[] =>
+  folder === last || folder === dirname(folder) ? [folder] : [folder, ...ancestorsOf(dirname(folder), last)];
+
+/** The root of the git repository around a folder; null outside of one. */
+export const findRepository = (folder: string): string | null =>
+  ancestorsOf(folder).find((ancestor) => existsSync(join(ancestor, '.git'))) ?? null;
+
+/** A relative path with forward slashes, as reports and stored files spell it. */
+export const relativePath = (path: string, from: string = process.cwd()): string =>
+  relative(from, path).replaceAll(sep, '/');

@@ -1,0 +1,21 @@
+/** Loads the analyser, which ships in the ESLint plugin and runs without ESLint. */
+import { join } from 'node:path';
+import type * as ProjectModule from 'eslint-plugin-lockproof/project';
+import { Problem } from './command.js';
+import { findPackage, packageFolder } from './project.js';
+import type { Texts } from './texts/index.js';
+
+export const PLUGIN = 'eslint-plugin-lockproof';
+
+export type Model = typeof ProjectModule;
+
+/** Prefers the project's plugin, so that `check` and ESLint agree. An install from git has the plugin in a sibling folder. */
+export function findModel(texts: Texts): string {
+  for (const folder of [process.cwd(), packageFolder, join(packageFolder, '../eslint-plugin')]) {
+    const url = findPackage(`${PLUGIN}/project`, folder);
+    if (url !== null) return url;
+  }
+  throw new Problem(texts.missingPackage(PLUGIN, join(packageFolder, 'docs/cli.md')));
+}
+
+export const loadModel = (texts: Texts): Promise<Model> => import(findModel(texts)) as Promise<Model>;

@@ -1,0 +1,41 @@
+/** Times whole processes for the benchmarks of `lockproof check`. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+export const root = join(import.meta.dirname, '../..');
+
+export const checkCommand = (checkout: string): string[] => [
+  join(checkout, 'runtime/bin/lockproof.js'),
+  'check',
+];
+
+export interface Timing {
+  /** Seconds; `cpu` is user and system time of all threads. */
+  readonly wall: number;
+  readonly cpu: number;
+  readonly stdout: string;
+}
+
+export function timeNode(args: readonly string[], cwd: string): Timing {
+  const { status, stdout, stderr } = spawnSync('bash', ['-c', 'time "$@"', '-', process.execPath, ...args], {
+    cwd,
+    env: { ...process.env, LC_ALL: 'C', TIMEFORMAT: '%R %U %S' },
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  if (status === null || status > 2 || stdout === '')
+    throw new Error(`${args.join(' ')} in ${cwd}: ${stderr}`);
+  const [wall = 0, user = 0, system = 0] = stderr.trim().split(/\s/).slice(-3).map(Number);
+  return { wall, cpu: user + system, stdout };
+}
+
+export function withTemporaryFolder<Result>(use: (folder: string) => Result): Result {
+  const folder = mkdtempSync(join(tmpdir(), 'lockproof-bench-'));
+  try {
+    return use(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

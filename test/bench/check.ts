@@ -1,0 +1,59 @@
+/**
+ * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [PROJECT…]`
+ *
+ * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. The default project is this repository.
+ */
+import { cpSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
+
+const { values, positionals } = parseArgs({
+  options: { against: { type: 'string' }, rounds: { type: 'string', default: '3' } },
+  allowPositionals: true,
+});
+const against = values.against && resolve(values.against);
+
+const TOOLS = [
+  { name: 'check', checkout: root, args: checkCommand(root) },
+  { name: 'oxlint', checkout: root, args: [join(root, 'node_modules/oxlint/bin/oxlint'), '--silent'] },
+  ...(against ? [{ name: basename(against), checkout: against, args: checkCommand(against) }] : []),
+];
+
+function median(numbers: readonly number[]): number {
+  const sorted = numbers.toSorted((a, b) => a - b);
+  const middle = (sorted.length - 1) / 2;
+  return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
+}
+
+/** Runs the tools in turns on a copy, with each tool's packages installed one folder above it. */
+const measure = (project: string): (Timing & { name: string })[] =>
+  withTemporaryFolder((folder) => {
+    const [copy, packages] = [join(folder, 'project'), join(folder, 'node_modules')];
+    const filter = (path: string): boolean => !/^(?:node_modules|\.?oxlint.*)$/.test(basename(path));
+    cpSync(project, copy, { recursive: true, verbatimSymlinks: true, filter });
+    return Array.from({ length: Number(values.rounds) }, () => TOOLS)
+      .flat()
+      .map(({ name, checkout, args }) => {
+        rmSync(packages, { force: true });
+        symlinkSync(join(checkout, 'node_modules'), packages);
+        return { name, ...timeNode(args, copy) };
+      });
+  });
+
+const results = (positionals.length > 0 ? positionals : [root]).map((project) => {
+  const timings = measure(project);
+  const seconds = (tool: string, clock: 'wall' | 'cpu'): number =>
+    median(timings.filter(({ name }) => name === tool).map((timing) => timing[clock]));
+  const cells = TOOLS.map(
+    ({ name }) => `${name} ${seconds(name, 'wall').toFixed(2)} s (CPU ${seconds(name, 'cpu').toFixed(2)})`,
+  );
+  console.log([...cells, basename(project)].join('\t'));
+  return seconds;
+});
+
+for (const { name } of TOOLS.slice(1)) {
+  const ratio = (clock: 'wall' | 'cpu'): string =>
+    median(results.map((seconds) => seconds('check', clock) / seconds(name, clock))).toFixed(2);
+  console.log(`median of check / ${name}: wall ${ratio('wall')}, CPU ${ratio('cpu')}`);
+}

@@ -1,0 +1,23 @@
+/** Installs the checked-out commit from its git URL, into a project without ESLint or TypeScript. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { createService, expectRepairInProduction, npx } from '../runtime/cli/installed-service.js';
+import { WRONG } from '../runtime/cli/project.js';
+import { install, root, run } from './support.js';
+
+test('check --fix repairs a service, and ESLint can use the plugin', { timeout: 900_000 }, async () => {
+  const cwd = createService();
+  const { stdout: commit } = await run('git', ['rev-parse', 'HEAD'], { cwd: root });
+  await install(cwd, [`git+${pathToFileURL(root).href}#${commit.trim()}`]);
+  expect(['eslint', 'typescript'].filter((name) => existsSync(join(cwd, 'node_modules', name)))).toEqual([]);
+  await expectRepairInProduction(cwd);
+
+  await install(cwd, ['--save-dev', 'eslint@10']);
+  await npx(cwd, 'lockproof', 'init', '--yes');
+  writeFileSync(join(cwd, 'new.js'), WRONG);
+  await expect(npx(cwd, 'eslint', 'new.js')).rejects.toMatchObject({
+    stdout: expect.stringContaining('lockproof/no-blind-release') as string,
+  });
+});

@@ -1,0 +1,153 @@
+/** Which files `check` reads, what it says about the others, and which configuration applies to them. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { WRONG as WRONG_GO } from '../../support/wrong-go.js';
+import { check, checkJson } from './lockproof.js';
+import { LINTER, project, WRONG } from './project.js';
+
+const wrongAt = (...names: string[]): Record<string, string> =>
+  Object.fromEntries(names.map((name) => [name, WRONG]));
+
+test.each([
+  [[], ['api/a.js', 'app/[id]/a.js', 'bin/sweep', 'web/built/a.js', 'web/gen/a.js']],
+  [['api'], ['api/a.js']],
+  [
+    ['api/gen', 'built/a.js'],
+    ['api/gen/a.js', 'built/a.js'],
+  ],
+  [['app/[id]/a.js'], ['app/[id]/a.js']],
+  [['./{api,app}/**/*.js'], ['api/a.js', 'app/[id]/a.js']],
+  [['--exclude', 'web', '--exclude', './a*/**'], ['bin/sweep']],
+  [['api/a.js', '--exclude', 'api/'], []],
+])('%j selects %j', async (args, expected) => {
+  const folder = project(LINTER, {
+    '.gitignore': 'built/\n',
+    'api/.gitignore': '\uFEFFgen\r\n',
+    'web/.gitignore': '!built/\n',
+    'bin/sweep': `#!/usr/bin/env node\n${WRONG}`,
+    ...wrongAt(
+      'built/a.js',
+      'api/a.js',
+      'api/built/a.js',
+      'api/gen/a.js',
+      'app/[id]/a.js',
+      'web/built/a.js',
+      'web/gen/a.js',
+    ),
+  });
+  expect((await checkJson(folder, ...args)).wrongFiles).toEqual(expected);
+});
+
+test('every file has an outcome, and a failure gives exit code 2 after the other findings', async () => {
+  const folder = project(LINTER, { ...wrongAt('a.js', 'a.test.js'), 'broken.js': `${WRONG}(` });
+  symlinkSync('nowhere.js', join(folder, 'link.js'));
+  const { outcomes } = await checkJson(folder);
+  expect(Object.fromEntries(outcomes.map(({ file, status }) => [file, status]))).toEqual({
+    'a.js': 'analysed',
+    'a.test.js': 'skipped',
+    'broken.js': 'failed',
+    'link.js': 'skipped',
+  });
+  const { code, stdout } = await check(folder);
+  expect(stdout).toMatch(/no-blind-release[^]*\n! broken\.js:8: not analysed: [^]*; 1 file not analysed\n$/);
+  expect(code).toBe(2);
+});
+
+test.each([
+  ['lib/**/*.js', 2],
+  ['*.go', 2],
+  ['lock.rb', 2],
+  ['notes.md', 1],
+])('beside a finding, the argument %s gives exit code %i', async (path, code) => {
+  const folder = project(LINTER, wrongAt('a.js', 'lock.rb', 'notes.md'));
+  expect(await checkJson(folder, 'a.js', path)).toMatchObject({ code, wrongFiles: ['a.js'] });
+});
+
+test('--since reports changed and new files, and the unchanged half of their locks', async () => {
+  const client = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+  const folder = project(LINTER, {
+    ...wrongAt('old.js', 'edited.js', 'removed.js'),
+    'end.js': `${client}export const end = (id) => redis.del('seat:lock:' + id);\n`,
+  });
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], {
+      cwd: folder,
+      stdio: 'pipe',
+    });
+  git('init');
+  git('add', '.');
+  git('commit', '-m', 'Start');
+  expect(await checkJson(folder, '--since', 'HEAD')).toMatchObject({ code: 0, files: 0 });
+  git('rm', 'removed.js');
+  writeFileSync(join(folder, 'edited.js'), `\n${WRONG}`);
+  writeFileSync(
+    join(folder, '开始.js'),
+    `${client}export const start = (id) => redis.set('seat:lock:' + id, crypto.randomUUID(), 'EX', 8, 'NX');\n`,
+  );
+  expect(await checkJson(folder, '--since', 'HEAD')).toMatchObject({
+    files: 2,
+    wrongFiles: ['edited.js', 'end.js'],
+  });
+});
+
+describe('configuration', () => {
+  const INVOICE = WRONG.replaceAll('(key', "('invoice:lock'").replace("run('invoice:lock', ", 'run(');
+
+  test('settings and rule levels come from ESLint, per file, also for languages that it does not lint', async () => {
+    const folder = project([...LINTER, 'lockproof'], {
+      'eslint.config.js': "export { default } from './shared.js';\n",
+      'shared.js': `import lockproof from 'eslint-plugin-lockproof';
+        export default [
+          lockproof.configs.recommended,
+          { settings: { lockproof: { ignoreKeys: ['invoice:', 'order:'], fixes: 'suggest-only' } } },
+          { files: ['legacy/**'], rules: { 'lockproof/require-unique-token': 'off', 'lockproof/no-blind-release': 'warn' } },
+        ];`,
+      'invoice.ts': INVOICE,
+      'order.go': WRONG_GO,
+      'legacy/a.js': WRONG,
+    });
+    expect(await checkJson(folder, '--fix')).toMatchObject({
+      changes: [],
+      findings: [{ file: 'legacy/a.js', severity: 'warning' }],
+    });
+    expect((await checkJson(folder, '--no-eslint-config')).wrongFiles).toHaveLength(3);
+  });
+
+  test('an ESLint configuration that does not load fails the run and blocks --fix, if it concerns Lockproof', async () => {
+    const folder = project([...LINTER, 'lockproof'], {
+      'eslint.config.js': "import 'gone';\n",
+      'a.js': WRONG,
+    });
+    expect(await check(folder)).toMatchObject({ code: 1 });
+    writeFileSync(join(folder, 'eslint.config.js'), "import 'gone';\nimport 'eslint-plugin-lockproof';\n");
+    expect(await checkJson(folder)).toMatchObject({
+      code: 2,
+      wrongFiles: ['a.js'],
+      unread: [{ file: 'eslint.config.js' }],
+    });
+    expect(await check(folder, '--fix')).toMatchObject({ code: 2 });
+    expect(readFileSync(join(folder, 'a.js'), 'utf8')).toBe(WRONG);
+  });
+
+  test('lockproof.config.json sets levels, excludes and settings', async () => {
+    const config = { exclude: ['old/'], ignoreKeys: ['invoice:'], rules: { 'no-blind-release': 'off' } };
+    const folder = project([], {
+      'lockproof.config.json': JSON.stringify(config),
+      'invoice.js': INVOICE,
+      ...wrongAt('a.js', 'old/a.js'),
+    });
+    expect((await checkJson(folder)).findings).toMatchObject([
+      { file: 'a.js', rule: 'lockproof/require-unique-token' },
+    ]);
+  });
+
+  test('a mistake in lockproof.config.json is one line', async () => {
+    const { code, stderr } = await check(
+      project([], { 'lockproof.config.json': '{ "exlude": [] }', 'a.js': WRONG }),
+    );
+    expect(stderr).toMatch(/^lockproof: .*lockproof\.config\.json.*exlude.*\n$/);
+    expect(code).toBe(2);
+  });
+});
