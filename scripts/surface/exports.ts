@@ -66,11 +66,16 @@ function listType(checker: ts.TypeChecker, type: ts.Type, path: string, depth: n
       .getProperties()
       .filter(isOwnPublicMember)
       .flatMap((member) => listChild(member, `.${checker.symbolToString(member)}`)),
-    ...[...type.getCallSignatures(), ...type.getConstructSignatures()].flatMap(({ parameters }) =>
-      parameters.flatMap((parameter, index) => listChild(parameter, `(${index})`)),
-    ),
+    ...[...type.getCallSignatures(), ...type.getConstructSignatures()]
+      .filter(isPublicSignature)
+      .flatMap(({ parameters }) =>
+        parameters.flatMap((parameter, index) => listChild(parameter, `(${index})`)),
+      ),
   ];
 }
+
+const isPublicSignature = (signature: ts.Signature): boolean =>
+  signature.getJsDocTags().every(({ name }) => name !== 'internal');
 
 function isOwnPublicMember({ name, declarations = [] }: ts.Symbol): boolean {
   const isOwnPublic = (declaration: ts.Declaration): boolean =>
