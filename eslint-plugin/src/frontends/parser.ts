@@ -1,17 +1,17 @@
 /** Builds an ESLint parser from a tree-sitter grammar and a frontend that lowers its tree to ESTree. */
 import type { Linter } from 'eslint';
 import type { Finding } from 'lockproof-engine';
-import { Language as Grammar, Parser, type Node as Syntax } from 'web-tree-sitter';
+import { Language as Grammar, Parser, type Node as Syntax, type Tree as SyntaxTree } from 'web-tree-sitter';
 import type { Node } from '../types.js';
 import { mayContainLock } from '../prefilter.js';
 import { readOwn } from '../project/files.js';
 import { isTestFile } from '../settings.js';
 import { DISK, type Files, type SourceLocation } from './files.js';
 import { assertParsed } from './syntax-errors.js';
-import type { Repair } from '../fixes/repair.js';
-import type { Reason } from '../fixes/by-hand.js';
-import { field } from './syntax.js';
-import type { Traits, FixContext } from './traits.js';
+import type { Dialect, Source } from '../fixes/emit/tree-sitter/dialect.js';
+import { listCandidates } from '../fixes/emit/tree-sitter/emitter.js';
+import { COMMENTS, field } from './syntax.js';
+import type { Language, Traits } from './traits.js';
 import { createTree, type Tree } from './tree.js';
 
 interface Options {
@@ -37,79 +37,100 @@ export interface Frontend {
   readonly replies?: Readonly<Record<string, string>>;
   /** For a language in which bytes can be compared with a string and never equal it. */
   readonly comparesBytes?: (root: Syntax, finding: Finding) => boolean;
-  /** The best repair first. */
-  readonly repair: (root: Syntax, wrong: FixContext, around: SourceContext) => readonly (Repair | Reason)[];
+  readonly createDialect: (source: Source) => Dialect;
 }
 
-/** @param folder with the grammar, and with tree-sitter itself */
-export async function loadParser(
-  { name, comment, throws, lower, repair, replies = {}, comparesBytes }: Frontend,
-  folder: URL,
-): Promise<Linter.Parser> {
-  started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
-  await started;
-  const grammar = await Grammar.load(readOwn(new URL(`tree-sitter-${name}.wasm`, folder)));
-  const parser = new Parser();
-  parser.setLanguage(grammar);
-  const withRoot = <T>(text: string, use: (root: Syntax) => T): T => {
-    // ESLint writes `//` over the `#!` of a first line.
-    const parsed = parser.parse(text.replace(/^\/\//, comment.padEnd(2)));
-    if (!parsed) throw new Error(`${name} could not be read`);
-    try {
-      return use(parsed.rootNode);
-    } finally {
-      parsed.delete();
-    }
-  };
-  const around = (path: string, files = DISK): SourceContext => ({
-    path,
-    files,
-    isTest: (fn) => !isTestFile(path, '') && tests(fn),
-  });
-  const parse = (text: string, { filePath = '', files = DISK }: Options = {}): object =>
-    withRoot(text, (all) => programOf(all, text, (root, tree) => lower(root, tree, around(filePath, files))));
-  const traits: Traits = {
-    throws,
-    language: {
-      guide: name,
-      replies,
-      comparesBytes: (text, finding) =>
-        !!comparesBytes && withRoot(text, (root) => comparesBytes(root, finding)),
-      repair: (wrong) => withRoot(wrong.text, (root) => repair(root, wrong, around(wrong.path))),
-    },
-  };
+/** Runs `use` with a parse function, and then frees the trees, which live in WebAssembly memory. */
+type WithParser = <Result>(use: (parse: (text: string) => Syntax) => Result) => Result;
+
+/** @param folder the directory of the grammar and of tree-sitter itself */
+export async function loadParser(frontend: Frontend, folder: URL): Promise<Linter.Parser> {
+  const withParser = await loadGrammar(frontend, folder);
+  const parse = (text: string, options: Options = {}): Node =>
+    withParser((read) => lowerProgram(read(text), createTree(text), frontend, options));
+  const traits: Traits = { throws: frontend.throws, language: describeLanguage(frontend, withParser) };
   return {
-    meta: { name: `lockproof/${name}`, version: '1' },
-    // With this one the rules read the other files of a package, where there may be no lock.
+    meta: { name: `lockproof/${frontend.name}`, version: '1' },
+    // Imported files are read through `parse`, without the prefilter.
     parse,
     parseForESLint: (text: string, options?: Options) => ({
-      ast: mayContainLock(text) ? parse(text, options) : programOf(null, text, () => []),
+      ast: mayContainLock(text) ? parse(text, options) : createProgram(createTree(text), [], []),
       services: { lockproof: traits },
     }),
   };
 }
 
+async function loadGrammar({ name, comment }: Frontend, folder: URL): Promise<WithParser> {
+  started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
+  await started;
+  const parser = new Parser();
+  parser.setLanguage(await Grammar.load(readOwn(new URL(`tree-sitter-${name}.wasm`, folder))));
+  return (use) => {
+    const trees = new Map<string, SyntaxTree>();
+    try {
+      return use((text) => {
+        // ESLint replaces the `#!` of a first line by `//`.
+        const tree = trees.get(text) ?? parser.parse(text.replace(/^\/\//, comment.padEnd(2)));
+        if (!tree) throw new Error(`The ${name} parser returned no tree`);
+        trees.set(text, tree);
+        return tree.rootNode;
+      });
+    } finally {
+      for (const tree of trees.values()) tree.delete();
+    }
+  };
+}
+
+function describeLanguage(
+  { replies = {}, comparesBytes, createDialect }: Frontend,
+  withParser: WithParser,
+): Language {
+  return {
+    replies,
+    comparesBytes: (text, finding) =>
+      !!comparesBytes && withParser((parse) => comparesBytes(parse(text), finding)),
+    fix(context) {
+      const { path, project, facts } = context.file;
+      const { text } = facts().sourceCode;
+      return withParser((parse) =>
+        listCandidates(
+          createDialect({ ...context, path, text, files: project.files, root: parse(text), parse }),
+        ),
+      );
+    },
+  };
+}
+
+function lowerProgram(
+  root: Syntax,
+  tree: Tree,
+  { lower }: Frontend,
+  { filePath: path = '', files = DISK }: Options,
+): Node {
+  assertParsed(root);
+  const isTest = (fn: Syntax): boolean => !isTestFile(path, '') && isTestFunction(fn);
+  return createProgram(tree, lower(root, tree, { path, files, isTest }), lowerComments(root, tree));
+}
+
+const createProgram = (tree: Tree, body: readonly Node[], comments: readonly Node[]): Node =>
+  tree.make({ startIndex: 0, endIndex: tree.text.length }, 'Program', {
+    sourceType: 'module',
+    body,
+    comments,
+    tokens: [],
+  });
+
 /** `void testLock(Jedis jedis) { assert lock(jedis); }` */
-const tests = (fn: Syntax): boolean =>
+const isTestFunction = (fn: Syntax): boolean =>
   /^test(?:_|[A-Z])/.test(field(fn, 'name')?.text ?? '') && /\bassert/.test(fn.text);
 
-const COMMENTS = ['comment', 'line_comment', 'block_comment'];
-
-function programOf<Root extends Syntax | null>(
-  root: Root,
-  text: string,
-  read: (root: Root, tree: Tree) => Node[],
-): object {
-  if (root) assertParsed(root);
-  const tree = createTree(text);
-  // Comments matter only as disable directives and lock annotations.
-  const notes = /eslint|lockproof/.test(text) ? root?.descendantsOfType(COMMENTS) : [];
-  const comments = (notes ?? []).map((comment) => {
-    const [begin] = /^(?:\/[/*]|#)/.exec(comment.text) ?? [''];
-    const value = comment.text.slice(begin.length, begin === '/*' ? -2 : undefined);
-    // ESLint reads `eslint-disable` for a whole file in blocks alone, which Python has not.
-    return tree.make(comment, begin === '//' ? 'Line' : 'Block', { value });
+/** Comments matter only as disable directives and lock annotations. */
+function lowerComments(root: Syntax, tree: Tree): Node[] {
+  if (!/eslint|lockproof/.test(tree.text)) return [];
+  return root.descendantsOfType(COMMENTS).map((comment) => {
+    const [opener] = /^(?:\/[/*]|#)/.exec(comment.text) ?? [''];
+    const value = comment.text.slice(opener.length, opener === '/*' ? -2 : undefined);
+    // ESLint accepts a file-wide `eslint-disable` only in a block comment, which Python lacks.
+    return tree.make(comment, opener === '//' ? 'Line' : 'Block', { value });
   });
-  const whole = { startIndex: 0, endIndex: text.length };
-  return tree.make(whole, 'Program', { sourceType: 'module', body: read(root, tree), comments, tokens: [] });
 }

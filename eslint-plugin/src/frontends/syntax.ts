@@ -22,6 +22,16 @@ export function closest(node: Syntax, types: readonly string[]): Syntax | null {
 
 export const argumentsOf = (call: Syntax): Syntax[] => childrenOf(field(call, 'arguments'));
 
+export const COMMENTS = ['comment', 'line_comment', 'block_comment'];
+
+export const CALLS = ['call', 'call_expression', 'method_invocation'];
+
+/** The source call that a lowered node comes from. */
+export function callAt(root: Syntax, { range }: Pick<Node, 'range'>): Syntax | null {
+  const node = root.descendantForIndex(range[0], range[1] - 1);
+  return node && (CALLS.includes(node.type) ? node : closest(node, CALLS));
+}
+
 /** `break`, `continue outer` */
 export function lowerJump(node: Syntax, tree: Tree): Node {
   const [label] = childrenOf(node);

@@ -1,38 +1,28 @@
-/** In what a language differs from JavaScript, where the tree does not show it. */
+/** How a language differs from JavaScript beyond what the lowered tree shows. */
 import type { Finding } from 'lockproof-engine';
-import type { Reason } from '../fixes/by-hand.js';
-import type { Repair } from '../fixes/repair.js';
 import type { Candidate } from '../fixes/plan/draft.js';
-import type { OpenFile } from '../open-file.js';
 import type { Lock } from '../locks/index.js';
+import type { OpenFile } from '../open-file.js';
 
 export interface FixContext {
-  readonly text: string;
-  /** The path of the file. */
-  readonly path: string;
+  readonly file: OpenFile;
   readonly lock: Lock;
-  /** All locks of the file. */
-  readonly locks: readonly Lock[];
   readonly finding: Finding;
 }
 
 export interface Language {
-  /** The page that shows the right code. */
-  readonly guide: string;
-  /** How its clients spell the replies of those of JavaScript, where they differ. */
+  /** The language's spelling of JavaScript reply values, for messages. */
   readonly replies: Readonly<Record<string, string>>;
-  /** Does the GET before a DEL bring bytes, which are compared with a text and never equal it? */
+  /** True if the GET before a DEL returns bytes that are compared with a string, which always fails. */
   readonly comparesBytes: (text: string, finding: Finding) => boolean;
   /** Unverified drafts, best first. */
-  readonly fix?: (context: { file: OpenFile; lock: Lock; finding: Finding }) => readonly Candidate[];
-  /** The best one first. */
-  readonly repair: (wrong: FixContext) => readonly (Repair | Reason)[];
+  readonly fix: (context: FixContext) => readonly Candidate[];
 }
 
 export interface Traits {
-  /** Null for JavaScript, where each rule has repairs of its own. */
+  /** Null for JavaScript and TypeScript. */
   readonly language: Language | null;
-  /** Does a call that fails end the function around it? */
+  /** True if a failed call throws instead of returning an error. */
   readonly throws: boolean;
 }
 

@@ -49,9 +49,10 @@ export function createTree(text: string, only?: Span) {
     return { type, ...fields, range: [start, end], loc } as unknown as Node;
   };
 
+  const idOf = createIds(text);
   const name = (at: Span, text: string): Node => make(at, 'Identifier', { name: text });
   /** An unknown value. Its name is neutral, so that no name heuristic applies. */
-  const unknown = (at: Span): Node => name(at, `value@${at.startIndex}-${at.endIndex}`);
+  const unknown = (at: Span): Node => name(at, `value@${idOf(at)}`);
   const literal = (at: Span, value: string | number | boolean | null): Node =>
     make(at, 'Literal', { value, raw: JSON.stringify(value) });
   const member = (at: Span, object: Node, property: string | Node): Node =>
@@ -124,6 +125,7 @@ export function createTree(text: string, only?: Span) {
 
   return {
     text,
+    idOf,
     make,
     name,
     unknown,
@@ -145,5 +147,25 @@ export function createTree(text: string, only?: Span) {
     send,
     fn,
     withTemporary,
+  };
+}
+
+const ID_PREFIX_LENGTH = 16;
+
+/**
+ * Numbers nodes by their first characters and their order among alike nodes. Unlike offsets, these ids survive edits
+ * elsewhere in the file, so traces before and after a fix name unknown values alike.
+ */
+function createIds(text: string): (at: Span) => string {
+  const seen = new Map<number, string[]>();
+  return ({ startIndex, endIndex }) => {
+    let hash = 0;
+    for (let index = startIndex; index < Math.min(endIndex, startIndex + ID_PREFIX_LENGTH); index++)
+      hash = (hash * 31 + text.charCodeAt(index)) >>> 0;
+    const spans = seen.get(hash) ?? [];
+    const span = `${startIndex}-${endIndex}`;
+    if (!spans.includes(span)) spans.push(span);
+    seen.set(hash, spans);
+    return `${hash}-${spans.indexOf(span)}`;
   };
 }

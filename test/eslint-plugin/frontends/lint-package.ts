@@ -13,6 +13,19 @@ export interface Options {
   beside?: Readonly<Record<string, string>>;
 }
 
+/** Writes files into a folder that lasts for one test. */
+export function writeProject(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'lockproof-package-'));
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true, force: true });
+  });
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), content);
+  }
+  return folder;
+}
+
 /** @param file the path of the text within the package */
 export function lintPackage(
   parser: Linter.Parser,
@@ -20,14 +33,7 @@ export function lintPackage(
   text: string,
   { preset = 'recommended', language = 'en', beside = {} }: Options,
 ): Linter.LintMessage[] {
-  const folder = mkdtempSync(join(tmpdir(), 'lockproof-package-'));
-  onTestFinished(() => {
-    rmSync(folder, { recursive: true, force: true });
-  });
-  for (const [path, content] of Object.entries({ ...beside, [file]: text })) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), content);
-  }
+  const folder = writeProject({ ...beside, [file]: text });
   const config: Linter.Config = {
     ...plugin.configs[preset],
     files: [`**/*${extname(file)}`],
@@ -49,12 +55,12 @@ export function shown(text: string, messages: readonly Linter.LintMessage[]): st
 }
 
 /**
- * The text after the first suggestion, then the next one, until nothing is found.
+ * The text after the first fix or suggestion, then the next one, until nothing is found.
  * @param before how much stands before the text where it is linted
  */
 export function repairAll(text: string, lint: (text: string) => Linter.LintMessage[], before = 0): string {
   for (let found = lint(text); found.length > 0; found = lint(text)) {
-    const fix = found.flatMap(({ suggestions }) => suggestions ?? [])[0]?.fix;
+    const fix = found.map((message) => message.fix ?? message.suggestions?.[0]?.fix).find(Boolean);
     if (!fix) throw new Error(`left as it is: ${found.map(({ message }) => message).join('\n')}`);
     const [start, end] = fix.range.map((at) => at - before) as [number, number];
     text = text.slice(0, start) + fix.text + text.slice(end);

@@ -1,4 +1,6 @@
 /** Method tables for go-redis, redigo, rueidis, valkey-go, go-zero, GoFrame and application wrappers. */
+import { commandSpec } from 'lockproof-engine/commands';
+import { nativeArguments, type LoweredName } from '../commands.js';
 
 /**
  * A literal keyword, an argument index (not counting the context), a TTL or options argument, or the
@@ -7,14 +9,23 @@
 export type Part = string | number | { readonly ttl: number } | { readonly from: number };
 
 export interface Command {
-  readonly name: string;
+  readonly name: LoweredName;
   readonly parts: readonly Part[];
   /** True if the client turns a nil reply into an error. */
   readonly failsOnNil: boolean;
 }
 
-const command = (name: string, ...parts: Part[]): Command => ({ name, parts, failsOnNil: false });
-const lookup = (name: string, ...parts: Part[]): Command => ({ name, parts, failsOnNil: true });
+const command = (name: LoweredName, ...parts: Part[]): Command => ({ name, parts, failsOnNil: false });
+const lookup = (name: LoweredName, ...parts: Part[]): Command => ({ name, parts, failsOnNil: true });
+
+function native(name: LoweredName): Command {
+  const spec = commandSpec(name);
+  return {
+    name,
+    parts: spec?.keys === 'all' ? [{ from: 0 }] : nativeArguments(name),
+    failsOnNil: spec?.reply === 'value',
+  };
+}
 
 /** Keyed by lower-case method name, without a `Ctx` suffix. */
 export const COMMANDS: Readonly<Record<string, Command>> = {
@@ -24,20 +35,20 @@ export const COMMANDS: Readonly<Record<string, Command>> = {
   setnxex: command('set', 0, 1, { ttl: 2 }, 'NX'),
   setxx: command('set', 0, 1, { ttl: 2 }, 'XX'),
   setargs: lookup('set', 0, 1, { ttl: 2 }),
-  get: lookup('get', 0),
-  getdel: lookup('getdel', 0),
-  getset: lookup('getset', 0, 1),
-  exists: command('exists', { from: 0 }),
-  del: command('del', { from: 0 }),
-  unlink: command('unlink', { from: 0 }),
+  get: native('get'),
+  getdel: native('getdel'),
+  getset: native('getset'),
+  exists: native('exists'),
+  del: native('del'),
+  unlink: native('unlink'),
   // Many types have `Delete`, so the receiver's name is checked too.
   delete: command('delete', { from: 0 }),
-  expire: command('pexpire', 0, 1),
-  pexpire: command('pexpire', 0, 1),
-  persist: command('persist', 0),
-  ttl: command('ttl', 0),
-  pttl: command('pttl', 0),
-  incr: command('incr', 0),
+  expire: native('pexpire'),
+  pexpire: native('pexpire'),
+  persist: native('persist'),
+  ttl: native('ttl'),
+  pttl: native('pttl'),
+  incr: native('incr'),
   eval: lookup('eval', { from: 0 }),
   scriptrun: lookup('eval', { from: 0 }),
   scriptload: command('scriptLoad', 0),

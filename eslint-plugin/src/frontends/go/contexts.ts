@@ -1,23 +1,26 @@
 /** Models context cancellation. A command on a cancelled context never reaches Redis. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
+import type { Tree } from '../tree.js';
+import { resolveValue } from './definitions.js';
 import { type GoFile } from './file.js';
 import { declares, walkScopes, assignedValue } from './scopes.js';
 import { sendOnChannel } from './values.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 
+const NEVER_CANCELLED = /^context\.(?:Background|TODO|WithoutCancel)\(/;
 const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|signal\.NotifyContext)$/;
 
 /** `ctx, cancel := context.WithTimeout(…)` */
 export const makesContext = (value: Syntax | undefined): boolean =>
   value?.type === 'call_expression' && MAKES_CONTEXT.test(field(value, 'function')?.text ?? '');
 
-/** Signals are named by position, because context variables are often shadowed. */
-const nameOf = ({ startIndex }: Syntax): string => `context@${startIndex}`;
+/** Signals are named after the creating call, because context variables are often shadowed. */
+const nameOf = (made: Syntax, tree: Tree): string => `context@${tree.idOf(made)}`;
 
 /** Declares a context's abort signal and its cancel function. */
 export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; cancel: Node } {
-  const name = nameOf(made);
+  const name = nameOf(made, tree);
   const left = tree.member(made, tree.name(made, name), 'aborted');
   const right = tree.literal(made, true);
   const end = tree.make(made, 'AssignmentExpression', { operator: '=', left, right });
@@ -46,14 +49,16 @@ export function signalOf(call: Syntax, { tree }: GoFile): Node | null {
   if (context?.type !== 'identifier') return null;
   const found = resolveContext(context.text, call);
   if (found === 'ended') return tree.object(call, [['aborted', tree.literal(call, true)]]);
-  return found && tree.name(call, nameOf(found));
+  return found && tree.name(call, nameOf(found, tree));
 }
 
 /** True if the call's context may be cancelled before the call runs. */
-export function mayHaveEnded(call: Syntax): boolean {
+export function mayBeCancelled(call: Syntax, file: GoFile): boolean {
   const [context] = argumentsOf(call);
-  const found = context && resolveContext(context.text, call);
-  return found === 'ended' || (!!found && enclosing(found)?.id !== enclosing(call)?.id);
+  if (!context || NEVER_CANCELLED.test(resolveValue(context, file).text)) return false;
+  const found = resolveContext(context.text, call);
+  if (!found) return closest(call, ['defer_statement']) !== null;
+  return found === 'ended' || enclosing(found)?.id !== enclosing(call)?.id;
 }
 
 const enclosing = (node: Syntax): Syntax | null =>

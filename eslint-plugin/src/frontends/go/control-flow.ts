@@ -140,7 +140,7 @@ export function signalExit(exit: Syntax, { tree, results }: GoFile): Node[] {
   const loop = results.length === 0 ? closest(exit, ['for_statement', ...FUNCTIONS]) : null;
   const text = loop?.type === 'for_statement' ? closest(loop, FUNCTIONS)?.text : '';
   if (!/\bdefer [\w.]*(?:close|[cC]ancel\w*)\(/.test(text ?? '') && !failsGroup(exit)) return [];
-  return [tree.run(exit, sendOnChannel(exit, 'end', tree.literal(exit, exit.startIndex), tree))];
+  return [tree.run(exit, sendOnChannel(exit, 'end', tree.literal(exit, tree.idOf(exit)), tree))];
 }
 
 const labelOf = (node: Syntax): string => node.firstNamedChild?.text ?? '';

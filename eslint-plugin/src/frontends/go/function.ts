@@ -1,4 +1,5 @@
 /** Lowers Go functions. */
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
@@ -16,7 +17,7 @@ export const isProjectType = (type: string, { types, others, packages }: GoFile)
 };
 
 const isHelper = (methods: readonly string[]): boolean =>
-  methods.length > 0 && (!methods.some(isCommand) || methods.some((name) => name.includes('Lock')));
+  methods.length > 0 && (!methods.some(isCommand) || methods.some(hasLockWord));
 
 export const annotation = (at: Span, type: string, { tree }: GoFile): Node =>
   tree.make(at, 'TSTypeAnnotation', {

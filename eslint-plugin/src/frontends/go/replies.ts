@@ -60,7 +60,8 @@ function lowerStoredReply(name: Syntax, accessor: Accessor, file: GoFile): Reply
     /cmd|res|ret|reply/i.test(name.text) || definitionOf(name, file)?.type.endsWith('Cmd');
   if (!sent && !hasCommandName) return null;
   const kept = lowerExpression(name, file);
-  const value = sent && isQueued(call, file) ? file.tree.read(name, kept, `reply@${call.startIndex}`) : kept;
+  const value =
+    sent && isQueued(call, file) ? file.tree.read(name, kept, `reply@${file.tree.idOf(call)}`) : kept;
   return { value, accessor, failsOnNil: sent?.failsOnNil ?? false };
 }
 

@@ -42,7 +42,7 @@ export function lowerSwitch(node: Syntax, file: GoFile): Node {
     const types = each.childrenForFieldName('type').filter(({ isNamed }) => isNamed);
     const [first, ...others] = [...values, ...types.map((type) => hasType(type, kept, tree))];
     if (each.type === 'communication_case') return unknownCondition(each, tree);
-    if (!first) return tree.name(each, `case@${each.startIndex}`);
+    if (!first) return tree.name(each, `case@${tree.idOf(each)}`);
     return others.reduce((left, right) => tree.binary(each, left, '||', right), first);
   };
   const last = cases.find(({ type }) => type === 'default_case');
@@ -75,7 +75,7 @@ function hasType(type: Syntax, value: () => Node, tree: Tree): Node {
   const either = (left: Node, right: Node): Node => tree.binary(type, left, '||', right);
   if (type.text === 'nil') return is(null);
   const isOther = tree.not(type, [0, 1, 'OK', null].map(is).reduce(either));
-  const guess = tree.binary(type, isOther, '&&', tree.name(type, `case@${type.startIndex}`));
+  const guess = tree.binary(type, isOther, '&&', tree.name(type, `case@${tree.idOf(type)}`));
   return [...(REPLIES_BY_TYPE[type.text] ?? []).map(is), guess].reduce(either);
 }
 

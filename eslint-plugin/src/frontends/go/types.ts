@@ -1,4 +1,5 @@
 /** Lowers Go types with their methods to classes. */
+import { isAcquireName } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
@@ -58,7 +59,12 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
 }
 
 /** A function that also acquires the lock is not a plain constructor: it can fail on contention. */
-const ACQUIRES = /\.(?:try)?(?:lock|acquire|obtain|setnx)\(/i;
+const acquires = ({ text }: Syntax): boolean =>
+  [...text.matchAll(/\.(\w+)\(/g)].some(
+    ([, method = '']) =>
+      /^setnx/i.test(method) ||
+      (isAcquireName(method) && !/^(?:new|get|with)|key|value|token|id$/i.test(method)),
+  );
 
 /** `func NewLock(client *redis.Client, key string) *Lock`, `func (c *Client) NewLock(key string) *Lock` */
 function findFactory(type: string, root: Syntax): Syntax | undefined {
@@ -66,7 +72,7 @@ function findFactory(type: string, root: Syntax): Syntax | undefined {
     (node) =>
       (node.type === 'function_declaration' || receiverOf(node).name !== null) &&
       /^new/i.test(field(node, 'name')?.text ?? '') &&
-      !ACQUIRES.test(node.text) &&
+      !acquires(node) &&
       // The declared result may be an interface.
       (resultsOf(node)[0]?.type.replace('*', '') === type || node.text.includes(`return &${type}{`)),
   );

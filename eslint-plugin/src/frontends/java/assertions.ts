@@ -28,7 +28,7 @@ export function lowerAssertion(call: Syntax, file: JavaFile): Node | null {
   const [on = '', name = ''] = ['object', 'name'].map((part) => field(call, part)?.text);
   const [, when] = THROWS.find(([path]) => path.test(`${on}.${name}`)) ?? [];
   if (when === undefined || (on === '' && owner?.methods.has(name))) return null;
-  const thrown = tree.make(call, 'ThrowStatement', { argument: tree.name(call, `error@${call.startIndex}`) });
+  const thrown = tree.make(call, 'ThrowStatement', { argument: tree.name(call, `error@${tree.idOf(call)}`) });
   if (when === 'always') return thrown;
   // An error code or a message may precede the condition.
   const first = argumentsOf(call).find(({ text }) => !/^(?:"[^"]*"|(?:\w+\.)*[A-Z_\d]+)$/.test(text));

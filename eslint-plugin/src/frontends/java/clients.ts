@@ -1,14 +1,16 @@
 /** Method tables for Spring's templates, Jedis, Lettuce and application wrappers. */
+import { nativeArguments, type LoweredName } from '../commands.js';
 
 /** A literal keyword, an argument index, or the remaining arguments as a TTL. */
 export type Part = string | number | { readonly ttl: number };
 
 export interface Command {
-  readonly name: string;
+  readonly name: LoweredName;
   readonly parts: readonly Part[];
 }
 
-const command = (name: string, ...parts: Part[]): Command => ({ name, parts });
+const command = (name: LoweredName, ...parts: Part[]): Command => ({ name, parts });
+const native = (name: LoweredName): Command => ({ name, parts: nativeArguments(name) });
 
 /** Keyed by lower-case method name. */
 export const COMMANDS: ReadonlyMap<string, Command> = new Map(
@@ -18,29 +20,29 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     tryset: command('set', 0, 1, { ttl: 2 }, 'NX'),
     setnx: command('set', 0, 1, { ttl: 2 }, 'NX'),
     setifpresent: command('set', 0, 1, { ttl: 2 }, 'XX'),
-    setex: command('setex', 0, 1, 2),
-    psetex: command('psetex', 0, 1, 2),
-    get: command('get', 0),
-    getandset: command('getset', 0, 1),
-    getset: command('getset', 0, 1),
-    getanddelete: command('getdel', 0),
-    getdel: command('getdel', 0),
-    haskey: command('exists', 0),
-    exists: command('exists', 0),
-    del: command('del', 0),
-    unlink: command('unlink', 0),
+    setex: native('setex'),
+    psetex: native('psetex'),
+    get: native('get'),
+    getandset: native('getset'),
+    getset: native('getset'),
+    getanddelete: native('getdel'),
+    getdel: native('getdel'),
+    haskey: native('exists'),
+    exists: native('exists'),
+    del: native('del'),
+    unlink: native('unlink'),
     // Many types have these methods, so the receiver's type is checked too.
-    delete: command('delete', 0),
-    remove: command('delete', 0),
-    deleteobject: command('delete', 0),
+    delete: native('delete'),
+    remove: native('delete'),
+    deleteobject: native('delete'),
     expire: command('expire', 0, { ttl: 1 }),
-    pexpire: command('pexpire', 0, 1),
-    persist: command('persist', 0),
-    getexpire: command('ttl', 0),
-    ttl: command('ttl', 0),
-    pttl: command('pttl', 0),
-    increment: command('incr', 0),
-    incr: command('incr', 0),
+    pexpire: native('pexpire'),
+    persist: native('persist'),
+    getexpire: native('ttl'),
+    ttl: native('ttl'),
+    pttl: native('pttl'),
+    increment: native('incr'),
+    incr: native('incr'),
   }),
 );
 

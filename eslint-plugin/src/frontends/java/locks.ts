@@ -35,7 +35,7 @@ export function lowerLibraryCall(call: Syntax, file: JavaFile): Node | null {
       callee: tree.member(call, tree.name(call, REDISSON), 'Lock'),
       arguments: argumentsOf(factory).map((key) => lowerExpression(key, file)),
     });
-  if (isObject(on, file)) return lowerCommand(call, file) ?? tree.name(call, `${name}@${call.startIndex}`);
+  if (isObject(on, file)) return lowerCommand(call, file) ?? tree.name(call, `${name}@${tree.idOf(call)}`);
   const operation = ACQUIRE_METHODS.get(name);
   if (operation === undefined || !isLock(on, file)) return null;
   return tree.send(call, asTarget(lowerExpression(on, file)), operation, leaseOf(name, args, file));

@@ -1,11 +1,12 @@
 /** Method tables for redis-py, aioredis, Django's cache and django-redis. */
+import type { LoweredName } from '../commands.js';
 
 /** A parameter name, a literal keyword, or an option that is sent with a value or as a flag. */
 export type Part =
   string | { readonly word: string } | { readonly option: string; readonly takes: 'value' | 'nothing' };
 
 export interface Command {
-  readonly name: string;
+  readonly name: LoweredName;
   /** Parameter names in order. */
   readonly params: readonly string[];
   readonly parts: readonly Part[];
@@ -15,7 +16,7 @@ const value = (option: string): Part => ({ option, takes: 'value' });
 const flag = (option: string): Part => ({ option, takes: 'nothing' });
 
 /** A command whose arguments are sent in order. */
-const plain = (name: string, ...params: string[]): Command => ({ name, params, parts: params });
+const plain = (name: LoweredName, ...params: string[]): Command => ({ name, params, parts: params });
 
 /** Keyed by method name. `|` separates alternative parameter names. */
 export const COMMANDS: ReadonlyMap<string, Command> = new Map(

@@ -4,13 +4,13 @@ import type { Node } from '../../types.js';
 import { childrenOf, field } from '../syntax.js';
 import { lowerExpression, lowerTarget } from './expressions.js';
 import type { PythonFile } from './file.js';
-import { RELEVANT } from './unrelated.js';
+import { isRelevant } from './unrelated.js';
 
 export function lowerComprehension(node: Syntax, file: PythonFile): Node {
   const { tree } = file;
   const [element, ...clauses] = childrenOf(node);
   // Each loop multiplies the paths, so only those that may build a key or send a command are executed.
-  if (!element || !(RELEVANT.test(node.text) || /key/i.test(element.text))) return tree.unknown(node);
+  if (!element || !(isRelevant(node.text) || /key/i.test(element.text))) return tree.unknown(node);
   return tree.withTemporary(node, tree.list(node, []), (list) => {
     const append = tree.call(element, tree.member(element, list(), 'push'), [lowerExpression(element, file)]);
     return [

@@ -238,7 +238,7 @@ function lowerMembership(at: Syntax, item: Syntax, all: Syntax, file: PythonFile
   if (file.fromClients.has(all.text))
     return tree.send(at, lowerExpression(all, file), 'exists', [lowerExpression(item, file)]);
   const choices = /^(?:tuple|list|set)$/.test(all.type) ? childrenOf(all) : [];
-  if (choices.length === 0) return tree.name(at, `${at.type}@${at.startIndex}`);
+  if (choices.length === 0) return tree.name(at, `${at.type}@${tree.idOf(at)}`);
   // A call is evaluated once and compared with each choice.
   const isOneOf = (operand: () => Node): Node =>
     choices

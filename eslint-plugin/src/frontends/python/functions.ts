@@ -69,7 +69,7 @@ export function lowerFunction(
 
 /** Replaces the body of an unrelated function with opaque, slow work. */
 function opaqueBody(node: Syntax, at: Span, tree: Tree): Node {
-  const work = tree.name(at, `work@${node.startIndex}`);
+  const work = tree.name(at, `work@${tree.idOf(node)}`);
   return tree.make(at, 'ReturnStatement', { argument: tree.wait(at, tree.call(at, work, [])) });
 }
 

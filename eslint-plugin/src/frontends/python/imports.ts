@@ -74,8 +74,8 @@ function declaration({ at, name, as }: Named, source: string, isWhole: boolean, 
 /** The prefix avoids collisions with npm package names. */
 const packageName = (module: string): string => (CLIENT_PACKAGE.test(module) ? 'redis-py' : `pypi:${module}`);
 
-/** Standard modules whose names projects reuse for their own files. */
-const STANDARD_MODULE =
+/** Common standard modules. */
+export const STANDARD_MODULE =
   /^(?:abc|asyncio|collections|concurrent|contextlib|dataclasses|datetime|email|enum|functools|hashlib|http|io|json|logging|math|multiprocessing|os|platform|queue|random|secrets|signal|socket|string|subprocess|sys|threading|time|token|types|typing|uuid|warnings)$/;
 
 /** Resolves a module to a project file; null for an installed package. */

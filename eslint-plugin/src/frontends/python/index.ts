@@ -1,10 +1,8 @@
 /** The Python frontend. */
 import type { Linter } from 'eslint';
+import { createPythonDialect } from '../../fixes/emit/python/index.js';
 import { loadParser, type Frontend } from '../parser.js';
-import { repairsOf } from '../repairs/index.js';
 import { lowerPython } from './declarations.js';
-import { useClientLock } from './repairs/client-lock.js';
-import { handFor } from './repairs/hand.js';
 import { comparesBytes } from './replies.js';
 
 const python: Frontend = {
@@ -14,10 +12,7 @@ const python: Frontend = {
   lower: lowerPython,
   comparesBytes,
   replies: { OK: 'True', true: 'True', false: 'False', null: 'None' },
-  repair: (root, wrong) => {
-    const open = () => handFor(root);
-    return [...repairsOf(root, wrong, open), ...useClientLock(root, wrong, open())];
-  },
+  createDialect: createPythonDialect,
 };
 
 /** @param folder the directory of the tree-sitter grammars */

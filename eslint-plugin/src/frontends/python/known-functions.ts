@@ -107,7 +107,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   }
   if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return lowerThread(at, args, file);
   if (path === 'dict') return lowerDict(at, args, file);
-  if (COLLECTION.test(path)) return tree.name(at, `${path}@${at.startIndex}`);
+  if (COLLECTION.test(path)) return tree.name(at, `${path}@${tree.idOf(at)}`);
   const on = field(called, 'object');
   return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
 }

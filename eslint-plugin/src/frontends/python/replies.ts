@@ -1,8 +1,7 @@
 /** Reply types of redis-py, which lowering erases. They are known only if the file creates the client. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Finding } from 'lockproof-engine';
-import { callAt } from '../repairs/places.js';
-import { argumentsOf, closest, field, contains, childrenOf } from '../syntax.js';
+import { argumentsOf, callAt, closest, field, contains, childrenOf } from '../syntax.js';
 import { CLIENT_CONSTRUCTOR } from './clients.js';
 
 const FUNCTION = ['function_definition'];

@@ -1,9 +1,14 @@
 /** Finds functions unrelated to locks. They make up most of a large file and are lowered as opaque work. */
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { field, childrenOf } from '../syntax.js';
+import { REDIS_NAME } from './clients.js';
 
-export const RELEVANT =
-  /lock|redis|valkey|cache|mutex|lease|leader|exclusive|\bnx\b|setnx|\.(?:delete|expire|eval|incr|exists)\(/i;
+const COMMAND_CALL = /\bnx\b|setnx|\.(?:delete|expire|eval|incr|exists|acquire|release)\w*\(/;
+
+/** True if the code names Redis or a lock. */
+export const isRelevant = (code: string): boolean =>
+  REDIS_NAME.test(code) || COMMAND_CALL.test(code) || (code.match(/\w{4,}/g) ?? []).some(hasLockWord);
 
 /** Short functions are cheap to execute and may build keys or tokens. */
 const SHORT = 500;
@@ -14,7 +19,7 @@ export function findUnrelatedFunctions(root: Syntax): ReadonlySet<number> {
   const unrelated = new Map(
     functions
       // Other methods read the attributes that a constructor sets.
-      .filter(({ name, text }) => name !== '__init__' && text.length > SHORT && !RELEVANT.test(text))
+      .filter(({ name, text }) => name !== '__init__' && text.length > SHORT && !isRelevant(text))
       .map((each) => [each.start, each]),
   );
   let frontier = functions.filter(({ start }) => !unrelated.has(start)).map(({ name }) => name);

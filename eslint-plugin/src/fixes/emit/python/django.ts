@@ -1,0 +1,61 @@
+/** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
+import { argumentsOf } from '../../../frontends/syntax.js';
+import type { Draft } from '../../plan/draft.js';
+import { freeName } from '../tree-sitter/bindings.js';
+import { findDeclarationPoint } from '../tree-sitter/carriers.js';
+import type { Dialect, Source } from '../tree-sitter/dialect.js';
+import { insertBefore, replace } from '../tree-sitter/edits.js';
+import {
+  discardingStatement,
+  inSameFunction,
+  isNull,
+  methodName,
+  scopeOf,
+  statementOf,
+} from '../tree-sitter/nodes.js';
+import { readLock } from '../tree-sitter/uses.js';
+import { classifyReceiver } from './client.js';
+
+/** True if django-redis is the only cache backend that the project names. */
+function usesDjangoRedis({ file: { project } }: Source): boolean {
+  const isNamed = (backend: string): boolean =>
+    project.filesContaining(backend).some((path) => path.endsWith('.py'));
+  return isNamed('django_redis.cache.RedisCache') && !isNamed('django.core.cache.backends');
+}
+
+export function useDjangoRedisLock(dialect: Dialect): Draft | null {
+  const { source } = dialect;
+  const {
+    acquires: [acquire, other],
+    actions,
+    uses,
+  } = readLock(dialect);
+  if (!acquire || other || methodName(acquire.call) !== 'add') return null;
+  if (classifyReceiver(acquire.client, source) !== 'djangoCache' || !usesDjangoRedis(source)) return null;
+  // The lock keeps its token per thread, and stores a value that `cache.get` cannot decode.
+  const releases = actions.map(({ call }) => call);
+  if (
+    !uses.every(({ role }) => role === 'acquire' || role === 'release') ||
+    !releases.every((call) => inSameFunction(call, acquire.call) && discardingStatement(call))
+  )
+    return null;
+  const start = findDeclarationPoint([acquire.call], releases);
+  const ttl = acquire.args[1];
+  if (
+    start?.id !== statementOf(acquire.call).id ||
+    !ttl ||
+    isNull(ttl) ||
+    argumentsOf(acquire.call).length !== 3
+  )
+    return null;
+  const lock = freeName(['lock', 'cache_lock'], [scopeOf(start)]);
+  return {
+    title: 'cacheLock',
+    edits: [
+      insertBefore(start, `${lock} = ${acquire.client.text}.lock(${acquire.key.text}, timeout=${ttl.text})`),
+      replace(acquire.call, `${lock}.acquire(blocking=False)`),
+      ...releases.map((call) => replace(call, `${lock}.release()`)),
+    ],
+    caveats: [{ change: 'stopsWhenLost' }],
+  };
+}

@@ -1,0 +1,114 @@
+/** Idioms that lowering must not hide, annotations, and syntax errors. */
+import { describe, expect, test } from 'vitest';
+import { lintGo } from './lint-go.js';
+import { lintJava } from './lint-java.js';
+import { lintPython } from './lint-python.js';
+import { goAcquire, goJob } from './programs/go.js';
+import { javaAcquire, javaJob } from './programs/java.js';
+import { pythonAcquire, pythonJob } from './programs/python.js';
+
+const ids = (messages: readonly { messageId?: string | undefined; message: string }[]): string[] =>
+  messages.map(({ messageId, message }) => messageId ?? message);
+const go = (body: string): string => goJob(body).replace('package main\n', '');
+
+describe.each([
+  [
+    'Go',
+    lintGo,
+    (note: string) => go(`// ${note}\n\t${goAcquire()}\n\twork()\n\treturn rdb.Del(ctx, key).Err()`),
+  ],
+  ['Java', lintJava, (note: string) => javaJob(`// ${note}\n${javaAcquire()}\nwork.run();\njedis.del(key);`)],
+  [
+    'Python',
+    lintPython,
+    (note: string) => pythonJob(`# ${note}\n    ${pythonAcquire()}\n    work()\n    r.delete(key)`),
+  ],
+])('%s', (_, lint, program) => {
+  test('an annotation overrules the classifier', () => {
+    expect(ids(lint(program('one at a time')))).toEqual(['fixedValue', 'blindDelete']);
+    expect(lint(program('lockproof: not-a-lock'))).toEqual([]);
+  });
+
+  test('a syntax error is reported', () => {
+    expect(lint(program('').replace(/work(\.run)?\(\)/, 'work(('))).toMatchObject([{ fatal: true }]);
+  });
+});
+
+test('Python: a try without a clause is a syntax error', () => {
+  expect(lintPython(pythonJob('try:\n        r.set(key, id, nx=True)'))).toMatchObject([
+    { fatal: true, line: 6 },
+  ]);
+});
+
+test.each(['xerr.WithCode(@, 500)', 'fmt.Errorf("unlock: %v", @)'])(
+  'Go: a command inside %s is sent',
+  (wrapper) => {
+    expect(
+      ids(
+        lintGo(go(`${goAcquire()}\n\twork()\n\treturn ${wrapper.replace('@', 'rdb.Del(ctx, key).Err()')}`)),
+      ),
+    ).toContain('blindDelete');
+  },
+);
+
+test('Go: a lock library is recognised under an alias', () => {
+  const messages = lintGo(`import dl "github.com/go-redsync/redsync/v4"
+func job(rs *dl.Redsync) {
+	mutex := rs.NewMutex("report")
+	mutex.Lock()
+	buildReport()
+	mutex.Unlock()
+}`);
+  expect(ids(messages)).toContain('uncheckedAcquire');
+});
+
+test.each([
+  'jedis.delex(key, CompareCondition.valueEq(mine))',
+  'redisTemplate.delete(key, it -> it.ifEquals().value(mine))',
+])('Java: %s compares the token', (release) => {
+  const source = javaJob(
+    `String mine = UUID.randomUUID().toString();\n${javaAcquire('mine')}\nwork.run();\n${release};`,
+  );
+  expect(ids(lintJava(source))).toEqual(['uncheckedRelease']);
+});
+
+test('Java: two methods of a callback are different work', () => {
+  const source = javaJob(
+    '',
+    `void once(RedissonClient redisson, LockCallback callback) {
+    RLock lock = redisson.getLock("export");
+    if (!lock.tryLock()) { callback.onBusy(); return; }
+    try { callback.onAcquired(); } finally { lock.unlock(); }
+  }`,
+  );
+  expect(lintJava(source)).toEqual([]);
+});
+
+test.each(['new Thread(@).start()', 'pool.submit(@)'])('Java: %s runs the task', (start) => {
+  const source = javaJob(
+    `${javaAcquire()}\n${start.replace('@', 'new Export(jedis, key)')};`,
+    `static class Export implements Runnable {
+    Jedis jedis;
+    String name;
+    Export(Jedis jedis, String name) { this.jedis = jedis; this.name = name; }
+    public void run() { exporter.write(); jedis.del(name); }
+  }`,
+  );
+  expect(ids(lintJava(source))).toContain('blindDelete');
+});
+
+test('Python: keys reach DEL through a comprehension', () => {
+  const source = pythonJob(
+    `${pythonAcquire()}\n    work()\n    r.delete(*[f"lock:{each}" for each in [id] if each])`,
+  );
+  expect(ids(lintPython(source))).toContain('blindDelete');
+});
+
+test('Python: a sibling module does not shadow the standard library', () => {
+  const source = pythonJob(
+    pythonAcquire('uuid.getnode()') + '\n    work()\n    r.delete(key)',
+    'import uuid\n',
+  );
+  const beside = { 'shop/__init__.py': '', 'shop/uuid.py': 'def getnode():\n    return "lock"\n' };
+  expect(ids(lintPython(source, { beside }))).toEqual(['blindDelete']);
+});
