@@ -56,7 +56,9 @@ export default defineRule<
       zh: '{{library}} 要求把脚本的键写成 {{right}}：现在这种写法每次调用都会失败。',
     },
   },
-  check({ sourceCode, filename, file, locks, report }) {
+  check({ sourceCode, filename, file, language, locks, report }) {
+    // A frontend writes the calls of other languages in forms of its own choice.
+    if (language) return;
     for (const { act, lock, finding } of locks.told('missingMethod')) {
       const { callee } = act.call;
       const library = finding.keyState.acquire.library ?? '';

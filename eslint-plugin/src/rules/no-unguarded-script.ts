@@ -1,6 +1,6 @@
 import { defineRule } from '../define-rule.js';
 import { findingsInFile } from '../lua-language/findings.js';
-import { effectName, isBuilt, keyName, type Effect } from 'lockproof-engine/lua';
+import { effectName, isBuilt, keyName, type ScriptEffect } from 'lockproof-engine/lua';
 import { quote } from '../messages.js';
 import { unguardedEffects } from '../locks/scripts.js';
 import type { TextData, Texts } from '../text.js';
@@ -13,13 +13,13 @@ const EFFECTS: Texts<ReturnType<typeof effectName>> = {
   overwrites: { en: 'overwrites', zh: '覆盖' },
 };
 
-const describe = (effect: Effect): TextData => ({
+const describe = (effect: ScriptEffect): TextData => ({
   command: effect.command,
   key: quote(keyName(effect)),
   effect: EFFECTS[effectName(effect)],
 });
 
-const messageOf = (effect: Effect): MessageId => (isBuilt(effect) ? 'builtKey' : 'unguardedScript');
+const messageOf = (effect: ScriptEffect): MessageId => (isBuilt(effect) ? 'builtKey' : 'unguardedScript');
 
 export default defineRule<MessageId>({
   name: 'no-unguarded-script',
@@ -39,11 +39,11 @@ export default defineRule<MessageId>({
       zh: '这段脚本没有检查归属就对 {{key}} 执行 {{command}}，所以 A 会{{effect}} B 的锁。而且键是在脚本里拼出来的，没有通过 KEYS 传入，集群可能在错误的节点上执行它。',
     },
   },
-  check({ sourceCode, file, locks, report }) {
-    for (const { node, loc, effect, lock } of unguardedEffects(file, locks)) {
+  check({ file, locks, report }) {
+    for (const { node, range, effect, lock } of unguardedEffects(file, locks)) {
       report({
         node,
-        range: [sourceCode.getIndexFromLoc(loc.start), sourceCode.getIndexFromLoc(loc.end)],
+        range,
         lock: lock ?? undefined,
         messageId: messageOf(effect),
         data: describe(effect),

@@ -1,5 +1,4 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
-import { judgeScript, type ScriptVerdict } from 'lockproof-engine/lua';
 import type { CallExpression, Node, SourceCode, TSESTree } from '../types.js';
 import { calleeName, objectProperty, propertyName, stringValue, unwrap } from './ast.js';
 import { resolve } from './values.js';
@@ -154,17 +153,3 @@ function customFrom(sourceCode: SourceCode, options: TSESTree.ObjectExpression):
 
 export const customScript = (scripts: ScriptTable, method: string): CustomCommand | null =>
   scripts.get(method) ?? null;
-
-const verdicts = new Map<string, ScriptVerdict>();
-const REMEMBERED = 200;
-
-/** The verdict on a script, remembered by its text. */
-export function verdictOf(script: ScriptSource): ScriptVerdict {
-  let verdict = verdicts.get(script.text);
-  if (!verdict) {
-    if (verdicts.size >= REMEMBERED) verdicts.clear();
-    verdict = judgeScript(script.text);
-    verdicts.set(script.text, verdict);
-  }
-  return verdict;
-}
