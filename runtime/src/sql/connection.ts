@@ -1,4 +1,4 @@
-/** What is asked of a PostgreSQL client: the shape of pg, without depending on it. */
+/** The parts of pg that are used, as structural types, so that pg stays optional. */
 import type { EventEmitter } from 'node:events';
 import { show, wrongType } from '../arguments.js';
 
@@ -7,7 +7,7 @@ export interface Queryable {
   query(text: string, values?: unknown[]): PromiseLike<{ rows: unknown[] }>;
 }
 
-/** A connection of one's own, as `pool.connect()` answers it. */
+/** A connection that `pool.connect()` returned. */
 export interface PooledConnection extends Queryable {
   release(destroy?: boolean): void;
 }
@@ -32,53 +32,92 @@ export function checkQueryable(db: unknown): Queryable {
   );
 }
 
-/** A connection that nobody else uses, and how to give it back. */
-export interface Dedicated {
+interface ReservedConnection {
   connection: Queryable;
-  /** `broken` ends a connection of the pool, so that the server rolls back what it left open. */
-  giveBack: (broken: boolean) => void;
+  /** A broken pool connection is destroyed, so that the server rolls back its transaction. */
+  release: (isBroken: boolean) => void;
 }
 
-/** One of the pool's connections, or the caller's own, which must not be inside a transaction. */
-export async function dedicated(db: Queryable): Promise<Dedicated> {
-  // A client has connect() as well, but answers to nobody else already.
-  const isClient = has(db, 'release') || has(db, 'escapeIdentifier');
-  if (isClient) {
-    const status = has(db, 'getTransactionStatus') && (db as unknown as Client).getTransactionStatus();
-    if (status === 'T' || status === 'E') {
-      return wrongType(
-        'db is a client inside a transaction, which once would commit: pass the Pool, or a client before its begin',
-      );
-    }
-    return { connection: db, giveBack: () => undefined };
-  }
-  if (!has(db, 'connect')) {
+/** Connections on which a `once` is running. */
+const reserved = new WeakSet<Queryable>();
+
+/**
+ * Reserves a pool connection, or the caller's own client, for a new transaction.
+ *
+ * @throws TypeError if the connection is in a transaction already, which is left as it is
+ */
+export async function reserveConnection(db: Queryable): Promise<ReservedConnection> {
+  const isClient = has(db, 'release') || has(db, 'escapeIdentifier') || 'connectionParameters' in db;
+  const { connection, release: checkIn } = isClient ? { connection: db, release: null } : await checkOut(db);
+  if (reserved.has(connection)) {
     return wrongType(
-      `db must be one connection or have connect(), got ${show(db)}: ${EXPECTED}, since a transaction needs a connection of its own`,
+      'db is a client inside a transaction of another once call: pass the Pool, or await each call',
     );
   }
-  const connection = await (db as unknown as ConnectionPool).connect();
-  const stopListening = hearErrors(connection);
+  reserved.add(connection);
+  const release = (isBroken: boolean): void => {
+    reserved.delete(connection);
+    checkIn?.(isBroken);
+  };
+  const isBusy = await isInTransaction(connection).catch((error: unknown) => {
+    release(true);
+    throw error;
+  });
+  if (!isBusy) return { connection, release };
+  release(false);
+  return wrongType(
+    isClient
+      ? 'db is a client inside a transaction, which once would commit: pass the Pool, or a client before its begin'
+      : 'the pool returned a connection inside a transaction, which once would commit: commit or roll back before release()',
+  );
+}
+
+async function checkOut(pool: Queryable): Promise<ReservedConnection> {
+  if (!has(pool, 'connect')) {
+    return wrongType(
+      `db must be one connection or have connect(), got ${show(pool)}: ${EXPECTED}, since a transaction needs a connection of its own`,
+    );
+  }
+  const connection = await (pool as unknown as ConnectionPool).connect();
+  const stopIgnoring = ignoreErrorEvents(connection);
   return {
     connection,
-    giveBack: (broken) => {
-      stopListening();
-      connection.release(broken);
+    release: (isBroken) => {
+      stopIgnoring();
+      connection.release(isBroken);
     },
   };
 }
 
-/** A connection that breaks between two statements emits an error, which would end the process; the next statement tells it, too. */
-function hearErrors(connection: object): () => void {
-  if (!has(connection, 'on') || !has(connection, 'off')) return () => undefined;
-  const emitter = connection as EventEmitter;
-  const heard = (): void => undefined;
-  emitter.on('error', heard);
-  return () => {
-    emitter.off('error', heard);
-  };
+const IN_FAILED_SQL_TRANSACTION = '25P02';
+
+/**
+ * Most versions of pg do not expose the transaction status, so a transaction-local setting is the probe: it survives its statement
+ * only inside a transaction block. The first statement also waits for a BEGIN that the client has queued.
+ */
+async function isInTransaction(
+  connection: Queryable & { getTransactionStatus?(): unknown },
+): Promise<boolean> {
+  try {
+    await connection.query("select set_config('lockproof.probe', 'open', true)");
+    if (connection.getTransactionStatus?.() === 'I') return false;
+    const { rows } = await connection.query(
+      "select 1 where current_setting('lockproof.probe', true) = 'open'",
+    );
+    return rows.length > 0;
+  } catch (error) {
+    if ((error as { code?: unknown }).code === IN_FAILED_SQL_TRANSACTION) return true;
+    throw error;
+  }
 }
 
-interface Client {
-  getTransactionStatus(): string | null;
+/** An unhandled `error` event between two statements would end the process. The next statement reports the failure anyway. */
+function ignoreErrorEvents(connection: object): () => void {
+  if (!has(connection, 'on') || !has(connection, 'off')) return () => undefined;
+  const emitter = connection as EventEmitter;
+  const ignore = (): void => undefined;
+  emitter.on('error', ignore);
+  return () => {
+    emitter.off('error', ignore);
+  };
 }

@@ -35,7 +35,7 @@ export interface SqlStatement {
 }
 
 /**
- * The statement of {@link guardedUpdate}, for query builders, ORMs and transactions of one's own. It answers one row with two
+ * The statement of {@link guardedUpdate}, for query builders, ORMs and transactions of one's own. It returns one row with two
  * booleans, `written` and `present`; {@link guardedUpdateOutcome} reads it.
  *
  * @returns text with `$1` parameters, and their values
@@ -58,7 +58,7 @@ export function guardedUpdateSql(update: GuardedUpdate): SqlStatement {
   );
   const assignments = [...columns, `${guard} = ${fenceParameter}`].join(', ');
 
-  // The row is locked first: `present` then tells of the row as the update found it, not as it was before a concurrent write.
+  // The row is locked first: `present` then describes the row as the update found it, not as it was before a concurrent write.
   const text = [
     `with target as (select 1 from ${target} where ${row} for no key update),`,
     `written as (update ${target} set ${assignments} where ${row} and coalesce(${guard}, 0) <= ${fenceParameter} returning 1)`,
@@ -68,14 +68,14 @@ export function guardedUpdateSql(update: GuardedUpdate): SqlStatement {
 }
 
 /**
- * Reads the rows that {@link guardedUpdateSql}'s statement answered.
+ * Reads the rows that {@link guardedUpdateSql}'s statement returned.
  *
  * @throws TypeError (`LOCKPROOF_ARGUMENT`) for rows of another statement
  */
 export function guardedUpdateOutcome(rows: readonly unknown[]): GuardedUpdateOutcome {
   const row = rows[0] as { written?: unknown; present?: unknown } | undefined;
   if (typeof row?.written !== 'boolean' || typeof row.present !== 'boolean') {
-    return wrongType('rows must be those that the statement of guardedUpdateSql answered');
+    return wrongType('rows must be those that the statement of guardedUpdateSql returned');
   }
   if (row.written) return { written: true };
   return { written: false, reason: row.present ? 'fenced' : 'absent' };
@@ -89,7 +89,7 @@ export function guardedUpdateOutcome(rows: readonly unknown[]): GuardedUpdateOut
  * one lock key; those of two keys tell nothing about each other.
  *
  * @param db anything with `query(text, values)`: a `Pool`, `Client` or `PoolClient` of pg
- * @returns what became of the write; `fenced` is a lost lease: stop, and write nothing more
+ * @returns the outcome; `fenced` is a lost lease: stop, and write nothing more
  * @throws TypeError (`LOCKPROOF_ARGUMENT`) that names the argument; the database's own errors as they are
  */
 export async function guardedUpdate(db: Queryable, update: GuardedUpdate): Promise<GuardedUpdateOutcome> {

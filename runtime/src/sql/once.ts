@@ -2,7 +2,7 @@
 import { checkMs, checkWork, show, wrongType } from '../arguments.js';
 import {
   checkQueryable,
-  dedicated,
+  reserveConnection,
   type ConnectionPool,
   type PooledConnection,
   type Queryable,
@@ -63,7 +63,7 @@ export function idempotencyTableSql({ table = TABLE }: Pick<OnceOptions, 'table'
  *
  * The transaction is READ COMMITTED and ends with the work; the work must not commit or roll back itself.
  *
- * @param db a `Pool` of pg, of which one connection is taken, or a client that is in no transaction
+ * @param db a `Pool` of pg, of which one connection is taken, or a client that is in no transaction and that nothing else uses meanwhile
  * @param work gets the connection of the transaction and returns what JSON can keep
  * @returns the result, and whether it is an earlier call's
  * @throws the work's own error; OnceInProgressError when another call is still at work; TypeError (`LOCKPROOF_ARGUMENT`) for
@@ -87,8 +87,8 @@ export async function once<T>(
 ): Promise<OnceOutcome<T>> {
   const checked = checkOptions(options);
   checkWork(work);
-  const { connection, giveBack } = await dedicated(checkQueryable(db));
-  // Unless its transaction has ended for sure, the connection is of no use to anybody.
+  const { connection, release } = await reserveConnection(checkQueryable(db));
+  // The connection can only be reused if its transaction has certainly ended.
   let broken = true;
   try {
     await connection.query('begin isolation level read committed');
@@ -102,7 +102,7 @@ export async function once<T>(
       throw error;
     }
   } finally {
-    giveBack(broken);
+    release(broken);
   }
 }
 

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import * as sql from 'lockproof/sql';
 import { idempotencyTableSql, once, OnceInProgressError } from 'lockproof/sql';
 import pg from 'pg';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.js';
 import { until } from '../../support/until.js';
 
@@ -285,6 +285,60 @@ describe('wrong arguments', () => {
       client.release();
     }
   });
+});
+
+describe.each(['with', 'without'])('on a pg %s getTransactionStatus', (variant) => {
+  async function connect(): Promise<pg.PoolClient> {
+    const client = await pool.connect();
+    if (variant === 'without') Object.assign(client, { getTransactionStatus: undefined });
+    onTestFinished(() => {
+      client.release(true);
+    });
+    return client;
+  }
+
+  test.each(['open', 'failed'])(
+    "the caller's %s transaction is neither committed nor rolled back",
+    async (state) => {
+      const client = await connect();
+      await client.query('begin');
+      await place(client);
+      await client.query('savepoint mine');
+      if (state === 'failed') await expect(client.query('select 1 / 0')).rejects.toThrow(/zero/);
+      await expect(once(client, KEY, place)).rejects.toThrow(/inside a transaction/);
+      expect(await count('orders')).toBe(0);
+      await client.query('rollback to mine; commit');
+      expect(await count('orders')).toBe(1);
+      expect(await once(client, KEY, place)).toMatchObject({ repeated: false });
+    },
+  );
+
+  test('a BEGIN that is still pending counts', async () => {
+    const client = await connect();
+    const begin = client.query('begin');
+    await expect(once(client, KEY, place)).rejects.toThrow(/inside a transaction/);
+    await begin;
+  });
+
+  test('concurrent and nested calls on one client do not share a transaction', async () => {
+    const client = await connect();
+    const first = once(client, KEY, async (tx) => {
+      await expect(once(tx, { key: 'nested' }, place)).rejects.toThrow(/another once call/);
+      return place(tx);
+    });
+    await expect(once(client, { key: 'concurrent' }, place)).rejects.toThrow(/another once call/);
+    await first;
+    expect([await count('orders'), await count('idempotency_records')]).toEqual([1, 1]);
+  });
+});
+
+test('a transaction that was left open on a pool connection is not committed', async () => {
+  const single = server.openPool(1);
+  await single.query('begin');
+  await place(single);
+  await expect(once(single, KEY, place)).rejects.toThrow(/pool returned a connection inside a transaction/);
+  await single.query('rollback');
+  expect(await count('orders')).toBe(0);
 });
 
 test('CommonJS and ES modules get the same names', () => {
