@@ -3,7 +3,13 @@ export const RIVALS = ['redlock', 'sesamecare', 'redis-semaphore', 'redlock-univ
 export const OURS = ['lockproof', 'lockproof-fence', 'lockproof-node-redis', 'lockproof-node-redis-fence'];
 export const RAW = { ioredis5: 'raw-ioredis', redis5: 'raw-node-redis' };
 
+/** `lockproof@COMMIT` is that adapter on the runtime of an earlier commit. */
 export async function load(id) {
-  const { default: adapter } = await import(`./${id}.mjs`);
-  return { id, ...adapter };
+  const [file, commit] = id.split('@');
+  const { default: adapter } = await import(`./${file}.mjs`);
+  if (!commit) return { id, ...adapter };
+  const { tsImport } = await import('tsx/esm/api');
+  const { loadReleasedRuntime } = await tsImport('../../support/released-runtime.ts', import.meta.url);
+  const released = adapter.on(loadReleasedRuntime(commit));
+  return { id, ...released, name: `${adapter.name} @${commit}`, package: undefined };
 }
