@@ -1,10 +1,10 @@
-/** The TTL that follows from what was measured, instead of a guess. */
+/** Derives a TTL from measured holds. */
 import { checkMs, SHORTEST_TTL_MS } from './arguments.js';
 import { START_MS, type LockStats } from './metrics.js';
 
 export interface AdviceOptions {
   /**
-   * How long a write may take from the last look at the lease to its commit, in milliseconds. By default the P99 of a round
+   * How long a write may take from the last check of the lease to its commit, in milliseconds. By default the P99 of a round
    * trip to Redis stands for it.
    */
   commitMs?: number;
@@ -22,7 +22,7 @@ export interface AdviceBasis {
   pauseMarginMs: number;
 }
 
-/** What to look at, as data, and as a sentence. */
+/** A warning, as data and as a message. */
 export type AdviceWarning = { message: string } & (
   | { code: 'too-few-holds'; holds: number; neededHolds: number }
   /** The P99 of the holds took more than half of their TTL. */
@@ -35,7 +35,7 @@ export type AdviceWarning = { message: string } & (
   | { code: 'losses-at-start'; losses: number; allLosses: number; withinMs: number }
 );
 
-/** What `adviseTtl` answers. */
+/** The result of `adviseTtl`. */
 export interface TtlAdvice {
   /** The TTL to set, in milliseconds; null when too little is known. */
   ttlMs: number | null;
@@ -46,7 +46,7 @@ export interface TtlAdvice {
   warnings: AdviceWarning[];
 }
 
-/** What the advice looks at. */
+/** The statistics that the advice uses. */
 export type AdviceStats = Pick<
   LockStats,
   | 'holdMs'
@@ -68,9 +68,9 @@ const LEAST_LOSSES = 2;
  * The TTL that follows from what was measured: the P99 of the holds, a round trip, and margins for the commit and for pauses.
  * Locks of one kind of work make good advice: make one `createLocks` for each kind.
  *
- * @param stats what `locks.stats()` answers
- * @param options.commitMs from the last look at the lease to the commit of the write, in milliseconds
- * @returns `ttlMs`, or null with fewer than 20 holds, and what to look at
+ * @param stats what `locks.stats()` returns
+ * @param options.commitMs from the last check of the lease to the commit of the write, in milliseconds
+ * @returns `ttlMs`, or null with fewer than 20 holds, and warnings
  * @throws TypeError, RangeError when `commitMs` is no number of milliseconds from 0 on
  */
 export function advise(stats: AdviceStats, { commitMs }: AdviceOptions = {}): TtlAdvice {

@@ -1,4 +1,4 @@
-/** Checks what callers hand in. Each error names the argument, what was given and what is expected. */
+/** Checks arguments. Each error names the argument, what was given and what is expected. */
 
 /** The shortest TTL: below it, the margin for clocks and pauses would eat the lease. */
 export const SHORTEST_TTL_MS = 100;
@@ -14,23 +14,33 @@ export type LockKeys = LockKey | readonly LockKey[];
 export interface AcquireOptions {
   /** How long you hold the lock if it is not renewed: an integer number of milliseconds, at least 100. */
   ttlMs?: number;
-  /** How long to wait if someone else holds the lock, in milliseconds. 0, the default, asks once; Redis has 2 seconds to answer. */
+  /** How long to wait if someone else holds the lock, in milliseconds. The default, 0, makes one attempt with a 2 s timeout. */
   waitMs?: number;
   /** Abort this signal to stop waiting. */
   signal?: AbortSignal;
   /**
    * True, the default, lets the release wake the client that has waited longest. This needs a second connection while you wait.
-   * With false, the client asks again at random times, at most 200 ms apart.
+   * With false, the client polls at random intervals, at most 200 ms apart.
    */
   fair?: boolean;
   /** Renew the lock after every third of its TTL. The default is true for `withLock` and false for the other calls. */
   renew?: boolean;
   /**
-   * Get a fencing number for the database: see `lease.fence`. This keeps one more key in Redis for a day. The default is false.
+   * Get a fencing token for the database: see `lease.fence`. This keeps one more key in Redis for a day. The default is false.
    */
   fence?: boolean;
   /** The longest time to hold the lock, including renewals, in milliseconds; no limit by default. */
   maxHoldMs?: number;
+  /**
+   * For `withLock`: if an enclosing `withLock` of this async call chain holds the lock on the same client, run under its lease
+   * instead of waiting for it. The default is false.
+   */
+  reentrant?: boolean;
+}
+
+export interface ResumeOptions extends AcquireOptions {
+  /** Replace the token atomically, so that only one `resume` succeeds if a job is delivered twice. The default is false. */
+  rotate?: boolean;
 }
 
 /** The options as a call accepts them: `ttlMs` may be a string of digits. */
@@ -44,16 +54,17 @@ export interface CheckedOptions {
   renew: boolean;
   fence: boolean;
   maxHoldMs: number;
+  reentrant: boolean;
 }
 
-const KNOWN = ['ttlMs', 'waitMs', 'signal', 'fair', 'renew', 'fence', 'maxHoldMs'] as const;
+const KNOWN = ['ttlMs', 'waitMs', 'signal', 'fair', 'renew', 'fence', 'maxHoldMs', 'reentrant'];
 
 /** Shows a value in an error: short, and on one line. */
 export function show(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function';
   if (typeof value === 'object' && value !== null) {
-    const { name } = value.constructor as { name?: string };
+    const name = (value.constructor as { name?: string } | undefined)?.name;
     return Array.isArray(value) ? 'an array' : `an object (${name ?? 'without a class'})`;
   }
   return String(value);
@@ -73,7 +84,7 @@ export function checkKeys(key: unknown): readonly string[] {
   const twice = keys.find((each, i) => keys.indexOf(each) < i);
   return twice === undefined
     ? keys
-    : wrongType(`key ${JSON.stringify(twice)} stands twice in the list: give each once`);
+    : wrongType(`key ${JSON.stringify(twice)} appears twice in the list: give each once`);
 }
 
 /** Converts a command argument to the string that Redis would receive. Returns null for other types and for binary data. */
@@ -101,12 +112,12 @@ export function checkToken(token: unknown): string {
 }
 
 /** Clients accept integers as strings, and TTLs often come from `process.env`. */
-const parseInteger = (value: unknown): unknown =>
+const coerceInteger = (value: unknown): unknown =>
   typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value;
 
 /** Accepts every integer, as PEXPIRE does. */
 export function checkExactTtl(value: unknown): number {
-  const ttlMs = parseInteger(value);
+  const ttlMs = coerceInteger(value);
   if (typeof ttlMs === 'number' && Number.isSafeInteger(ttlMs)) return ttlMs;
   return wrongType(`ttlMs must be an integer number of milliseconds, got ${show(value)}`);
 }
@@ -114,7 +125,7 @@ export function checkExactTtl(value: unknown): number {
 const A_TTL = `an integer number of milliseconds from ${SHORTEST_TTL_MS} on`;
 
 export function checkTtl(value: unknown): number {
-  const ttlMs = parseInteger(value);
+  const ttlMs = coerceInteger(value);
   if (ttlMs === undefined) {
     return fail(TypeError, `ttlMs is missing: give ${A_TTL}, to createLocks or to this call`);
   }
@@ -135,7 +146,7 @@ export function checkMs(name: string, value: unknown, from = 0, to = Number.MAX_
   );
 }
 
-function checkFlag(name: string, flag: unknown): boolean {
+export function checkFlag(name: string, flag: unknown): boolean {
   return typeof flag === 'boolean'
     ? flag
     : fail(TypeError, `${name} must be true or false, got ${show(flag)}`);
@@ -143,7 +154,7 @@ function checkFlag(name: string, flag: unknown): boolean {
 
 function checkSignal(signal: unknown): AbortSignal | null {
   if (signal === undefined) return null;
-  // By what it can do: requests of some frameworks bring a signal of another realm, or a polyfill.
+  // Duck typing, because some frameworks pass a polyfill or a signal from another realm.
   const isSignal =
     typeof signal === 'object' && signal !== null && 'aborted' in signal && 'addEventListener' in signal;
   return isSignal
@@ -156,14 +167,18 @@ export function checkOptions(
   defaults: OptionsInput,
   given: unknown,
   renewByDefault: boolean,
+  extraOption?: string,
 ): CheckedOptions {
   if (given !== undefined && (typeof given !== 'object' || given === null)) {
     return fail(TypeError, `options must be an object such as { ttlMs: 8000 }, got ${show(given)}`);
   }
   const options: AcquireOptions = given ?? {};
   for (const name of Object.keys(options)) {
-    if (!KNOWN.includes(name as never)) {
-      return fail(TypeError, `unknown option ${show(name)}; known ones are ${KNOWN.join(', ')}`);
+    if (!KNOWN.includes(name) && name !== extraOption) {
+      return fail(
+        TypeError,
+        `unknown option ${show(name)}; known ones are ${KNOWN.concat(extraOption ?? []).join(', ')}`,
+      );
     }
   }
   const {
@@ -174,6 +189,7 @@ export function checkOptions(
     renew = defaults.renew ?? renewByDefault,
     fence = defaults.fence ?? false,
     maxHoldMs = defaults.maxHoldMs ?? Infinity,
+    reentrant = defaults.reentrant ?? false,
   } = options;
   return {
     ttlMs: checkTtl(ttlMs),
@@ -181,6 +197,7 @@ export function checkOptions(
     signal: checkSignal(signal),
     fair: checkFlag('fair', fair),
     renew: checkFlag('renew', renew),
+    reentrant: checkFlag('reentrant', reentrant),
     fence: checkFlag('fence', fence),
     maxHoldMs: checkMs('maxHoldMs', maxHoldMs, SHORTEST_TTL_MS, Infinity),
   };

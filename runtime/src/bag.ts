@@ -1,4 +1,4 @@
-/** Things that come and go all the time. A `Set` would keep them from being collected: its outgrown tables still hold them. */
+/** An unordered collection with O(1) removal. Under high churn, the discarded tables of a `Set` delay garbage collection. */
 export class Bag<T> {
   readonly #entries: Entry<T>[] = [];
 
@@ -6,32 +6,31 @@ export class Bag<T> {
     return this.#entries.length;
   }
 
-  /** @returns what `remove` takes */
+  /** @returns the handle for `remove` */
   add(item: T): Entry<T> {
-    const entry = { item, place: this.#entries.length };
+    const entry = { item, index: this.#entries.length };
     this.#entries.push(entry);
     return entry;
   }
 
   /** Does nothing for an entry that was removed before. */
   remove(entry: Entry<T>): void {
-    if (this.#entries[entry.place] !== entry) return;
+    if (this.#entries[entry.index] !== entry) return;
     const last = this.#entries.pop();
     if (last === undefined || last === entry) return;
-    this.#entries[entry.place] = last;
-    last.place = entry.place;
+    this.#entries[entry.index] = last;
+    last.index = entry.index;
   }
 
-  find(isIt: (item: T) => boolean): T | undefined {
-    return this.#entries.find(({ item }) => isIt(item))?.item;
+  filter(matches: (item: T) => boolean): T[] {
+    return this.#entries.filter(({ item }) => matches(item)).map(({ item }) => item);
   }
 
-  /** All things that are in it now. */
   items(): T[] {
     return this.#entries.map(({ item }) => item);
   }
 
-  /** Removes all and answers with them. */
+  /** Removes and returns all items. */
   takeAll(): T[] {
     return this.#entries.splice(0).map(({ item }) => item);
   }
@@ -39,5 +38,5 @@ export class Bag<T> {
 
 export interface Entry<T> {
   readonly item: T;
-  place: number;
+  index: number;
 }

@@ -1,4 +1,4 @@
-/** Time and timers, at one place: a store in memory brings a clock of its own. */
+/** Time and timers behind one interface, so that `InMemoryRedis` can supply a virtual clock. */
 import { builtin } from './node.js';
 
 /** setTimeout takes at most 2^31 - 1 ms, nearly 25 days, and fires at once for more. */
@@ -23,22 +23,22 @@ export interface Clock {
   startTimer(ms: number, fn: () => void, options?: TimerOptions): Timer;
 }
 
-/** What a machine tells of the time, in milliseconds. */
+/** Time sources, in milliseconds. */
 interface Sources {
-  /** Does not jump, but may stand still while the machine sleeps. */
+  /** Never jumps, but may stop during system sleep. */
   monotonic: () => number;
-  /** Jumps when somebody sets the clock. */
+  /** Jumps when the system time is set. */
   wall: () => number;
-  /** Goes on while the machine sleeps; too dear to be asked each time. */
+  /** Includes system sleep, but is too slow to read on every call. */
   uptime: () => number;
 }
 
-/** The wall clock is this far from the monotonic one when somebody has set it, or the machine has slept. */
+/** A larger drift between the wall clock and the monotonic clock means a time change or system sleep. */
 const JUMP_MS = 500;
 /** Some systems know their uptime in whole seconds only. */
 const SHORTEST_SLEEP_MS = 1_000;
 
-/** A clock that counts sleep and does not mind that somebody sets the time. */
+/** Returns a monotonic clock that includes system sleep. */
 export function sleepProof({ monotonic, wall, uptime }: Sources): () => number {
   const awake = uptime() - monotonic();
   let ahead = wall() - monotonic();
@@ -94,7 +94,7 @@ export function sleep(clock: Clock, ms: number, signal: AbortSignal | null): Pro
   });
 }
 
-/** A timer that knows how late it is: what held it up has held up the whole process. */
+/** A timer that reports its delay, which measures a pause of the process. */
 export class Alarm {
   readonly #timer: Timer;
   readonly #at: number;

@@ -1,7 +1,39 @@
-/** The moment until which a lease can be trusted, whatever the network does. */
+/** The time until which a lease can be trusted, whatever the network does. */
 
-/** The part of a TTL that is not trusted: clocks differ, a reply has to travel, and an abort has to be heard. */
+/** The part of a TTL that is not trusted, to allow for clock drift and for the work to react. */
 const marginOf = (ttlMs: number): number => Math.max(25, ttlMs * 0.01);
 
-/** @param start before the command was sent: the server's TTL starts later */
+/** @param start a time before the command was sent; the server's TTL starts later */
 export const deadlineOf = (start: number, ttlMs: number): number => start + ttlMs - marginOf(ttlMs);
+
+/** The deadline of a lease: the earliest of its keys, which `renewLease` can change one at a time. */
+export class Deadline {
+  at: number;
+  readonly #locks: readonly string[];
+  #byLock: number[] | null = null;
+  #shortenedAt = -Infinity;
+
+  constructor(locks: readonly string[], start: number, ttlMs: number) {
+    this.#locks = locks;
+    this.at = deadlineOf(start, ttlMs);
+  }
+
+  /** Applies a confirmed renewal, unless a shorter TTL was sent after it. */
+  extend(locks: readonly string[], start: number, ttlMs: number): void {
+    if (start >= this.#shortenedAt) this.#update(locks, Math.max, deadlineOf(start, ttlMs));
+  }
+
+  shorten(locks: readonly string[], start: number, ttlMs: number): void {
+    this.#shortenedAt = Math.max(this.#shortenedAt, start);
+    this.#update(locks, Math.min, deadlineOf(start, ttlMs));
+  }
+
+  #update(locks: readonly string[], pick: (a: number, b: number) => number, deadline: number): void {
+    const changed = new Set(locks);
+    this.#byLock = this.#locks.map((lock, i) => {
+      const current = this.#byLock?.[i] ?? this.at;
+      return changed.has(lock) ? pick(current, deadline) : current;
+    });
+    this.at = Math.min(...this.#byLock);
+  }
+}

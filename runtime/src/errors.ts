@@ -2,15 +2,15 @@
 
 /** A code of {@link LockError}. */
 export type LockErrorCode =
-  'LOCKPROOF_BUSY' | 'LOCKPROOF_LOST' | 'LOCKPROOF_UNAVAILABLE' | 'LOCKPROOF_CLOSED';
+  'LOCKPROOF_BUSY' | 'LOCKPROOF_LOST' | 'LOCKPROOF_UNAVAILABLE' | 'LOCKPROOF_CLOSED' | 'LOCKPROOF_UNKNOWN';
 
 /** Why a lease was lost. */
 export type LossCause =
   /** Redis let the key expire: it was gone at the renewal or the release. */
   | 'expired'
-  /** Somebody else holds the key. */
+  /** The key has another holder. */
   | 'taken'
-  /** The process stood still past the deadline: a blocked event loop, a pause, a machine that slept. */
+  /** The process was paused past the deadline: a blocked event loop, a pause, a machine that slept. */
   | 'stalled'
   /** Redis did not confirm a renewal before the deadline. */
   | 'unreachable';
@@ -32,9 +32,12 @@ export abstract class LockError extends Error {
 export class LockBusyError extends LockError {
   override readonly code = 'LOCKPROOF_BUSY';
 
-  constructor(key: string, waitMs: number) {
-    const waited = waitMs > 0 ? ` for the ${String(waitMs)} ms that were to be waited` : '';
-    super(`the lock "${key}" is held by somebody else${waited}`, key);
+  constructor(key: string, waitMs: number, isHeldByCaller = false) {
+    const waited = waitMs > 0 ? ` (waited ${String(waitMs)} ms)` : '';
+    const problem = isHeldByCaller
+      ? `is already held by the caller itself${waited}: use withLock with { reentrant: true } for the nested call, or pass the lease down`
+      : `is held by someone else${waited}`;
+    super(`the lock "${key}" ${problem}`, key);
   }
 }
 
@@ -49,9 +52,9 @@ export class LeaseLostError extends LockError {
   readonly result?: unknown;
 
   constructor(key: string, reason: LossCause | 'released', { detail = '', stalledMs = 0 } = {}) {
-    const stood = `the process stood still for ${String(Math.round(stalledMs))} ms`;
-    const why = reason === 'stalled' ? stood : detail;
-    const what = reason === 'released' ? 'has been given back' : `was lost (${reason})`;
+    const paused = `the process was paused for ${String(Math.round(stalledMs))} ms`;
+    const why = reason === 'stalled' ? paused : detail;
+    const what = reason === 'released' ? 'has been released' : `was lost (${reason})`;
     super(`the lease of "${key}" ${what}${why && `: ${why}`}`, key);
     this.reason = reason;
     this.stalledMs = stalledMs;
@@ -66,23 +69,26 @@ export class LeaseLostError extends LockError {
 }
 
 /**
- * Redis refused, could not be reached, or did not answer in time. If the lock was taken anyway, the runtime releases it as soon as
+ * Redis refused, could not be reached, or did not reply in time. If the lock was acquired anyway, the runtime releases it as soon as
  * possible.
  */
 export class LockUnavailableError extends LockError {
   override readonly code = 'LOCKPROOF_UNAVAILABLE';
+  /** The operation that failed, such as `acquire` or `renew`. */
+  readonly action: string;
 
   constructor(key: string, action: string, cause: unknown) {
     super(`could not ${action} "${key}": ${messageOf(cause)}`, key, { cause });
+    this.action = action;
   }
 }
 
-/** `close()` was called: these locks take nothing any more. */
+/** `close()` was called. */
 export class LocksClosedError extends LockError {
   override readonly code = 'LOCKPROOF_CLOSED';
 
   constructor(key: string) {
-    super(`these locks are closed, "${key}" is not taken any more`, key);
+    super(`these locks are closed, so "${key}" is no longer available`, key);
   }
 }
 

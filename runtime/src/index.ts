@@ -1,7 +1,12 @@
 /** Redis locks that only their holder can release. */
 export type { AcquireOptions } from './arguments.js';
 export type { RedisClient } from './clients/index.js';
+export type { ReleaseOutcome } from './commands/release.js';
+export * from './deprecated.js';
 export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.js';
-export { acquireLease, releaseLease, renewLease, tryAcquireLease, withLock } from './functional.js';
+export type { LockErrorCode, LossCause } from './errors.js';
+export { acquireLease, tryAcquireLease, withLock } from './functional.js';
 export { LockLease } from './lease.js';
 export { createLocks, Locks } from './locks.js';
+export { releaseLease, renewLease } from './token-calls.js';
+export type { Work } from './work.js';

@@ -1,50 +1,59 @@
 /** The locks of one client: acquire, run under a lock, shut down. */
+import { advise, type AdviceOptions, type TtlAdvice } from './advice.js';
 import {
+  checkFlag,
   checkKeys,
   checkMs,
   checkOptions,
   checkToken,
   checkWork,
-  type OptionsInput,
   type CheckedOptions,
+  type LockKey,
   type LockKeys,
+  type OptionsInput,
+  type ResumeOptions,
 } from './arguments.js';
-import { lockedBy } from './acquiring.js';
 import { Bag } from './bag.js';
 import type { RedisAdapter } from './clients/adapter.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
 import { sleep } from './clock.js';
-import { ANSWER_MS, giveBack, sendInspect, sendResume, type Held, type Locked } from './commands.js';
+import { sendInspect } from './commands/inspect.js';
+import { releaseOrphan } from './commands/release.js';
+import { sendResume } from './commands/renew.js';
 import { LockBusyError, LocksClosedError, LockUnavailableError } from './errors.js';
 import type { Observe } from './events/publish.js';
-import { LockLease, type Taken } from './lease.js';
+import { resolveTarget, type LockTarget } from './keys.js';
+import { LeaseState, type Acquisition } from './lease-state.js';
+import { LockLease } from './lease.js';
 import { announce } from './losses.js';
 import { Metrics, type LockStats } from './metrics.js';
 import { onAbort, reasonOf } from './on-abort.js';
-import { hashToken } from './token.js';
+import { findHoldToReenter, isHeldByCaller } from './reentrancy.js';
+import { COMMAND_TIMEOUT_MS, withTimeout } from './timeout.js';
+import { resolveTokenCall } from './token-calls.js';
+import { hashToken, newToken } from './token.js';
+import { acquireOnce } from './waiting/acquire-once.js';
 import { acquireWithin } from './waiting/acquire-within.js';
-import { askOnce } from './waiting/ask-once.js';
 import { subscriberOf } from './waiting/subscriber.js';
 import { Wait } from './waiting/wait.js';
-import { runUnder, type Work } from './work.js';
+import { runWork, type Work } from './work.js';
 
-/** Who holds a lock. */
+/** The holder of a lock. */
 export interface LockHolder {
-  /** What `hashToken` makes of the holder's token. */
+  /** The `hashToken` of the holder's token. */
   tokenHash: string;
-  /** How long until the lock expires if nobody renews it, in milliseconds; Infinity for a key without a TTL. */
+  /** The remaining TTL in milliseconds; Infinity for a key without one. */
   leftMs: number;
 }
 
 export class Locks {
   readonly #redis: RedisAdapter;
   readonly #defaults: OptionsInput;
-  readonly #leases = new Bag<LockLease>();
-  /** How many works run. */
-  #works = 0;
+  readonly #leases = new Bag<LeaseState>();
+  #runningWork = 0;
   #closed = false;
-  /** What ends each acquire that is under way when these locks are closed. */
-  readonly #asking = new Bag<() => void>();
+  /** Cancels each pending acquire on `close()`. */
+  readonly #pendingAcquires = new Bag<() => void>();
   /** Aborts once these locks are closed and nothing is held any more. */
   readonly #idle = new AbortController();
   readonly #metrics = new Metrics();
@@ -60,25 +69,26 @@ export class Locks {
   }
 
   /**
-   * Tries to take the lock. Waits at most `waitMs`.
+   * Tries to acquire the lock. Waits at most `waitMs`.
    *
    * @param key the Redis key, used unchanged; or a list of keys, of which you get all or none
    * @returns the lease, or null if someone else holds the lock
-   * @throws LockUnavailableError if Redis refused or did not answer
+   * @throws LockUnavailableError if Redis refused or did not reply
    */
   async tryAcquire(key: LockKeys, options?: OptionsInput): Promise<LockLease | null> {
     const checked = checkOptions(this.#defaults, options, false);
-    return this.#acquire(this.#lockedBy(key, checked), checked);
+    const state = await this.#acquire(this.#resolveTarget(key, checked), checked);
+    return state && new LockLease(state);
   }
 
   /**
-   * Takes the lock, like `tryAcquire`, but throws if it is busy.
+   * Acquires the lock, like `tryAcquire`, but throws if it is busy.
    *
    * @throws LockBusyError if someone else holds the lock
    */
   async acquire(key: LockKeys, options?: OptionsInput): Promise<LockLease> {
     const checked = checkOptions(this.#defaults, options, false);
-    return this.#need(this.#lockedBy(key, checked), checked);
+    return new LockLease(await this.#acquireOrThrow(this.#resolveTarget(key, checked), checked));
   }
 
   /**
@@ -94,54 +104,73 @@ export class Locks {
     const [options, work] = rest.length === 1 ? [undefined, rest[0]] : rest;
     checkWork(work);
     const checked = checkOptions(this.#defaults, options, true);
-    const lease = await this.#need(this.#lockedBy(key, checked), checked);
-    this.#works += 1;
+    const target = this.#resolveTarget(key, checked);
+    let hold = checked.reentrant ? findHoldToReenter(target) : null;
+    if (hold) {
+      this.#throwIfCancelled(target.key, checked.signal);
+    } else {
+      const state = await this.#acquireOrThrow(target, checked);
+      hold = { state, lease: new LockLease(state), count: 0 };
+    }
+    this.#runningWork += 1;
     try {
-      return await runUnder(lease, work, this.#redis.clock, this.#observe);
+      return await runWork(hold, work, this.#observe);
     } finally {
-      this.#works -= 1;
-      this.#tellIfIdle();
+      this.#runningWork -= 1;
+      this.#signalIfIdle();
     }
   }
 
   /**
-   * Continues with a lock that another process has taken. That process sends you the key and the token, and calls `letExpire()`.
+   * Takes over a lock from another process, which sends you `lease.keys` and `lease.token` and calls `letExpire()`.
    *
-   * @param key the key or the list of keys that is locked
-   * @param token the token of the other process's lease
-   * @param options as for `acquire`; with `fence: true` the lease has a new number, larger than that of the first holder
-   * @returns the lease, or null if the lock has expired or someone else holds it
-   * @throws LockUnavailableError if Redis refused or did not answer
+   * @param options as for `acquire`, and `rotate`. With `fence: true` the lease gets a new, larger fencing token
+   * @returns the lease, or null if the lock has expired or has another token
+   * @throws LockUnavailableError if Redis refused or did not reply
    */
-  async resume(key: LockKeys, token: string, options?: OptionsInput): Promise<LockLease | null> {
+  async resume(
+    key: LockKeys,
+    token: string,
+    options?: OptionsInput<ResumeOptions>,
+  ): Promise<LockLease | null> {
     const { clock } = this.#redis;
-    const checked = checkOptions(this.#defaults, options, false);
+    const checked = checkOptions(this.#defaults, options, false, 'rotate');
+    const rotate = checkFlag('rotate', options?.rotate ?? false);
     const { ttlMs, renew, maxHoldMs } = checked;
-    const held: Held = { token: checkToken(token), ...this.#lockedBy(key, checked) };
-    this.#throwIfOver(held.key, checked.signal);
+    const { owned, affected } = resolveTokenCall(this.#redis, key, token, checked.fence);
+    this.#throwIfCancelled(owned.key, checked.signal);
+    if (rotate) owned.token = newToken();
+    // No other process knows a rotated token, so without a lease it would block the lock until the TTL ends.
+    const discard = (): void => {
+      if (rotate) releaseOrphan(owned);
+    };
     const start = clock.now();
-    const fence = await sendResume(held, ttlMs, ANSWER_MS).catch((error: unknown) => {
-      throw new LockUnavailableError(held.key, 'resume', error);
+    const command = sendResume(owned, checkToken(token), ttlMs);
+    const fence = await withTimeout(clock, command, COMMAND_TIMEOUT_MS, discard).catch((error: unknown) => {
+      discard();
+      throw new LockUnavailableError(owned.key, 'resume', error);
     });
-    if (this.#closed) throw new LocksClosedError(held.key);
+    if (rotate && fence !== null) for (const { lease } of affected) lease.end();
+    if (this.#closed || fence === null) discard();
+    if (this.#closed) throw new LocksClosedError(owned.key);
     if (fence === null) return null;
-    return this.#lease({ held, ttlMs, start, now: clock.now(), fence, renew, maxHoldMs });
+    return new LockLease(
+      this.#startLease({ owned, ttlMs, start, now: clock.now(), fence, renew, maxHoldMs }),
+    );
   }
 
   /**
-   * Tells who holds a lock, and for how long.
+   * Returns the holder of a lock and its remaining TTL.
    *
    * @returns null if the lock is free
-   * @throws LockUnavailableError if Redis refused or did not answer
+   * @throws LockUnavailableError if Redis refused or did not reply
    */
-  async inspect(key: string): Promise<LockHolder | null> {
+  async inspect(key: LockKey): Promise<LockHolder | null> {
     const [lock = ''] = checkKeys(key);
     const holder = await sendInspect(this.#redis, lock).catch((error: unknown) => {
       throw new LockUnavailableError(lock, 'inspect', error);
     });
-    if (!holder) return null;
-    const { token, leftMs } = holder;
-    return { tokenHash: hashToken(token), leftMs: leftMs < 0 ? Infinity : leftMs };
+    return holder && { tokenHash: hashToken(holder.token), leftMs: holder.leftMs };
   }
 
   /**
@@ -152,8 +181,13 @@ export class Locks {
     return this.#metrics.stats();
   }
 
+  /** @deprecated Use `adviseTtl(locks.stats())` from `lockproof/events`. */
+  adviseTtl(options?: AdviceOptions): TtlAdvice {
+    return advise(this.stats(), options);
+  }
+
   /**
-   * Shuts down. From now on nothing can take a lock, and waiting calls reject. The `signal` of each lease tells running work to stop;
+   * Shuts down. From now on nothing can acquire a lock, and waiting calls reject. The `signal` of each lease tells running work to stop;
    * it can still release its lock. Locks that are still held after `graceMs` are no longer renewed, so their TTL ends them.
    *
    * @param options.graceMs how long to wait for running work, in milliseconds; 0 by default
@@ -162,101 +196,101 @@ export class Locks {
     const { graceMs = 0 } = options;
     checkMs('graceMs', graceMs, 0, Infinity);
     this.#closed = true;
-    for (const close of this.#asking.items()) close();
-    for (const lease of this.#leases.items()) lease.abort(new LocksClosedError(lease.key));
-    this.#tellIfIdle();
+    for (const close of this.#pendingAcquires.items()) close();
+    for (const lease of this.#leases.items()) lease.abort(new LocksClosedError(lease.owned.key));
+    this.#signalIfIdle();
     if (graceMs > 0) await sleep(this.#redis.clock, graceMs, this.#idle.signal);
     for (const lease of this.#leases.items()) lease.stopRenewing();
     subscriberOf(this.#redis).closeWhenIdle(0);
   }
 
-  #lockedBy(key: LockKeys, options: CheckedOptions): Locked {
-    return lockedBy(this.#redis, checkKeys(key), options);
+  #resolveTarget(key: LockKeys, options: CheckedOptions): LockTarget {
+    return resolveTarget(this.#redis, checkKeys(key), options.fence);
   }
 
-  async #need(locked: Locked, options: CheckedOptions): Promise<LockLease> {
-    const lease = await this.#acquire(locked, options);
-    if (!lease) throw new LockBusyError(locked.key, options.waitMs);
+  async #acquireOrThrow(target: LockTarget, options: CheckedOptions): Promise<LeaseState> {
+    const lease = await this.#acquire(target, options);
+    if (!lease) throw new LockBusyError(target.key, options.waitMs, isHeldByCaller(target));
     return lease;
   }
 
-  async #acquire(locked: Locked, options: CheckedOptions): Promise<LockLease | null> {
+  async #acquire(target: LockTarget, options: CheckedOptions): Promise<LeaseState | null> {
     const { clock } = this.#redis;
-    const { key } = locked;
+    const { key } = target;
     const { ttlMs, signal, waitMs } = options;
     const start = clock.now();
     const waitedMs = (): number => clock.now() - start;
     try {
-      this.#throwIfOver(key, signal);
+      this.#throwIfCancelled(key, signal);
       const wait = waitMs > 0 ? new Wait(clock, waitMs) : null;
-      const asking = wait ? acquireWithin(locked, options, wait) : askOnce(locked, options, start);
-      const taken = await (wait || signal
-        ? this.#unlessOver(key, asking, signal, () => wait?.giveUp())
-        : asking);
-      if (taken && this.#closed) {
-        giveBack(taken.held);
+      const pending = wait ? acquireWithin(target, options, wait) : acquireOnce(target, options, start);
+      const acquisition = await (wait || signal
+        ? this.#makeCancellable(key, pending, signal, () => wait?.cancel())
+        : pending);
+      if (acquisition && this.#closed) {
+        releaseOrphan(acquisition.owned);
         throw new LocksClosedError(key);
       }
-      const attempts = wait?.asked ?? 1;
-      if (!taken) {
+      const attempts = wait?.attempts ?? 1;
+      if (!acquisition) {
         this.#observe({ type: 'busy', key, waitMs: waitedMs(), attempts });
         return null;
       }
-      this.#observe({ type: 'acquired', key, ttlMs, waitMs: taken.now - start, attempts });
-      return this.#lease(taken);
+      this.#observe({ type: 'acquired', key, ttlMs, waitMs: acquisition.now - start, attempts });
+      return this.#startLease(acquisition);
     } catch (error) {
       this.#observe({ type: 'failed', key, waitMs: waitedMs(), error });
       throw error;
     }
   }
 
-  #lease(taken: Taken): LockLease {
-    const lease: LockLease = new LockLease(taken, this.#observe, () => {
+  #startLease(acquisition: Acquisition): LeaseState {
+    const lease: LeaseState = new LeaseState(acquisition, this.#observe, () => {
       this.#leases.remove(entry);
-      this.#tellIfIdle();
+      this.#signalIfIdle();
     });
     const entry = this.#leases.add(lease);
     return lease;
   }
 
-  #throwIfOver(key: string, signal: AbortSignal | null): void {
+  #throwIfCancelled(key: string, signal: AbortSignal | null): void {
     if (this.#closed) throw new LocksClosedError(key);
     if (signal?.aborted) throw reasonOf(signal);
   }
 
-  /** Rejects as soon as the signal aborts or these locks are closed; what is taken after that is given back. */
-  #unlessOver(
+  /** Rejects as soon as the signal aborts or `close()` is called. A lock that is acquired afterwards is released. */
+  #makeCancellable(
     key: string,
-    asking: Promise<Taken | null>,
+    pending: Promise<Acquisition | null>,
     signal: AbortSignal | null,
-    giveUp: () => void,
-  ): Promise<Taken | null> {
+    cancel: () => void,
+  ): Promise<Acquisition | null> {
     return new Promise((resolve, reject) => {
-      let over = false;
+      let isCancelled = false;
       const stop = (reason: unknown): void => {
-        over = true;
+        isCancelled = true;
         end();
-        giveUp();
+        cancel();
         // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- the reason may be the caller's own
         reject(reason);
       };
-      const entry = this.#asking.add(() => {
+      const entry = this.#pendingAcquires.add(() => {
         stop(new LocksClosedError(key));
       });
-      const forget =
+      const removeListener =
         signal &&
         onAbort(signal, () => {
           stop(reasonOf(signal));
         });
       const end = (): void => {
-        this.#asking.remove(entry);
-        forget?.();
+        this.#pendingAcquires.remove(entry);
+        removeListener?.();
       };
-      asking.then(
-        (taken) => {
+      pending.then(
+        (acquisition) => {
           end();
-          if (over && taken) giveBack(taken.held);
-          resolve(taken);
+          if (isCancelled && acquisition) releaseOrphan(acquisition.owned);
+          resolve(acquisition);
         },
         (error: unknown) => {
           end();
@@ -267,8 +301,8 @@ export class Locks {
     });
   }
 
-  #tellIfIdle(): void {
-    if (this.#closed && this.#leases.size === 0 && this.#works === 0) this.#idle.abort();
+  #signalIfIdle(): void {
+    if (this.#closed && this.#leases.size === 0 && this.#runningWork === 0) this.#idle.abort();
   }
 }
 
@@ -276,7 +310,7 @@ export class Locks {
  * Creates locks that use your Redis client.
  *
  * @param client a client of ioredis 5 or 6, iovalkey, node-redis 4, 5 or 6, valkey-glide 2, @upstash/redis 1 or Bun, which is
- *   not changed; or a list of clients of at least 3 independent servers, most of which must agree
+ *   not changed; or a list of clients of at least 3 independent servers, a majority of which must agree
  * @param defaults options for all calls; a single call can override them
  * @throws TypeError for any other client; the message says what to pass
  */

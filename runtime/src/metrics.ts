@@ -1,11 +1,11 @@
-/** What was measured, in bounded memory: however many locks are taken, the numbers take the same room. */
+/** Lock statistics in constant memory. */
 import type { RecordableHistogram } from 'node:perf_hooks';
 import { unref } from './clock.js';
 import type { LossCause } from './errors.js';
 import type { LockEvent, Lost, Released } from './events/publish.js';
 import { builtin } from './node.js';
 
-/** What a histogram knows, in the unit of its name. Values are exact to a thousandth. */
+/** Percentiles, accurate to three significant digits. */
 export interface Distribution {
   count: number;
   p50: number;
@@ -15,40 +15,40 @@ export interface Distribution {
   max: number;
 }
 
-/** What `stats` answers: plain data. A distribution is null when nothing was measured. */
+/** What `stats` returns: plain data. A distribution is null when nothing was measured. */
 export interface LockStats {
-  /** Locks that were taken. */
+  /** Locks that were acquired. */
   acquired: number;
-  /** Acquisitions that ended because somebody else held the lock. */
+  /** Acquisitions that ended because someone else held the lock. */
   busy: number;
   /** Acquisitions that ended with an error. */
   failures: number;
   /** Renewals that Redis confirmed. */
   renewals: number;
   renewalFailures: number;
-  /** Releases that were sent, with whatever answer. */
+  /** Releases that were sent, with any outcome. */
   releases: number;
-  /** Those that came after the lease was lost. */
+  /** Releases that came after the lease was lost. */
   lateReleases: number;
-  /** Those whose answer did not come. */
+  /** Releases without a reply. */
   unconfirmedReleases: number;
   /** Lost leases, by cause. */
   losses: Record<LossCause, number>;
-  /** Those in the first ten seconds of the process. */
+  /** Losses in the first ten seconds of the process. */
   lossesAtStart: number;
-  /** The share of acquisitions, from 0 to 1, that had to ask more than once or were refused. */
+  /** The share of acquisitions, from 0 to 1, that needed several attempts or were refused. */
   contention: number | null;
   /** Holds that were longer than their TTL. */
   holdsOverTtl: number;
   /** From the call to the lease, in milliseconds. */
   waitMs: Distribution | null;
-  /** From taking the lock to its release, or to the renewal that found it lost, in milliseconds. */
+  /** From acquiring the lock to its release, or to the renewal that found it lost, in milliseconds. */
   holdMs: Distribution | null;
   /** The work of `withLock`, in milliseconds. */
   workMs: Distribution | null;
-  /** From sending a renewal or a release to its answer, in milliseconds. */
+  /** From sending a renewal or a release to its reply, in milliseconds. */
   roundTripMs: Distribution | null;
-  /** How late timers came while locks were in use, in milliseconds: the process stood still for as long. */
+  /** How late timers came while locks were in use, in milliseconds: the process paused for as long. */
   pauseMs: Distribution | null;
   /** A hold's share of its TTL, in percent. */
   ttlUsedPercent: Distribution | null;
@@ -60,17 +60,17 @@ export interface LockStats {
 export const START_MS = 10_000;
 /** How long a probe of the event loop takes; the next one starts with the next event. */
 const PROBE_MS = 20;
-const MOST_UNCOUNTED = 100;
+const BATCH_SIZE = 100;
 
 /** Counts and measures events. */
 export class Metrics {
   readonly #losses: Record<LossCause, number> = { expired: 0, taken: 0, stalled: 0, unreachable: 0 };
-  readonly #wait = new Measure();
-  readonly #hold = new Measure();
-  readonly #work = new Measure();
-  readonly #roundTrip = new Measure();
-  readonly #pause = new Measure();
-  readonly #ttlUsed = new Measure();
+  readonly #wait = new LazyHistogram();
+  readonly #hold = new LazyHistogram();
+  readonly #work = new LazyHistogram();
+  readonly #roundTrip = new LazyHistogram();
+  readonly #pause = new LazyHistogram();
+  readonly #ttlUsed = new LazyHistogram();
   #acquired = 0;
   #contended = 0;
   #busy = 0;
@@ -83,15 +83,15 @@ export class Metrics {
   #lossesAtStart = 0;
   #holdsOverTtl = 0;
   #probeEndsAt = 0;
-  /** What is not counted yet. */
+  /** Events that are not counted yet. */
   #events: LockEvent[] = [];
 
-  /** Counts many events at a time, so that hardly anybody waits for it who waits for a lock. */
+  /** Events are counted in batches, to keep histogram updates off the acquire path. */
   record(event: LockEvent): void {
-    // What was released may have been the last lock in use.
+    // A release starts no probe: it may have ended the last lease.
     if (event.type !== 'released') this.#probe();
     this.#events.push(event);
-    if (this.#events.length === MOST_UNCOUNTED || event.type === 'lost') this.#countAll();
+    if (this.#events.length === BATCH_SIZE || event.type === 'lost') this.#countAll();
   }
 
   #countAll(): void {
@@ -134,7 +134,7 @@ export class Metrics {
 
   stats(): LockStats {
     this.#countAll();
-    const asked = this.#acquired + this.#busy;
+    const requests = this.#acquired + this.#busy;
     return {
       acquired: this.#acquired,
       busy: this.#busy,
@@ -146,7 +146,7 @@ export class Metrics {
       unconfirmedReleases: this.#unconfirmedReleases,
       losses: { ...this.#losses },
       lossesAtStart: this.#lossesAtStart,
-      contention: asked === 0 ? null : (this.#contended + this.#busy) / asked,
+      contention: requests === 0 ? null : (this.#contended + this.#busy) / requests,
       holdsOverTtl: this.#holdsOverTtl,
       waitMs: this.#wait.distribution(),
       holdMs: this.#hold.distribution(),
@@ -164,7 +164,7 @@ export class Metrics {
     this.#hold.record(holdMs);
     this.#ttlUsed.record((holdMs / ttlMs) * 100);
     if (holdMs > ttlMs) this.#holdsOverTtl += 1;
-    // Without an answer there was no round trip: that time is our own patience.
+    // Without a reply, the time is a timeout and not a round trip.
     if (outcome === 'unconfirmed') this.#unconfirmedReleases += 1;
     else this.#roundTrip.record(roundTripMs);
   }
@@ -180,7 +180,7 @@ export class Metrics {
   /** Measures how late a timer comes: one at a time, and only while locks are in use. */
   #probe(): void {
     const now = performance.now();
-    // Told by the time, not by the timer: a test may fake that, and then it never ends.
+    // Compares times, because a faked timer may never fire.
     if (now < this.#probeEndsAt) return;
     this.#probeEndsAt = now + PROBE_MS;
     const timer = setTimeout(() => {
@@ -197,7 +197,7 @@ const PARTS = 1_000;
 const LARGEST = 24 * 60 * 60 * 1_000 * PARTS;
 
 /** A histogram that takes no room before its first value; it stays empty in a runtime that has none. */
-class Measure {
+class LazyHistogram {
   #histogram: RecordableHistogram | null = null;
 
   record(value: number): void {

@@ -1,7 +1,4 @@
-/**
- * What Node has and other runtimes may lack: they could not load a module that imports it. Locks work without it; events,
- * distributions and hashes need it.
- */
+/** Node modules are looked up at run time, because a static import would fail at the edge. Locks work without them. */
 interface Builtins {
   'node:async_hooks': typeof import('node:async_hooks');
   'node:buffer': typeof import('node:buffer');
@@ -16,12 +13,12 @@ interface Global {
   process?: { getBuiltinModule?<Id extends keyof Builtins>(id: Id): Builtins[Id] };
 }
 
-/** Looks a module of Node up while the program runs; undefined where there is none. */
+/** Returns undefined outside Node. */
 export const builtin = <Id extends keyof Builtins>(id: Id): Builtins[Id] | undefined =>
   (globalThis as Global).process?.getBuiltinModule?.(id);
 
-/** Keeps the asynchronous context of now, such as that of a request: what it answers runs a function in it. */
-export const keepContext = (): ((fn: () => void) => void) =>
+/** Returns a function that runs callbacks in the current async context. */
+export const captureContext = (): ((fn: () => void) => void) =>
   builtin('node:async_hooks')?.AsyncLocalStorage.snapshot() ??
   ((fn) => {
     fn();

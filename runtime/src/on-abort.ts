@@ -1,31 +1,27 @@
-/** Lets many wait for one signal: Node warns of a leak when it has more than ten listeners. */
+/** Shares one listener per signal, because Node warns of a leak above ten. */
 import { Bag } from './bag.js';
 
-/** Why it aborted; a polyfill does not know. */
+/** Polyfills have no `reason`. */
 export const reasonOf = (signal: AbortSignal): unknown =>
   signal.reason === undefined ? new DOMException('This operation was aborted', 'AbortError') : signal.reason;
 
-const waiting = new WeakMap<AbortSignal, Bag<() => void>>();
+const listenersBySignal = new WeakMap<AbortSignal, Bag<() => void>>();
 
-/**
- * Calls `act` when the signal aborts.
- *
- * @returns forgets it
- */
-export function onAbort(signal: AbortSignal, act: () => void): () => void {
-  const acts = waiting.get(signal) ?? listenTo(signal);
-  const entry = acts.add(act);
+/** Calls `listener` when the signal aborts. Returns a function that removes it. */
+export function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  const listeners = listenersBySignal.get(signal) ?? listenTo(signal);
+  const entry = listeners.add(listener);
   return () => {
-    acts.remove(entry);
+    listeners.remove(entry);
   };
 }
 
 function listenTo(signal: AbortSignal): Bag<() => void> {
-  const acts = new Bag<() => void>();
-  waiting.set(signal, acts);
+  const listeners = new Bag<() => void>();
+  listenersBySignal.set(signal, listeners);
   const abort = (): void => {
-    for (const act of acts.takeAll()) act();
+    for (const listener of listeners.takeAll()) listener();
   };
   signal.addEventListener('abort', abort, { once: true });
-  return acts;
+  return listeners;
 }

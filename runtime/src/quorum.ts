@@ -1,37 +1,36 @@
-/** Several independent servers as one: what most of them answer holds, and the silence of the others holds up nobody. */
+/** A quorum of independent servers. The majority decides, and an unresponsive minority delays nothing. */
 import { wrongType } from './arguments.js';
 import type { ClientAdapter, QuorumAdapter } from './clients/adapter.js';
+import type { Timer } from './clock.js';
 
 /** With fewer servers, none may fail. */
-const FEWEST = 3;
-/** How much longer than most of the servers the others may take, when it depends on them. */
+const MIN_MEMBERS = 3;
+/** The extra time for the remaining members if the first majority of replies disagrees. */
 const GRACE_MS = 50;
 
-/** Too few servers agree. */
-export class Undecided extends Error {
-  /** Did most servers answer? Then some have said no. */
-  readonly answered: boolean;
+export class NoMajorityError extends Error {
+  /** True for a split vote, false for an outage. */
+  readonly majorityReplied: boolean;
 
-  constructor(servers: number, answers: number, errors: readonly unknown[]) {
+  constructor(servers: number, replies: number, errors: readonly unknown[]) {
     const [first] = errors;
     const why = first instanceof Error ? `: ${first.message}` : '';
-    super(`${answers} of ${servers} servers have answered, and no majority agrees${why}`);
-    this.answered = answers >= majorityOf(servers);
+    super(`${replies} of ${servers} servers replied, and no majority agrees${why}`);
+    this.majorityReplied = replies >= majorityOf(servers);
   }
 }
 
-const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
+export const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
-/** Makes one connection of several. */
 export function quorumOf(nodes: readonly ClientAdapter[]): QuorumAdapter {
   const [first] = nodes;
-  if (!first || nodes.length < FEWEST) {
+  if (!first || nodes.length < MIN_MEMBERS) {
     return wrongType(
-      `a quorum needs the clients of at least ${FEWEST} independent servers, got ${nodes.length}: pass one client alone, or more`,
+      `a quorum needs the clients of at least ${MIN_MEMBERS} independent servers, got ${nodes.length}: pass one client alone, or more`,
     );
   }
   if (new Set(nodes).size < nodes.length) {
-    return wrongType('the same client stands twice in the quorum: each server counts once');
+    return wrongType('the same client appears twice in the quorum: each server counts once');
   }
   if (nodes.some(({ keyPrefix }) => keyPrefix !== first.keyPrefix)) {
     return wrongType('the clients of a quorum have different key prefixes: they must lock the same key');
@@ -53,53 +52,63 @@ export function quorumOf(nodes: readonly ClientAdapter[]): QuorumAdapter {
 }
 
 /**
- * Asks all servers a question whose answer is a number: above 0 for yes.
+ * Sends a command to every member, and resolves as soon as `decide` returns something other than undefined.
  *
- * @returns the largest yes as soon as most say yes; 0 or -1 as soon as a majority of yes is out of reach for ever
- * @throws Undecided when too few answer in time
+ * @throws NoMajorityError if the replies that arrive in time decide nothing
  */
-export function askMost(
+export function collectReplies<Reply, Result>(
   { nodes, clock }: QuorumAdapter,
-  ask: (node: ClientAdapter) => Promise<unknown>,
-): Promise<number> {
-  const needed = majorityOf(nodes.length);
+  send: (node: ClientAdapter) => Promise<Reply>,
+  decide: (replies: readonly Reply[]) => Result | undefined,
+): Promise<Result> {
+  const majority = majorityOf(nodes.length);
   return new Promise((resolve, reject) => {
-    const yes: number[] = [];
-    const no: number[] = [];
+    const replies: Reply[] = [];
     const errors: unknown[] = [];
     const start = clock.now();
-    let grace: { stop(): void } | null = null;
-    const giveUp = (): void => {
-      reject(new Undecided(nodes.length, yes.length + no.length, errors));
-    };
-    const count = (): void => {
-      const open = nodes.length - yes.length - no.length - errors.length;
-      const mayBeYes = yes.length + open >= needed;
-      const mayBeNo = no.length + open > nodes.length - needed;
-      if (yes.length >= needed) resolve(Math.max(...yes));
-      else if (no.length > nodes.length - needed) resolve(Math.max(...no));
-      else if (!mayBeYes && !mayBeNo) giveUp();
-      else {
-        // A minority may be silent for long.
-        if (nodes.length - open >= needed) {
-          grace ??= clock.startTimer(clock.now() - start + GRACE_MS, giveUp, { awaited: true });
-        }
-        return;
-      }
+    let grace: Timer | null = null;
+    let isSettled = false;
+    const settle = (result?: Result): void => {
+      isSettled = true;
       grace?.stop();
+      if (result === undefined) reject(new NoMajorityError(nodes.length, replies.length, errors));
+      else resolve(result);
+    };
+    const evaluate = (): void => {
+      if (isSettled) return;
+      const result = decide(replies);
+      const finished = replies.length + errors.length;
+      if (result !== undefined || finished === nodes.length || errors.length >= majority) settle(result);
+      else if (finished >= majority)
+        grace ??= clock.startTimer(clock.now() - start + GRACE_MS, settle, { awaited: true });
     };
     for (const node of nodes) {
-      ask(node).then(
+      send(node).then(
         (reply) => {
-          const answer = Number(reply);
-          (answer > 0 ? yes : no).push(answer);
-          count();
+          replies.push(reply);
+          evaluate();
         },
         (error: unknown) => {
           errors.push(error);
-          count();
+          evaluate();
         },
       );
     }
+  });
+}
+
+/** Positive replies count as yes. Returns the largest yes of a majority, or the largest no once a majority is impossible. */
+export function voteOn(
+  quorum: QuorumAdapter,
+  send: (node: ClientAdapter) => Promise<unknown>,
+): Promise<number> {
+  const members = quorum.nodes.length;
+  const majority = majorityOf(members);
+  return collectReplies(quorum, send, (replies) => {
+    const votes = replies.map(Number);
+    const yes = votes.filter((vote) => vote > 0);
+    const no = votes.filter((vote) => vote <= 0);
+    if (yes.length >= majority) return Math.max(...yes);
+    return no.length > members - majority ? Math.max(...no) : undefined;
   });
 }

@@ -1,8 +1,10 @@
 /** Tokens: at least 122 random bits, one for each acquisition. */
 import { builtin } from './node.js';
 
-/** Ends the tokens of this package. A lock with another value is in the hands of other code, whose release wakes nobody. */
-export const TOKEN_MARK = '~';
+/** Ends the tokens of every version of this package. */
+export const PACKAGE_MARK = '~';
+/** Ends the tokens of holders that serve the current waiting queue. Older tokens contain no dot. */
+export const TOKEN_MARK = `.${PACKAGE_MARK}`;
 
 const TOKEN_BYTES = 16;
 /** Random bytes for many tokens. This takes a third of the time of `randomUUID`, which other runtimes than Node use. */
@@ -22,10 +24,10 @@ export function newToken(): string {
 }
 
 /**
- * What may be logged of a token.
+ * Returns a fingerprint of a token that is safe to log.
  *
  * @param token the token of a lease
- * @returns 8 hex digits of its SHA-256: they tell two tokens apart and unlock nothing. `'unhashed'` in a runtime that has no
+ * @returns 8 hex digits of its SHA-256, or `'unhashed'` in a runtime that has no
  *   `node:crypto`
  */
 export function hashToken(token: string): string {

@@ -65,7 +65,7 @@ describe('wrong keys and tokens', () => {
 
   test('a lease of nobody', async () => {
     await expect(releaseLease(anything({ key: 'a' }))).rejects.toThrow(
-      /lease must be one that acquire answered/,
+      /lease must be one that acquire returned/,
     );
     await expect(releaseLease(anything(7))).rejects.toThrow(/lease must be .*got 7/);
   });
@@ -113,7 +113,7 @@ describe('objects that are no client', () => {
     ['a MULTI of node-redis', () => createClient().multi(), /a pipeline or a transaction/],
     ['a batch of valkey-glide', () => new Batch(true), /a pipeline or a transaction/],
     ['a pipeline of @upstash/redis', () => upstash.pipeline(), /a pipeline or a transaction/],
-    ['a client of redis 3', () => ({ send_command: Map, eval: Map }), /whose commands answer to callbacks/],
+    ['a client of redis 3', () => ({ send_command: Map, eval: Map }), /whose commands take callbacks/],
     ['a plain object', () => ({}), /client is an object \(Object\)/],
     [
       'the legacy object of node-redis',

@@ -147,6 +147,21 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         expect(holder?.leftMs).toBeGreaterThan(50_000);
       });
 
+      test('only one of two resumes rotates the token', async () => {
+        const locks = createLocks(client, { ttlMs: 60_000, fence: true });
+        const first = await locks.acquire([key, `${key}:2`]);
+        first.letExpire();
+        const resumed = await Promise.all(
+          [1, 2].map(() => locks.resume(first.keys, first.token, { rotate: true })),
+        );
+        const [winner, ...others] = resumed.filter((lease) => lease !== null);
+        expect(others).toEqual([]);
+        expect(first.held).toBe(false);
+        expect(winner?.fence).toBeGreaterThan(first.fence);
+        expect(await stored()).toBe(winner?.token);
+        expect(await winner?.release()).toEqual({ released: true });
+      });
+
       test('goes on after the server has forgotten the scripts', async () => {
         await observer.forgetScripts();
         const lease = await acquireLease(client, key, { ttlMs: 60_000 });

@@ -18,7 +18,7 @@ describe('work that runs on after the release', () => {
     await locks.acquire('cart');
     expect(heard).toEqual([expect.objectContaining({ code: 'LOCKPROOF_LOST', reason: 'released' })]);
     expect(() => forgotten?.throwIfLost()).toThrow(LeaseLostError);
-    expect(() => forgotten?.signal.throwIfAborted()).toThrow('has been given back');
+    expect(() => forgotten?.signal.throwIfAborted()).toThrow('has been released');
   });
 
   test('is told as well when it asks for the signal only then', async () => {

@@ -64,7 +64,7 @@ test('inspect does not take a client that was woken for the holder', async () =>
   });
   await slow.subscribe(channel);
   const lease = await scheduler.acquire('woken');
-  await redis.zadd('woken{woken}:queue', 1, channel);
+  await redis.zadd('woken{woken}:lockproof:v3:queue', 1, channel);
   await lease.release();
   expect(await worker.inspect('woken')).toBeNull();
 });

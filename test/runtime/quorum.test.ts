@@ -1,7 +1,14 @@
 /** Locks on several independent servers: real ones, of which some are silent, gone or in somebody else's hand. */
 import { Redis } from 'ioredis';
 import { createLocks, LockUnavailableError, type LockLease, type Locks } from 'lockproof';
-import { startFaultProxy, startRedisServer, type FaultProxy, type RedisServer } from 'lockproof/testing';
+import {
+  InMemoryRedis,
+  startFaultProxy,
+  startRedisServer,
+  VirtualClock,
+  type FaultProxy,
+  type RedisServer,
+} from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { until } from '../support/until.js';
 
@@ -163,9 +170,33 @@ test('what is no quorum is refused with the way out', () => {
   expect(() => createLocks([a, b])).toThrow(
     /at least 3 independent servers, got 2: pass one client alone, or more/,
   );
-  expect(() => createLocks([a, b, a])).toThrow(/the same client stands twice/);
+  expect(() => createLocks([a, b, a])).toThrow(/the same client appears twice/);
   expect(() => createLocks([a, b, a.duplicate({ keyPrefix: 'app:', lazyConnect: true })])).toThrow(
     /key prefixes/,
   );
   expect(() => createLocks([a, b, {} as never])).toThrow(/client is an object/);
+});
+
+test('inspect does not wait for a silent member', async () => {
+  const clock = new VirtualClock();
+  const [first, second] = [new InMemoryRedis({ clock }), new InMemoryRedis({ clock })];
+  const silent = { eval: () => new Promise(() => undefined) };
+  // No timeout fires unless the clock advances.
+  const quorum = createLocks([first, second, silent], { ttlMs: 10_000 });
+  expect(await quorum.inspect(key)).toBeNull();
+  await quorum.acquire(key);
+  await second.pexpire(key, 4_000);
+  expect(await quorum.inspect(key)).toMatchObject({ leftMs: 4_000 });
+  await second.del(key);
+  const split = quorum.inspect(key);
+  await clock.advance(100);
+  expect(await split).toBeNull();
+});
+
+test('a rotated token cannot be resumed again', async () => {
+  const first = await locks.acquire(key, { fence: true });
+  const second = await locks.resume(key, first.token, { rotate: true, fence: true });
+  expect(await locks.resume(key, first.token, { rotate: true })).toBeNull();
+  expect(second?.fence).toBeGreaterThan(first.fence);
+  expect(await second?.release()).toEqual({ released: true });
 });

@@ -30,7 +30,7 @@ describe('the error of an acquire names', () => {
     const { client } = await start('--min-replicas-to-write', '1');
     expect(await refusal(client)).toMatchObject({
       code: 'LOCKPROOF_UNAVAILABLE',
-      message: expect.stringMatching(/could not take "refused": NOREPLICAS/) as string,
+      message: expect.stringMatching(/could not acquire "refused": NOREPLICAS/) as string,
     });
   });
 

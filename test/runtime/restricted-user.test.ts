@@ -15,7 +15,7 @@ const { server, redis } = await ownRedis();
 /** What the page tells to allow: for locks, for a fence, for who waits in turn. */
 const page = readFileSync(new URL('../../runtime/docs/clients.md', import.meta.url), 'utf8');
 const [LOCKS = [], FENCE = [], WAITING = []] = Array.from(
-  page.slice(page.indexOf('## Users with few rights')).matchAll(/^(?:~|&|\+).*$/gm),
+  page.slice(page.indexOf('## ACL permissions')).matchAll(/^(?:~|&|\+).*$/gm),
   ([line]) => line.split(' '),
 );
 
@@ -54,7 +54,9 @@ describe.each(serverNames)('%s', (name) => {
     expect(await lease.renew()).toBe(true);
     const waiting = others.acquire('order:lock:1', { waitMs: 15_000 });
     await until('it waits', async () => (await admin.keys('*:queue')).length === 1);
-    expect(await admin.type('order:lock:1{order:lock:1}:queue')).toBe(isWoken ? 'zset' : 'string');
+    expect(await admin.type('order:lock:1{order:lock:1}:lockproof:v3:queue')).toBe(
+      isWoken ? 'zset' : 'string',
+    );
     expect(await lease.release()).toEqual({ released: true });
     expect(await (await waiting).release()).toEqual({ released: true });
     const both = await locks.acquire(['order:lock:1', 'order:lock:2']);

@@ -1,21 +1,13 @@
 /** The functions that fixes call replace client commands, so they accept what the client accepted. */
-import { Redis, type RedisOptions } from 'ioredis';
 import { acquireLease, releaseLease, renewLease, tryAcquireLease } from 'lockproof';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { InMemoryRedis } from 'lockproof/testing';
+import { describe, expect, test, vi } from 'vitest';
 import { hear } from '../support/hear.js';
 import { ownRedis } from '../support/redis.js';
 import { collectWarnings } from '../support/warnings.js';
 
-const { server, redis } = await ownRedis();
+const { redis, connect } = await ownRedis();
 const ttlMs = 60_000;
-
-function connect(options: RedisOptions = {}): Redis {
-  const client = new Redis(server.url, options);
-  onTestFinished(() => {
-    client.disconnect();
-  });
-  return client;
-}
 
 test.each([0, 42, Buffer.from('订单')])('%s works as a key and as a token', async (value) => {
   await redis.set(String(value), value, 'PX', 5_000);
@@ -87,4 +79,51 @@ test.each(['token', 'lease'])('a refused release by %s warns, or throws on reque
   expect(await release(false)).toEqual({ released: false, reason: 'unconfirmed' });
   expect(warnings).toEqual([expect.stringMatching(/could not release "refused:.*NOPERM/)]);
   await expect(release(true)).rejects.toMatchObject({ code: 'LOCKPROOF_UNAVAILABLE' });
+});
+
+describe.each([[['a']], [['a', 'b']]])('a lease on %j follows the calls by token', (keys) => {
+  async function setUp() {
+    const store = new InMemoryRedis();
+    return { store, losses: hear('lost'), lease: await acquireLease(store, keys, { ttlMs: 1_000 }) };
+  }
+
+  test.each(['list', 'joined', 'each'] as const)('renewal and release, keys given as %s', async (form) => {
+    const { store, lease, losses } = await setUp();
+    const names = { list: [lease.keys], joined: [lease.key], each: keys }[form];
+    for (const name of names) expect(await renewLease(store, name, lease.token, 5_000)).toBe(true);
+    await store.clock.advance(4_000);
+    expect(lease.held).toBe(true);
+    for (const name of names) {
+      expect(await releaseLease(store, name, lease.token)).toEqual({ released: true });
+      expect(lease.held).toBe(false);
+    }
+    expect(await store.keys()).toEqual([]);
+    await store.clock.advance(4_000);
+    expect(losses).toEqual([]);
+  });
+
+  test('renewing one key extends only that key', async () => {
+    const { store, lease } = await setUp();
+    await renewLease(store, 'a', lease.token, 5_000);
+    await store.clock.advance(1_000);
+    expect(lease.held).toBe(keys.length === 1);
+  });
+
+  test('a shorter TTL ends it earlier, even beside a pending renewal', async () => {
+    const { store, lease, losses } = await setUp();
+    await Promise.all([lease.renew(9_000), renewLease(store, 'a', lease.token, 200, { exact: true })]);
+    await store.clock.advance(200);
+    expect(losses).toMatchObject([{ reason: 'expired' }]);
+    expect(lease.held).toBe(false);
+  });
+
+  test('a failed renewal ends it with one event, and its release frees the remaining keys', async () => {
+    const { store, lease, losses } = await setUp();
+    await store.set('a', 'other', ttlMs);
+    expect(await renewLease(store, keys, lease.token, 1_000)).toBe(false);
+    expect(lease.signal.reason).toMatchObject({ reason: 'taken' });
+    expect(await lease.release()).toEqual({ released: false, reason: 'taken' });
+    expect(await store.keys()).toEqual(['a']);
+    expect(losses).toHaveLength(1);
+  });
 });

@@ -79,7 +79,11 @@ const clusterOf = (url: string) => {
   const socket = { connectTimeout: 60_000 };
   return { rootNodes: [{ url, socket }], defaults: { socket } };
 };
-const behindSentinel = (url: string) => ({ sentinels: [addressOf(url)], name: SENTINEL_GROUP });
+const behindSentinel = (url: string) => ({
+  sentinels: [addressOf(url)],
+  name: SENTINEL_GROUP,
+  failoverDetector: true,
+});
 /** By itself it gives up after 250 ms, which a busy machine takes. */
 const glideTo = (url: string) => ({ addresses: [addressOf(url)], requestTimeout: 2_000 });
 const sentinelOf = (url: string) => ({ sentinelRootNodes: [addressOf(url)], name: SENTINEL_GROUP });
@@ -205,6 +209,27 @@ export const clientKinds: readonly ClientKind[] = [
     library: 'node-redis 6',
     topology: 'Sentinel',
     connect: (url) => nodeRedis(redis6.createSentinel(sentinelOf(url))),
+  },
+  {
+    library: 'node-redis 6',
+    topology: one,
+    with: 'keyPrefix',
+    keyPrefix: 'app:',
+    connect: (url) => nodeRedis(redis6.createClient({ url, keyPrefix: 'app:' })),
+  },
+  {
+    library: 'node-redis 6',
+    topology: 'Cluster',
+    with: 'keyPrefix',
+    keyPrefix: 'app:',
+    connect: (url) => nodeRedis(redis6.createCluster({ ...clusterOf(url), keyPrefix: Buffer.from('app:') })),
+  },
+  {
+    library: 'node-redis 6',
+    topology: 'Sentinel',
+    with: 'keyPrefix',
+    keyPrefix: 'app:',
+    connect: (url) => nodeRedis(redis6.createSentinel({ ...sentinelOf(url), keyPrefix: 'app:' })),
   },
   {
     library: 'valkey-glide 2',

@@ -1,15 +1,29 @@
 /** A real Redis of one test file. */
-import { Redis } from 'ioredis';
+import { Redis, type RedisOptions } from 'ioredis';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
-import { afterAll } from 'vitest';
+import { afterAll, onTestFinished } from 'vitest';
+
+interface OwnRedis {
+  server: RedisServer;
+  redis: Redis;
+  /** Opens another client, which is closed at the end of the test. */
+  connect: (options?: RedisOptions) => Redis;
+}
 
 /** Starts a server and connects to it; both end with the file's tests. */
-export async function ownRedis(): Promise<{ server: RedisServer; redis: Redis }> {
+export async function ownRedis(): Promise<OwnRedis> {
   const server = await startRedisServer();
   const redis = new Redis(server.url);
   afterAll(async () => {
     redis.disconnect();
     await server.stop();
   });
-  return { server, redis };
+  const connect = (options: RedisOptions = {}): Redis => {
+    const client = new Redis(server.url, options);
+    onTestFinished(() => {
+      client.disconnect();
+    });
+    return client;
+  };
+  return { server, redis, connect };
 }

@@ -1,10 +1,11 @@
 import type { Clock } from '../clock.js';
+import type { Script } from '../scripts/template.js';
 
-/** What the locks of a client are kept on: one connection, or several independent servers. */
+/** One client, or a quorum of independent servers. */
 export type RedisAdapter = ClientAdapter | QuorumAdapter;
 
 export interface Subscription {
-  /** Resolves when it hears; of a silent server it may never end. */
+  /** Resolves once subscribed. It may never settle if the server is unresponsive. */
   readonly opened: Promise<unknown>;
   /** Ends the connection, also before it is open. */
   close(): void;
@@ -14,51 +15,54 @@ interface Connection {
   /** The library, as messages name it. */
   readonly library: string;
   readonly clock: Clock;
-  /** What the client puts before every key. */
+  /** The prefix that the client adds to every key. */
   readonly keyPrefix: string;
-  /** Was the client closed, or never connected, so that no command can be sent? */
+  /** True if the client was closed or never connected. */
   isClosed(): boolean;
-  /**
-   * Something that is another one after a reconnect, for a client that sends commands again by itself; else undefined.
-   * A script that was sent before and answered after may have run twice.
-   */
+  /** Returns a value that changes whenever the client may have resent commands, which can then have run twice. */
   connection(): unknown;
   /**
-   * Hears a channel on a connection of its own, which keeps no process alive. Where this is missing, waiters poll.
+   * Subscribes on a separate connection that does not keep the process alive. Without this method, waiters poll.
    *
-   * @param hear gets each message
-   * @param lost called when the connection has ended after it was open
+   * @param onEnd called when an open connection ends
    */
-  subscribe?(channel: string, hear: (message: string) => void, lost: () => void): Subscription;
-  /** Keys must then share a slot, and a channel can be heard on another server than the one that publishes. */
+  subscribe?(channel: string, onMessage: (message: string) => void, onEnd: () => void): Subscription;
+  /** In a Cluster, keys must share a slot, and PUBLISH does not count subscribers on other nodes. */
   readonly isCluster?: boolean | undefined;
   /** The key prefix and the topology are unknown, so no waiting key can be placed in the lock's slot. */
   readonly isOpaque?: boolean;
 }
 
-/** All that the runtime asks of a client: to run a script. Nothing is defined on the user's object. */
+/** The runtime only runs scripts, and defines nothing on the user's client. */
 export interface ClientAdapter extends Connection {
-  eval(script: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
-  evalSha?(sha: string, keys: readonly string[], args: readonly string[]): Promise<unknown>;
+  /** `script` describes the text, for a store that cannot run Lua. */
+  eval(text: string, keys: readonly string[], args: readonly string[], script: Script): Promise<unknown>;
+  evalSha?: SendScript;
 }
 
 export interface QuorumAdapter extends Connection {
   readonly nodes: readonly ClientAdapter[];
 }
 
-/** A client that is none of a library, such as the store in memory, holds its adapter under this name. */
+/** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
-export type Scripting = Required<Pick<ClientAdapter, 'eval' | 'evalSha'>>;
+export type SendScript = (
+  textOrSha: string,
+  keys: readonly string[],
+  args: readonly string[],
+) => Promise<unknown>;
+
+export type Scripting = Record<'eval' | 'evalSha', SendScript>;
 
 /** Runs scripts on a client that takes whole commands. */
 export function byCommand(send: (command: string, args: string[]) => Promise<unknown>): Scripting {
   const call =
-    (command: string): ClientAdapter['eval'] =>
+    (command: string): SendScript =>
     (script, keys, args) =>
       send(command, [script, String(keys.length), ...keys, ...args]);
   return { eval: call('EVAL'), evalSha: call('EVALSHA') };
 }
 
-/** How many commands leave in one write: enough to save system calls, and few enough that Redis begins while we go on. */
+/** Commands per socket write: enough to save system calls, few enough that Redis works in parallel with us. */
 export const COMMANDS_AT_ONCE = 16;

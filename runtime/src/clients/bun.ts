@@ -1,9 +1,9 @@
-/** Bun's own client. `send` is there in all its versions, and a lost connection is answered with an error. */
+/** Bun's built-in client. Every version has `send`, which rejects when the connection is lost. */
 import { systemClock } from '../clock.js';
 import { byCommand, type ClientAdapter } from './adapter.js';
-import { sendingAgain } from './sending-again.js';
+import { withResend } from './resend.js';
 
-/** The methods that tell it from others. */
+/** The methods that identify this client. */
 export interface BunClient {
   send(...args: never[]): unknown;
   getBuffer(...args: never[]): unknown;
@@ -22,6 +22,6 @@ export function bun(client: BunClient): ClientAdapter {
     keyPrefix: '',
     // It connects with the first command: `connected` is false before it, too.
     isClosed: () => false,
-    ...sendingAgain(byCommand((command, args) => callable.send(command, args))),
+    ...withResend(byCommand((command, args) => callable.send(command, args))),
   };
 }

@@ -1,9 +1,9 @@
-/** valkey-glide 2, single and cluster. It routes a script by its first key, and answers a lost connection with an error. */
+/** valkey-glide 2, single and cluster. It routes a script by its first key, and rejects when the connection is lost. */
 import { systemClock } from '../clock.js';
 import { byCommand, type ClientAdapter } from './adapter.js';
-import { sendingAgain } from './sending-again.js';
+import { withResend } from './resend.js';
 
-/** The methods that tell it from others. */
+/** The methods that identify this client. */
 export interface GlideClient {
   invokeScript(...args: never[]): unknown;
   customCommand(...args: never[]): unknown;
@@ -24,6 +24,6 @@ export function glide(client: GlideClient): ClientAdapter {
     keyPrefix: '',
     isCluster: callable.invokeScriptWithRoute !== undefined,
     isClosed: () => callable.isClosed === true,
-    ...sendingAgain(byCommand((command, args) => callable.customCommand([command, ...args]))),
+    ...withResend(byCommand((command, args) => callable.customCommand([command, ...args]))),
   };
 }

@@ -1,4 +1,4 @@
-/** Finds the adapter for a client by what the object can do: class names differ, and two copies of a library break `instanceof`. */
+/** Detects a client by its methods: class names vary, and two copies of a library break `instanceof`. */
 import { show, wrongType } from '../arguments.js';
 import { quorumOf } from '../quorum.js';
 import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.js';
@@ -9,7 +9,7 @@ import { ioredis, type IoredisClient } from './ioredis.js';
 import { nodeRedis, type NodeRedisClient } from './node-redis.js';
 import { upstash, type UpstashClient } from './upstash.js';
 
-/** A client, or the clients of several independent servers: a lock is then held by whoever holds it on most of them. */
+/** A client, or the clients of independent servers that form a quorum. */
 export type RedisClient = SingleClient | readonly SingleClient[];
 
 /** A client of ioredis 5 or 6, iovalkey, node-redis 4, 5 or 6, valkey-glide 2, @upstash/redis 1, or Bun. */
@@ -66,7 +66,7 @@ function detect(client: object): ClientAdapter {
   if (has('defineCommand', 'eval', 'evalsha')) return ioredis(client as IoredisClient);
   if (has('sendCommand', 'setNX', 'evalSha')) return detectNodeRedis(client, refuse);
   if (has('send_command') || has('internal_send_command')) {
-    return refuse('a client of redis 3 or older, whose commands answer to callbacks');
+    return refuse('a client of redis 3 or older, whose commands take callbacks');
   }
   if (has('send', 'getBuffer', 'setnx')) return bun(client as BunClient);
   if (has('eval')) return evalOnly(client as EvalOnlyClient);
@@ -74,7 +74,7 @@ function detect(client: object): ClientAdapter {
   return refuse(show(client));
 }
 
-/** What collects commands to send them later. */
+/** True for a pipeline or a transaction. */
 const isBatch = (client: object, has: (...names: string[]) => boolean): boolean =>
   (client as { isPipeline?: unknown }).isPipeline === true ||
   // A client can be duplicated; ioredis-mock has the other methods of a batch as well.

@@ -1,6 +1,7 @@
 /** ioredis 5 and 6 and iovalkey, single and Cluster. The library routes by KEYS[1] and puts its keyPrefix before each key. */
 import type { Writable } from 'node:stream';
 import { systemClock } from '../clock.js';
+import { emitWarning } from '../warnings.js';
 import { COMMANDS_AT_ONCE, type ClientAdapter } from './adapter.js';
 
 /** The methods that the runtime calls. */
@@ -14,7 +15,7 @@ interface Callable {
   status?: string;
   stream?: Writable;
   isCluster?: boolean;
-  options?: { keyPrefix?: string; enableAutoPipelining?: boolean };
+  options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
   on(event: '-node', listener: () => void): unknown;
   duplicate(options: object): SubscribingClient;
   nodes?(role: 'master'): Callable[];
@@ -33,47 +34,50 @@ interface SubscribingClient {
   ): unknown;
 }
 
-/** It does not connect again by itself: its timers would keep the process alive, and what was published meanwhile is lost. */
-const ONCE = {
+/** No automatic reconnect: its timers would keep the process alive, and missed messages would go unnoticed. */
+const SUBSCRIBER_OPTIONS = {
   lazyConnect: true,
   retryStrategy: () => null,
   sentinelRetryStrategy: () => null,
-  // The check sends INFO, which a client that has subscribed already may not send: it would connect anew.
+  // The check sends INFO, which fails in subscriber mode and would cause a reconnect.
   enableReadyCheck: false,
   enableOfflineQueue: true,
   keyPrefix: '',
+  // Its connections to the Sentinels would keep the process alive.
+  failoverDetector: false,
 };
 
 export function ioredis(client: IoredisClient): ClientAdapter {
   const callable = client as unknown as Callable;
-  const shareWrite = sharedWrites(callable);
+  warnIfFailoverUndetected(callable);
+  const joinBatch = batchWrites(callable);
   return {
     library: 'ioredis',
     clock: systemClock,
     keyPrefix: callable.options?.keyPrefix ?? '',
     isClosed: () => callable.status === 'end',
-    connection: callable.isCluster ? nodesLost(callable) : () => callable.stream,
+    connection: callable.isCluster ? countDroppedNodes(callable) : () => callable.stream,
     eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
     evalSha: (sha, keys, args) => {
-      shareWrite();
+      joinBatch();
       return callable.evalsha(sha, keys.length, ...keys, ...args);
     },
     isCluster: callable.isCluster === true,
-    subscribe(channel, hear, lost) {
+    subscribe(channel, onMessage, onEnd) {
       const nodes = callable.nodes?.('master') ?? [callable];
       const node = nodes[Math.floor(Math.random() * nodes.length)] ?? callable;
-      const subscriber = node.duplicate(ONCE);
+      const subscriber = node.duplicate(SUBSCRIBER_OPTIONS);
       subscriber.on('error', () => undefined);
       subscriber.on('connect', () => {
         subscriber.stream?.unref();
       });
       subscriber.on('message', (_channel, message) => {
-        hear(message);
+        onMessage(message);
       });
       const open = async (): Promise<void> => {
         await subscriber.connect();
         await subscriber.subscribe(channel);
-        subscriber.on('end', lost);
+        subscriber.on('end', onEnd);
       };
       return {
         opened: open(),
@@ -85,8 +89,18 @@ export function ioredis(client: IoredisClient): ClientAdapter {
   };
 }
 
-/** A Cluster drops a node with its connection, and sends to another what was not answered: the number of nodes dropped so far. */
-function nodesLost(cluster: Callable): () => number {
+/** In a planned failover the old primary keeps its connections, and confirms renewals until a Sentinel demotes it. */
+function warnIfFailoverUndetected({ options }: Callable): void {
+  if (!options?.sentinels || options.failoverDetector) return;
+  emitWarning(
+    'LOCKPROOF_SENTINEL',
+    'This Sentinel client stays on the old primary for about 10 s after a planned failover, so a lock can have two holders. ' +
+      'Create the client with { failoverDetector: true }.',
+  );
+}
+
+/** A Cluster client resends the pending commands of each node that it drops. */
+function countDroppedNodes(cluster: Callable): () => number {
   let lost = 0;
   cluster.on('-node', () => {
     lost += 1;
@@ -95,11 +109,11 @@ function nodesLost(cluster: Callable): () => number {
 }
 
 /**
- * Lets the commands of one turn of the event loop share writes to the socket: ioredis would write each by itself.
+ * Batches the commands of one tick into fewer socket writes; ioredis writes each separately.
  *
- * @returns what to call before each command
+ * @returns a function to call before each command
  */
-function sharedWrites(client: Callable): () => void {
+function batchWrites(client: Callable): () => void {
   let corked: Writable | undefined;
   let room = 0;
   const uncork = (): void => {
@@ -110,7 +124,7 @@ function sharedWrites(client: Callable): () => void {
     room -= 1;
     if (corked && room > 0) return;
     if (corked) uncork();
-    // A test may fake timers and `process.nextTick`: the socket would stay shut. Nobody fakes a promise.
+    // A promise, because faked timers or a faked `process.nextTick` would leave the socket corked.
     else void Promise.resolve().then(uncork);
     corked = client.stream;
     corked?.cork();

@@ -1,7 +1,7 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
 import { systemClock } from '../clock.js';
 import { byCommand, COMMANDS_AT_ONCE, type ClientAdapter, type Scripting } from './adapter.js';
-import { sendingAgain } from './sending-again.js';
+import { withResend } from './resend.js';
 
 /** The methods that the runtime calls. */
 export interface NodeRedisClient {
@@ -29,6 +29,8 @@ interface SingleClient {
 
 interface Callable extends Partial<SingleClient> {
   isOpen?: boolean;
+  /** Version 6: the only place where a client, a pool, a cluster and a sentinel all expose the prefix. */
+  _self?: { _keyPrefix?: string | Buffer };
   /** Only a cluster has them. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
@@ -39,57 +41,64 @@ interface Callable extends Partial<SingleClient> {
 
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const callable = client as unknown as Callable;
+  const keyPrefix = String(callable._self?._keyPrefix ?? '');
   return {
     library: 'node-redis',
     clock: systemClock,
-    keyPrefix: '',
+    keyPrefix,
     isClosed: () => callable.isOpen === false,
-    ...sendingAgain(callable.nodeClient ? routed(callable) : alone(callable)),
+    ...withResend(callable.nodeClient ? clusterScripting(callable, keyPrefix) : clientScripting(callable)),
     isCluster: callable.nodeClient !== undefined,
     // A pool and a sentinel can't be duplicated.
     ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
   };
 }
 
-/** The real one: a test that fakes timers later must not hold up commands. */
+/** Captured at load, so that fake timers in a test do not block commands. */
 const { setImmediate: nextTurn } = globalThis;
 
 /** Sends a few commands in each turn of the event loop, in their order: node-redis would write all of them at once. */
-function fewATurn(send: Scripting['evalSha']): Scripting['evalSha'] {
+function sendInBatches(send: Scripting['evalSha']): Scripting['evalSha'] {
   const waiting: (() => void)[] = [];
   let room = COMMANDS_AT_ONCE;
-  let turning = false;
+  let isScheduled = false;
   const turn = (): void => {
     const next = waiting.splice(0, COMMANDS_AT_ONCE);
     for (const go of next) go();
     room = COMMANDS_AT_ONCE - next.length;
-    turning = next.length > 0;
-    if (turning) nextTurn(turn);
+    isScheduled = next.length > 0;
+    if (isScheduled) nextTurn(turn);
   };
   return (...call) => {
-    if (!turning) nextTurn(turn);
-    turning = true;
+    if (!isScheduled) nextTurn(turn);
+    isScheduled = true;
     room -= 1;
     if (room >= 0) return send(...call);
     return new Promise<void>((resolve) => waiting.push(resolve)).then(() => send(...call));
   };
 }
 
-const alone = (client: Callable): Scripting => ({
+const clientScripting = (client: Callable): Scripting => ({
   eval: (script, keys, args) => client.eval(script, { keys, arguments: args }),
-  evalSha: fewATurn((sha, keys, args) => client.evalSha(sha, { keys, arguments: args })),
+  evalSha: sendInBatches((sha, keys, args) => client.evalSha(sha, { keys, arguments: args })),
 });
 
-/** The `eval` of a version 4 cluster asks any node, and gives up after some. */
-const routed = (cluster: Callable): Scripting =>
-  byCommand((command, args) => {
+/** Uses raw commands, because `eval` of a version 4 cluster picks a random node. The client does not prefix their keys. */
+function clusterScripting(cluster: Callable, keyPrefix: string): Scripting {
+  const raw = byCommand((command, args) => {
     const [, , firstKey] = args;
     return cluster.sendCommand(firstKey, false, [command, ...args]);
   });
+  const addPrefix = (keys: readonly string[]): string[] => keys.map((key) => keyPrefix + key);
+  return {
+    eval: (script, keys, args) => raw.eval(script, addPrefix(keys), args),
+    evalSha: (sha, keys, args) => raw.evalSha(sha, addPrefix(keys), args),
+  };
+}
 
 const subscriberFor =
   (callable: Callable): NonNullable<ClientAdapter['subscribe']> =>
-  (channel, hear, lost) => {
+  (channel, onMessage, onEnd) => {
     let subscriber: SingleClient | null = null;
     let isClosed = false;
     const close = (): void => {
@@ -103,16 +112,16 @@ const subscriberFor =
       const node = masters && callable.nodeClient?.(masters[Math.floor(Math.random() * masters.length)]);
       const single = (await node) ?? (callable as SingleClient);
       if (isClosed) return;
-      // It does not connect again by itself: what was published meanwhile would be lost unseen.
+      // No automatic reconnect: missed messages would go unnoticed.
       const socket = { ...single.options?.socket, reconnectStrategy: false };
       subscriber = single.duplicate({ socket, pingInterval: undefined });
       subscriber.on('error', () => {
         isClosed = true;
-        lost();
+        onEnd();
       });
       subscriber.unref();
       await subscriber.connect();
-      await subscriber.subscribe(channel, hear);
+      await subscriber.subscribe(channel, onMessage);
     };
     return { opened: open(), close };
   };

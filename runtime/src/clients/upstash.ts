@@ -1,8 +1,8 @@
-/** @upstash/redis and @vercel/kv: Redis over HTTP. A request without an answer is sent again, after a pause. */
+/** @upstash/redis and @vercel/kv: Redis over HTTP. The client retries a request that got no response. */
 import { systemClock } from '../clock.js';
 import { byCommand, type ClientAdapter } from './adapter.js';
 
-/** The methods that tell it from others. */
+/** The methods that identify this client. */
 export interface UpstashClient {
   createScript(...args: never[]): unknown;
   eval(...args: never[]): unknown;
@@ -16,7 +16,7 @@ interface Requester {
 
 export function upstash(client: UpstashClient): ClientAdapter {
   let retries = 0;
-  const requester = withRetriesTold((client as unknown as { client: Requester }).client, () => {
+  const requester = observeRetries((client as unknown as { client: Requester }).client, () => {
     retries += 1;
   });
   return {
@@ -26,26 +26,26 @@ export function upstash(client: UpstashClient): ClientAdapter {
     connection: () => retries,
     isClosed: () => false,
     ...byCommand(async (command, args) => {
-      const { result, error } = await requester.request({ body: [command, ...args] }).catch(withoutCommand);
+      const { result, error } = await requester.request({ body: [command, ...args] }).catch(throwRedacted);
       if (error !== undefined) throw new Error(error);
       return result;
     }),
   };
 }
 
-/** The same requester, which tells when it sends a request again; the user's own stays as it is. */
-function withRetriesTold(requester: Requester, tell: () => void): Requester {
+/** Derives a requester that reports its retries, without changing the user's. */
+function observeRetries(requester: Requester, onRetry: () => void): Requester {
   const { retry } = requester;
   if (!retry) return requester;
   const backoff = (retries: number): number => {
-    tell();
+    onRetry();
     return retry.backoff(retries);
   };
   return Object.create(requester, { retry: { value: { ...retry, backoff } } }) as Requester;
 }
 
-/** Its errors end with the whole command, and so with the token. */
-function withoutCommand(error: unknown): never {
+/** Error messages end with the whole command, which includes the token. */
+function throwRedacted(error: unknown): never {
   const text = error instanceof Error ? error.message : String(error);
   throw new Error(text.replace(/, command was: .*/s, ''));
 }

@@ -1,4 +1,4 @@
-/** What locks tell: their events, their figures, the advice that follows from them, and what may be logged of a token. */
+/** Events, statistics, TTL advice and token hashing. */
 export { advise as adviseTtl } from '../advice.js';
 export type { AdviceBasis, AdviceOptions, AdviceWarning, TtlAdvice } from '../advice.js';
 export { LOST_CHANNEL } from '../losses.js';

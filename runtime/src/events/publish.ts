@@ -1,19 +1,19 @@
-/** What happens to locks, as data: counted by their owner, published for everybody else. */
+/** Lock events, published on `node:diagnostics_channel`. */
 import type { LossCause } from '../errors.js';
 import { builtin } from '../node.js';
 
-/** The lock was taken. */
+/** The lock was acquired. */
 export interface Acquired {
   type: 'acquired';
   key: string;
   ttlMs: number;
-  /** From the call to the answer, in milliseconds. */
+  /** From the call to the reply, in milliseconds. */
   waitMs: number;
-  /** How often Redis was asked. */
+  /** The number of attempts. */
   attempts: number;
 }
 
-/** Somebody else holds the lock, and the time to wait is over. */
+/** Someone else holds the lock, and the time to wait is over. */
 export interface Busy {
   type: 'busy';
   key: string;
@@ -21,7 +21,7 @@ export interface Busy {
   attempts: number;
 }
 
-/** Redis refused, did not answer in time, or the caller gave up. */
+/** Redis refused, did not reply in time, or the caller gave up. */
 export interface Failed {
   type: 'failed';
   key: string;
@@ -34,7 +34,7 @@ export interface Renewed {
   type: 'renewed';
   key: string;
   ttlMs: number;
-  /** From sending to the answer, in milliseconds. */
+  /** From sending to the reply, in milliseconds. */
   roundTripMs: number;
 }
 
@@ -45,15 +45,15 @@ export interface RenewalFailed {
   error: unknown;
 }
 
-/** The holder gave the lock back; also when it came late. */
+/** The holder released the lock; also when it came late. */
 export interface Released {
   type: 'released';
   key: string;
   ttlMs: number;
   outcome: 'released' | 'absent' | 'taken' | 'unconfirmed';
-  /** From taking the lock to the call of release, in milliseconds. */
+  /** From acquiring the lock to the call of release, in milliseconds. */
   holdMs: number;
-  /** From sending the release to its answer, in milliseconds. */
+  /** From sending the release to its reply, in milliseconds. */
   roundTripMs: number;
   /** The lease had been lost before. */
   late: boolean;
@@ -66,9 +66,9 @@ export interface Lost {
   reason: LossCause;
   /** When it was found. */
   at: 'renewal' | 'deadline' | 'release';
-  /** From taking the lock to finding the loss, in milliseconds; null for code that keeps its own token. */
+  /** From acquiring the lock to finding the loss, in milliseconds; null for code that keeps its own token. */
   holdMs: number | null;
-  /** How long the process had stood still, in milliseconds. */
+  /** How long the process had paused, in milliseconds. */
   stalledMs: number;
 }
 
@@ -97,12 +97,12 @@ const TYPES = [
   'worked',
 ] as const satisfies readonly LockEvent['type'][];
 
-/** Undefined in a runtime that has no such channels: nobody hears anything there. */
+/** Undefined outside Node, where events are dropped. */
 const diagnostics = builtin('node:diagnostics_channel');
 
 const channels = new Map(TYPES.map((type) => [type, diagnostics?.channel(channelOf(type))]));
 
-/** Publishes an event on its channel; answers whether anybody listens. */
+/** Publishes an event, and returns whether its channel has a subscriber. */
 export function publish(event: LockEvent): boolean {
   const target = channels.get(event.type);
   if (!target?.hasSubscribers) return false;
@@ -113,14 +113,14 @@ export function publish(event: LockEvent): boolean {
 /**
  * Calls `observe` with each event of all locks of this process.
  *
- * @returns ends it
+ * @returns a function that unsubscribes
  */
 export function listen(observe: Observe): () => void {
-  const hear = (event: unknown): void => {
+  const onMessage = (event: unknown): void => {
     observe(event as LockEvent);
   };
-  for (const type of TYPES) diagnostics?.subscribe(channelOf(type), hear);
+  for (const type of TYPES) diagnostics?.subscribe(channelOf(type), onMessage);
   return () => {
-    for (const type of TYPES) diagnostics?.unsubscribe(channelOf(type), hear);
+    for (const type of TYPES) diagnostics?.unsubscribe(channelOf(type), onMessage);
   };
 }

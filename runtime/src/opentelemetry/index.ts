@@ -23,7 +23,7 @@ const SCOPE = 'lockproof';
 /**
  * Sends what happens to all locks of this process to OpenTelemetry. Start the SDK first.
  *
- * @returns ends it
+ * @returns a function that unsubscribes
  * @throws TypeError when `nameOf` is no function
  */
 export function observeLocks(options: ObserveLocksOptions = {}): () => void {

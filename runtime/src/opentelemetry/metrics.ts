@@ -22,14 +22,14 @@ export function metricsInto(meter: Meter): (event: LockEvent, lock: Attributes) 
       histogram.record(ms / 1_000, attributes);
     };
   };
-  const acquisitions = counter('lockproof.acquisitions', '{acquisition}', 'Locks that were asked for');
+  const acquisitions = counter('lockproof.acquisitions', '{acquisition}', 'Locks that were requested');
   const renewals = counter('lockproof.renewals', '{renewal}', 'Renewals of leases');
   const releases = counter('lockproof.releases', '{release}', 'Releases that were sent');
   const losses = counter('lockproof.losses', '{loss}', 'Leases that were lost before their work ended');
-  const wait = duration('lockproof.wait.duration', 'From the call of acquire to its answer');
-  const hold = duration('lockproof.hold.duration', 'From taking a lock to its release');
+  const wait = duration('lockproof.wait.duration', 'From the call of acquire to its reply');
+  const hold = duration('lockproof.hold.duration', 'From acquiring a lock to its release');
   const work = duration('lockproof.work.duration', 'The work under a lock');
-  const roundTrip = duration('lockproof.round_trip.duration', 'From sending a command to its answer');
+  const roundTrip = duration('lockproof.round_trip.duration', 'From sending a command to its reply');
 
   return (event, lock) => {
     switch (event.type) {

@@ -1,63 +1,66 @@
-/** Hears that a lock is free: one connection for all waits of a client, open while somebody waits. */
+/** Receives wake-ups on one extra connection for each client, which is open while the client has waiters. */
 import type { RedisAdapter, Subscription } from '../clients/adapter.js';
 import type { Timer } from '../clock.js';
-import { sendLeave } from '../commands.js';
-import { companionOf } from '../companion.js';
-import { CHANNEL, FAR } from '../scripts.js';
+import type { QueueRequest } from '../commands/acquire.js';
+import { resolveTarget } from '../keys.js';
+import { LEAVE } from '../scripts/index.js';
+import { CHANNEL_PREFIX, REMOTE_CHANNEL_PREFIX } from '../scripts/protocol.js';
+import { runScript } from '../scripts/run.js';
 import { newToken } from '../token.js';
-import { Lines } from './lines.js';
+import { LocalWaiters } from './local-waiters.js';
 
 /** How long the connection stays open for the next wait. */
 const IDLE_MS = 5_000;
-/** Who has given up waits no longer when the answer to their last question is there. */
-const STILL_ASKING_MS = 500;
-const OPENS_WITHIN_MS = 5_000;
-/** How long a client that could not hear polls, before it tries again. */
-const DEAF_MS = 10_000;
+/** A cancelled wait ends with the reply to its last attempt, so idleness is checked again after this time. */
+const IDLE_RECHECK_MS = 500;
+const CONNECT_TIMEOUT_MS = 5_000;
+/** How long a client polls after a failed subscription before it tries again. */
+const RESUBSCRIBE_MS = 10_000;
 
-export class Subscriber {
-  readonly lines = new Lines();
+class Subscriber {
+  readonly waiters = new LocalWaiters();
   readonly #redis: RedisAdapter;
-  readonly #name: string;
-  /** The connection that was asked for. */
+  readonly #channel: string;
   #subscription: Subscription | null = null;
   #isOpen = false;
-  #isDeaf: boolean;
+  #mustPoll: boolean;
   /** Closes an idle connection. */
   #timer: Timer | null = null;
 
   constructor(redis: RedisAdapter) {
     this.#redis = redis;
-    this.#name = (redis.isCluster ? FAR : CHANNEL) + newToken();
-    this.#isDeaf = redis.subscribe === undefined;
+    this.#channel = (redis.isCluster ? REMOTE_CHANNEL_PREFIX : CHANNEL_PREFIX) + newToken();
+    this.#mustPoll = redis.subscribe === undefined;
   }
 
-  /** Where scripts wake this client: `''` when they can't, null while nobody knows. */
-  get channel(): string | null {
-    if (this.#isDeaf) return '';
-    return this.#isOpen ? this.#name : null;
+  /** Returns how this client joins a queue, or null until the subscription has opened or failed. */
+  queueRequest(wantsWakeUp: boolean, waitedMs: number): QueueRequest | null {
+    const channel = this.#channel;
+    if ('nodes' in this.#redis) return { channel, mode: 'quorum', waitedMs };
+    if (!wantsWakeUp || this.#mustPoll) return { channel, mode: 'poll', waitedMs };
+    return this.#isOpen ? { channel, mode: 'wake', waitedMs } : null;
   }
 
-  /** Opens the connection, should there be none. Who waits is woken then: what was published before was not heard. */
+  /** Opens the connection if needed, then wakes all waiters, which may have missed a message. */
   open(): void {
     const { clock } = this.#redis;
-    if (this.#isDeaf || this.#subscription) return;
-    const ended = (): void => {
+    if (this.#mustPoll || this.#subscription) return;
+    const onEnd = (): void => {
       if (this.#subscription !== subscription) return;
-      if (this.#isOpen) this.lines.wakeAll();
-      else this.#pollForAWhile();
+      if (this.#isOpen) this.waiters.wakeAll();
+      else this.#fallBackToPolling();
       this.#close();
     };
-    const subscription = this.#redis.subscribe?.(this.#name, this.#hear, ended) ?? null;
+    const subscription = this.#redis.subscribe?.(this.#channel, this.#onWakeUp, onEnd) ?? null;
     this.#subscription = subscription;
-    const timer = clock.startTimer(OPENS_WITHIN_MS, ended);
+    const timer = clock.startTimer(CONNECT_TIMEOUT_MS, onEnd);
     subscription?.opened.then(() => {
       timer.stop();
       if (this.#subscription !== subscription) return;
       this.#isOpen = true;
       this.closeWhenIdle();
-      this.lines.wakeAll();
-    }, ended);
+      this.waiters.wakeAll();
+    }, onEnd);
   }
 
   #close(): void {
@@ -66,43 +69,41 @@ export class Subscriber {
     this.#isOpen = false;
   }
 
-  #pollForAWhile(): void {
-    this.#isDeaf = true;
-    this.#redis.clock.startTimer(DEAF_MS, () => {
-      this.#isDeaf = false;
+  #fallBackToPolling(): void {
+    this.#mustPoll = true;
+    this.#redis.clock.startTimer(RESUBSCRIBE_MS, () => {
+      this.#mustPoll = false;
     });
   }
 
-  /** Closes the connection after a while, as soon as nobody waits. */
+  /** Closes the connection after `idleMs` if no waiter is left. */
   closeWhenIdle(idleMs = IDLE_MS): void {
     this.#timer?.stop();
     this.#timer = this.#redis.clock.startTimer(idleMs, () => {
-      if (!this.lines.areEmpty) {
-        this.closeWhenIdle(Math.max(idleMs, STILL_ASKING_MS));
+      if (!this.waiters.isEmpty) {
+        this.closeWhenIdle(Math.max(idleMs, IDLE_RECHECK_MS));
         return;
       }
       this.#close();
     });
   }
 
-  /** Leaves the queue of a lock unless somebody here still waits for it. */
+  /** Leaves a lock's queue unless this client has another waiter for it. */
   leaveQueue(lock: string): void {
-    const queue = companionOf(lock, this.#redis.keyPrefix, 'queue');
-    if (!this.channel || queue === null || this.lines.has(lock)) return;
-    sendLeave(this.#redis, lock, queue, this.channel);
+    if (this.waiters.has(lock)) return;
+    const target = resolveTarget(this.#redis, [lock]);
+    if (target.queues.length > 0) runScript(target, LEAVE, [this.#channel]).catch(() => undefined);
   }
 
-  /** It is this client's turn. */
-  readonly #hear = (wholeKey: string): void => {
-    const lock = wholeKey.slice(this.#redis.keyPrefix.length);
-    this.lines.wake(lock);
+  readonly #onWakeUp = (fullKey: string): void => {
+    const lock = fullKey.slice(this.#redis.keyPrefix.length);
+    this.waiters.wake(lock);
     this.leaveQueue(lock);
   };
 }
 
 const subscribers = new WeakMap<RedisAdapter, Subscriber>();
 
-/** The one subscriber of a client. */
 export function subscriberOf(redis: RedisAdapter): Subscriber {
   let subscriber = subscribers.get(redis);
   if (!subscriber) {

@@ -1,15 +1,14 @@
-/** One wait for one lock: how long it lasts, and what ends a pause in it. */
+/** One pending acquire: its time limit, and a pause that a wake-up interrupts. */
 import type { Clock } from '../clock.js';
 
 export class Wait {
-  /** How often Redis was asked. */
-  asked = 0;
+  attempts = 0;
   readonly #clock: Clock;
   readonly #waitMs: number;
   readonly #start: number;
-  #givenUp = false;
+  #isCancelled = false;
   #woken = false;
-  #goOn: () => void = () => undefined;
+  #endPause: () => void = () => undefined;
 
   constructor(clock: Clock, waitMs: number) {
     this.#clock = clock;
@@ -26,27 +25,26 @@ export class Wait {
     return Math.max(0, this.#waitMs - this.waitedMs);
   }
 
-  /** Does the caller not wait any more? */
-  get isGivenUp(): boolean {
-    return this.#givenUp;
+  get isCancelled(): boolean {
+    return this.#isCancelled;
   }
 
-  giveUp(): void {
-    this.#givenUp = true;
+  cancel(): void {
+    this.#isCancelled = true;
     this.wake();
   }
 
   wake(): void {
     this.#woken = true;
-    this.#goOn();
+    this.#endPause();
   }
 
-  /** Resolves after `ms`, and before that when the time is over, or when it was woken since the last pause. */
+  /** Resolves after `ms`, at the time limit, or on a wake-up, including one since the last pause. */
   async pause(ms = Infinity): Promise<void> {
     if (!this.#woken) {
       await new Promise<void>((resolve) => {
         const timer = this.#clock.startTimer(Math.min(ms, this.leftMs), resolve, { awaited: true });
-        this.#goOn = () => {
+        this.#endPause = () => {
           timer.stop();
           resolve();
         };

@@ -1,14 +1,17 @@
 /** What becomes of leases when a Sentinel makes the replica the primary, for every client that knows Sentinels. */
 import { Redis } from 'ioredis';
+import { createLocks } from 'lockproof';
 import { expect, test } from 'vitest';
 import { connectEvery, type EveryClient } from '../../support/every-client.js';
 import { replicate, stopReplication } from '../../support/fail-over.js';
 import { hear } from '../../support/hear.js';
 import { SENTINEL_GROUP, startTopology } from '../../support/topologies.js';
 import { until } from '../../support/until.js';
+import { collectWarnings } from '../../support/warnings.js';
 
 interface Stage {
   clients: EveryClient;
+  sentinel: Redis;
   primary: Redis;
   replica: Redis;
   /** Ends when the old primary follows the new one. */
@@ -29,7 +32,7 @@ async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
     await until('the old primary follows the new one', follows);
   };
   try {
-    await play({ clients, primary, replica, failOver });
+    await play({ clients, sentinel, primary, replica, failOver });
   } finally {
     clients.close();
     for (const redis of [sentinel, primary, replica]) redis.disconnect();
@@ -62,3 +65,37 @@ test('a fail-over that loses the lock: another holder takes it, and the next ren
       clients.all({ released: true }),
     );
   }));
+
+test('clients leave an old primary that still accepts writes', () =>
+  onStage(async ({ clients, sentinel, primary, replica }) => {
+    hear('lost');
+    const leases = await clients.acquire('order:lock', 60_000);
+    await replicate(primary, 'known');
+    // The Sentinel can then neither demote it nor disconnect its clients.
+    await primary.acl('SETUSER', 'default', '-slaveof', '-replicaof');
+    await sentinel.call('SENTINEL', 'FAILOVER', SENTINEL_GROUP);
+    await until('the replica is promoted', async () =>
+      (await replica.info('replication')).includes('role:master'),
+    );
+    await replica.flushall();
+    await until('every renewal reaches the new primary', async () => {
+      await Promise.allSettled(leases.map((lease) => lease.renew()));
+      return leases.every(({ held }) => !held);
+    });
+    expect(await clients.answers(leases, (lease) => lease.release())).toEqual(
+      clients.all({ released: false, reason: 'absent' }),
+    );
+    expect(await primary.info('replication')).toContain('role:master');
+  }));
+
+test('an ioredis client without failoverDetector gets one warning', () => {
+  const warnings = collectWarnings();
+  // These clients never connect.
+  const options = { sentinels: [{}], name: SENTINEL_GROUP, lazyConnect: true };
+  createLocks(new Redis({ ...options, failoverDetector: true }));
+  expect(warnings).toEqual([]);
+  const client = new Redis(options);
+  createLocks(client);
+  createLocks(client);
+  expect(warnings).toEqual([expect.stringContaining('failoverDetector: true')]);
+});

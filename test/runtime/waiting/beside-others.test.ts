@@ -61,7 +61,7 @@ test.each([
     // Old code leaves no trace before one of us sees it with the lock, which takes a few turns.
     await until(
       'old code is noticed',
-      async () => (await observer.type(`${key}{${key}}:queue`)) === 'string',
+      async () => (await observer.type(`${key}{${key}}:lockproof:v3:queue`)) === 'string',
     );
     isNoticed = true;
     await Promise.all([...old, ...ours]);
@@ -114,7 +114,10 @@ test.each(asking)('$who and those who wait both get their share', async ({ who, 
       await sleep(WORK_MS);
     }
   });
-  await until('they are noticed', async () => (await observer.type(`${who}{${who}}:queue`)) === 'string');
+  await until(
+    'they are noticed',
+    async () => (await observer.type(`${who}{${who}}:lockproof:v3:queue`)) === 'string',
+  );
   isCounted = true;
   await Promise.all([...loops, ...waits]);
   // A fair share is one half.

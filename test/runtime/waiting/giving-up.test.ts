@@ -11,7 +11,7 @@ const WAIT: AcquireOptions = { ttlMs: 30_000, waitMs: 30_000 };
 const left = (key: string): Promise<string[]> => faulty.direct.keys(`${key}*`);
 
 const waits = (key: string): Promise<void> =>
-  until('it waits', async () => (await faulty.direct.exists(`${key}{${key}}:queue`)) === 1);
+  until('it waits', async () => (await faulty.direct.exists(`${key}{${key}}:lockproof:v3:queue`)) === 1);
 
 /** As polyfills are: no child of the class that Node has, and without a reason. */
 class OwnAbortController {
@@ -77,7 +77,10 @@ describe('who gives up waiting leaves nothing behind', () => {
       );
       await waits(key);
       const next = acquireLease(other, key, WAIT);
-      await until('both wait', async () => (await faulty.direct.zcard(`${key}{${key}}:queue`)) === 2);
+      await until(
+        'both wait',
+        async () => (await faulty.direct.zcard(`${key}{${key}}:lockproof:v3:queue`)) === 2,
+      );
       const releasing = holder.release();
       // Before the message, between the message and the question, and after the answer.
       const end = performance.now() + Math.random() * 2;

@@ -26,7 +26,7 @@ describe.each<TopologyName>(['one server', 'Cluster'])('%s', (name) => {
     return redis;
   };
   const queued = (redis: Redis | Cluster, key: string): Promise<number> =>
-    redis.zcard(`${key}{${key}}:queue`);
+    redis.zcard(`${key}{${key}}:lockproof:v3:queue`);
 
   test.each(['stand still', 'were killed'])(
     'a free lock is not kept for processes that %s, however many were first',
@@ -84,13 +84,13 @@ test('a process that was passed over does not believe that it holds, and gets it
   const holder = await acquireLease(redis, 'late', WAIT);
   let isTaken = false;
   const late = other.acquire('late', WAIT).then(() => (isTaken = true));
-  await until('it waits', async () => (await redis.exists('late{late}:queue')) === 1);
+  await until('it waits', async () => (await redis.exists('late{late}:lockproof:v3:queue')) === 1);
   other.stop();
   const next = acquireLease(redis, 'late', WAIT);
   await holder.release();
   const lease = await next;
   other.goOn();
-  await until('it waits again', async () => (await redis.exists('late{late}:queue')) === 1);
+  await until('it waits again', async () => (await redis.exists('late{late}:lockproof:v3:queue')) === 1);
   expect(isTaken).toBe(false);
   await lease.release();
   expect(await late).toBe(true);

@@ -26,7 +26,7 @@ const mishaps = [
   () => redis.client('KILL', 'TYPE', 'pubsub'),
   () => redis.client('KILL', 'TYPE', 'normal', 'SKIPME', 'yes'),
   () => redis.script('FLUSH'),
-  () => redis.del(KEYS.map((key) => `${key}{${key}}:queue`)),
+  () => redis.del(KEYS.map((key) => `${key}{${key}}:lockproof:v3:queue`)),
   () => redis.client('PAUSE', 20),
 ];
 

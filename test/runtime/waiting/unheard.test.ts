@@ -18,7 +18,10 @@ test('behind other code, which deletes its key and tells nobody', async () => {
     const lease = await acquireLease(client, 'foreign', WAIT);
     return lease.release();
   });
-  await until('it is seen', async () => (await faulty.direct.exists('foreign{foreign}:queue')) === 1);
+  await until(
+    'it is seen',
+    async () => (await faulty.direct.exists('foreign{foreign}:lockproof:v3:queue')) === 1,
+  );
   expect(await faulty.direct.get('foreign')).toBe('some-value');
   await faulty.direct.del('foreign');
   expect(await Promise.all(turns)).toEqual(Array(4).fill({ released: true }));

@@ -10,7 +10,7 @@ const WAIT: AcquireOptions = { ttlMs: 30_000, waitMs: 30_000 };
 /** Those that can open a second connection. */
 const hearing = clientKinds.filter(
   ({ library, topology, with: how }) =>
-    how === undefined &&
+    (how === undefined || how === 'keyPrefix') &&
     (/^(?:ioredis|iovalkey)/.test(library) || (library.startsWith('node-redis') && topology !== 'Sentinel')),
 );
 
@@ -22,12 +22,12 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
   afterAll(() => topology.stop());
 
   test.concurrent.each(hearing.filter((kind) => kind.topology === name))(
-    '$library hears that it is its turn',
-    async ({ library, connect }) => {
+    '$library is woken (prefix: $keyPrefix)',
+    async ({ library, connect, keyPrefix = '' }) => {
       const [first, second] = await Promise.all([connect(topology.url), connect(topology.url)]);
       const somebody = topology.connect();
       const key = `woken:${name}:${library}`;
-      const queue = `${key}{${key}}:queue`;
+      const queue = `${keyPrefix}${key}{${keyPrefix}${key}}:lockproof:v3:queue`;
       const holder = await acquireLease(first.client, key, WAIT);
       const waiting = acquireLease(second.client, key, WAIT);
       await until('it has a place in the queue', async () => (await somebody.zcard(queue)) === 1);
@@ -52,7 +52,10 @@ describe('on a network that fails', () => {
     const redis = await faulty.connect({ retryStrategy: () => 50 });
     const holder = await acquireLease(faulty.direct, key, { ...WAIT, renew: true });
     const waiting = acquireLease(redis, key, WAIT);
-    await until('it has a place', async () => (await faulty.direct.exists(`${key}{${key}}:queue`)) === 1);
+    await until(
+      'it has a place',
+      async () => (await faulty.direct.exists(`${key}{${key}}:lockproof:v3:queue`)) === 1,
+    );
     // The next reply on the way through the proxy is the one to a question, or the message.
     const dropped = faulty.proxy.dropReply();
     await holder.release();

@@ -1,8 +1,8 @@
-/** A Redis in memory that knows what locks need, for tests that must neither wait nor start a server. */
+/** An in-memory Redis for locks, for tests that should neither wait nor start a server. */
 import { checkKey, checkTtl } from '../../arguments.js';
 import { ADAPTER, type ClientAdapter } from '../../clients/adapter.js';
 import { systemClock, type Clock } from '../../clock.js';
-import { runScript } from './scripts.js';
+import { emulateScript } from './scripts.js';
 import { Store } from './store.js';
 import { VirtualClock } from './virtual-clock.js';
 
@@ -30,8 +30,8 @@ export class InMemoryRedis {
     this.#virtual = clock === 'system' ? null : clock;
     this.#clock = clock === 'system' ? systemClock : clock;
     this.#store = new Store(() => this.#clock.now());
-    const run: ClientAdapter['eval'] = (script, keys, args) =>
-      this.#answer(() => runScript(script, { store: this.#store, keys, args, nowMs: this.#clock.now() }));
+    const run: ClientAdapter['eval'] = (_text, keys, args, script) =>
+      this.#reply(() => emulateScript(script, { store: this.#store, keys, args, nowMs: this.#clock.now() }));
     this[ADAPTER] = {
       library: 'InMemoryRedis',
       clock: this.#clock,
@@ -39,10 +39,9 @@ export class InMemoryRedis {
       isClosed: () => this.#closed,
       connection: () => undefined,
       eval: run,
-      evalSha: run,
-      subscribe: (channel, hear) => ({
+      subscribe: (channel, onMessage) => ({
         opened: Promise.resolve(),
-        close: this.#store.subscribe(channel, hear),
+        close: this.#store.subscribe(channel, onMessage),
       }),
     };
   }
@@ -55,42 +54,42 @@ export class InMemoryRedis {
 
   /** The value of a key; null when there is none. */
   get(key: string): Promise<string | null> {
-    return this.#answer(() => this.#store.get(checkKey(key)));
+    return this.#reply(() => this.#store.get(checkKey(key)));
   }
 
   /** The names of all keys, without those that the runtime keeps beside its locks. */
   keys(): Promise<string[]> {
-    return this.#answer(() => this.#store.keys());
+    return this.#reply(() => this.#store.keys());
   }
 
   /** The milliseconds that a key has left; -2 when there is none. */
   pttl(key: string): Promise<number> {
-    return this.#answer(() => this.#store.pttl(checkKey(key)));
+    return this.#reply(() => this.#store.pttl(checkKey(key)));
   }
 
-  /** Gives a key so many milliseconds to live; true when there is one. */
+  /** Sets the TTL of a key; false if it does not exist. */
   pexpire(key: string, ms: number): Promise<boolean> {
-    return this.#answer(() => this.#store.expire(checkKey(key), ms));
+    return this.#reply(() => this.#store.expire(checkKey(key), ms));
   }
 
-  /** Sets a key, whatever it held: somebody else, who takes it. */
+  /** Overwrites a key, for example to simulate another holder. */
   set(key: string, value: string, ttlMs: number): Promise<void> {
-    return this.#answer(() => {
+    return this.#reply(() => {
       this.#store.set(checkKey(key), value, checkTtl(ttlMs));
     });
   }
 
   /** Deletes a key; true when there was one. */
   del(key: string): Promise<boolean> {
-    return this.#answer(() => this.#store.delete(checkKey(key)));
+    return this.#reply(() => this.#store.delete(checkKey(key)));
   }
 
-  /** Answers nothing any more: locks on it become unavailable. */
+  /** Rejects all further commands, so that locks become unavailable. */
   close(): void {
     this.#closed = true;
   }
 
-  async #answer<T>(act: () => T): Promise<T> {
+  async #reply<T>(act: () => T): Promise<T> {
     await Promise.resolve();
     if (this.#closed) throw new Error('Connection is closed.');
     return act();

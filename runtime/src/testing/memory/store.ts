@@ -20,7 +20,7 @@ export class Store {
     return this.#live(key)?.value ?? null;
   }
 
-  /** As PTTL answers: -2 without the key, -1 without a TTL. */
+  /** Like PTTL: -2 without the key, -1 without a TTL. */
   pttl(key: string): number {
     const entry = this.#live(key);
     if (!entry) return -2;
@@ -48,26 +48,26 @@ export class Store {
     return was;
   }
 
-  /** Hears a channel; returns what ends it. */
-  subscribe(channel: string, hear: (message: string) => void): () => void {
-    this.#channels.set(channel, hear);
+  /** Returns a function that unsubscribes. */
+  subscribe(channel: string, onMessage: (message: string) => void): () => void {
+    this.#channels.set(channel, onMessage);
     return () => {
       this.#channels.delete(channel);
     };
   }
 
-  /** Answers whether anybody hears it: after the script that says it, as from a server. */
+  /** Returns whether the channel has a subscriber. As on a server, the message arrives after the script ends. */
   publish(channel: string, message: string): boolean {
-    const hear = this.#channels.get(channel);
-    if (hear) {
+    const onMessage = this.#channels.get(channel);
+    if (onMessage) {
       queueMicrotask(() => {
-        hear(message);
+        onMessage(message);
       });
     }
-    return hear !== undefined;
+    return onMessage !== undefined;
   }
 
-  /** The fields of a companion, which outlive every lock of a test. */
+  /** The fields of a queue or a fence hash, which never expire here. */
   companion(key: string): Map<string, string> {
     const fields = this.#companions.get(key) ?? new Map<string, string>();
     this.#companions.set(key, fields);

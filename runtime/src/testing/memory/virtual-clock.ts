@@ -8,7 +8,7 @@ interface Due {
   fn: () => void;
 }
 
-/** A clock that stands still until `advance` moves it. */
+/** A clock that only moves when `advance` is called. */
 export class VirtualClock implements Clock {
   #nowMs = 0;
   #timers = new Set<Due>();
@@ -18,12 +18,12 @@ export class VirtualClock implements Clock {
     return this.#nowMs;
   }
 
-  /** @internal Asked by the runtime. */
+  /** @internal Called by the runtime. */
   now(): number {
     return this.#nowMs;
   }
 
-  /** @internal Asked by the runtime. */
+  /** @internal Called by the runtime. */
   startTimer(ms: number, fn: () => void): Timer {
     const due = { atMs: this.#nowMs + Math.max(0, Math.ceil(ms)), fn };
     this.#timers.add(due);
@@ -52,7 +52,7 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Lets time pass while the process stands still: no timer runs. Those that became due meanwhile run at the next `advance`.
+   * Lets time pass while the process is paused: no timer runs. Those that became due meanwhile run at the next `advance`.
    *
    * @param ms how long, in milliseconds
    */

@@ -1,29 +1,29 @@
-/** A signal that looks before it answers: `aborted` is right before any timer has had a turn. */
-import { keepContext } from './node.js';
+/** An AbortSignal that checks the deadline on each read, so `aborted` is correct before any timer has run. */
+import { captureContext } from './node.js';
 
-export interface TruthfulSignal {
+export interface LeaseSignal {
   readonly signal: AbortSignal;
-  /** Whoever ends the lease, its listeners run in the context in which the signal was made. */
+  /** Runs the listeners in the async context in which the signal was created. */
   abort(reason: Error | null): void;
 }
 
-export function truthfulSignal(look: () => void): TruthfulSignal {
+export function createLeaseSignal(checkDeadline: () => void): LeaseSignal {
   const controller = new AbortController();
-  const inContext = keepContext();
+  const inContext = captureContext();
   const { signal } = controller;
   const { get } = Object.getOwnPropertyDescriptor(AbortSignal.prototype, 'aborted') as { get: () => boolean };
   const throwIfAborted = signal.throwIfAborted.bind(signal);
   Object.defineProperty(signal, 'aborted', {
     configurable: true,
     get: () => {
-      look();
+      checkDeadline();
       return get.call(signal);
     },
   });
   Object.defineProperty(signal, 'throwIfAborted', {
     configurable: true,
     value: () => {
-      look();
+      checkDeadline();
       throwIfAborted();
     },
   });

@@ -1,0 +1,84 @@
+/** One attempt to acquire a lock. */
+import type { CheckedOptions } from './arguments.js';
+import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.js';
+import { releaseOrphan, sendRelease } from './commands/release.js';
+import { deadlineOf } from './deadline.js';
+import { LockUnavailableError } from './errors.js';
+import type { LockTarget, OwnedLock } from './keys.js';
+import type { Acquisition } from './lease-state.js';
+import { FOREIGN_FENCE } from './scripts/fence.js';
+import { ClientClosedError } from './scripts/run.js';
+import { newToken } from './token.js';
+
+/** A lease with less than this share of its TTL left is released and acquired again. */
+const MIN_USABLE_SHARE = 1 / 10;
+const MAX_TRIES = 2;
+export const ATTEMPT_TIMEOUT_MS = 2_000;
+/** The last attempt of a wait still gets time for a round trip. */
+const MIN_TIMEOUT_MS = 250;
+
+/**
+ * @param leftMs how long the caller waits for a reply, from `start`
+ * @param queue null for an attempt that joins no queue
+ * @throws LockUnavailableError if Redis refused or did not reply
+ */
+export async function attemptAcquire(
+  target: LockTarget,
+  options: CheckedOptions,
+  start: number,
+  leftMs: number,
+  queue: QueueRequest | null,
+): Promise<Acquisition | BusyReply> {
+  const { redis, key } = target;
+  const { ttlMs, renew, maxHoldMs } = options;
+  const end = start + leftMs;
+  for (let tries = 1; ; tries += 1) {
+    const owned: OwnedLock = { token: newToken(), ...target };
+    const deadline = deadlineOf(start, ttlMs);
+    const timeoutMs = Math.min(deadline - start, Math.max(end - start, MIN_TIMEOUT_MS));
+    let reply: number | BusyReply;
+    try {
+      reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, timeoutMs, queue));
+    } catch (error) {
+      if (!(error instanceof ClientClosedError)) releaseOrphan(owned);
+      throw explainFailure(target, error);
+    }
+    if (typeof reply !== 'number') return reply;
+    const now = redis.clock.now();
+    if (deadline - now >= ttlMs * MIN_USABLE_SHARE) {
+      return { owned, ttlMs, start, now, fence: reply, renew, maxHoldMs };
+    }
+    const releasing = sendRelease(owned, { timeoutMs: ttlMs });
+    if (tries === MAX_TRIES || end - now <= ttlMs * MIN_USABLE_SHARE) {
+      const cause = new Error(`the reply took nearly the whole TTL of ${ttlMs} ms`);
+      throw new LockUnavailableError(key, 'acquire', cause);
+    }
+    // Otherwise the next try would find our own lock.
+    await releasing;
+    start = redis.clock.now();
+  }
+}
+
+const PERMANENT_ERROR = /\b(?:ERR|NOPERM|NOAUTH|WRONGPASS|WRONGTYPE|CROSSSLOT|subscriber mode)\b/;
+
+/** True if a later attempt may succeed, as after a failover. */
+export const isTransient = ({ cause }: LockUnavailableError): boolean =>
+  !(cause instanceof ClientClosedError || PERMANENT_ERROR.test(String(cause)));
+
+function findHint(text: string, { fences }: LockTarget): string | null {
+  const fenceKeys = fences.map((fence) => `"${fence}"`).join(', ');
+  if (text.includes(FOREIGN_FENCE)) return `${fenceKeys} was left unchanged: use another lock key`;
+  if (/(?:NOPERM|unknown command).*\beval/i.test(text)) {
+    return 'locks are Lua scripts: allow +eval and +evalsha, or use a server that has them';
+  }
+  if (!/NOPERM|ACL|user executing/.test(text)) return null;
+  if (fences.length === 0) return 'allow its key, +get, +set, +del, +exists, +pttl and +pexpire';
+  return `its fence is kept in ${fenceKeys}: allow that key, +time, +hget and +hset`;
+}
+
+function explainFailure(target: LockTarget, error: unknown): LockUnavailableError {
+  const text = error instanceof Error ? `${error.name} ${error.message}` : String(error);
+  const hint = findHint(text, target);
+  const cause = hint ? new Error(`${text} (${hint})`, { cause: error }) : error;
+  return new LockUnavailableError(target.key, 'acquire', cause);
+}

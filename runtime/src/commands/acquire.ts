@@ -1,0 +1,91 @@
+import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
+import { NoMajorityError } from '../quorum.js';
+import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
+import type { WaitMode } from '../scripts/protocol.js';
+import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
+import { withTimeout } from '../timeout.js';
+import { releaseOrphan } from './release.js';
+
+/** What a client adds to the queue if the lock is busy. */
+export interface QueueRequest {
+  channel: string;
+  mode: WaitMode;
+  waitedMs: number;
+}
+
+export interface BusyReply {
+  /** The first key that has another holder. */
+  lock: string;
+  /** How much faster than usual to poll, to get a fair share beside holders that wake no waiter. */
+  urgency: number;
+}
+
+/** Sends an acquire; {@link parseAcquireReply} reads the reply. A lock that is acquired after the timeout is released. */
+export function sendAcquire(
+  owned: OwnedLock,
+  ttlMs: number,
+  timeoutMs: number,
+  queue: QueueRequest | null,
+): Promise<unknown> {
+  const { redis, locks, fences } = owned;
+  const args = [owned.token, String(ttlMs)];
+  if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
+  let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
+  if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
+  if ('nodes' in redis) command = confirmQuorum(owned, command);
+  return withTimeout(redis.clock, command, timeoutMs, () => {
+    releaseOrphan(owned);
+  });
+}
+
+/** Returns the fencing token (1 without a fence) if the lock was acquired. */
+export function parseAcquireReply({ locks, key }: LockTarget, reply: unknown): number | BusyReply {
+  const value = parseInteger(reply);
+  if (value > 0) return value;
+  return { lock: locks[-value % locks.length] ?? key, urgency: Math.floor(-value / locks.length) };
+}
+
+/**
+ * A sharding proxy looks like one server, but sends a script to the shard of its first key, where the other keys exclude no one.
+ * So each other key is checked by a command that is routed by that key: a renewal that extends nothing.
+ */
+async function confirmSameShard(
+  { redis, locks, token }: OwnedLock,
+  command: Promise<unknown>,
+): Promise<number> {
+  const reply = parseInteger(await command);
+  if (reply <= 0) return reply;
+  const isOwned = async (lock: string): Promise<boolean> =>
+    Number(await runScript({ redis, locks: [lock] }, RENEW, [token, '0'])) > 0;
+  const [first = '', ...others] = locks;
+  if ((await Promise.all(others.map(isOwned))).every(Boolean)) return reply;
+  if (!(await isOwned(first))) throw new Error('the lock was lost right after it was acquired');
+  throw new Error(
+    `CROSSSLOT a proxy stores these keys on different shards, so they cannot be locked atomically: ${SAME_TAG_HINT}`,
+  );
+}
+
+/** Releases a lock that only a minority granted, and reports it as busy. */
+async function confirmQuorum(owned: OwnedLock, command: Promise<unknown>): Promise<number> {
+  try {
+    const fence = parseInteger(await command);
+    if (fence > 0 && (await storeQuorumFence(owned, fence))) return fence;
+  } catch (error) {
+    if (!(error instanceof NoMajorityError && error.majorityReplied)) throw error;
+  }
+  releaseOrphan(owned);
+  return 0;
+}
+
+/**
+ * Stores a fencing token on a majority before it is used, so that any later majority issues a larger one.
+ *
+ * @returns false if the lock is no longer held
+ */
+export async function storeQuorumFence(
+  { redis, locks, fences, token }: OwnedLock,
+  fence: number,
+): Promise<boolean> {
+  if (!('nodes' in redis) || fences.length === 0) return true;
+  return Number(await runScript({ redis, locks, fences }, STORE_FENCE, [token, String(fence)])) === 1;
+}

@@ -1,0 +1,88 @@
+import { LockUnavailableError } from '../errors.js';
+import type { OwnedLock } from '../keys.js';
+import { RELEASE } from '../scripts/index.js';
+import { RELEASED_TO_POLLERS } from '../scripts/protocol.js';
+import { parseInteger, runWithFallback, type SendAs } from '../scripts/run.js';
+import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
+import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.js';
+import { warnReleaseFailed } from '../warnings.js';
+
+export type ReleaseOutcome =
+  | { released: true }
+  | {
+      released: false;
+      /** `absent`: the lock had expired. `taken`: it has another holder. `unconfirmed`: Redis refused or did not reply. */
+      reason: 'absent' | 'taken' | 'unconfirmed';
+    };
+
+/** Returns the loss that an outcome proves, if any. */
+export function lossOf(outcome: ReleaseOutcome): 'expired' | 'taken' | null {
+  if (outcome.released || outcome.reason === 'unconfirmed') return null;
+  return outcome.reason === 'taken' ? 'taken' : 'expired';
+}
+
+export interface ReleaseResult {
+  outcome: ReleaseOutcome;
+  /** Why the command failed. */
+  error?: LockUnavailableError;
+}
+
+interface ReleaseRequest {
+  holdMs?: number;
+  timeoutMs?: number;
+  sendAs?: SendAs;
+}
+
+/** Releases a lock and wakes the next waiter. Never rejects; a failed release is retried in the background. */
+export function sendRelease(
+  owned: OwnedLock,
+  { holdMs = 0, timeoutMs = COMMAND_TIMEOUT_MS, sendAs }: ReleaseRequest,
+): Promise<ReleaseResult> {
+  const { redis, token } = owned;
+  const connection = redis.connection();
+  const args = shouldOpenHandover(holdMs) ? [token, 'open'] : [token];
+  const command = runWithFallback(owned, RELEASE, args, sendAs).then(parseInteger);
+  return withTimeout(redis.clock, command, timeoutMs).then(
+    (reply): ReleaseResult => {
+      if (reply === RELEASED_TO_POLLERS) for (const lock of owned.locks) yieldedLocks.add(redis, lock);
+      if (reply > 0) return { outcome: { released: true } };
+      // After a reconnect the script may have run twice, and the second run proves no loss.
+      if (redis.connection() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
+      return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
+    },
+    (cause: unknown): ReleaseResult => {
+      releaseOrphan(owned);
+      const error = new LockUnavailableError(owned.key, 'release', cause);
+      return { outcome: { released: false, reason: 'unconfirmed' }, error };
+    },
+  );
+}
+
+/** Returns the outcome. A failure is never silent: it is thrown on request, and emits a warning otherwise. */
+export function reportRelease(
+  { redis }: OwnedLock,
+  { outcome, error }: ReleaseResult,
+  throws: boolean,
+): ReleaseOutcome {
+  if (error && throws) throw error;
+  if (error) warnReleaseFailed(redis, error);
+  return outcome;
+}
+
+const FIRST_RETRY_MS = 500;
+/** The delay doubles up to this, which covers an outage of a minute. */
+const LAST_RETRY_MS = 32_000;
+
+/** Releases, in the background, a lock that may exist without a lease. It runs at least twice, as the acquire may land late. */
+export function releaseOrphan(owned: OwnedLock): void {
+  const release = (): Promise<unknown> => runWithFallback(owned, RELEASE, [owned.token]);
+  const retryAfter = (delayMs: number): void => {
+    owned.redis.clock.startTimer(delayMs, () => {
+      release().catch(() => {
+        if (delayMs < LAST_RETRY_MS) retryAfter(2 * delayMs);
+      });
+    });
+  };
+  release().catch(() => undefined);
+  retryAfter(FIRST_RETRY_MS);
+}

@@ -1,0 +1,69 @@
+import type { QuorumAdapter, RedisAdapter } from '../clients/adapter.js';
+import type { OwnedLock } from '../keys.js';
+import { voteOn } from '../quorum.js';
+import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
+import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
+import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
+import { storeQuorumFence } from './acquire.js';
+
+export type RenewalResult = 'renewed' | 'expired' | 'taken';
+
+function parseRenewal(reply: unknown): RenewalResult {
+  const status = parseInteger(reply);
+  if (status > 0) return 'renewed';
+  return status === 0 ? 'taken' : 'expired';
+}
+
+/** Extends a lock. Rejects if the result is unknown. */
+export async function sendRenew(
+  { redis, locks, token }: OwnedLock,
+  ttlMs: number,
+  timeoutMs = COMMAND_TIMEOUT_MS,
+  isWanted: () => boolean = () => true,
+): Promise<RenewalResult> {
+  const args = [token, String(ttlMs)];
+  const command =
+    'nodes' in redis ? renewOnQuorum(redis, locks, args, isWanted) : runScript({ redis, locks }, RENEW, args);
+  return parseRenewal(await withTimeout(redis.clock, command, timeoutMs));
+}
+
+/** Restores the lock on a member that lost it once the majority has confirmed, so that a rolling restart ends no lease. */
+function renewOnQuorum(
+  quorum: QuorumAdapter,
+  locks: readonly string[],
+  args: readonly string[],
+  isWanted: () => boolean,
+): Promise<number> {
+  const vote = voteOn(quorum, async (redis) => {
+    const status = Number(await runScript({ redis, locks }, RENEW, args));
+    if (status === -1) restore(redis).catch(() => undefined);
+    return status;
+  });
+  const restore = async (redis: RedisAdapter): Promise<void> => {
+    if ((await vote) > 0 && isWanted()) await runScript({ redis, locks }, ACQUIRE, args);
+  };
+  return vote;
+}
+
+export async function sendSetTtl({ redis, locks, token }: OwnedLock, ttlMs: number): Promise<RenewalResult> {
+  const command = runScript({ redis, locks }, SET_TTL, [token, String(ttlMs)], 'text');
+  return parseRenewal(await withTimeout(redis.clock, command, COMMAND_TIMEOUT_MS));
+}
+
+/**
+ * Renews a lock that is held under `previousToken`, and stores `owned.token` if that differs.
+ *
+ * @returns a new fencing token (1 without a fence), or null if the lock is not held
+ */
+export async function sendResume(
+  owned: OwnedLock,
+  previousToken: string,
+  ttlMs: number,
+): Promise<number | null> {
+  const { redis, locks, fences, token } = owned;
+  const script = token === previousToken ? RENEW : ROTATE;
+  const fence = parseInteger(
+    await runWithFallback({ redis, locks, fences }, script, [token, String(ttlMs), previousToken]),
+  );
+  return fence > 0 && (await storeQuorumFence(owned, fence)) ? fence : null;
+}

@@ -1,0 +1,74 @@
+/** The Redis keys of a lock. Names exclude the client's key prefix, which the client adds. */
+import { wrongType } from './arguments.js';
+import type { RedisAdapter } from './clients/adapter.js';
+
+/** Stored formats: see docs/compatibility.md before changing one. */
+const QUEUE_SUFFIX = ':lockproof:v3:queue';
+const LEGACY_QUEUE_SUFFIX = ':queue';
+const FENCE_SUFFIX = ':fence';
+
+export interface LockTarget {
+  redis: RedisAdapter;
+  /** The name in events and errors: all lock keys, joined with commas. */
+  key: string;
+  locks: readonly string[];
+  /** The waiting queue of each lock, then the legacy queue of each. Empty if they cannot share the lock's slot. */
+  queues: readonly string[];
+  /** The fence hash of each lock. Empty without `fence: true`. */
+  fences: readonly string[];
+}
+
+export interface OwnedLock extends LockTarget {
+  token: string;
+}
+
+/** https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#hash-tags */
+const HASH_TAG = /^[^{]*\{([^}]+)\}/;
+
+/**
+ * Returns the start of a companion key's name, which shares the lock's Cluster slot and matches the same ACL patterns.
+ * There is none if the key has a brace that forms no hash tag.
+ */
+function companionStem(key: string, keyPrefix: string): string | null {
+  const fullKey = keyPrefix + key;
+  if (!fullKey.includes('{') && !fullKey.includes('}')) return `${key}{${fullKey}}`;
+  return HASH_TAG.test(fullKey) ? key : null;
+}
+
+/** @throws TypeError if the keys cannot be locked together, or cannot have a fencing token */
+export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fence = false): LockTarget {
+  const { keyPrefix } = redis;
+  if (redis.isCluster) checkSameSlot(locks, keyPrefix);
+  const stems: string[] = [];
+  for (const lock of locks) {
+    const stem = companionStem(lock, keyPrefix);
+    if (stem !== null) stems.push(stem);
+    else if (fence) rejectStrayBrace(keyPrefix + lock);
+  }
+  const queues: string[] = [];
+  if (stems.length === locks.length && !redis.isOpaque) {
+    for (const stem of stems) queues.push(stem + QUEUE_SUFFIX);
+    for (const stem of stems) queues.push(stem + LEGACY_QUEUE_SUFFIX);
+  }
+  const fences = fence ? stems.map((stem) => stem + FENCE_SUFFIX) : [];
+  return { redis, key: locks.join(', '), locks, queues, fences };
+}
+
+const rejectStrayBrace = (key: string): never =>
+  wrongType(
+    `key ${JSON.stringify(key)} has a brace that is no hash tag, so its fence could not share its Cluster slot: ` +
+      'use a key without braces or with a whole {tag}, or leave out fence: true',
+  );
+
+export const SAME_TAG_HINT = 'give all the same hash tag, such as "{order}:a" and "{order}:b"';
+
+function checkSameSlot(locks: readonly string[], keyPrefix: string): void {
+  const hashedPart = (lock: string): string => HASH_TAG.exec(keyPrefix + lock)?.[1] ?? keyPrefix + lock;
+  const [first = '', ...others] = locks;
+  const other = others.find((lock) => hashedPart(lock) !== hashedPart(first));
+  if (other === undefined) return;
+  wrongType(
+    `keys ${JSON.stringify(first)} and ${JSON.stringify(other)} may lie in different slots of the Cluster, ` +
+      `which cannot lock them atomically: ${SAME_TAG_HINT}`,
+  );
+}

@@ -1,0 +1,285 @@
+/** The state machine behind a `LockLease`: deadline, renewal, loss and release. */
+import { Bag } from './bag.js';
+import { Alarm, type Clock } from './clock.js';
+import { lossOf, releaseOrphan, sendRelease, type ReleaseResult } from './commands/release.js';
+import { sendRenew, type RenewalResult } from './commands/renew.js';
+import { Deadline } from './deadline.js';
+import { LeaseLostError, LockUnavailableError, type LossCause } from './errors.js';
+import type { Lost, Observe } from './events/publish.js';
+import type { OwnedLock } from './keys.js';
+import { createLeaseSignal, type LeaseSignal } from './lease-signal.js';
+import type { SendAs } from './scripts/run.js';
+import { COMMAND_TIMEOUT_MS } from './timeout.js';
+
+/** Shares of the TTL: the time between renewals, and between retries of an unconfirmed one. */
+const RENEW_EVERY = 1 / 3;
+const RETRY_EVERY = 1 / 6;
+/** A timer that is later than this means that the process was paused. */
+const STALL_MS = 50;
+
+export interface Acquisition {
+  owned: OwnedLock;
+  ttlMs: number;
+  /** The time before the acquire was sent. */
+  start: number;
+  /** The time of its reply. */
+  now: number;
+  fence: number;
+  renew: boolean;
+  maxHoldMs: number;
+}
+
+interface Renewal {
+  locks: readonly string[];
+  ttlMs: number;
+  /** The time before the command was sent. */
+  start: number;
+}
+
+const activeLeases = new Bag<LeaseState>();
+
+/** Returns this process's active leases with a token. `resume` can create several. */
+export const findLeases = (token: string): LeaseState[] =>
+  activeLeases.filter(({ owned }) => owned.token === token);
+
+export class LeaseState {
+  readonly acquisition: Acquisition;
+  readonly owned: OwnedLock;
+  readonly #clock: Clock;
+  readonly #observe: Observe;
+  readonly #deadline: Deadline;
+  readonly #entry = activeLeases.add(this);
+  /** Created on first use, as most leases never need one. */
+  #signal: LeaseSignal | null = null;
+  #abortReason: Error | null = null;
+  #hasEnded = false;
+  #loss: LeaseLostError | null = null;
+  #release: Promise<ReleaseResult> | null = null;
+  /** Fires at the next renewal or at the deadline. */
+  #alarm: Alarm;
+  #autoRenews: boolean;
+  #hasUnconfirmedRenewal = false;
+  #isLeftToExpire = false;
+  #onDetach: (() => void) | null;
+
+  /** @param onDetach called once, when `close()` no longer has to wait for this lease */
+  constructor(acquisition: Acquisition, observe: Observe, onDetach: () => void) {
+    const { owned, start, ttlMs } = acquisition;
+    this.acquisition = acquisition;
+    this.owned = owned;
+    this.#clock = owned.redis.clock;
+    this.#observe = observe;
+    this.#onDetach = onDetach;
+    this.#deadline = new Deadline(owned.locks, start, ttlMs);
+    this.#autoRenews = acquisition.renew;
+    this.#alarm = this.#createAlarm(RENEW_EVERY, acquisition.now);
+  }
+
+  /** Ends the lease if its deadline has passed, and returns whether it is still held. */
+  checkHeld(now = this.#clock.now()): boolean {
+    if (!this.#hasEnded && this.#leftMs(now) <= 0) this.#expire(now);
+    return !this.#hasEnded;
+  }
+
+  /** Null if the lease is held or was released in time. */
+  get loss(): LeaseLostError | null {
+    this.checkHeld();
+    return this.#loss;
+  }
+
+  /** Null if the lease is held. */
+  get endReason(): LeaseLostError | null {
+    return this.checkHeld() ? null : (this.#loss ?? new LeaseLostError(this.owned.key, 'released'));
+  }
+
+  /** Such a lease reports no loss. */
+  get isLeftToExpire(): boolean {
+    return this.#isLeftToExpire;
+  }
+
+  get signal(): AbortSignal {
+    if (!this.#signal) {
+      const reason = this.#abortReason ?? this.endReason;
+      this.#signal = createLeaseSignal(() => this.checkHeld());
+      if (reason) this.#signal.abort(reason);
+    }
+    return this.#signal.signal;
+  }
+
+  abort(reason: Error | null): void {
+    this.#abortReason ??= reason;
+    this.#signal?.abort(this.#abortReason);
+  }
+
+  release(sendAs: SendAs): Promise<ReleaseResult> {
+    const now = this.#clock.now();
+    this.checkHeld(now);
+    if (this.#release) return this.#release;
+    if (this.#isLeftToExpire) return Promise.resolve({ outcome: { released: false, reason: 'unconfirmed' } });
+    return this.trackRelease(sendRelease(this.owned, { holdMs: this.#holdMs(now), sendAs }), now);
+  }
+
+  /** Ends the lease with a release of all its keys, sent at `now`, and publishes the result. */
+  trackRelease(command: Promise<ReleaseResult>, now: number, byToken = false): Promise<ReleaseResult> {
+    const { key } = this.owned;
+    const { ttlMs } = this.acquisition;
+    const late = this.#loss !== null;
+    const holdMs = this.#holdMs(now);
+    this.#release = command.then((result) => {
+      const roundTripMs = this.#clock.now() - now;
+      const outcome = result.outcome.released ? 'released' : result.outcome.reason;
+      this.#observe({ type: 'released', key, ttlMs, outcome, holdMs, roundTripMs, late });
+      const reason = late ? null : lossOf(result.outcome);
+      if (reason)
+        this.#observe({
+          type: 'lost',
+          key,
+          reason,
+          at: 'release',
+          holdMs: byToken ? null : holdMs,
+          stalledMs: 0,
+        });
+      return result;
+    });
+    this.end();
+    return this.#release;
+  }
+
+  /** Ends the lease without a loss, and sends nothing. */
+  end(): void {
+    this.#stop();
+    if (this.#signal) this.abort(this.endReason);
+  }
+
+  letExpire(): void {
+    if (this.#hasEnded) return;
+    this.#isLeftToExpire = true;
+    this.stopRenewing();
+  }
+
+  stopRenewing(): void {
+    this.#autoRenews = false;
+    this.#onDetach?.();
+    this.#onDetach = null;
+  }
+
+  /** @param lateMs how late an automatic renewal is */
+  async renew(ttlMs: number, lateMs = 0): Promise<boolean> {
+    const start = this.#clock.now();
+    const isWanted = (): boolean => !this.#hasEnded && !this.#isLeftToExpire;
+    if (!this.checkHeld(start) || !isWanted()) return false;
+    const { key, locks } = this.owned;
+    const command = sendRenew(this.owned, ttlMs, Math.min(this.#leftMs(start), COMMAND_TIMEOUT_MS), isWanted);
+    this.trackRenewal(command, { locks, ttlMs, start }, lateMs);
+    await command.catch((error: unknown) => {
+      throw new LockUnavailableError(key, 'renew', error);
+    });
+    return this.checkHeld();
+  }
+
+  /** Applies the result of a renewal when it arrives, before later handlers of `command` run. */
+  trackRenewal(command: Promise<RenewalResult>, renewal: Renewal, lateMs = 0): void {
+    this.#hasUnconfirmedRenewal = true;
+    command.then(
+      (result) => {
+        if (this.#hasEnded) return;
+        if (result === 'renewed') this.#extend(renewal);
+        else this.#loseAtRenewal(result, lateMs);
+      },
+      (error: unknown) => {
+        this.#observe({ type: 'renewal-failed', key: this.owned.key, error });
+      },
+    );
+  }
+
+  /** Brings the deadline closer for a command that may set a shorter TTL, even if its reply is lost. */
+  shorten({ locks, start, ttlMs }: Renewal): void {
+    const before = this.#deadline.at;
+    this.#deadline.shorten(locks, start, ttlMs);
+    const now = this.#clock.now();
+    if (this.#deadline.at < before && this.checkHeld(now)) this.#setAlarm(RENEW_EVERY, now);
+  }
+
+  #extend({ locks, start, ttlMs }: Renewal): void {
+    this.#hasUnconfirmedRenewal = false;
+    this.#deadline.extend(locks, start, ttlMs);
+    this.#observe({ type: 'renewed', key: this.owned.key, ttlMs, roundTripMs: this.#clock.now() - start });
+  }
+
+  #holdMs(now: number): number {
+    return now - this.acquisition.start;
+  }
+
+  #leftMs(now: number): number {
+    return Math.min(this.#deadline.at - now, this.acquisition.maxHoldMs - this.#holdMs(now));
+  }
+
+  #expire(now: number): void {
+    const { maxHoldMs } = this.acquisition;
+    if (this.#deadline.at > now) {
+      this.#lose(now, 'expired', 'deadline', 0, `it was held for maxHoldMs, ${maxHoldMs} ms`);
+      return;
+    }
+    const stalledMs = this.#alarm.lateMs(now);
+    if (stalledMs > STALL_MS) this.#lose(now, 'stalled', 'deadline', stalledMs);
+    else this.#lose(now, this.#hasUnconfirmedRenewal ? 'unreachable' : 'expired', 'deadline', 0);
+    // A renewal whose reply was lost may have kept the key alive. After `letExpire()`, another process may be using it.
+    if (this.#hasUnconfirmedRenewal && !this.#isLeftToExpire) releaseOrphan(this.owned);
+  }
+
+  #loseAtRenewal(cause: 'expired' | 'taken', lateMs: number): void {
+    const now = this.#clock.now();
+    // The alarm is overdue if the process was paused between the command and its reply.
+    const stalledMs = Math.max(lateMs, this.#alarm.lateMs(now));
+    const stalled = cause === 'expired' && stalledMs > STALL_MS;
+    // With several keys, the release still has to free the remaining ones.
+    if (this.owned.locks.length === 1) {
+      this.#release = Promise.resolve({
+        outcome: { released: false, reason: cause === 'taken' ? 'taken' : 'absent' },
+      });
+    }
+    this.#lose(now, stalled ? 'stalled' : cause, 'renewal', stalled ? stalledMs : 0);
+  }
+
+  #lose(now: number, reason: LossCause, at: Lost['at'], stalledMs: number, detail = ''): void {
+    const { key } = this.owned;
+    this.#loss = new LeaseLostError(key, reason, { detail, stalledMs });
+    this.#stop();
+    if (!this.#isLeftToExpire)
+      this.#observe({ type: 'lost', key, reason, at, holdMs: this.#holdMs(now), stalledMs });
+    this.abort(this.#loss);
+  }
+
+  #stop(): void {
+    this.#hasEnded = true;
+    this.#alarm.stop();
+    activeLeases.remove(this.#entry);
+    this.stopRenewing();
+  }
+
+  #createAlarm(ttlShare: number, now: number): Alarm {
+    const leftMs = this.#leftMs(now);
+    const delayMs = this.#autoRenews ? Math.min(leftMs, this.acquisition.ttlMs * ttlShare) : leftMs;
+    return new Alarm(this.#clock, now, delayMs, this.#onAlarm);
+  }
+
+  #setAlarm(ttlShare: number, now: number): void {
+    this.#alarm.stop();
+    this.#alarm = this.#createAlarm(ttlShare, now);
+  }
+
+  readonly #onAlarm = (): void => {
+    const now = this.#clock.now();
+    const lateMs = this.#alarm.lateMs(now);
+    if (!this.checkHeld(now)) return;
+    // A missing reply must not delay the retry.
+    this.#setAlarm(RETRY_EVERY, now);
+    if (this.#autoRenews) void this.#autoRenew(lateMs);
+  };
+
+  /** Manual renewals leave the alarm alone, or it would fire in their caller's async context. */
+  async #autoRenew(lateMs: number): Promise<void> {
+    const isRenewed = await this.renew(this.acquisition.ttlMs, lateMs).catch(() => false);
+    if (isRenewed && !this.#hasEnded) this.#setAlarm(RENEW_EVERY, this.#clock.now());
+  }
+}

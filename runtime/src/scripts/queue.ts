@@ -1,0 +1,107 @@
+/**
+ * Lua for the waiting queue (docs/waiting.md). It affects fairness only, so commands that an ACL may refuse use `pcall`.
+ *
+ * The queue is normally a sorted set of channels, scored by arrival time. A direct handover would starve clients that cannot be
+ * woken, so while one competes, the queue is a string and every client polls:
+ *
+ * - `poll`: a client of this runtime polls.
+ * - an integer, the lead: how many more attempts found the lock held by other code than by this runtime.
+ *
+ * A trailing `!` means that an attempt failed during the current hold. Without it, the releasing client never backs off.
+ */
+import {
+  hasLegacyPoller,
+  isCurrentVersion,
+  joinLegacyQueue,
+  legacyEntry,
+  wakeLegacyWaiter,
+} from './legacy-queue.js';
+import {
+  MAX_URGENCY,
+  QUEUE_TTL_MS,
+  RELEASED_TO_POLLERS,
+  REMOTE_CHANNEL_PREFIX,
+  RESERVATION_MS,
+} from './protocol.js';
+import type { LuaKeys } from './template.js';
+
+/** How long all clients poll after other code held the lock. */
+const FOREIGN_HOLDER_MS = 60_000;
+/** How long all clients poll after a failed attempt of a poller. */
+const POLLER_MS = 1_000;
+
+const readState = ({ queue }: LuaKeys): string => `
+  local state = redis.pcall('get', ${queue})
+  state = type(state) == 'string' and state`;
+
+/** Keeps the TTL without KEEPTTL, which needs Redis 6. */
+const writeState = ({ queue }: LuaKeys, value: string): string => `
+  local ttl = math.max(redis.call('pttl', ${queue}), 1)
+  redis.call('set', ${queue}, ${value}, 'PX', ttl)`;
+
+const clearContention = (keys: LuaKeys): string =>
+  `if state and string.sub(state, -1) == '!' then ${writeState(keys, 'string.sub(state, 1, -2)')} end`;
+
+export const hasNoWaiters = ({ queue, legacyQueue }: LuaKeys): string =>
+  `(redis.pcall('exists', ${queue}, ${legacyQueue}) == 0)`;
+
+export const isReservedFor = (channel: string): string =>
+  `(holder == ${channel} or holder == ${legacyEntry(channel)})`;
+
+/** Records a failed attempt, and sets `urgency`. Reads `holder` and the arguments of ACQUIRE. */
+export const enqueue = (keys: LuaKeys): string => `
+  ${readState(keys)}
+  local lead = state and tonumber(string.match(state, '^%-?%d+') or '')
+  local time, urgency = redis.pcall('time'), 0
+  local since = time[1] and time[1] * 1000 + time[2] / 1000 - ARGV[5]
+  if not ${isCurrentVersion('holder')} then
+    lead = math.min((lead or 0) + 1, ${MAX_URGENCY})
+    redis.call('set', ${keys.queue}, lead, 'PX', ${FOREIGN_HOLDER_MS})
+  elseif lead then
+    lead = math.max(lead - 1, -${MAX_URGENCY})
+    ${writeState(keys, "lead .. '!'")}
+  elseif ARGV[4] == 'wake' and state then
+    urgency = 1
+    ${writeState(keys, "'poll!'")}
+  elseif ARGV[4] == 'wake' and since and type(redis.pcall('zadd', ${keys.queue}, 'NX', since, ARGV[3])) == 'number' then
+    redis.call('pexpire', ${keys.queue}, ${QUEUE_TTL_MS})
+  else
+    redis.call('set', ${keys.queue}, 'poll!', 'PX', ${POLLER_MS})
+  end
+  urgency = math.max(urgency, lead or 0)
+  ${joinLegacyQueue(keys)}`;
+
+/** Removes a client's entries. A stale entry would reserve the lock for a client that no longer waits. */
+export const dequeue = (keys: LuaKeys, channel: string): string => `
+  if not ${hasNoWaiters(keys)} then
+    redis.pcall('zrem', ${keys.legacyQueue}, ${legacyEntry(channel)})
+    if type(redis.pcall('zrem', ${keys.queue}, ${channel})) ~= 'number' then
+      ${readState(keys)}
+      ${clearContention(keys)}
+    end
+  end`;
+
+/**
+ * Frees a lock and wakes the next live waiter. The lock is reserved for it, or the releasing client would win every race.
+ * Sets `reply` if pollers should go first. With `open` in ARGV[2], no waiter of this version is woken.
+ */
+export const handOver = (keys: LuaKeys): string => `
+  local successor, reservedMs = false, ${RESERVATION_MS}
+  ${wakeLegacyWaiter(keys)}
+  ${readState(keys)}
+  ${clearContention(keys)}
+  if not successor then
+    if state == 'poll!' or state and string.find(state, '^%-.*!') or ${hasLegacyPoller(keys)} then
+      reply = ${RELEASED_TO_POLLERS}
+    elseif not state and ARGV[2] == 'open' then
+      if redis.pcall('exists', ${keys.queue}) == 1 then reply = ${RELEASED_TO_POLLERS} end
+    elseif not state then
+      repeat
+        local channel = redis.pcall('zpopmin', ${keys.queue})[1]
+        local receivers = channel and redis.pcall('publish', channel, ${keys.lock})
+        if type(receivers) ~= 'number' then break end
+        successor = (receivers > 0 or string.find(channel, '^${REMOTE_CHANNEL_PREFIX}')) and channel
+      until successor
+    end
+  end
+  if successor then redis.call('set', ${keys.lock}, successor, 'PX', reservedMs) else redis.call('del', ${keys.lock}) end`;

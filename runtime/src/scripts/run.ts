@@ -1,0 +1,128 @@
+/** Sends scripts, and falls back to fewer keys where a server refuses the companion keys. */
+import type { ClientAdapter, RedisAdapter } from '../clients/adapter.js';
+import type { LockTarget } from '../keys.js';
+import { voteOn } from '../quorum.js';
+import { NEXT_FENCE, RELEASE } from './index.js';
+import type { Script, ScriptTemplate } from './template.js';
+
+/** Nothing was sent. */
+export class ClientClosedError extends Error {
+  constructor(library: string) {
+    super(`the ${library} client is not open (was it closed, or not connected yet?)`);
+  }
+}
+
+type ScriptKeys = Pick<LockTarget, 'redis' | 'locks'> & Partial<Pick<LockTarget, 'queues' | 'fences'>>;
+
+/** `text` always takes one round trip, so the command runs before whatever the caller sends next, such as QUIT. */
+export type SendAs = 'hash' | 'text';
+
+const NONE: readonly string[] = [];
+
+export function runScript(
+  { redis, locks, queues = NONE, fences = NONE }: ScriptKeys,
+  template: ScriptTemplate,
+  args: readonly string[],
+  sendAs: SendAs = 'hash',
+): Promise<unknown> {
+  if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
+  if ('nodes' in redis) {
+    return voteOn(redis, (node) => runScript({ redis: node, locks, queues, fences }, template, args, sendAs));
+  }
+  const script = template({
+    count: locks.length,
+    hasQueues: queues.length > 0,
+    hasFences: fences.length > 0,
+  });
+  const keys = [...locks, ...queues, ...fences];
+  if (sendAs === 'text' || script.sha === null || !redis.evalSha || markFirstUse(redis, script)) {
+    return sendText(redis, script, keys, args);
+  }
+  // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
+  return redis.evalSha(script.sha, keys, args).catch((error: unknown) => {
+    if (/NOSCRIPT|NoScriptError/.test(String(error))) return sendText(redis, script, keys, args);
+    throw redactCommand(error);
+  });
+}
+
+async function sendText(
+  redis: ClientAdapter,
+  script: Script,
+  keys: readonly string[],
+  args: readonly string[],
+): Promise<unknown> {
+  try {
+    return await redis.eval(script.text, keys, args, script);
+  } catch (error) {
+    throw redactCommand(error);
+  }
+}
+
+const sentScripts = new WeakMap<ClientAdapter, { connection: unknown; scripts: Set<Script> }>();
+
+/** Returns true once for each script and connection. */
+function markFirstUse(redis: ClientAdapter, script: Script): boolean {
+  const connection = redis.connection();
+  let sent = sentScripts.get(redis);
+  if (!sent || sent.connection !== connection) {
+    sent = { connection, scripts: new Set() };
+    sentScripts.set(redis, sent);
+  }
+  if (sent.scripts.has(script)) return false;
+  sent.scripts.add(script);
+  return true;
+}
+
+/** ioredis attaches the command to its errors, which would put the token in logs. */
+function redactCommand(error: unknown): unknown {
+  if (error instanceof Error && 'command' in error) delete error.command;
+  return error;
+}
+
+/** How clients report that a Cluster refused a multi-key script during a slot migration. */
+const SLOT_MIGRATING = /TRYAGAIN|Cluster redirections|timed out/i;
+const MIGRATION_MS = 5_000;
+const migratingUntil = new WeakMap<RedisAdapter, number>();
+
+/** An ACL does not cover the queues, or a proxy rejects their slot or their commands. */
+const QUEUES_REFUSED = /NOPERM.*key|bad lua script|same slot/i;
+
+/** Like {@link runScript}, but the lock keeps working if its queues are refused or its slot is migrating. */
+export function runWithFallback(
+  keys: ScriptKeys,
+  template: ScriptTemplate,
+  args: readonly string[],
+  sendAs?: SendAs,
+): Promise<unknown> {
+  const { redis, queues = NONE, fences = NONE } = keys;
+  if (queues.length + fences.length === 0) return runScript(keys, template, args, sendAs);
+  const until = migratingUntil.get(redis);
+  if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args);
+  return runScript(keys, template, args, sendAs).catch((error: unknown) => {
+    const text = String(error);
+    if (redis.isCluster && SLOT_MIGRATING.test(text)) {
+      migratingUntil.set(redis, redis.clock.now() + MIGRATION_MS);
+      return runSeparately(keys, template, args);
+    }
+    if (queues.length === 0 || !QUEUES_REFUSED.test(text)) throw error;
+    return runWithFallback({ ...keys, queues: NONE }, template, args, sendAs);
+  });
+}
+
+/** The fencing token is issued in a second step. That is safe because a reply after the lease's deadline is never used. */
+async function runSeparately(
+  { redis, locks, fences = NONE }: ScriptKeys,
+  template: ScriptTemplate,
+  args: readonly string[],
+): Promise<unknown> {
+  const reply = await runScript({ redis, locks }, template, args, 'text');
+  const needsFence = fences.length > 0 && template !== RELEASE && Number(reply) > 0;
+  return needsFence ? runScript({ redis, locks: fences }, NEXT_FENCE, [], 'text') : reply;
+}
+
+/** Clients return integers as numbers, strings or buffers. */
+export function parseInteger(reply: unknown): number {
+  const value = Number(reply);
+  if (!Number.isNaN(value)) return value;
+  throw new Error(`Redis returned ${String(reply)} instead of an integer: is a MULTI open on this client?`);
+}

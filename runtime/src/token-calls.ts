@@ -1,0 +1,154 @@
+/** Release and renewal by key and token. Leases of this process with that token follow the result. */
+import {
+  checkExactTtl,
+  checkKeys,
+  checkToken,
+  checkTtl,
+  show,
+  wrongType,
+  type LockKey,
+  type LockKeys,
+} from './arguments.js';
+import type { RedisAdapter } from './clients/adapter.js';
+import { adapterOf, type RedisClient } from './clients/index.js';
+import { lossOf, reportRelease, sendRelease, type ReleaseOutcome } from './commands/release.js';
+import { sendRenew, sendSetTtl } from './commands/renew.js';
+import { LockUnavailableError } from './errors.js';
+import type { Lost } from './events/publish.js';
+import { resolveTarget, type OwnedLock } from './keys.js';
+import { findLeases, type LeaseState } from './lease-state.js';
+import { LockLease } from './lease.js';
+import { announce } from './losses.js';
+
+/** The value that an acquire stored, or the empty result of one that failed. */
+type StoredToken = LockKey | null | undefined | false;
+
+interface ReleaseOptions {
+  /** Reject if Redis refuses or does not reply, as your client would. By default, that emits a process warning. */
+  throws?: boolean;
+}
+
+const isMissing = (token: StoredToken): boolean => !token && token !== 0 && token !== 0n;
+
+interface AffectedLease {
+  lease: LeaseState;
+  /** The keys of the lease that the call names. */
+  locks: readonly string[];
+}
+
+/** Checks the arguments of a call by token. The joined `key` of a local multi-key lease stands for all of its keys. */
+export function resolveTokenCall(
+  redis: RedisAdapter,
+  key: LockKeys,
+  storedToken: StoredToken,
+  fence = false,
+): { owned: OwnedLock; affected: AffectedLease[] } {
+  const token = checkToken(storedToken);
+  const leases = findLeases(token);
+  const keys = leases.find(({ owned }) => owned.key === key)?.owned.locks ?? checkKeys(key);
+  const fullKeys = new Set(keys.map((lock) => redis.keyPrefix + lock));
+  const affected = leases.flatMap((lease) => {
+    const locks = lease.owned.locks.filter((lock) => fullKeys.has(lease.owned.redis.keyPrefix + lock));
+    return locks.length > 0 ? [{ lease, locks }] : [];
+  });
+  return { owned: { token, ...resolveTarget(redis, keys, fence) }, affected };
+}
+
+/**
+ * Releases a lock if it is still yours, in one round trip.
+ *
+ * @param lease a lease, or the null of a failed acquire, for which nothing is sent
+ * @throws LockUnavailableError only with `throws: true`. The lock may stay until its TTL ends
+ */
+export function releaseLease(
+  lease: LockLease | null | undefined,
+  options?: ReleaseOptions,
+): Promise<ReleaseOutcome>;
+/**
+ * Releases a lock whose token you have stored yourself.
+ *
+ * @param token the value that the acquire stored. For null, undefined, false or `''`, nothing is sent and the reason is `absent`
+ * @throws TypeError for wrong arguments
+ * @throws LockUnavailableError only with `throws: true`. The lock may stay until its TTL ends
+ */
+export function releaseLease(
+  client: RedisClient,
+  key: LockKeys,
+  token: StoredToken,
+  options?: ReleaseOptions,
+): Promise<ReleaseOutcome>;
+export async function releaseLease(...args: unknown[]): Promise<ReleaseOutcome> {
+  if (args.length > 2) return releaseByToken(...(args as Parameters<typeof releaseByToken>));
+  const [lease, options] = args as [unknown, ReleaseOptions?];
+  if (!lease) return { released: false, reason: 'absent' };
+  if (lease instanceof LockLease) return lease.releaseAs('text', options?.throws ?? false);
+  // A lease from another copy of this package.
+  if (typeof lease === 'object' && 'throwIfLost' in lease && 'release' in lease)
+    return (lease as LockLease).release();
+  return wrongType(
+    `lease must be one that acquire returned, got ${show(lease)}; or call releaseLease(client, key, token)`,
+  );
+}
+
+async function releaseByToken(
+  client: RedisClient,
+  key: LockKeys,
+  token: StoredToken,
+  { throws = false }: ReleaseOptions = {},
+): Promise<ReleaseOutcome> {
+  if (isMissing(token)) return { released: false, reason: 'absent' };
+  const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
+  const now = owned.redis.clock.now();
+  const command = sendRelease(owned, { sendAs: 'text' });
+  let isTracked = false;
+  for (const { lease, locks } of affected) {
+    if (locks.length < lease.owned.locks.length) {
+      lease.end();
+    } else {
+      void lease.trackRelease(command, now, true);
+      isTracked = true;
+    }
+  }
+  const result = await command;
+  const reason = lossOf(result.outcome);
+  if (reason && !isTracked) announceLoss(owned, reason, 'release');
+  return reportRelease(owned, result, throws);
+}
+
+/**
+ * Extends a lock whose token you have stored yourself. It never creates a key.
+ *
+ * @param ttlMs the new TTL in milliseconds, an integer of at least 100. A longer remaining TTL is kept
+ * @param options with `exact: true`, any integer TTL is set, even a shorter one, as PEXPIRE would
+ * @returns false if the lock is lost or the token is missing: then stop your work
+ * @throws LockUnavailableError if Redis refused or did not reply. You may still hold the lock
+ */
+export async function renewLease(
+  client: RedisClient,
+  key: LockKeys,
+  token: StoredToken,
+  ttlMs: number | string,
+  options: { exact?: boolean } = {},
+): Promise<boolean> {
+  if (isMissing(token)) return false;
+  const { exact = false } = options;
+  const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
+  const renewal = { ttlMs: exact ? checkExactTtl(ttlMs) : checkTtl(ttlMs), start: owned.redis.clock.now() };
+  const command = exact ? sendSetTtl(owned, renewal.ttlMs) : sendRenew(owned, renewal.ttlMs);
+  const shortenLeases = (): void => {
+    if (exact) for (const { lease, locks } of affected) lease.shorten({ ...renewal, locks });
+  };
+  shortenLeases();
+  for (const { lease, locks } of affected) lease.trackRenewal(command, { ...renewal, locks });
+  // On a connection pool, a later renewal can overtake this command, so the shorter TTL is applied again.
+  const result = await command.finally(shortenLeases).catch((error: unknown) => {
+    throw new LockUnavailableError(owned.key, 'renew', error);
+  });
+  if (result === 'renewed') return true;
+  if (affected.every(({ lease }) => lease.isLeftToExpire)) announceLoss(owned, result, 'renewal');
+  return false;
+}
+
+function announceLoss({ key }: OwnedLock, reason: Lost['reason'], at: Lost['at']): void {
+  announce({ type: 'lost', key, reason, at, holdMs: null, stalledMs: 0 });
+}

@@ -1,0 +1,24 @@
+import type { CheckedOptions } from '../arguments.js';
+import { ATTEMPT_TIMEOUT_MS, attemptAcquire } from '../attempt.js';
+import type { LockTarget } from '../keys.js';
+import type { Acquisition } from '../lease-state.js';
+import { RecentLocks } from './recent-locks.js';
+import { subscriberOf } from './subscriber.js';
+
+const RETRY_WINDOW_MS = 1_000;
+const recentlyBusy = new RecentLocks(RETRY_WINDOW_MS);
+
+/** Makes one attempt. A caller that retries in its own loop is registered as a poller, so that queued waiters do not starve it. */
+export function acquireOnce(
+  target: LockTarget,
+  options: CheckedOptions,
+  start: number,
+): Promise<Acquisition | null> {
+  const { redis, key } = target;
+  const queue = recentlyBusy.has(redis, key) ? subscriberOf(redis).queueRequest(false, 0) : null;
+  return attemptAcquire(target, options, start, ATTEMPT_TIMEOUT_MS, queue).then((reply) => {
+    if ('owned' in reply) return reply;
+    recentlyBusy.add(redis, key);
+    return null;
+  });
+}

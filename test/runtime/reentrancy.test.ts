@@ -1,0 +1,91 @@
+import { createLocks, withLock, type Locks } from 'lockproof';
+import { InMemoryRedis } from 'lockproof/testing';
+import { beforeEach, expect, test } from 'vitest';
+import { hear } from '../support/hear.js';
+
+const REENTRANT = { ttlMs: 1_000, reentrant: true };
+let store: InMemoryRedis;
+let locks: Locks;
+
+beforeEach(() => {
+  store = new InMemoryRedis();
+  locks = createLocks(store, { ttlMs: 1_000 });
+});
+
+function createGate(): { opened: Promise<void>; open: () => void } {
+  let open = (): void => undefined;
+  const opened = new Promise<void>((resolve) => (open = resolve));
+  return { opened, open };
+}
+
+const enter = (key: string | string[] = 'a') => withLock(store, key, REENTRANT, (lease) => lease);
+
+test('a nested call shares the lease, and neither its end nor its error releases it', async () => {
+  await locks.withLock(['a', 'b'], async (outer) => {
+    expect(await locks.withLock('c', () => enter())).toBe(outer);
+    expect(await enter(['b', 'a'])).toBe(outer);
+    await expect(locks.withLock('a', REENTRANT, () => Promise.reject(new Error('inner')))).rejects.toThrow(
+      'inner',
+    );
+    expect(await store.keys()).toEqual(['a', 'b']);
+  });
+  expect(await store.keys()).toEqual([]);
+});
+
+test('without the option, the error says that the caller holds the lock', () =>
+  locks.withLock('a', async () => {
+    await expect(locks.withLock('a', () => 1)).rejects.toThrow(/held by the caller itself.*reentrant: true/);
+    await expect(locks.acquire(['b', 'a'])).rejects.toThrow(/caller itself/);
+    expect(await locks.tryAcquire('a')).toBeNull();
+  }));
+
+test('another call chain does not enter', async () => {
+  const { opened, open } = createGate();
+  const first = locks.withLock('a', REENTRANT, () => opened);
+  await store.clock.advance(0);
+  await expect(enter()).rejects.toThrow(/someone else/);
+  open();
+  await first;
+});
+
+test('the same key on another client is another lock', () =>
+  withLock(new InMemoryRedis(), 'a', REENTRANT, async (outer) => {
+    expect(await enter()).not.toBe(outer);
+  }));
+
+test('a callback that outlives the work acquires the lock again', async () => {
+  const { opened, open } = createGate();
+  const { later, token } = await locks.withLock('a', (lease) => ({
+    later: opened.then(() => enter()),
+    token: lease.token,
+  }));
+  open();
+  expect((await later).token).not.toBe(token);
+});
+
+test('nested work that is not awaited keeps the lock until it ends', async () => {
+  const { opened, open } = createGate();
+  const { inner } = await locks.withLock('a', () => ({
+    inner: locks.withLock('a', REENTRANT, () => opened),
+  }));
+  await store.clock.advance(5_000);
+  expect(await locks.tryAcquire('a')).toBeNull();
+  open();
+  await inner;
+  expect(await store.keys()).toEqual([]);
+});
+
+test('a lost lease cannot be re-entered', async () => {
+  hear('lost');
+  let hasEntered = false;
+  const outer = locks.withLock('a', () => {
+    store.clock.standStill(2_000);
+    return locks.withLock('a', REENTRANT, () => (hasEntered = true));
+  });
+  await expect(outer).rejects.toMatchObject({ code: 'LOCKPROOF_LOST' });
+  expect(hasEntered).toBe(false);
+});
+
+test('a lease does not cover additional keys', async () => {
+  await expect(locks.withLock('a', () => enter(['a', 'b']))).rejects.toThrow(/only some of these keys/);
+});

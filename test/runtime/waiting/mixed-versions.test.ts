@@ -1,0 +1,73 @@
+/** A rolling deployment: this runtime shares a lock with the released ones. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import * as current from 'lockproof';
+import { beforeEach, expect, test } from 'vitest';
+import { ownRedis } from '../../support/redis.js';
+import { loadReleasedRuntime, RELEASES } from '../../support/released-runtime.js';
+import { until } from '../../support/until.js';
+
+const { redis, connect } = await ownRedis();
+const runtimes = { v1: loadReleasedRuntime(RELEASES.v1), v2: loadReleasedRuntime(RELEASES.v2), current };
+type Version = keyof typeof runtimes;
+/** A waiter that sleeps for the TTL outlasts the test. */
+const OPTIONS = { ttlMs: 1_800_000, waitMs: 1_800_000, fence: true };
+const TURNS = 120;
+
+beforeEach(() => redis.flushall());
+
+/** Runs one client for each entry of `versions`, and returns the holder's version and fencing token of each turn. */
+async function compete(key: string, versions: Version[], ttlMs = OPTIONS.ttlMs) {
+  const turns: { version: Version; fence: number }[] = [];
+  const errors: string[] = [];
+  let holders = 0;
+  const run = async (version: Version): Promise<void> => {
+    const locks = runtimes[version].createLocks(connect(), { ...OPTIONS, ttlMs });
+    const work = async ({ fence }: current.LockLease): Promise<void> => {
+      if (++holders > 1) errors.push('overlap');
+      if (turns.some((turn) => turn.fence >= fence)) errors.push('the fencing token did not rise');
+      turns.push({ version, fence });
+      await sleep(5);
+      holders -= 1;
+    };
+    while (turns.length < TURNS) {
+      await locks.withLock(key, work).catch(async (error: unknown) => {
+        errors.push(`${version}: ${String(error)}`);
+        await sleep(20);
+      });
+    }
+    await locks.close();
+  };
+  await Promise.all(versions.map(run));
+  const shareOf = (version: Version): number =>
+    turns.filter((turn) => turn.version === version).length / turns.length;
+  return { errors, smallestShare: Math.min(...versions.map(shareOf)) };
+}
+
+test.each<[string, Version[]]>([
+  ['job', ['v1', 'v1', 'v1', 'current']],
+  ['job:{1}', ['v1', 'current', 'current', 'current']],
+  ['job:{2}', ['v2', 'v2', 'v2', 'current']],
+  ['report', ['v2', 'current', 'current', 'current']],
+])('%s is shared by %j', async (key, versions) => {
+  const { errors, smallestShare } = await compete(key, versions);
+  expect(errors).toEqual([]);
+  // A fair share is a quarter.
+  expect(smallestShare).toBeGreaterThan(1 / 10);
+});
+
+test('all three versions exclude each other and get turns', async () => {
+  const { errors, smallestShare } = await compete('all', ['v1', 'v2', 'current'], 5_000);
+  // The scripts of v1 fail on the queue entries of v2, with or without this runtime.
+  expect(errors.filter((error) => !error.startsWith('v1:'))).toEqual([]);
+  expect(smallestShare).toBeGreaterThan(0);
+});
+
+test('a v1 waiter gets the lock although the waiter before it has crashed', async () => {
+  const queue = 'crash:{1}:queue';
+  const holder = await current.acquireLease(redis, 'crash:{1}', OPTIONS);
+  await redis.zadd(queue, 1, 'lockproof:crashed~ 1 1 token~');
+  const waiting = runtimes.v1.createLocks(connect(), OPTIONS).acquire('crash:{1}');
+  await until('it waits', async () => (await redis.zcard(queue)) === 2);
+  await holder.release();
+  expect(await (await waiting).release()).toEqual({ released: true });
+});
