@@ -1,5 +1,6 @@
 import { checkTtl, wrongType } from './arguments.js';
 import { reportRelease, type ReleaseOutcome } from './commands/release.js';
+import type { LeaseLostError } from './errors.js';
 import type { LeaseState } from './lease-state.js';
 import type { SendAs } from './scripts/run.js';
 
@@ -99,6 +100,27 @@ export class LockLease {
    */
   letExpire(): void {
     this.#state.letExpire();
+  }
+
+  /** @internal @deprecated Use `signal.reason`. */
+  get loss(): LeaseLostError | null {
+    return this.#state.loss;
+  }
+
+  /** @internal @deprecated Use `letExpire()`. */
+  stopRenewing(): void {
+    this.#state.stopRenewing();
+  }
+
+  /** @internal @deprecated Use `release()`. */
+  abort(reason: Error | null): void {
+    this.#state.abort(reason);
+  }
+
+  /** @internal @deprecated Use `release()`. */
+  endWith(outcome: Promise<ReleaseOutcome>): Promise<ReleaseOutcome> {
+    this.#state.end();
+    return outcome;
   }
 
   /** Releases the lock at the end of an `await using` block. */
