@@ -5,7 +5,7 @@ import { START_MS, type LockStats } from './metrics.js';
 export interface AdviceOptions {
   /**
    * How long a write may take from the last check of the lease to its commit, in milliseconds. By default the P99 of a round
-   * trip to Redis stands for it.
+   * trip to Redis is used.
    */
   commitMs?: number;
 }
@@ -29,7 +29,7 @@ export type AdviceWarning = { message: string } & (
   | { code: 'hold-near-ttl'; p99Percent: number }
   /** At least one hold was longer than its TTL. */
   | { code: 'hold-over-ttl'; holds: number; longestHoldMs: number; renewals: number }
-  /** At least half of the losses came when the process stood still. */
+  /** At least half of the losses came when the process was paused. */
   | { code: 'losses-at-stalls'; losses: number; allLosses: number }
   /** At least half of the losses came right after the start of the process. */
   | { code: 'losses-at-start'; losses: number; allLosses: number; withinMs: number }
@@ -78,7 +78,7 @@ export function advise(stats: AdviceStats, { commitMs }: AdviceOptions = {}): Tt
   const holds = stats.holdMs?.count ?? 0;
   const warnings = [...warningsOfHolds(stats), ...warningsOfLosses(stats)];
   if (stats.holdMs === null || holds < NEEDED_HOLDS) {
-    const message = `${holds} holds were measured, an advice takes ${NEEDED_HOLDS}: ask again later`;
+    const message = `${holds} holds were measured, but advice needs at least ${NEEDED_HOLDS}`;
     const tooFew = { code: 'too-few-holds' as const, holds, neededHolds: NEEDED_HOLDS, message };
     return { ttlMs: null, holds, basis: null, warnings: [tooFew, ...warnings] };
   }
@@ -105,7 +105,7 @@ function warningsOfHolds({ ttlUsedPercent, holdsOverTtl, holdMs, renewals }: Adv
   const warnings: AdviceWarning[] = [];
   const p99Percent = ttlUsedPercent?.p99 ?? 0;
   if (p99Percent > 50) {
-    const message = `1 hold in 100 takes ${Math.round(p99Percent)} % of its TTL or more: over half is too near`;
+    const message = `1 hold in 100 takes ${Math.round(p99Percent)} % of its TTL or more: keep it below half`;
     warnings.push({ code: 'hold-near-ttl', p99Percent, message });
   }
   if (holdsOverTtl > 0) {
@@ -122,12 +122,12 @@ function warningsOfLosses({ losses, lossesAtStart, processMs }: AdviceStats): Ad
   const isCluster = (count: number): boolean => count >= LEAST_LOSSES && count * 2 >= allLosses;
   const warnings: AdviceWarning[] = [];
   if (isCluster(losses.stalled)) {
-    const message = `${losses.stalled} of ${allLosses} losses came when the process stood still: a longer TTL hides it, shorter tasks end it`;
+    const message = `${losses.stalled} of ${allLosses} losses came when the process was paused: avoid blocking the event loop; a longer TTL only hides this`;
     warnings.push({ code: 'losses-at-stalls', losses: losses.stalled, allLosses, message });
   }
   // In a process that has just started every loss is an early one, which says nothing.
   if (isCluster(lossesAtStart) && processMs >= 2 * START_MS) {
-    const message = `${lossesAtStart} of ${allLosses} losses came in the first ${START_MS / 1_000} s of the process: take locks once it is warm`;
+    const message = `${lossesAtStart} of ${allLosses} losses came in the first ${START_MS / 1_000} s of the process: acquire locks after warm-up`;
     warnings.push({
       code: 'losses-at-start',
       losses: lossesAtStart,

@@ -1,6 +1,7 @@
 /** The Redis keys of a lock. Names exclude the client's key prefix, which the client adds. */
 import { wrongType } from './arguments.js';
 import type { RedisAdapter } from './clients/adapter.js';
+import { companionStem, hashedPart } from './companion.js';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
 const QUEUE_SUFFIX = ':lockproof:v3:queue';
@@ -20,19 +21,6 @@ export interface LockTarget {
 
 export interface OwnedLock extends LockTarget {
   token: string;
-}
-
-/** https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#hash-tags */
-const HASH_TAG = /^[^{]*\{([^}]+)\}/;
-
-/**
- * Returns the start of a companion key's name, which shares the lock's Cluster slot and matches the same ACL patterns.
- * There is none if the key has a brace that forms no hash tag.
- */
-function companionStem(key: string, keyPrefix: string): string | null {
-  const fullKey = keyPrefix + key;
-  if (!fullKey.includes('{') && !fullKey.includes('}')) return `${key}{${fullKey}}`;
-  return HASH_TAG.test(fullKey) ? key : null;
 }
 
 /** @throws TypeError if the keys cannot be locked together, or cannot have a fencing token */
@@ -63,9 +51,8 @@ const rejectStrayBrace = (key: string): never =>
 export const SAME_TAG_HINT = 'give all the same hash tag, such as "{order}:a" and "{order}:b"';
 
 function checkSameSlot(locks: readonly string[], keyPrefix: string): void {
-  const hashedPart = (lock: string): string => HASH_TAG.exec(keyPrefix + lock)?.[1] ?? keyPrefix + lock;
   const [first = '', ...others] = locks;
-  const other = others.find((lock) => hashedPart(lock) !== hashedPart(first));
+  const other = others.find((lock) => hashedPart(keyPrefix + lock) !== hashedPart(keyPrefix + first));
   if (other === undefined) return;
   wrongType(
     `keys ${JSON.stringify(first)} and ${JSON.stringify(other)} may lie in different slots of the Cluster, ` +

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import * as esm from 'lockproof';
 import { acquireLease, LeaseLostError, releaseLease, withLock } from 'lockproof';
 import { hashToken, LOST_CHANNEL } from 'lockproof/events';
-import { drawTimeline, foundingTimeline, fromSection, runTimeline } from 'lockproof/testing';
+import { drawTimeline, lateReleaseTimeline, fromSection, runTimeline } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
 import { ownRedis } from '../support/redis.js';
 
@@ -58,7 +58,7 @@ test('the founding timeline holds, and its drawing names the key', async () => {
     withLock(redis, 'order:lock:10086', { ttlMs: 1_000, renew: false }, work).catch((error: unknown) => {
       if (!(error instanceof LeaseLostError)) throw error;
     });
-  const report = await runTimeline(foundingTimeline, {
+  const report = await runTimeline(lateReleaseTimeline, {
     observer: redis,
     key: 'order:lock:10086',
     ttlMs: 1_000,
@@ -88,7 +88,7 @@ test('the founding timeline breaks a fixed value with a plain DEL, at the check 
       await redis.del('wrong');
     }
   };
-  const report = await runTimeline(foundingTimeline, {
+  const report = await runTimeline(lateReleaseTimeline, {
     observer: redis,
     key: 'wrong',
     ttlMs: 1_000,

@@ -1,4 +1,4 @@
-/** Events into spans: an event tells how long something took, so its span is drawn when it has ended. */
+/** Converts events to spans. An event carries its duration, so the span is recorded afterwards. */
 import { SpanStatusCode, trace, type Attributes, type Tracer } from '@opentelemetry/api';
 import type { LockEvent } from '../events/publish.js';
 import { errorType } from './metrics.js';
@@ -35,7 +35,7 @@ export function spansInto(tracer: Tracer): (event: LockEvent, lock: Attributes) 
         draw('lockproof.work', event.workMs, lock);
         break;
       case 'lost': {
-        // A loss takes no time: it stands in the span of whoever was at work.
+        // A loss has no duration, so it becomes an event of the active span.
         const span = trace.getActiveSpan();
         const attributes = { ...lock, 'lockproof.reason': event.reason, 'lockproof.found_at': event.at };
         if (span?.isRecording()) span.addEvent('lockproof.lost', attributes);
