@@ -35,7 +35,8 @@ export function runScript(
     hasFences: fences.length > 0,
   });
   const keys = [...locks, ...queues, ...fences];
-  if (sendAs === 'text' || script.sha === null || !redis.evalSha || markFirstUse(redis, script)) {
+  const isFirstRelease = template === RELEASE && markFirstUse(redis, script);
+  if (sendAs === 'text' || script.sha === null || !redis.evalSha || isFirstRelease) {
     return sendText(redis, script, keys, args);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.

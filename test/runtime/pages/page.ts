@@ -74,12 +74,19 @@ const COMMENTS: Record<string, RegExp> = { sql: /--.*$/gm, sh: /#.*$/gm, python:
 const plain = ({ language, code }: Block): string =>
   code
     .replace(COMMENTS[language] ?? /(?<!:)\/\/.*$/gm, '')
+    .replace(' --lang zh-CN', '')
     .replace(/\s+/g, ' ')
     .trim();
+
+/** The output of a command is translated too. */
+const isOutput = (block: Block, previous?: Block): boolean =>
+  block.language === 'text' && previous?.language === 'sh';
 
 /** What a page has in common with its translation. */
 export const shapeOf = ({ headings, blocks, links }: Page): unknown => ({
   levels: headings.map((heading) => heading.split(' ')[0]),
-  code: blocks.map((block) => `${block.language}: ${plain(block)}`),
+  code: blocks.map((block, i) =>
+    isOutput(block, blocks[i - 1]) ? 'output' : `${block.language}: ${plain(block)}`,
+  ),
   links: links.length,
 });
