@@ -1,4 +1,7 @@
-/** Decodes Redis commands into their effect on keys that may be locks. Shared by `watch` and `observe`. */
+/**
+ * Decodes Redis commands into their effect on keys that may be locks, for `watch` and `observe`. This package has no
+ * dependencies, so a test keeps the decoders in line with the engine's command table.
+ */
 
 interface Effects {
   /** `SET … NX`, `SETNX`. With `returnsOld` (the GET option), a null reply means success. */
@@ -74,9 +77,11 @@ const decodeExpireWith =
   };
 
 const decodeDelete: Decoder = (keys) => keys.map((key) => ({ type: 'delete', key }));
+const decodeCompareAndDelete: Decoder = ([key = '', ifEquals]) => [{ type: 'delete', key, ifEquals }];
 const decodeGet: Decoder = (keys) => keys.map((key) => ({ type: 'read', key, returnsValue: true }));
 const decodeMutation: Decoder = ([key = '']) => [{ type: 'mutate', key }];
 const decodeUnknown = (keys: readonly string[]): Operation[] => keys.map((key) => ({ type: 'unknown', key }));
+const decodePairs: Decoder = (args) => decodeUnknown(args.filter((_, index) => index % 2 === 0));
 
 const MUTATIONS =
   'INCR INCRBY INCRBYFLOAT DECR DECRBY APPEND SETRANGE SETBIT HSET HMSET LPUSH RPUSH SADD ZADD XADD'.split(
@@ -87,12 +92,15 @@ const DECODERS: Readonly<Record<string, Decoder>> = {
   SET: decodeSet,
   GETSET: decodeSet,
   SETNX: (args, nowMs) => decodeSet([...args, 'NX'], nowMs),
+  CAS: ([key = '', old = '', value = '', ...ttl], nowMs) =>
+    decodeSet([key, value, 'IFEQ', old, ...ttl], nowMs),
   SETEX: decodeSetWith('EX'),
   PSETEX: decodeSetWith('PX'),
   DEL: decodeDelete,
   UNLINK: decodeDelete,
   GETDEL: decodeDelete,
-  DELIFEQ: ([key = '', ifEquals]) => [{ type: 'delete', key, ifEquals }],
+  DELIFEQ: decodeCompareAndDelete,
+  CAD: decodeCompareAndDelete,
   DELEX: ([key = '', condition = 'IFEQ', ifEquals]) =>
     condition.toUpperCase() === 'IFEQ' ? [{ type: 'delete', key, ifEquals }] : decodeUnknown([key]),
   EXPIRE: decodeExpireWith('EX'),
@@ -108,7 +116,8 @@ const DECODERS: Readonly<Record<string, Decoder>> = {
   RENAME: decodeUnknown,
   RENAMENX: decodeUnknown,
   MOVE: (args) => decodeUnknown(args.slice(0, 1)),
-  MSET: (args) => decodeUnknown(args.filter((_, index) => index % 2 === 0)),
+  MSET: decodePairs,
+  MSETNX: decodePairs,
   ...Object.fromEntries(MUTATIONS.map((name) => [name, decodeMutation])),
 };
 

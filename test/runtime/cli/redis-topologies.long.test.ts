@@ -58,18 +58,23 @@ test.each([
   [4, createCluster4],
   [5, createCluster],
   [6, createCluster6],
-])('observe sees a MULTI of a node-redis %i Cluster hit a lock of ioredis', async (version, create) => {
-  const holder = new Cluster([cluster.url]);
-  const other = (create as typeof createCluster)({ rootNodes: [{ url: cluster.url }] });
-  await other.connect();
-  const [key, reported] = [`lock:${version}`, [] as string[]];
-  for (const client of [holder, other]) observe(client, { report: (error) => reported.push(error.key) });
-  await holder.set(key, 'a', 'NX');
-  await other.setNX(key, 'b');
-  await other.multi().del(key).exec();
-  await Promise.all([holder.quit(), (other as { quit(): Promise<void> }).quit()]);
-  expect(reported).toEqual([key]);
-});
+])(
+  'observe sees a DEL and a MULTI of a node-redis %i Cluster hit a lock of ioredis',
+  async (version, create) => {
+    const holder = new Cluster([cluster.url]);
+    const other = (create as typeof createCluster)({ rootNodes: [{ url: cluster.url }] });
+    await other.connect();
+    const [key, reported] = [`lock:${version}`, [] as string[]];
+    for (const client of [holder, other]) observe(client, { report: (error) => reported.push(error.key) });
+    for (const del of [() => other.del(key), () => other.multi().del(key).exec()]) {
+      await holder.set(key, 'a', 'NX');
+      await other.setNX(key, 'b');
+      await del();
+    }
+    await Promise.all([holder.quit(), (other as { quit(): Promise<void> }).quit()]);
+    expect(reported).toEqual([key, key]);
+  },
+);
 
 test('doctor checks every shard, and exits with 2 if it cannot reach one', async () => {
   const shard = cluster.shards[2]?.primary;

@@ -1,7 +1,9 @@
 /** The analysis behind `lockproof watch`, on command sequences with exact timing. */
+import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import { describe, expect, test } from 'vitest';
 import { compileGlob, toKeyPattern } from '../../../runtime/src/cli/redis/key-pattern.js';
 import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
+import { decodeCommand } from '../../../runtime/src/testing/operations.js';
 import { createTracker, type Watched } from './watched.js';
 
 const HOSTS = { A: '192.0.2.1:1', B: '192.0.2.2:1', C: '192.0.2.3:1' };
@@ -74,6 +76,7 @@ test.each([
 
 test.each([
   ['A DELIFEQ k a; B DELIFEQ k b', 'late k'],
+  ['A CAS k a a PX 500; B CAD k b', 'late k'],
   ['A DELEX k IFEQ a; B DEL k', 'late k'],
   ['A SET k a XX PX 500', 'extended k'],
   ['A PEXPIRE k 0', 'deleted k'],
@@ -138,4 +141,21 @@ test('MONITOR lines may be split anywhere; long and binary arguments stay distin
   ]);
   expect(seen.slice(0, 2)).toEqual(['锁', '"\n\\']);
   expect(new Set(seen).size).toBe(6);
+});
+
+test.each([
+  ['write', /acquire|overwrite|unknown/],
+  ['delete', /delete/],
+  ['expire', /expire/],
+  ['persist', /expire/],
+  ['read', /read/],
+  ['exists', /read/],
+  ['increment', /mutate/],
+] as const)("decodes every %s command of the engine's table", (kind, type) => {
+  for (const name of commandsOfKind(kind)) {
+    const unit = commandSpec(name)?.ttl?.unit;
+    const [operation] = decodeCommand(name.toUpperCase(), unit ? ['k', '7'] : ['k'], 0);
+    expect(operation?.type, name).toMatch(type);
+    if (unit) expect(operation, name).toMatchObject({ ttlMs: unit.startsWith('EX') ? 7_000 : 7 });
+  }
 });

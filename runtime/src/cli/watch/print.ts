@@ -64,8 +64,10 @@ export function summarize(
   return { color: 'green', text: watch.clean(commands) };
 }
 
-export function listNotes({ locks, undecided }: WatchResult, { watch }: Texts): string[] {
+export function listNotes({ locks, undecided, findings }: WatchResult, { watch }: Texts): string[] {
+  const reported = new Set(findings.groups.map(({ kind }) => kind));
   const notes = undecided
+    .filter(({ kind }) => !reported.has(kind))
     .slice(0, MAX_PATTERNS_SHOWN)
     .map(({ kind, count }) => watch.undecided(singleLine(kind), count));
   const omitted = Math.max(locks.length, undecided.length) - MAX_PATTERNS_SHOWN;

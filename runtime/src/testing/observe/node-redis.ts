@@ -67,85 +67,109 @@ const V4_SENDERS: Readonly<Record<string, CallDecoder>> = {
 };
 
 export function interceptNodeRedis(client: Client, patches: Patches, listener: BatchListener): void {
-  const attached = new WeakSet<Client>();
-  /** The user's call stack, while a pool or Cluster passes a command to a connection. */
-  let delegatedFrom: CallStack | null = null;
-  /** The same for a Cluster's raw commands, by their argument list. */
-  const clusterStacks = new WeakMap<object, CallStack>();
+  const self = client._self ?? client;
+  const interceptor = new Interceptor(patches, listener);
+  const executor = ['execute', '_execute'].find((name) => hasMethod(self, name));
+  if (executor) interceptor.attachExecutor(self, executor);
+  if ('masters' in self) interceptor.attachCluster(self);
+  else if (!executor) interceptor.attachConnection(self);
+}
 
-  function attach(handle: Client): void {
+class Interceptor {
+  readonly #patches: Patches;
+  readonly #listener: BatchListener;
+  readonly #attached = new WeakSet<Client>();
+  /** The user's call stack, while an executor passes a command to a connection. */
+  #delegatedFrom: CallStack | null = null;
+  /** The same for a Cluster's raw commands, by their argument list. */
+  readonly #clusterStacks = new WeakMap<object, CallStack>();
+
+  constructor(patches: Patches, listener: BatchListener) {
+    this.#patches = patches;
+    this.#listener = listener;
+  }
+
+  attachConnection(handle: Client): void {
     const connection = handle._self ?? handle;
-    if (attached.has(connection)) return;
-    attached.add(connection);
+    if (this.#attached.has(connection)) return;
+    this.#attached.add(connection);
     let db = connection.options?.database;
-    for (const [name, decode] of Object.entries(
-      hasMethod(connection, 'multiExecutor') ? V4_SENDERS : SENDERS,
-    )) {
-      patches.wrap(
+    const onSend = (
+      call: ReturnType<CallDecoder>,
+      result: Promise<unknown>,
+      wrapper: Method,
+    ): Promise<unknown> => {
+      const select = call.commands.findLast(([command]) => /^select$/i.test(String(command)));
+      if (select) db = Number(select[1]);
+      const server = formatServer(connection.options?.socket ?? {}, db);
+      const stack = this.#delegatedFrom ?? this.#clusterStacks.get(call.commands[0] ?? []);
+      return this.#listener({
+        ...call,
+        result,
+        captureStack: () => stack ?? new CallStack(wrapper),
+        identifyServer: () => server,
+      });
+    };
+    const senders = hasMethod(connection, 'multiExecutor') ? V4_SENDERS : SENDERS;
+    for (const [name, decode] of Object.entries(senders)) {
+      this.#patches.wrap(
         connection,
         name,
         (original) =>
           function send(...args) {
             const result = original.apply(this, args);
-            if (!isPromise(result)) return result;
-            const call = decode(args);
-            const select = call.commands.findLast(([command]) => /^select$/i.test(String(command)));
-            if (select) db = Number(select[1]);
-            const server = formatServer(connection.options?.socket ?? {}, db);
-            return listener({
-              ...call,
-              result,
-              captureStack: () =>
-                delegatedFrom ?? clusterStacks.get(args[0] as object) ?? new CallStack(send),
-              identifyServer: () => server,
-            });
+            return isPromise(result) ? onSend(decode(args), result, send) : result;
           },
       );
     }
   }
 
-  const wrapTask =
-    (task: Method, stack: CallStack): Method =>
-    (connection, ...rest) => {
-      attach(connection as Client);
-      delegatedFrom = stack;
-      try {
-        return task(connection, ...rest);
-      } finally {
-        delegatedFrom = null;
-      }
-    };
+  /** An executor picks a connection and passes it to the task among its arguments. */
+  attachExecutor(client: Client, name: string): void {
+    this.#mapArguments(client, name, (args, stack) =>
+      mapFunctions(args, (task) => this.#wrapTask(task, stack)),
+    );
+  }
 
-  const self = client._self ?? client;
-  const executor = ['execute', '_execute'].find((name) => hasMethod(self, name));
-  if (executor) {
-    patches.wrap(
-      self,
-      executor,
+  attachCluster(cluster: Client): void {
+    // Version 6 splits multi-key commands such as DEL asynchronously, and creates one task per shard.
+    this.#mapArguments(cluster, '_executeWithPolicies', (args, stack) =>
+      mapFunctions(args, (createTask) => (part) => this.#wrapTask(createTask(part) as Method, stack)),
+    );
+    // In versions 4 and 5 these methods reach a node without an executor that can be wrapped.
+    for (const name of ['sendCommand', 'multi', 'MULTI']) {
+      this.#mapArguments(cluster, name, (args, stack) => {
+        const command = args.find(Array.isArray);
+        if (command) this.#clusterStacks.set(command, stack);
+        for (const { client } of cluster.masters ?? []) if (client) this.attachConnection(client);
+        return args;
+      });
+    }
+  }
+
+  #mapArguments(client: Client, name: string, map: (args: unknown[], stack: CallStack) => unknown[]): void {
+    this.#patches.wrap(
+      client,
+      name,
       (original) =>
-        function execute(...args) {
-          const stack = new CallStack(execute);
-          return original.apply(
-            this,
-            args.map((arg) => (typeof arg === 'function' ? wrapTask(arg as Method, stack) : arg)),
-          );
+        function wrapper(...args) {
+          return original.apply(this, map(args, new CallStack(wrapper)));
         },
     );
   }
-  if ('masters' in self) {
-    // In versions 4 and 5 these methods reach a node without an executor that can be wrapped.
-    for (const name of ['sendCommand', 'multi', 'MULTI']) {
-      patches.wrap(
-        self,
-        name,
-        (original) =>
-          function route(...args) {
-            const command = args.find(Array.isArray);
-            if (command) clusterStacks.set(command, new CallStack(route));
-            for (const node of self.masters ?? []) if (node.client) attach(node.client);
-            return original.apply(this, args);
-          },
-      );
-    }
-  } else if (!executor) attach(self);
+
+  #wrapTask(task: Method, stack: CallStack): Method {
+    return (connection, ...rest) => {
+      this.attachConnection(connection as Client);
+      this.#delegatedFrom = stack;
+      try {
+        return task(connection, ...rest);
+      } finally {
+        this.#delegatedFrom = null;
+      }
+    };
+  }
 }
+
+const mapFunctions = (args: readonly unknown[], map: (fn: Method) => Method): unknown[] =>
+  args.map((arg) => (typeof arg === 'function' ? map(arg as Method) : arg));
