@@ -54,11 +54,11 @@ export async function overtake<Handle>(
   release: () => Promise<unknown>,
   next: Actor,
 ): Promise<Overtaken<Handle> | null> {
-  const { proxy, lock, observer, key } = options;
-  if (!proxy) return null;
-  proxy.holdReplies();
+  const { proxy, gate = proxy, lock, observer, key } = options;
+  if (!gate) return null;
+  gate.holdReplies();
   try {
-    const replied = proxy.nextReply().then(() => true);
+    const replied = gate.nextReply().then(() => true);
     const ended = release();
     if (!(await Promise.race([replied, ended.then(() => false)]))) return null;
     await pauseUntilExpired(options, time);
@@ -66,10 +66,10 @@ export async function overtake<Handle>(
     const acquiring = lock.acquire(next);
     const value = await until(() => observer.get(key), TIMEOUT_MS, time);
     if (value !== null) await keepAlive(options);
-    proxy.flow();
+    gate.flow();
     const reply = await ended;
     return { taken: await awaitWithin(acquiring, TIMEOUT_MS, time), value, reply };
   } finally {
-    proxy.flow();
+    gate.flow();
   }
 }

@@ -4,7 +4,8 @@ export { drawTimeline, type DrawOptions } from './draw.js';
 export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.js';
 export { InMemoryRedis, type InMemoryRedisOptions } from './memory/index.js';
 export { VirtualClock } from './memory/virtual-clock.js';
-export { ForeignLockError, observe, type ObserveOptions } from './observe/index.js';
+export { ForeignLockError } from './observe/error.js';
+export { observe, type ObserveOptions } from './observe/index.js';
 export type { Observer } from './observer.js';
 export {
   proveLock,

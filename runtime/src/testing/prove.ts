@@ -1,7 +1,7 @@
 /** Runs every applicable timeline against the user's lock functions. */
 import { randomUUID } from 'node:crypto';
 import { checkTtl, show, wrongType } from '../arguments.js';
-import type { ReplyControl } from './fault-proxy.js';
+import type { FaultProxy, ReplyControl } from './fault-proxy.js';
 import type { Observer } from './observer.js';
 import type { VirtualClock } from './memory/virtual-clock.js';
 import {
@@ -49,7 +49,9 @@ export interface ProofOptions {
   /** The clock of an `InMemoryRedis`: nothing waits. */
   clock?: VirtualClock;
   /** The proxy that only the functions' client connects through. */
-  proxy?: ReplyControl;
+  proxy?: FaultProxy;
+  /** Withholds the client's replies where a proxy cannot, and takes its place. */
+  gate?: ReplyControl;
   /** Expire keys early instead of waiting for a long TTL. Requires an observer with `pexpire`. */
   early?: boolean;
   /** Which timelines to run; all by default. */
@@ -131,10 +133,10 @@ function check(lock: unknown, options: unknown): void {
 function findMissingRequirement(
   timeline: Timeline,
   renews: boolean,
-  { observer, proxy }: ProofOptions,
+  { observer, proxy, gate = proxy }: ProofOptions,
 ): NotApplicable | null {
   if (timeline.needs?.includes('renew') && !renews) return 'no-renew';
-  if (timeline.needs?.includes('proxy') && !proxy) return 'no-proxy';
+  if (timeline.needs?.includes('proxy') && !gate) return 'no-proxy';
   return timeline.needs?.includes('pttl') && !observer.pttl && !observer.pTTL ? 'no-pttl' : null;
 }
 
@@ -156,13 +158,22 @@ async function proveWithRetries<Handle>(
 async function prove<Handle>(
   timeline: Timeline,
   lock: LockFunctions<Handle>,
-  { observer, ttlMs, prefix = 'lockproof:', redisKey, clock, proxy, early = false }: ProofOptions,
+  {
+    observer,
+    ttlMs,
+    prefix = 'lockproof:',
+    redisKey,
+    clock,
+    proxy,
+    gate = proxy,
+    early = false,
+  }: ProofOptions,
 ): Promise<TimelineProof> {
   const name = `${prefix}${timeline.name}:${randomUUID().slice(0, 8)}`;
   const key = redisKey?.(name) ?? name;
   const errors: unknown[] = [];
   const { underTest, end } = bindToKey(lock, name, errors);
-  const report = await runTimeline(timeline, { observer, key, ttlMs, lock: underTest, clock, proxy, early });
+  const report = await runTimeline(timeline, { observer, key, ttlMs, lock: underTest, clock, gate, early });
   await end();
   if (report.steps.some(({ observed }) => observed === UNSEEN)) return notApplicable(timeline, 'no-proxy');
   const brokenBy = report.steps.filter(({ ok }) => !ok);

@@ -1,6 +1,6 @@
 /** Runs a timeline against lock functions and reports what was observed. */
 import { pauseUntilExpired, keepAlive, overtake } from './expiry.js';
-import type { ReplyControl } from './fault-proxy.js';
+import type { FaultProxy, ReplyControl } from './fault-proxy.js';
 import type { VirtualClock } from './memory/virtual-clock.js';
 import { readTtl, type Observer } from './observer.js';
 import { awaitWithin, timeOf } from './time.js';
@@ -25,7 +25,9 @@ export interface RunOptions<Handle> {
   /** The clock of an `InMemoryRedis`: the timeline moves it instead of waiting. */
   clock?: VirtualClock | undefined;
   /** The proxy that the client of the functions connects through, for timelines that stop it between two commands. */
-  proxy?: ReplyControl | undefined;
+  proxy?: FaultProxy | undefined;
+  /** Withholds the client's replies where a proxy cannot, and takes its place. */
+  gate?: ReplyControl | undefined;
   /**
    * Expire keys before their time instead of pausing, for long TTLs. Requires an observer with
    * `pexpire`.

@@ -159,3 +159,11 @@ test.each([
     if (unit) expect(operation, name).toMatchObject({ ttlMs: unit.startsWith('EX') ? 7_000 : 7 });
   }
 });
+
+test('a value of 20 MB is not kept', () => {
+  const lengths: number[] = [];
+  const parser = new MonitorParser(({ args }) => lengths.push(args.join('').length));
+  parser.read(Buffer.from(`+1.5 [0 lua] "SET" "k" "${'x'.repeat(20_000_000)}"\r\n`));
+  expect(lengths).toHaveLength(1);
+  expect(lengths[0]).toBeLessThan(1_000);
+});

@@ -323,7 +323,7 @@ test('the deduplication keys of BullMQ are not locks', async () => {
 test('keys stay text after a large value, and the dated page hides addresses', async () => {
   const file = join(project([], {}), 'locks.html');
   const { code, stdout, stderr } = await runWatch(server.url, [server.url, '--html', file], async (a, b) => {
-    await a.set('catalogue', 'x'.repeat(10_000_000));
+    await a.set('catalogue', 'x'.repeat(1_000_000));
     for (const key of ['库存:锁:1', '\u001B[2J\n<i>:1', 'signup:ann@example.com'])
       await releaseLate(a, b, key);
   });

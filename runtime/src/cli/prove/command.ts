@@ -117,7 +117,7 @@ async function proveOne(
     redisKey,
     timelines: [timeline],
     ...(memory && { clock: memory.clock }),
-    proxy: gate,
+    gate,
     early: given.early,
   });
   const [proof] = report.timelines;

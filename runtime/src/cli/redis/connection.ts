@@ -35,12 +35,12 @@ export class RedisConnection {
     this.address = address;
     this.#socket = socket;
     cliSockets.add(socket);
-    socket.setTimeout(TIMEOUT_MS, () => {
+    socket.setTimeout(TIMEOUT_MS).on('timeout', () => {
       if (this.#pending.length === 0) return;
       const { bytesRead } = socket;
       // If this process was stalled, the reply is already waiting and is read first.
       setImmediate(() => {
-        if (socket.bytesRead === bytesRead) this.#end(`no reply within ${TIMEOUT_MS / 1_000} s`);
+        if (socket.bytesRead === bytesRead) this.#end(`no reply within ${(socket.timeout ?? 0) / 1_000} s`);
       });
     });
     socket.on('error', (error) => {
@@ -101,6 +101,10 @@ export class RedisConnection {
     this.#reader = parser;
     await this.send('MONITOR');
     this.#onEnd = onEnd;
+  }
+
+  setTimeout(ms: number): void {
+    this.#socket.setTimeout(ms);
   }
 
   close(): void {

@@ -14,6 +14,9 @@ import { Tracker } from './tracker.js';
 const HEALTH_CHECK_MS = 2_000;
 /** The server buffers unread MONITOR output in memory, so the watch stops when it lags this far. */
 const MAX_LAG_MS = 15_000;
+/** Redis blocks for seconds while it escapes a large value for MONITOR. That is neither a backlog nor a lost connection. */
+const MAX_LAGGING_COMMANDS = 100;
+const TIMEOUT_MS = 20_000;
 /** The health check sends these, so they are not counted as traffic. */
 const HOUSEKEEPING = /^(?:ping|info|hello|cluster)$/i;
 
@@ -110,15 +113,18 @@ export class Watch {
     const tracker = new Tracker(this.#analysis, {
       includes: (db, key) => (address.db ?? db) === db && this.#matchKey(key),
     });
+    for (const connection of [control, stream, this.#deployment.seed]) connection.setTimeout(TIMEOUT_MS);
     this.#nodes.push({ control, stream, tracker });
     // The clocks may differ, so lag is measured against the smallest offset seen.
     let minOffsetMs = Infinity;
+    let lagging = 0;
     const parser = new MonitorParser((command) => {
       if (!HOUSEKEEPING.test(command.args[0] ?? '')) this.commands += 1;
       tracker.apply(command);
       const offsetMs = performance.now() - command.atMs;
       minOffsetMs = Math.min(minOffsetMs, offsetMs);
-      if (offsetMs - minOffsetMs > MAX_LAG_MS) this.#interrupt('lagging');
+      lagging = offsetMs - minOffsetMs > MAX_LAG_MS ? lagging + 1 : 0;
+      if (lagging > MAX_LAGGING_COMMANDS) this.#interrupt('lagging');
     });
     await this.#readClientNames(control);
     await stream.monitor(parser, this.#interrupt);

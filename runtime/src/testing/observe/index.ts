@@ -3,27 +3,11 @@ import { isUtf8 } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
 import { BoundedMap } from '../bounded-map.js';
 import { decodeCommand, decodeScriptCall, type Operation } from '../operations.js';
+import { createError, type ForeignLockError } from './error.js';
 import { hasMethod, Patches, type Batch } from './intercept.js';
 import { interceptIoredis } from './ioredis.js';
 import { interceptNodeRedis } from './node-redis.js';
-import { ObservedKey, type Violation } from './observed-key.js';
-
-/** A command deleted or extended another request's lock. The stack points to the line that sent it. */
-export class ForeignLockError extends Error {
-  readonly code = 'LOCKPROOF_FOREIGN_LOCK';
-  /** The key of the lock. */
-  readonly key: string;
-  /** Where the rightful holder acquired the lock, such as `/shop/src/order.js:12:5`. */
-  readonly takenAt: string;
-
-  constructor(command: string, key: string, hit: Violation) {
-    super(describeViolation(command, key, hit));
-    this.name = 'ForeignLockError';
-    this.key = key;
-    this.takenAt = hit.holder.stack.location;
-    this.stack = [`${this.name}: ${this.message}`, ...hit.offender.stack.lines].join('\n');
-  }
-}
+import { ObservedKey } from './observed-key.js';
 
 export interface ObserveOptions {
   /** Throws an uncaught exception, which fails the running test in every test runner. */
@@ -90,7 +74,7 @@ function trackBatch(
         { ...sent, command, repliedAt },
         hasSucceeded(operation, reply, keyCount),
       );
-      return violation ? [new ForeignLockError(violation.offender.command, operation.key, violation)] : [];
+      return violation ? [createError(operation.key, violation)] : [];
     });
     for (const error of errors) await report(error);
     return result;
@@ -121,22 +105,6 @@ function hasSucceeded(operation: Operation, reply: unknown, keyCount: number): b
   if (operation.type === 'overwrite' && !operation.ifExists) return true;
   if (reply === null || Number(reply) === 0) return false;
   return operation.type === 'delete' && keyCount > 1 && Number(reply) < keyCount ? null : true;
-}
-
-function describeViolation(
-  command: string,
-  key: string,
-  { claim, reason, holder, isAmbiguous }: Violation,
-): string {
-  const cause =
-    reason === 'refused'
-      ? `was refused the lock at ${claim.stack.location}`
-      : `had acquired the lock at ${claim.stack.location}, and its lease had ended`;
-  const lock = `the lock that was taken at ${holder.stack.location}`;
-  const event = isAmbiguous
-    ? `two requests sent ${command} ${key} from here, and only one of them held ${lock}: the other ${cause}`
-    : `${command} ${key} hit ${lock}: the sender ${cause}`;
-  return `${event}. Change a lock only in a script that first compares its token.`;
 }
 
 /** The command resolves after the throw, so that the test is still running when it fails. */
