@@ -1,6 +1,7 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
 import { checkPaths } from './checkers/check-paths.js';
 import type { AnalysisResult } from './checkers/findings.js';
+import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';
 import { isLockFree } from './explore/prescan/lock-free-files.js';
 import { createContext, type Host } from './explore/trace.js';
@@ -10,6 +11,9 @@ import type { Program } from './syntax.js';
 const EMPTY_RESULT: AnalysisResult = {
   findings: [],
   locks: [],
+  undecided: [],
+  rejected: [],
+  gaps: [],
   summary: { acquiredOnly: [], deletedOnly: [] },
   traces: [],
 };
@@ -25,5 +29,6 @@ export function analyze(program: Program, host: Host = STANDALONE_HOST): Analysi
   if (isLockFree(program, host)) return EMPTY_RESULT;
   const context = createContext(program, host);
   const paths = explore(context);
-  return checkPaths(context, paths, { known: new Set(), skips: new Set() });
+  const result = checkPaths(context, paths, { known: new Set(), skips: new Set() });
+  return { ...result, gaps: findGaps(context) };
 }

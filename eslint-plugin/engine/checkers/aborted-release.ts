@@ -1,4 +1,4 @@
-/** A release whose signal was aborted before: it never reaches Redis, and the lock stays. */
+/** Reports a release whose abort signal has already fired: it is never sent, and the lock stays held. */
 import { hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkAbortedRelease({ uses, report }: LockContext): void {

@@ -1,14 +1,13 @@
-/** The locks and the defects that have been found in one file so far. */
-import { usesOf, type KeyContext, type Report } from '../explore/key-context.js';
-import { execute, type AnalysisContext, type Trace } from '../explore/trace.js';
+/** Collects the findings of one file, without duplicates. */
+import type { ClassifiedKey } from '../classify/index.js';
+import type { KeyContext, Report } from '../explore/key-context.js';
 import type { Defect } from '../knowledge/defects.js';
-import type { KeyState } from '../models/redis/server.js';
-import { isWithin, type Node } from '../syntax.js';
-import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
+import { isWithin, type Program } from '../syntax.js';
+import type { Finding, LockOnPath } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
-import { describeLock, summarizeFile } from './summary.js';
+import { isPseudoRandom } from './unique-token.js';
 
-/** One report for one mistake: where a place has one of the others too, that one says more. */
+/** A defect is dropped where the same site has one of these more specific ones. */
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindDelete: ['compareInClient', 'deleteAfterLost', 'neverSent'],
   blindRenew: ['compareThenRenew'],
@@ -21,64 +20,49 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
 const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
 
 export class FindingCollector {
-  readonly locks: LockOnPath[] = [];
-  readonly context: AnalysisContext;
-  readonly traces: readonly Trace[];
+  private readonly program: Program;
   private readonly skips: KeyContext['skips'];
-  private readonly findings = new Map<string, Finding>();
+  private readonly reported = new Map<string, Finding>();
   private readonly cleared = new Set<string>();
 
-  /** @param traces the ways through each entry of the file */
-  constructor(context: AnalysisContext, traces: readonly Trace[], skips: KeyContext['skips']) {
+  constructor(program: Program, skips: KeyContext['skips']) {
+    this.program = program;
     this.skips = skips;
-    this.context = context;
-    this.traces = traces;
   }
 
-  /** One key on one way, with the means to run that way again and to report on it. */
-  contextFor(baselineTrace: Trace, keyState: KeyState): KeyContext {
-    const { context, traces, skips } = this;
+  contextFor(key: ClassifiedKey): KeyContext {
     return {
-      traces,
-      skips,
-      baselineTrace,
-      keyState,
-      uses: usesOf(baselineTrace, keyState),
-      replay: (change) => execute(context, { ...baselineTrace.plan, ...change }),
-      report: (reported) => {
-        const id = idOf(reported);
-        // What goes wrong in another file is told there.
-        if (!this.findings.has(id) && isWithin(context.program, reported.site))
-          this.findings.set(id, { ...NO_DETAILS, ...reported, keyState, baselineTrace });
+      ...key,
+      skips: this.skips,
+      report: (report) => {
+        this.add(report, key);
       },
-      clear: (reported) => this.cleared.add(idOf(reported)),
+      clear: (report) => this.cleared.add(idOf(report)),
     };
   }
 
-  addLock({ baselineTrace, keyState, uses }: KeyContext): void {
-    this.locks.push(describeLock(baselineTrace, keyState, uses));
+  /** Returns the findings in source order. */
+  findings(locks: readonly LockOnPath[]): Finding[] {
+    const { reported, cleared } = this;
+    const isSubsumed = ({ defect, site, confidence }: Finding): boolean =>
+      SUBSUMED_BY[defect]?.some((other) => this.has({ defect: other, site }, confidence)) ?? false;
+    return [...reported.values(), ...findHandWrittenLocks(locks, reported.values())]
+      .filter((finding) => !isSubsumed(finding) && !cleared.has(idOf(finding)))
+      .sort((a, b) => a.site.range[0] - b.site.range[0]);
   }
 
-  /** The patterns of the keys that are locks. */
-  patterns(): ReadonlySet<string> {
-    return new Set(this.locks.map(({ keyState }) => keyState.pattern));
+  private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {
+    const isAdvice = report.defect === 'weakToken' && isPseudoRandom(keyState);
+    const confidence = verdict === 'confirmed' && !isAdvice ? 'confirmed' : 'likely';
+    // A defect in another file is reported when that file is analysed.
+    if (!this.has(report, confidence) && isWithin(this.program, report.site))
+      this.reported.set(idOf(report), { ...NO_DETAILS, ...report, confidence, keyState, baselineTrace });
   }
 
-  result(): AnalysisResult {
-    const { findings, cleared, locks, traces } = this;
-    const isSaidBetter = ({ defect, site }: Finding): boolean =>
-      SUBSUMED_BY[defect]?.some((other) => findings.has(idOf({ defect: other, site }))) ?? false;
-    const renewed = new Set<Node>(
-      locks.flatMap((lock) => (lock.renewed ? [lock.keyState.acquire.site] : [])),
-    );
-    return {
-      findings: [...findings.values(), ...findHandWrittenLocks(locks, findings.values())]
-        .filter((finding) => !isSaidBetter(finding) && !cleared.has(idOf(finding)))
-        .sort((a, b) => a.site.range[0] - b.site.range[0]),
-      locks: locks.map((lock) => ({ ...lock, renewed: renewed.has(lock.keyState.acquire.site) })),
-      summary: summarizeFile(traces, locks),
-      traces,
-    };
+  /** True if the defect is already reported with at least this confidence. */
+  private has(report: Report, confidence: Finding['confidence']): boolean {
+    const known = this.reported.get(idOf(report))?.confidence;
+    return known === 'confirmed' || known === confidence;
   }
 }
 

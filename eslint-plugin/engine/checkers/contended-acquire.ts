@@ -1,4 +1,4 @@
-/** B had the lock first. Does A work all the same, or give back what it never had? */
+/** Replays the path with B already holding the lock. Reports work, a release or a renewal that A performs despite the refusal. */
 import { isSameRequest } from '../classify/behaviour.js';
 import { contentionPoint, runContended } from '../explore/contended-run.js';
 import { guardsCommand } from '../explore/control-dependence.js';
@@ -13,8 +13,8 @@ import {
 import { callerNames } from '../explore/names.js';
 import { replySites } from '../explore/reply-flow.js';
 import { blameSite, localSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
-import { derivesFrom } from '../interpreter/values.js';
+import { flipBranch, type Trace } from '../explore/trace.js';
+import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isMarkerWord } from '../knowledge/vocabulary.js';
 import { errorAt } from '../models/libraries/lease.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
@@ -50,22 +50,22 @@ export function checkContendedAcquire(lock: LockContext): void {
     );
     return;
   }
-  const harm = harmOf(lock);
+  const damage = findDamage(lock);
   const isWorking =
     worksWithoutLock(lock) &&
-    !takesLater(lock) &&
-    !asksForHolder(lock) &&
-    !asksForResult(lock) &&
-    !isDoubtful(lock, worksWithoutLock);
-  const vain = releaseInVain(lock);
-  if ((!isWorking && harm.length === 0 && !vain) || isTestedExternally(lock)) return;
-  if (!isWorking && isDoubtful(lock, goesWrong)) return;
-  if ((isWorking && mayBeStopped(contended)) || ((isWorking || vain) && passesReplyOn(contended))) return;
+    !acquiresLater(lock) &&
+    !branchesOnHolder(lock) &&
+    !fallsBackAfterCacheMiss(lock) &&
+    !dependsOnGuess(lock, worksWithoutLock);
+  const throwingRelease = findThrowingRelease(lock);
+  if ((!isWorking && damage.length === 0 && !throwingRelease) || isTestedExternally(lock)) return;
+  if (!isWorking && dependsOnGuess(lock, hasDefect)) return;
+  if ((isWorking && mayBeStopped(contended)) || ((isWorking || throwingRelease) && passesReplyOn(contended)))
+    return;
   const faultTrace = contended.trace;
   if (isWorking) {
     const refused = faultTrace.commands[acquire.number];
-    // A helper may tell, and its caller not listen.
-    // Nobody here calls what others start.
+    // A helper may return the refusal to a caller that ignores it.
     const calls = refused ? replySites(acquire, refused).slice(1) : [];
     const ignored = calls.findLast((site) => site.type === 'CallExpression');
     if (isPlain) report({ defect: 'setWithoutNx', site: blameSite(acquire, keyState.key), faultTrace });
@@ -73,22 +73,23 @@ export function checkContendedAcquire(lock: LockContext): void {
       report({ defect: 'uncheckedAcquire', site: ignored ?? blameSite(acquire, keyState.key), faultTrace });
     return;
   }
-  if (vain) report({ defect: 'releaseOfNothing', site: blameSite(vain, keyState.key), faultTrace });
-  for (const use of harm) {
+  if (throwingRelease)
+    report({ defect: 'releaseOfNothing', site: blameSite(throwingRelease, keyState.key), faultTrace });
+  for (const use of damage) {
     const site = blameSite(use.command, use.effect.key);
     const { range } = use.effect;
     if (range) report({ defect: 'unguardedScript', site, range, faultTrace });
     else if (hasEffect(use, 'delete')) {
-      // Whoever calls a helper of another file is to blame for doing so after a refusal.
+      // The caller is at fault for calling another file's release after a refusal.
       const place = site === use.command.site ? localSite(use.command) : site;
-      const isOwnAffair = place !== site && place === localSite(acquire);
-      if (!isOwnAffair) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
+      const isInsideHelper = place !== site && place === localSite(acquire);
+      if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
     } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
   }
 }
 
-/** Does A get a lock after all: that of the next item, or the one that it has taken from B? */
-function takesLater({ baselineTrace, keyState, contended: { trace } }: LockContext): boolean {
+/** True if A goes on to acquire the next item's lock, or takes this one over. */
+function acquiresLater({ baselineTrace, keyState, contended: { trace } }: LockContext): boolean {
   const later = ({ server }: Trace): KeyState[] =>
     server.acquired.filter(({ acquire }) => acquire.number > keyState.acquire.number);
   const usual = new Set(later(baselineTrace).map(({ symbolicKey }) => symbolicKey));
@@ -99,22 +100,22 @@ function takesLater({ baselineTrace, keyState, contended: { trace } }: LockConte
   );
 }
 
-/** A library throws where a lock is given back by whoever never had it: the release whose error ends the request. */
-function releaseInVain({ keyState, contended: { trace } }: LockContext): Command | undefined {
-  const asking = trace.commands[keyState.acquire.number] ?? keyState.acquire;
+/** Finds a library release that throws because the request never held the lock. */
+function findThrowingRelease({ keyState, contended: { trace } }: LockContext): Command | undefined {
+  const attempt = trace.commands[keyState.acquire.number] ?? keyState.acquire;
   const errors = new Set(trace.stepResults.flatMap(({ threw, result }) => (threw ? [result.id] : [])));
   return trace.commands.find(
     ({ library, site, effects, activation }) =>
       library !== null &&
-      entryOf({ activation }) === entryOf(asking) &&
+      entryOf({ activation }) === entryOf(attempt) &&
       errors.has(errorAt(site).id) &&
       effects.some(({ kind, holder }) => kind === 'miss' && holder === 'B'),
   );
 }
 
-/** Does the value that the holder stored decide who may work, in a way that can't be followed? */
-function asksForHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): boolean {
-  // What is asked for a release comes after the work.
+/** True if the holder's stored value decides whether A works, in a way that cannot be evaluated. */
+function branchesOnHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): boolean {
+  // The owner check of a release comes after the work.
   const releasing = new Set(
     uses
       .filter((use) => hasEffect(use, 'delete', 'extend'))
@@ -124,10 +125,10 @@ function asksForHolder({ baselineTrace, uses, keyState, contended: { trace } }: 
       ])
       .map(({ site }) => site),
   );
-  // Whoever looked before B had the lock has seen nothing of B.
-  const asked = contentionPoint(baselineTrace, keyState);
+  // Earlier reads did not see B's value.
+  const attempt = contentionPoint(baselineTrace, keyState);
   const stored = trace.commands.flatMap((command) =>
-    command.reply && command.number >= asked && readsKey(command, keyState) && !releasing.has(command.site)
+    command.reply && command.number >= attempt && readsKey(command, keyState) && !releasing.has(command.site)
       ? [command.reply]
       : [],
   );
@@ -135,13 +136,20 @@ function asksForHolder({ baselineTrace, uses, keyState, contended: { trace } }: 
 }
 
 /**
- * Whoever is refused first asks for what the holder will store, and works only if that does not come: a cache that fills itself.
- * What must happen once is another matter.
+ * Stampede protection: a refused request looks for the holder's result, and computes it only on a miss. That is intended,
+ * unless the work must happen once.
  */
-function asksForResult({ baselineTrace, keyState, contended: { trace } }: LockContext): boolean {
-  if (isMarkerWord([keyState.pattern, ...callerNames(keyState.acquire)].join(' '))) return false;
-  const wayTo = ({ site, activation }: Command): string => `${activation.callPath}>${site.range[0]}`;
-  const done = new Set(baselineTrace.commands.map(wayTo));
+function fallsBackAfterCacheMiss({
+  baselineTrace,
+  keyState,
+  contended: { trace, changesBehaviour },
+}: LockContext): boolean {
+  if ([keyState.pattern, ...callerNames(keyState.acquire)].some(isMarkerWord)) return false;
+  const readEarlier = baselineTrace.commands.slice(0, keyState.acquire.number);
+  const isSecondCheck = (key: Value): boolean =>
+    changesBehaviour && readEarlier.some((read) => readsKey(read, { symbolicKey: symbolicKeyOf(key) }));
+  const callPathOf = ({ site, activation }: Command): string => `${activation.callPath}>${site.range[0]}`;
+  const done = new Set(baselineTrace.commands.map(callPathOf));
   const stored = new Set(
     baselineTrace.commands
       .filter(({ number }) => number > keyState.acquire.number)
@@ -152,45 +160,53 @@ function asksForResult({ baselineTrace, keyState, contended: { trace } }: LockCo
   return trace.commands.some(
     (command) =>
       command.number > keyState.acquire.number &&
-      !done.has(wayTo(command)) &&
-      command.effects.some(({ kind, key }) => kind === 'read' && stored.has(symbolicKeyOf(key))),
+      command.effects.some(
+        ({ kind, key }) =>
+          kind === 'read' &&
+          (!done.has(callPathOf(command)) || isSecondCheck(key)) &&
+          stored.has(symbolicKeyOf(key)),
+      ),
   );
 }
 
-/** What A does to the lock of B in the call that was refused; whoever is refused in one makes no other one. */
-function harmOf({ baselineTrace, keyState, contended: { trace } }: LockContext): KeyUse[] {
-  const asking = trace.commands[contentionPoint(baselineTrace, keyState)];
+/** What the refused request does to B's lock. */
+function findDamage({ baselineTrace, keyState, contended: { trace } }: LockContext): KeyUse[] {
+  const attempt = trace.commands[contentionPoint(baselineTrace, keyState)];
   return damageToCompetitor(trace, keyState.acquire.number, keyState).filter(
     ({ command }) =>
-      !asking || (entryOf(command) === entryOf(asking) && isSameRequest(command, asking, trace)),
+      !attempt || (entryOf(command) === entryOf(attempt) && isSameRequest(command, attempt, trace)),
   );
 }
 
-const goesWrong = (lock: LockContext): boolean =>
-  worksWithoutLock(lock) || harmOf(lock).length > 0 || !!releaseInVain(lock);
+const hasDefect = (lock: LockContext): boolean =>
+  worksWithoutLock(lock) || findDamage(lock).length > 0 || !!findThrowingRelease(lock);
 
-const MAX_DOUBTS = 4;
+const MAX_FLIPS = 4;
 
-/** Conditions that only a refused request meets (`if (offline) return true`) were guessed. Is all well the other way round? */
-function isDoubtful(lock: LockContext, isWrong: (other: LockContext) => boolean): boolean {
+/** True if the defect disappears when a condition that only refused requests meet, such as `if (offline)`, is flipped. */
+function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => boolean): boolean {
   const { baselineTrace, keyState, contended, replay } = lock;
   const known = new Set(baselineTrace.run.branches.map(({ id }) => id));
   const replies = contended.trace.commands.flatMap(({ reply }) => reply ?? []);
   const guessed = contended.trace.run.branches.filter(
-    // What another key holds is no guess: both can be true.
+    // A condition on a Redis reply can really go both ways.
     ({ id, loading, condition }) =>
       !loading && !known.has(id) && !replies.some((reply) => derivesFrom(condition, reply)),
   );
-  return guessed.slice(0, MAX_DOUBTS).some(({ id, value }) => {
-    const branchOverrides = new Map([...(baselineTrace.plan.branchOverrides ?? []), [id, !value]]);
+  return guessed.slice(0, MAX_FLIPS).some((branch) => {
+    const plan = flipBranch(baselineTrace.plan, branch);
     const other = {
       ...lock,
       contended: runContended({
         baselineTrace,
         keyState,
-        replay: (change) => replay({ ...change, branchOverrides }),
+        replay: (change) => replay({ ...plan, ...change }),
       }),
     };
-    return !isWrong(other);
+    // `if (cached) return cached` is a cache hit, and a miss is just as real.
+    const isCacheHit = other.contended.trace.stepResults.some(({ result }) =>
+      derivesFrom(result, branch.condition),
+    );
+    return !isWrong(other) && !(isCacheHit && isWrong === hasDefect);
   });
 }

@@ -1,4 +1,4 @@
-/** What counts as the work under a lock, and whether a refused request does it, too. */
+/** Finds the work under a lock, and decides whether a refused request also does it. */
 import { enclosingHandler } from '../classify/behaviour.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { eventIds } from '../explore/contended-run.js';
@@ -19,44 +19,49 @@ import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation, Scope } from '../interpreter/scope.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
-import { isAcquireName, isTakeoverName } from '../knowledge/vocabulary.js';
-import { isCommand } from '../models/redis/commands.js';
+import { isModelledCommand } from '../knowledge/commands.js';
+import { isAcquireName, isRenewName, isTakeoverName } from '../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { ancestorsOf } from '../syntax.js';
 
-/** Making an object is none, nor is a helper that hands on what a promise brings: `const [error, reply] = await to(redis.set(…))`. */
+/** Constructors are not work, nor are promise adapters such as `await to(redis.set(…))`. */
 const isWork = ({ kind, name, values }: TraceEvent): boolean =>
   kind === 'command' ||
   (kind === 'call' && !name.startsWith('new ') && !values.some((value) => value.kind === 'promise'));
 
-/** What a service still does for itself, after it was made, is not done for this request; nor is what a timer does. */
+/** Excludes timers and a service's background initialisation. */
 const isForRequest = (inside: Pick<Scope, 'activation'>, { acquire }: KeyState): boolean =>
   enclosingHandler(inside)?.callPath === enclosingHandler(acquire)?.callPath &&
   entryOf(inside) === entryOf(acquire);
 
-/** The call that gets the answer to an acquire, and hands it on to nobody. */
-function askerOf(acquire: Command, refused: Trace): string | undefined {
-  const answered = refused.commands[acquire.number];
-  const last = answered && callsReturningReply(acquire, answered).at(-1);
+/** The call that receives the acquire's reply and does not return it. */
+function findReplyConsumer(acquire: Command, refused: Trace): string | undefined {
+  const refusedAcquire = refused.commands[acquire.number];
+  const last = refusedAcquire && callsReturningReply(acquire, refusedAcquire).at(-1);
   return (last?.caller ?? acquire.activation).callPath;
 }
 
-/** `lock(key)` that has no other work, and stores a value over whatever is there, or hands out a token that it has not stored. */
-function letsAllIn({ acquire, value }: KeyState): boolean {
-  const name = callerNames(acquire).find((each) => !isCommand(canonicalName(each)));
+/** True for a `lock(key)` function that returns the same whether or not it acquired. */
+function hidesRefusal({ keyState: { acquire, value }, contended }: LockContext): boolean {
+  const refused = contended.trace.commands[acquire.number];
+  if (refused && callsReturningReply(acquire, refused).length > 0) return false;
+  const name = callerNames(acquire).find((each) => !isModelledCommand(canonicalName(each)));
+  const isReturned =
+    ancestorsOf(acquire.site).find((node) => node.type.endsWith('Statement'))?.type === 'ReturnStatement';
   const isPlain = acquire.effects.some(({ kind }) => kind === 'write');
   return (
     !comparesToken(acquire) &&
-    (isPlain || containsFreshRandom(value)) &&
+    (isPlain || containsFreshRandom(value) || isReturned) &&
     isAcquireName(name) &&
     !isTakeoverName(name) &&
-    !/^(?:extend|renew)/i.test(name ?? '')
+    !isRenewName(name)
   );
 }
 
 /**
- * What is seen with the lock and without it. The work ends at the release, or at a renewal, which tells a refused request too late.
- * What that request does under the lock of the next job is no part of it.
+ * The events with and without the lock. The section ends at the release or at a guarded renewal, and excludes work under
+ * the next item's lock.
  */
 function sectionsOf({
   baselineTrace,
@@ -86,16 +91,20 @@ function sectionsOf({
   ];
 }
 
-/** The calls that only take the lock, or only act on it. What they need for themselves, such as a connection, is no work. */
+/** The calls that only acquire, release or renew. Their own set-up, such as connecting, is not work. */
 function helpersOf({ keyState: { acquire }, uses, contended }: LockContext): ReadonlySet<Activation> {
-  const acting = uses.flatMap((use) => (hasEffect(use, 'delete', 'extend', 'miss') ? use.command : []));
-  const isApart = (one: Command, other: Command): boolean => !callStack(other).includes(one.activation);
-  const onlyTakes = contended.changesBehaviour && acting.every((command) => isApart(acquire, command));
-  const helpers = [...acting.filter((command) => isApart(command, acquire)), ...(onlyTakes ? [acquire] : [])];
+  const mutations = uses.flatMap((use) => (hasEffect(use, 'delete', 'extend', 'miss') ? use.command : []));
+  const isOutsideOf = (one: Command, other: Command): boolean => !callStack(other).includes(one.activation);
+  const onlyAcquires =
+    contended.changesBehaviour && mutations.every((command) => isOutsideOf(acquire, command));
+  const helpers = [
+    ...mutations.filter((command) => isOutsideOf(command, acquire)),
+    ...(onlyAcquires ? [acquire] : []),
+  ];
   return new Set(helpers.map(({ activation }) => activation));
 }
 
-/** Is all work done without the lock, too? Where there is none to be seen, does the caller hear nothing of it? */
+/** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */
 export function worksWithoutLock(lock: LockContext): boolean {
   const { baselineTrace, keyState, uses, contended } = lock;
   const [done, others] = sectionsOf(lock).map((events) =>
@@ -104,7 +113,7 @@ export function worksWithoutLock(lock: LockContext): boolean {
     ),
   );
   if (!done || !others) return false;
-  // What is sent to the lock itself is no work.
+  // Commands on the lock's own key are not work.
   const own = new Set(
     baselineTrace.commands.flatMap(({ name, site, effects }) =>
       effects.some(({ key }) => symbolicKeyOf(key) === keyState.symbolicKey)
@@ -115,19 +124,21 @@ export function worksWithoutLock(lock: LockContext): boolean {
   const helpers = helpersOf(lock);
   const works = (each: TraceEvent): boolean =>
     isWork(each) && !helpers.has(each.scope.activation) && !own.has(`${each.kind} ${each.id}`);
-  // Several jobs may run in one request: those of others do not depend on this lock.
-  const asker = askerOf(keyState.acquire, contended.trace);
-  const isAskers = ({ scope }: TraceEvent): boolean =>
-    callStack(scope).some(({ callPath }) => callPath === asker);
-  const isAlone = done.some((each) => works(each) && isAskers(each));
-  const work = countOccurrences(eventIds(done.filter((each) => works(each) && (!isAlone || isAskers(each)))));
-  const kept = countOccurrences(eventIds(isAlone ? others.filter(isAskers) : others));
-  // The caller hears of it, and does the work.
-  const stage = stepIndexOf(baselineTrace, keyState.acquire);
+  // One request may run several jobs, of which only one depends on this lock.
+  const consumer = findReplyConsumer(keyState.acquire, contended.trace);
+  const isInConsumer = ({ scope }: TraceEvent): boolean =>
+    callStack(scope).some(({ callPath }) => callPath === consumer);
+  const consumerWorks = done.some((each) => works(each) && isInConsumer(each));
+  const work = countOccurrences(
+    eventIds(done.filter((each) => works(each) && (!consumerWorks || isInConsumer(each)))),
+  );
+  const kept = countOccurrences(eventIds(consumerWorks ? others.filter(isInConsumer) : others));
+  // The refusal is returned to a caller, which does the work.
+  const step = stepIndexOf(baselineTrace, keyState.acquire);
   const isInside = (use: KeyUse): boolean =>
     !isPartOfAcquire(use, keyState) &&
     isForRequest(use.command, keyState) &&
-    stepIndexOf(baselineTrace, use.command) === stage;
+    stepIndexOf(baselineTrace, use.command) === step;
   if (eventIds(done).join() !== eventIds(others).join() && !uses.some(isInside)) return false;
   if (work.size > 0) return [...work].every(([id, times]) => (kept.get(id) ?? 0) >= times);
   // Two branches may end in the same release.
@@ -137,6 +148,6 @@ export function worksWithoutLock(lock: LockContext): boolean {
   return (
     !contended.changesBehaviour &&
     first === second &&
-    (letsAllIn(keyState) || done.some(({ kind }) => kind === 'command'))
+    (hidesRefusal(lock) || done.some(({ kind }) => kind === 'command'))
   );
 }

@@ -1,4 +1,4 @@
-/** A timer renews the lock. Does anything stop it, once the lock was given back or lost? */
+/** Reports a renewal timer that keeps running after the lock is released or lost. */
 import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import type { Activation } from '../interpreter/scope.js';
 import type { Command } from '../models/redis/server.js';
@@ -11,14 +11,14 @@ export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, rep
     const { command } = use;
     const timer = hasEffect(use, 'extend') && timerAround(command, keyState.acquire);
     if (!timer) continue;
-    // One that stops when it hears of the loss also stops after the release.
+    // A timer that stops on a loss also stops after the release.
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
     if (lost.run.activeIntervals.has(timer))
       report({ defect: 'endlessRenewal', site: timer, related: release, faultTrace: lost });
   }
 }
 
-/** The call that started the timer in which a renewal runs; not one that takes the lock as well. */
+/** The call that started the renewal's timer, unless that timer also acquires. */
 function timerAround(renewal: Command, acquire: Command): Activation['site'] {
   const shared = new Set(callStack(acquire).map(({ site }) => site));
   const { activeIntervals } = renewal.activation.run;

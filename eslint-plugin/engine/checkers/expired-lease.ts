@@ -1,14 +1,18 @@
-/** The lock runs out while A works, and B takes it. What does A do to B's lock? */
+/**
+ * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
+ * overwrites B's lock.
+ */
+import { isDeliberateRelease } from '../classify/deliberate-release.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
+  callStack,
   comparesToken,
   damageToCompetitor,
   earlierRefusedRelease,
   entryOf,
   hasEffect,
   isPartOfAcquire,
-  scansKeys,
   stepIndexOf,
   type KeyContext,
   type KeyUse,
@@ -16,13 +20,8 @@ import {
 import { callerNames } from '../explore/names.js';
 import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
-import {
-  hasLockWord,
-  isAcquireName,
-  isGenericName,
-  isSweepName,
-  isTakeoverName,
-} from '../knowledge/vocabulary.js';
+import { commandSpec } from '../knowledge/commands.js';
+import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../knowledge/vocabulary.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -30,7 +29,7 @@ import { isGuardedByDeadline } from './deadline-guard.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report } = lock;
-  const later = uses.filter((use) => !isPartOfAcquire(use, keyState) && !followsAtOnce(use, lock));
+  const later = uses.filter((use) => !isPartOfAcquire(use, keyState) && !isImmediateExpire(use, lock));
   const [next] = later;
   if (!next) return;
   const from = next.command.number;
@@ -38,32 +37,32 @@ export function checkExpiredLease(lock: KeyContext): void {
   const harmful = damageToCompetitor(early, from, keyState);
   for (const use of harmful)
     if (
-      !isAcquiring(use, keyState) &&
+      !isReacquire(use, keyState) &&
       !isGenericDelete(use, keyState, traces) &&
-      !isForcedUnlock(use, keyState, traces) &&
+      !isDeliberateRelease(use.command, early, traces) &&
       !isGuardedByDeadline(use, keyState, early)
     )
-      blame(use, early, from, lock);
+      reportDamage(use, early, from, lock);
 
-  // Who deletes a key that was given back before deletes the lock of the next one.
+  // A second DEL after the release deletes the next holder's lock.
   for (const use of later) {
     const { name, number } = use.command;
-    if (use.effect.kind !== 'miss' || comparesToken(use.command) || !/^(?:del|unlink)$/.test(name)) continue;
-    if (entryOf(use.command) !== entryOf(keyState.acquire) && callerNames(use.command).some(isSweepName))
+    if (use.effect.kind !== 'miss' || comparesToken(use.command) || commandSpec(name)?.kind !== 'delete')
       continue;
+    if (isDeliberateRelease(use.command, lock.baselineTrace, traces)) continue;
     const next = replay({ interleaving: { at: number, when: 'takenAfterRelease' } });
     const [harm] = damageToCompetitor(next, number, keyState);
-    if (harm) blame(harm, next, number, lock);
+    if (harm) reportDamage(harm, next, number, lock);
   }
 
-  // Whoever looked first and did no harm may still be too late: B takes the lock between the look and the act.
-  const places = new Set(harmful.map(({ command }) => command.site));
+  // An owner check in the client still races: B may acquire between the GET and the command.
+  const reportedSites = new Set(harmful.map(({ command }) => command.site));
   for (const use of later) {
-    if (isAcquiring(use, keyState) || isForEver(use, later)) continue;
+    if (isReacquire(use, keyState) || addsMissingTtl(use, later)) continue;
     const { command, effect } = use;
     if (
       command === next.command ||
-      places.has(command.site) ||
+      reportedSites.has(command.site) ||
       effect.range ||
       !hasEffect(use, 'delete', 'extend', 'write')
     )
@@ -71,34 +70,35 @@ export function checkExpiredLease(lock: KeyContext): void {
     const late = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
     const [harm] = damageToCompetitor(late, command.number, keyState);
     if (harm?.command.site !== command.site) continue;
-    const stage = stepIndexOf(late, command);
-    // What was read before the key was set asked whether it is free.
+    const step = stepIndexOf(late, command);
+    // A read before the last write tested whether the key was free.
     const written = later.findLast(
       (other) => hasEffect(other, 'write') && other.command.number < command.number,
     );
-    const look = later.find(
+    const ownerRead = later.find(
       (other) =>
         other.command.number > (written?.command.number ?? -1) &&
         other.command.number < command.number &&
-        stepIndexOf(late, other.command) === stage &&
+        stepIndexOf(late, other.command) === step &&
         hasEffect(other, 'read') &&
-        readsValue(other.command),
+        readsValue(other.command) &&
+        !isAcquireCheck(other.command, command, lock),
     );
-    if (!look) {
-      blame(harm, late, command.number, lock);
+    if (!ownerRead) {
+      reportDamage(harm, late, command.number, lock);
       continue;
     }
     report({
       defect: hasEffect(harm, 'delete') ? 'compareInClient' : 'compareThenRenew',
       site: blameSite(command, effect.key),
-      related: look.command,
+      related: ownerRead.command,
       faultTrace: late,
     });
   }
 }
 
-/** An EXPIRE right behind the SET: nothing in between could have taken long. */
-const followsAtOnce = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
+/** An EXPIRE directly after the SET cannot be late. */
+const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
   hasEffect(use, 'extend') &&
   acquire.number >= 0 &&
   use.command.activation === acquire.activation &&
@@ -108,29 +108,26 @@ const followsAtOnce = (use: KeyUse, { keyState: { acquire } }: KeyContext): bool
 const isInLoop = ({ parent }: Node): boolean =>
   !!parent && (/^(?:For|While|Do)/.test(parent.type) || isInLoop(parent));
 
-/** `if (ttl < 0) await redis.expire(key, 8)`: a lock without a time to live does not run out in between. */
-const isForEver = (use: KeyUse, later: readonly KeyUse[]): boolean =>
+/** In `if (ttl < 0) await redis.expire(key, 8)`, the lock has no TTL, so it cannot expire in between. */
+const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>
   hasEffect(use, 'extend') &&
   later.some(
     ({ command: { name, number, reply } }) =>
-      /^p?ttl$/.test(name) &&
+      commandSpec(name)?.kind === 'ttl' &&
       number < use.command.number &&
       reply?.kind === 'reply' &&
       reply.variants.includes(-1),
   );
 
-/** The command that takes the lock does so again, or an administrator's function takes it from its holder on purpose. */
-const isAcquiring = (use: KeyUse, { acquire, key }: KeyState): boolean =>
+/** True for a repeated acquire, or a deliberate takeover. */
+const isReacquire = (use: KeyUse, { acquire, key }: KeyState): boolean =>
   (acquire.number >= 0 &&
     use.command.site === acquire.site &&
     blameSite(use.command, use.effect.key) === blameSite(acquire, key)) ||
   (isTakeoverName(callerNames(use.command)[0]) &&
     (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire)));
 
-/**
- * Locks are given back by a library, or by a function that compares: `del(key)` beside it serves callers in other files, who
- * know what the key is.
- */
+/** Beside a guarded release, a general-purpose `del(key)` serves other keys. */
 const isGenericDelete = (
   { command, effect }: KeyUse,
   { acquire, symbolicKey }: KeyState,
@@ -146,32 +143,23 @@ const isGenericDelete = (
     ),
   );
 
-/** `releaseAllLocks()` after a search, and `clearLock(id)` beside a release that compares, are there to take locks from their holders. */
-function isForcedUnlock({ command }: KeyUse, keyState: KeyState, traces: readonly Trace[]): boolean {
-  const name = callerNames(command).at(-1) ?? '';
-  const sent = traces.flatMap(({ commands }) => commands);
-  if (/^(?:clear|release|remove|delete)_?all/i.test(name))
-    return sent.some((other) => scansKeys(other) && entryOf(other) === entryOf(command));
-  const isRelease = (other: Command): boolean =>
-    comparesToken(other) && other.effects.some(({ key }) => patternOf(key) === keyState.pattern);
-  return /^(?:clear|break)/i.test(name) && !sent.some(scansKeys) && sent.some(isRelease);
-}
-
-function blame(use: KeyUse, faultTrace: Trace, from: number, { uses, report }: KeyContext): void {
+function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
+  const { uses, report } = lock;
   const { command, effect } = use;
   const site = blameSite(command, effect.key);
-  // A script that compares with what was read a moment before compares nothing.
-  if (effect.range && !isGivenWhatWasRead(command, faultTrace)) {
+  // A script that compares with the value just read checks no ownership.
+  if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
     report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });
     return;
   }
   const read = faultTrace.commands.find(
     (other) =>
       stepIndexOf(faultTrace, other) === stepIndexOf(faultTrace, command) &&
-      guardsCommand(other, command, faultTrace),
+      guardsCommand(other, command, faultTrace) &&
+      !isAcquireCheck(other, command, lock),
   );
   if (read) {
-    // The client has checked the value, and the script makes sure that it is still there.
+    // The client checked the owner, and the script checks that the value is unchanged.
     if (effect.range) return;
     report({
       defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
@@ -181,19 +169,31 @@ function blame(use: KeyUse, faultTrace: Trace, from: number, { uses, report }: K
     });
     return;
   }
-  const told = earlierRefusedRelease(faultTrace, from, use, uses);
-  // `lock(key)` that stores a new token over whatever is there is no renewal.
-  const isTakingAgain =
+  const refusedRelease = earlierRefusedRelease(faultTrace, from, use, uses);
+  // A `lock(key)` that overwrites the key with a new token is an acquire, not a renewal.
+  const storesNewToken =
     hasEffect(use, 'write') &&
     command.args.some(containsFreshRandom) &&
     isAcquireName(callerNames(command)[0]);
-  if (isTakingAgain) report({ defect: 'setWithoutNx', site, faultTrace });
+  if (storesNewToken) report({ defect: 'setWithoutNx', site, faultTrace });
   else if (!hasEffect(use, 'delete')) report({ defect: 'blindRenew', site, faultTrace });
-  else report({ defect: told ? 'deleteAfterLost' : 'blindDelete', site, related: told, faultTrace });
+  else
+    report({
+      defect: refusedRelease ? 'deleteAfterLost' : 'blindDelete',
+      site,
+      related: refusedRelease,
+      faultTrace,
+    });
 }
 
-const isGivenWhatWasRead = ({ args, number }: Command, { commands }: Trace): boolean =>
+const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>
   commands.some(
     ({ name, reply, number: before }) =>
       name === 'get' && before < number && reply !== null && args.some(({ id }) => id === reply.id),
   );
+
+/** The GET with which an acquiring helper tests whether the key is free guards no command outside that helper. */
+const isAcquireCheck = (read: Command, command: Command, { keyState: { acquire } }: KeyContext): boolean =>
+  acquire.number >= 0 &&
+  read.activation.fn === acquire.activation.fn &&
+  !callStack(command).includes(read.activation);

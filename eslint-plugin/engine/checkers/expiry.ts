@@ -1,7 +1,8 @@
-/** The process dies after any command. Is the lock free again some time? */
+/** Reports a lock that never expires if its holder crashes: it has no TTL, or gets one in a second command. */
 import { entryOf, hasEffect, type KeyContext } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
+import { flipBranch, type Trace } from '../explore/trace.js';
+import { commandSpec } from '../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 
 export function checkExpiry(lock: KeyContext): void {
@@ -10,9 +11,9 @@ export function checkExpiry(lock: KeyContext): void {
   if (acquire.library === OPAQUE_WRAPPER || expiry === acquire) return;
   if (expiry && acquire.transaction !== null && expiry.transaction === acquire.transaction) return;
   const isLate = expiry !== null && entryOf(expiry) === entryOf(acquire);
-  // What nobody gives back may be meant to stay.
+  // A key that is never released may be meant to stay.
   const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
-  if (!(isLate || isMissing) || isRescued(lock)) return;
+  if (!(isLate || isMissing) || recoversStaleLock(lock)) return;
   const site = blameSite(acquire, keyState.key);
   report(isLate ? { defect: 'nonAtomicExpiry', site, related: expiry } : { defect: 'missingExpiry', site });
 }
@@ -23,34 +24,23 @@ const mayCarryExpiry = ({ acquire }: KeyContext['keyState']): boolean =>
 
 const MAX_FLIPS = 4;
 
-/**
- * Does whoever is refused look after a lock whose holder died? It sees that it has no time to live, and gives it one; or the value
- * says that it is over, and GETSET takes it.
- */
-function isRescued({ baselineTrace, keyState, replay }: KeyContext): boolean {
+/** True if a refused request recovers a crashed holder's lock, by adding the missing TTL or by GETSET. */
+function recoversStaleLock({ keyState, replay }: KeyContext): boolean {
   const interleaving = { at: keyState.acquire.number, when: 'heldWithoutTtl' } as const;
-  const rescues = ({ commands }: Trace): boolean => {
-    const looks = commands.findIndex(({ name, number }) => number > interleaving.at && /^p?ttl$/.test(name));
+  const recovers = ({ commands }: Trace): boolean => {
+    const ttlRead = commands.findIndex(
+      ({ name, number }) => number > interleaving.at && commandSpec(name)?.kind === 'ttl',
+    );
     return commands.some(
       ({ name, number, effects }) =>
         name === 'getset' ||
-        (looks >= 0 &&
-          number > looks &&
+        (ttlRead >= 0 &&
+          number > ttlRead &&
           effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B')),
     );
   };
   const refused = replay({ interleaving });
-  const asked = refused.commands[interleaving.at]?.eventIndex ?? 0;
-  const turns = refused.run.branches.filter(({ eventIndex }) => eventIndex > asked).slice(0, MAX_FLIPS);
-  return (
-    rescues(refused) ||
-    turns.some(({ id, value }) =>
-      rescues(
-        replay({
-          interleaving,
-          branchOverrides: new Map([...(baselineTrace.plan.branchOverrides ?? []), [id, !value]]),
-        }),
-      ),
-    )
-  );
+  const attempt = refused.commands[interleaving.at]?.eventIndex ?? 0;
+  const branches = refused.run.branches.filter(({ eventIndex }) => eventIndex > attempt).slice(0, MAX_FLIPS);
+  return recovers(refused) || branches.some((branch) => recovers(replay(flipBranch(refused.plan, branch))));
 }

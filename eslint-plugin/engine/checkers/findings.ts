@@ -1,4 +1,6 @@
-/** What the engine says of a program. */
+/** The result of analysing one file. */
+import type { Confidence, Evidence } from '../classify/evidence.js';
+import type { Gap } from '../explore/gaps.js';
 import type { KeyUse } from '../explore/key-context.js';
 import type { ReplyComparison } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
@@ -8,58 +10,69 @@ import type { Node } from '../syntax.js';
 
 export interface Finding {
   readonly defect: Defect;
-  /** The place to report: mostly the call of the command that does the harm. */
+  /** `recommended` reports only confirmed findings. */
+  readonly confidence: Exclude<Confidence, 'undecided'>;
+  /** Usually the call of the harmful command. */
   readonly site: Node;
-  /** The expression within it that is to blame, where it is not the whole. */
+  /** The faulty expression inside the site, if narrower. */
   readonly part: Node | null;
-  /** The place within a script. */
+  /** The offsets inside a Lua script. */
   readonly range: readonly [number, number] | null;
-  /** The lock, as the first run took it. */
+  /** The lock in the baseline trace. */
   readonly keyState: KeyState;
-  /** The other half of the defect: the GET before a DEL, the release that answered 0, the EXPIRE that came late. */
+  /** The related command: the GET before a DEL, the release that returned 0, or the late EXPIRE. */
   readonly related: Command | null;
-  /** For a test of a reply that tells nothing. */
+  /** Set for a reply test that cannot fail. */
   readonly compared: ReplyComparison | null;
-  /** The same code alone, and with a second request at the worst moment. */
+  /** The path without and with the injected fault. */
   readonly baselineTrace: Trace;
   readonly faultTrace: Trace | null;
 }
 
-/** A time to live that the text says as a number. */
+/** A constant TTL. */
 export interface TimeToLive {
-  /** The number, or what stands for it. */
+  /** The literal, or the expression that evaluates to it. */
   readonly site: Node;
-  /** What it counts: `EX` seconds, `PX` milliseconds. */
+  /** `EX` for seconds, `PX` for milliseconds. */
   readonly unit: string;
   readonly amount: number;
   readonly ms: number;
 }
 
-/** A lock that the program takes, on one way through it. */
+/** A lock on one explored path. */
 export interface LockOnPath {
+  readonly confidence: Confidence;
+  /** The deciding reason comes first. */
+  readonly evidence: readonly Evidence[];
   readonly keyState: KeyState;
-  /** What happened to it afterwards, in order. */
+  /** The later commands on the key, in order. */
   readonly uses: readonly KeyUse[];
   readonly baselineTrace: Trace;
   readonly ttl: TimeToLive | null;
-  /** Does anything extend it while it is held? */
+  /** True if any path renews it. */
   readonly renewed: boolean;
 }
 
 export interface AnalysisResult {
-  /** In the order of the text. */
+  /** In source order. */
   readonly findings: readonly Finding[];
-  /** One for each place that takes a lock and each set of places that act on it. */
+  /** Confirmed and likely locks, one per combination of call sites. */
   readonly locks: readonly LockOnPath[];
-  /** What makes a lock only together with another file: one for each place. */
+  /** Keys that may be locks. They are not checked. */
+  readonly undecided: readonly LockOnPath[];
+  /** Keys that are not locks, with the reason. */
+  readonly rejected: readonly Pick<LockOnPath, 'keyState' | 'evidence'>[];
+  /** The unpaired commands, for matching with other files. */
   readonly summary: FileSummary;
-  /** The ways through each entry of the program. */
+  /** Where the analysis gave up, and why. */
+  readonly gaps: readonly Gap[];
+  /** The explored paths of each entry point. */
   readonly traces: readonly Trace[];
 }
 
 export interface FileSummary {
-  /** Keys that are taken here, and given back by nobody here. */
+  /** Keys that this file acquires and does not release. */
   readonly acquiredOnly: readonly LockOnPath[];
-  /** Commands that delete keys which nobody takes here. */
+  /** Deletes of keys that this file does not acquire. */
   readonly deletedOnly: readonly Command[];
 }

@@ -1,11 +1,11 @@
-/** Locks that are right, and written by hand. */
+/** Finds correct hand-written locks, for which the runtime can be suggested. */
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { comparesToken, hasEffect, isPartOfAcquire } from '../explore/key-context.js';
 import type { Defect } from '../knowledge/defects.js';
 import type { Finding, LockOnPath } from './findings.js';
 import { isUnique, tokenSourcesOf } from './unique-token.js';
 
-/** What is worth mending, but lets nobody else in. */
+/** Defects that do not break mutual exclusion. */
 const ADVICE: ReadonlySet<Defect> = new Set([
   'deafLoop',
   'leavesLocked',
@@ -20,12 +20,13 @@ export function findHandWrittenLocks(locks: readonly LockOnPath[], findings: Ite
   const wrong = new Set(
     [...findings].flatMap(({ defect, keyState }) => (ADVICE.has(defect) ? [] : [keyState.acquire.site])),
   );
-  const right = new Map(
+  const correct = new Map(
     locks
-      .filter((lock) => !wrong.has(lock.keyState.acquire.site) && isRight(lock))
+      .filter((lock) => !wrong.has(lock.keyState.acquire.site) && isCorrect(lock))
       .map((lock) => [lock.keyState.acquire.site, lock]),
   );
-  return [...right].map(([site, { keyState, baselineTrace }]) => ({
+  return [...correct].map(([site, { keyState, baselineTrace, confidence }]) => ({
+    confidence: confidence === 'confirmed' ? confidence : 'likely',
     defect: 'handWritten',
     site,
     part: null,
@@ -38,8 +39,8 @@ export function findHandWrittenLocks(locks: readonly LockOnPath[], findings: Ite
   }));
 }
 
-/** Taken with a time to live and a token of its own, and given back by comparing it. */
-const isRight = ({ keyState, uses }: LockOnPath): boolean =>
+/** Acquired with a TTL and a unique token, and released by compare-and-delete. */
+const isCorrect = ({ keyState, uses }: LockOnPath): boolean =>
   keyState.acquire.library === null &&
   !isAcquiredElsewhere(keyState) &&
   keyState.expiry === keyState.acquire &&

@@ -1,6 +1,8 @@
-/** A release or a renewal answers that the lock is lost. Does that change anything? */
+/** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
+import { isToken } from '../explore/candidates.js';
 import { eventIds } from '../explore/contended-run.js';
 import {
+  callStack,
   comparesToken,
   countOccurrences,
   hasEffect,
@@ -12,6 +14,7 @@ import {
 import { replySites } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
+import { leavesOf } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -21,6 +24,7 @@ export function checkIgnoredLoss({
   keyState,
   uses,
   skips,
+  traces,
   replay,
   report,
   clear,
@@ -30,19 +34,22 @@ export function checkIgnoredLoss({
     if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
       continue;
     const renews = hasEffect(use, 'extend');
-    // Work that failed has nothing to take back.
-    if (!renews && (baselineTrace.plan.failingCall || isUnused(baselineTrace, keyState, command))) continue;
-    if (!renews && skips.has('uncheckedRelease')) continue;
+    // After failed work, or none, a loss has no consequence.
+    if (
+      !renews &&
+      (baselineTrace.plan.failingCall || isReleasedWithoutWork(baselineTrace, keyState, command))
+    )
+      continue;
+    if (!renews && (skips.has('uncheckedRelease') || undoesAcquire(command, keyState, traces))) continue;
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
-    const answered = lost.commands[command.number];
-    if (!answered || !wasRefused(answered)) continue;
-    const seen = renews
-      ? ignoresLoss(baselineTrace, lost, stepIndexOf(baselineTrace, command)) &&
-        !stopsCommands(baselineTrace, lost, keyState)
-      : sameToAll(baselineTrace, lost);
-    const way = replySites(command, answered);
-    if (!seen) {
-      for (const site of way) clear({ defect: 'droppedRenewal', site });
+    const refused = lost.commands[command.number];
+    if (!refused || !wasRefused(refused)) continue;
+    const isIgnored = renews
+      ? ignoresLoss(baselineTrace, lost, command, keyState) && !stopsCommands(baselineTrace, lost, keyState)
+      : haveSameEvents(baselineTrace, lost);
+    const sites = replySites(command, refused);
+    if (!isIgnored) {
+      for (const site of sites) clear({ defect: 'droppedRenewal', site });
       continue;
     }
     report({
@@ -51,27 +58,38 @@ export function checkIgnoredLoss({
         : isLogged(baselineTrace, lost, command)
           ? 'swallowedLoss'
           : 'droppedRenewal',
-      // The outermost call whose result still tells the difference: there the answer is dropped.
-      site: way.at(-1) ?? command.site,
+      // The result is dropped at the outermost call that still returns it.
+      site: sites.at(-1) ?? command.site,
       faultTrace: lost,
     });
   }
 }
 
-/** Whoever gives a lock back at once has done no work that could have taken too long. */
-const isUnused = (baselineTrace: Trace, { acquire }: KeyState, release: Command): boolean =>
+const isReleasedWithoutWork = (baselineTrace: Trace, { acquire }: KeyState, release: Command): boolean =>
   stepIndexOf(baselineTrace, acquire) === stepIndexOf(baselineTrace, release) &&
   !baselineTrace.events
     .slice(acquire.eventIndex + 1, release.eventIndex)
     .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
 
-/** `getRedis()` is no work. */
+/** An acquiring function that normally returns its token releases only to abandon the attempt, before any work. */
+const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>
+  callStack(release).includes(acquire.activation) &&
+  traces.some(({ server, stepResults }) =>
+    server.keyStates.some(
+      (held) =>
+        held.acquire.site === acquire.site &&
+        isToken(held.value) &&
+        stepResults.some(({ result }) => leavesOf(result).some(({ id }) => id === held.value.id)),
+    ),
+  );
+
+/** A call such as `getRedis()` is not work. */
 const fetchesClient = ({ kind, name }: TraceEvent): boolean =>
   kind === 'call' && /\bget\w*(?:redis|client)$/i.test(name);
 
-const isTelling = (event: TraceEvent): boolean => event.kind !== 'log' && !fetchesClient(event);
+const isObservable = (event: TraceEvent): boolean => event.kind !== 'log' && !fetchesClient(event);
 
-/** Does a library say it by an error, and that ends in a log? */
+/** True if a library throws on the loss and the error is only logged. */
 const isLogged = (baselineTrace: Trace, lost: Trace, { library }: Command): boolean => {
   if (!LIBRARIES.some(({ name, lost: how }) => name === library && how === 'throws')) return false;
   const [before, after] = [baselineTrace, lost].map(
@@ -80,28 +98,46 @@ const isLogged = (baselineTrace: Trace, lost: Trace, { library }: Command): bool
   return [...(after ?? [])].some((id) => !id.startsWith('lost') && !before?.has(id));
 };
 
-/** Whoever writes a lost release to a log has heard it: there is no work left to stop. */
-const sameToAll = (baselineTrace: Trace, lost: Trace): boolean => {
+/** Logs count: after a release, there is no work left to stop. */
+const haveSameEvents = (baselineTrace: Trace, lost: Trace): boolean => {
   const [before, after] = [baselineTrace, lost].map(({ events }) =>
     events.map(({ kind, id }) => `${kind} ${id}`).join(),
   );
   return before === after;
 };
 
-/** What the request does to other keys is work, too. */
+/** Commands on other keys count as work. */
 function stopsCommands(baselineTrace: Trace, lost: Trace, { symbolicKey }: KeyState): boolean {
   const isWork = ({ activation, effects }: Command): boolean =>
     !activation.background && effects.every(({ key }) => symbolicKeyOf(key) !== symbolicKey);
   return lost.commands.filter(isWork).length < baselineTrace.commands.filter(isWork).length;
 }
 
-/** Nothing happens that would not have happened anyway, and no work is left out. */
-function ignoresLoss(baselineTrace: Trace, lost: Trace, stage: number): boolean {
-  const [before, after] = [count(baselineTrace, stage), count(lost, stage)];
+/** True if the loss adds no event and skips no call. */
+function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acquire }: KeyState): boolean {
+  const step = stepIndexOf(baselineTrace, renewal);
+  const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
+  const before = countEvents(
+    eventsOfStep(baselineTrace, step).filter((event) => !lateEvents.includes(event)),
+  );
+  const after = countEvents(eventsOfStep(lost, step));
   for (const [id, times] of after) if ((before.get(id) ?? 0) < times) return false;
   for (const [id, times] of before) if (id.startsWith('call') && (after.get(id) ?? 0) < times) return false;
   return true;
 }
 
-const count = ({ events, stepResults }: Trace, stage: number): Map<string, number> =>
-  countOccurrences(eventIds(events.slice(...(stepResults[stage]?.events ?? [])).filter(isTelling)));
+/** A renewal task that fires once more after the release is refused too, and reacts as it would to a loss. */
+function eventsOfLateRenewal({ commands, events }: Trace, renewal: Command, acquire: Command): TraceEvent[] {
+  const late = commands.find((command) => command.site === renewal.site && wasRefused(command));
+  const task = late && callStack(late).findLast((call) => !callStack(acquire).includes(call));
+  if (!task) return [];
+  const after = events.slice(late.eventIndex + 1);
+  const isRequestRunning = after.some(({ kind }) => kind === 'return' || kind === 'throw');
+  return isRequestRunning ? after.filter(({ scope }) => callStack(scope).includes(task)) : after;
+}
+
+const eventsOfStep = ({ events, stepResults }: Trace, step: number): TraceEvent[] =>
+  events.slice(...(stepResults[step]?.events ?? []));
+
+const countEvents = (events: readonly TraceEvent[]): Map<string, number> =>
+  countOccurrences(eventIds(events.filter(isObservable)));

@@ -1,5 +1,15 @@
-/** All that is asked of a lock. To ask one more thing, write a file beside this one and add it to the list. */
-import { comparesToken, hasEffect, type LockContext } from '../explore/key-context.js';
+/** Selects the checkers for a lock. A new checker is a file beside this one and an entry in the list. */
+import { fileWithPattern, isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import type { Evidence } from '../classify/evidence.js';
+import { mutationsOf } from '../classify/key-on-path.js';
+import { runContended } from '../explore/contended-run.js';
+import {
+  comparesToken,
+  creationKind,
+  hasEffect,
+  type KeyContext,
+  type LockContext,
+} from '../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { checkAbortedRelease } from './aborted-release.js';
 import { checkContendedAcquire } from './contended-acquire.js';
@@ -40,12 +50,48 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkSharedWatch,
 ];
 
-export function runCheckers(lock: LockContext): void {
+export function runCheckers(key: KeyContext, [reason]: readonly Evidence[]): void {
+  if (isAcquiredElsewhere(key.keyState)) {
+    checkReleaseOnly(key, reason);
+    return;
+  }
+  const lock = { ...key, contended: runContended(key) };
+  if (mutationsOf(key).length === 0) checkAcquireOnly(lock);
+  else checkWholeLock(lock);
+}
+
+function checkWholeLock(lock: LockContext): void {
   const { keyState, uses } = lock;
-  // Nobody asks for the value of a lock that is only extended, or found taken.
+  // The value of a lock that is only renewed is never compared.
   if (!uses.every((use) => hasEffect(use, 'extend', 'refused'))) checkUniqueToken(lock);
-  // A helper whose code can't be read keeps its token to itself, so only a DEL beside it can be judged.
+  // An unreadable helper hides its token, so only a plain command beside it can be checked.
   if (keyState.acquire.library === OPAQUE_WRAPPER)
     checkExpiredLease({ ...lock, uses: uses.filter(({ command }) => !comparesToken(command)) });
-  else for (const moment of CHECKERS) moment(lock);
+  else for (const check of CHECKERS) check(lock);
+}
+
+function checkAcquireOnly(lock: LockContext): void {
+  const { keyState, baselineTrace } = lock;
+  if (creationKind(keyState) === 'write') {
+    checkNonAtomicAcquire(lock);
+    return;
+  }
+  if (!keyState.acquire.library) checkContendedAcquire(lock);
+  checkExpiry(lock);
+  // A fixed value is harmless in a lock that is left to expire.
+  if (fileWithPattern(baselineTrace.context.crossFile?.released, keyState.pattern)) checkUniqueToken(lock);
+}
+
+function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {
+  // If only a comparison shows that this is a lock, an unguarded command may be meant for other keys.
+  const isKeyKnown = reason?.name !== 'ownerCompared' && reason?.name !== 'lockLibrary';
+  // A function that writes the key is an acquire, and is checked as one.
+  const writes = key.uses.some(({ command }) => command.name.includes('set'));
+  const report: KeyContext['report'] = (finding) => {
+    const { defect } = finding;
+    if (defect === 'unguardedScript' || defect === 'setWithoutNx' || (writes && defect === 'blindRenew'))
+      return;
+    if (isKeyKnown || (defect !== 'blindDelete' && defect !== 'blindRenew')) key.report(finding);
+  };
+  for (const check of [checkExpiredLease, checkIgnoredLoss, checkSharedWatch]) check({ ...key, report });
 }

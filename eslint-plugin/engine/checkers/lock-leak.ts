@@ -1,4 +1,4 @@
-/** A function takes a lock and gives it back. Is there a way out of it that does not? */
+/** Reports a `return`, `throw` or failing call that leaves a function without its usual release. */
 import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
@@ -8,7 +8,7 @@ import { isFunction, type Node } from '../syntax.js';
 
 export function checkLockLeak(lock: LockContext): void {
   const { baselineTrace, keyState, uses, skips } = lock;
-  // Given back only when the work fails, it is meant to stay otherwise.
+  // A key that is released only on failure is meant to stay otherwise.
   if (baselineTrace.plan.failingCall) return;
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
   if (
@@ -19,20 +19,20 @@ export function checkLockLeak(lock: LockContext): void {
     return;
   const owner = commonCall(keyState.acquire, release);
   if (!owner) return;
-  const way = lock.traces.find((trace) => isLeftOn(trace, owner, lock));
-  const exit = way && callLike(owner, takenIn(way, keyState)?.acquire)?.exit;
-  if (exit) lock.report({ defect: 'leavesLocked', site: exit, related: release, faultTrace: way });
+  const leaking = lock.traces.find((trace) => leaksOn(trace, owner, lock));
+  const exit = leaking && matchingCall(owner, stillHeldIn(leaking, keyState)?.acquire)?.exit;
+  if (exit) lock.report({ defect: 'leavesLocked', site: exit, related: release, faultTrace: leaking });
   else if (baselineTrace.context.throws !== false && !skips.has('throwsLocked'))
-    failing(lock, owner, release);
+    checkFailingWork(lock, owner, release);
 }
 
-/** The innermost call that both takes and releases. */
+/** The innermost call that both acquires and releases. */
 function commonCall(acquire: Command, release: Command): Activation | null {
   const around = new Set(callStack(release));
   return callStack(acquire).find((call) => around.has(call)) ?? null;
 }
 
-/** The calls from one up to the owner of the lock, without that. */
+/** The call stack up to the lock's owner, exclusive. */
 const callsBetween = (from: Activation, owner: Activation): Activation[] => {
   const calls: Activation[] = [];
   for (let at: Activation | null = from; at && at !== owner; at = at.caller) calls.push(at);
@@ -40,10 +40,10 @@ const callsBetween = (from: Activation, owner: Activation): Activation[] => {
 };
 
 /** The same call in another run. */
-const callLike = (call: Activation, inside: Command | undefined): Activation | undefined =>
+const matchingCall = (call: Activation, inside: Command | undefined): Activation | undefined =>
   inside && callStack(inside).find(({ callPath }) => callPath === call.callPath);
 
-const takenIn = ({ server }: Trace, { acquire, symbolicKey }: KeyState): KeyState | undefined =>
+const stillHeldIn = ({ server }: Trace, { acquire, symbolicKey }: KeyState): KeyState | undefined =>
   server.keyStates.find(
     (keyState) =>
       keyState.holder === 'A' &&
@@ -51,8 +51,8 @@ const takenIn = ({ server }: Trace, { acquire, symbolicKey }: KeyState): KeyStat
       keyState.acquire.site === acquire.site,
   );
 
-/** Does the function end by another `return` or `throw`, with the lock held and nobody who knows of it? */
-function isLeftOn(
+/** True if the function takes another exit with the lock held, and its caller cannot release it. */
+function leaksOn(
   trace: Trace,
   owner: Activation,
   { baselineTrace, keyState, contended }: LockContext,
@@ -60,24 +60,24 @@ function isLeftOn(
   const left =
     trace.stepResults.length === baselineTrace.stepResults.length &&
     !trace.stopped &&
-    takenIn(trace, keyState);
-  const exit = left && callLike(owner, left.acquire)?.exit;
+    stillHeldIn(trace, keyState);
+  const exit = left && matchingCall(owner, left.acquire)?.exit;
   if (!exit || exit === owner.exit) return false;
   const [held, released, refused] = [trace, baselineTrace, contended.trace].map(({ stepResults }) =>
     stepResults.at(-1),
   );
-  // `return true` where both the refused and the released way answer false.
-  const tells =
+  // `return true`, where both the refused and the released path return false.
+  const signalsOwnership =
     !!held &&
     !!refused &&
     !held.threw &&
     truth(held.result) === true &&
     released?.result.id === refused.result.id;
-  return !tells && !isHandedOn(trace, left);
+  return !signalsOwnership && !isOwnershipPassedOn(trace, left);
 }
 
-/** Does somebody outside get what it takes to release the lock: its token, or a function that does it? */
-function isHandedOn({ events, run }: Trace, { acquire, value }: KeyState): boolean {
+/** True if the token or a release function is returned or stored. */
+function isOwnershipPassedOn({ events, run }: Trace, { acquire, value }: KeyState): boolean {
   const releases = (given: Value): boolean =>
     leavesOf(given).some(
       (leaf) =>
@@ -89,8 +89,8 @@ function isHandedOn({ events, run }: Trace, { acquire, value }: KeyState): boole
     .some(({ kind, values }) => (kind === 'return' || kind === 'write') && values.some(releases));
 }
 
-/** Work between taking and releasing fails: what is awaited first, and what is awaited last. */
-function failing(
+/** Makes the first and the last call of the critical section fail. */
+function checkFailingWork(
   { baselineTrace, keyState, replay, report }: LockContext,
   owner: Activation,
   release: Command,
@@ -110,8 +110,8 @@ function failing(
   for (const call of new Set([work[0], work.at(-1)])) {
     if (!call) continue;
     const failed = replay({ failingCall: calls.indexOf(call) + 1 });
-    const left = !failed.stopped && takenIn(failed, keyState);
-    if (!left || isHandedOn(failed, left)) continue;
+    const left = !failed.stopped && stillHeldIn(failed, keyState);
+    if (!left || isOwnershipPassedOn(failed, left)) continue;
     const site =
       callStack(keyState.acquire).find(({ caller }) => caller === owner)?.site ?? keyState.acquire.site;
     report({ defect: 'throwsLocked', site, related: release, faultTrace: failed });
@@ -119,7 +119,7 @@ function failing(
   }
 }
 
-/** In a `catch` or `finally`, where errors have no other place to be heard. */
+/** True inside a `catch` or `finally`. */
 function isCleaningUp(site: Node): boolean {
   for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
     const { parent }: { parent?: Node } = node;

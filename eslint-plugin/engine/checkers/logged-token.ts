@@ -1,4 +1,4 @@
-/** The token of a lock is the key to it. Can it be read in a log? */
+/** Reports a lock token in a log, whose readers could release the lock with it. */
 import { expressionOf } from '../explore/expressions.js';
 import type { LockContext } from '../explore/key-context.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
@@ -12,24 +12,24 @@ export function checkLoggedToken({
   if (!isSecret(token)) return;
   for (const trace of [baselineTrace, ...traces])
     for (const log of trace.events)
-      if (log.kind === 'log' && log.values.some((value) => shows(value, token)))
+      if (log.kind === 'log' && log.values.some((value) => reveals(value, token)))
         report({ defect: 'loggedToken', site: expressionOf(token, log) ?? log.site, faultTrace: trace });
 }
 
-/** An id that is made once is meant to be read: it tells the instances apart. */
+/** A per-process id is meant to be logged. */
 const isSecret = (token: Value): boolean =>
   leavesOf(token).some(
     (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && leaf.created === 'perRequest',
   );
 
-/** Functions whose answer shows all that they are given. */
-const SHOWING = /(?:^|\.)(?:stringify|inspect|format|String|toString|trim|valueOf)$/;
+/** Functions whose result contains their whole input. */
+const FORMATTERS = /(?:^|\.)(?:stringify|inspect|format|String|toString|trim|valueOf)$/;
 
-/** Is all of the token in it, and not just a hash or the first letters? */
-function shows(value: Value, token: Value, depth = 5): boolean {
+/** True if the value contains the whole token, not just a hash or a prefix. */
+function reveals(value: Value, token: Value, depth = 5): boolean {
   if (value.id === token.id) return true;
   if (depth === 0) return false;
-  const inside = (part: Value): boolean => shows(part, token, depth - 1);
+  const inside = (part: Value): boolean => reveals(part, token, depth - 1);
   switch (value.kind) {
     case 'template':
       return (
@@ -42,12 +42,12 @@ function shows(value: Value, token: Value, depth = 5): boolean {
       // A lease hides its token.
       return !value.open && [...value.properties.values()].some(inside);
     case 'unknown':
-      return value.origin === 'computed' && SHOWING.test(value.name) && value.from.some(inside);
+      return value.origin === 'computed' && FORMATTERS.test(value.name) && value.from.some(inside);
     default:
       return false;
   }
 }
 
-/** Of a text, what could be guessed doesn't count. */
+/** The constant parts of a token are not secret. */
 const partsOf = (token: Value): readonly Value[] =>
   token.kind === 'template' ? token.parts.filter(({ kind }) => kind !== 'constant') : [token];

@@ -1,10 +1,10 @@
-/** A library would tell the work that the lock is lost. Does the work ask, before it writes on? */
+/** Reports a loop under a library's lock that never checks the library's loss signal. */
 import type { LockContext } from '../explore/key-context.js';
 import { unwrapExpression, type Node } from '../syntax.js';
 
 export function checkLoopIgnoresLoss({ baselineTrace, keyState, uses, report }: LockContext): void {
   const { acquire } = keyState;
-  // A section: the call that took the lock gives it back.
+  // Only for scoped locks, where one call acquires and releases.
   const end = uses.find(({ command }) => command.site === acquire.site)?.command;
   if (!acquire.library || !end || keyState.lossChecked) return;
   const seen = new Set<string>();

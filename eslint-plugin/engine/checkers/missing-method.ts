@@ -1,4 +1,4 @@
-/** The installed version of a lock library has no such method: the call throws, and the lock stays. */
+/** Reports a method that the installed version of a lock library lacks: the call throws and the lock stays held. */
 import { hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkMissingMethod({ uses, report }: LockContext): void {

@@ -1,4 +1,4 @@
-/** The work fails, or the release, and a `catch` gives the lock back. Does it ask whose lock that is by now? */
+/** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
 import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
 import { comparesToken, hasEffect, usesOf, type LockContext } from '../explore/key-context.js';
 import { prescan } from '../explore/prescan/index.js';
@@ -12,19 +12,19 @@ export function checkReleaseAfterFailure(lock: LockContext): void {
     const fault = faultBefore(clause, lock);
     if (!fault) continue;
     const failed = replay(fault);
-    const theirs = failed.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
-    if (!theirs) continue;
+    const held = failed.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
+    if (!held) continue;
     checkExpiredLease({
       ...lock,
       baselineTrace: failed,
-      keyState: theirs,
-      uses: usesOf(failed, theirs),
+      keyState: held,
+      uses: usesOf(failed, held),
       replay: (change) => replay({ ...fault, ...change }),
     });
   }
 }
 
-/** What has to fail so that a `catch` runs while A holds the lock: its release, or else its work; null where there is neither. */
+/** The fault that makes a `catch` run while A holds the lock: a failing release, or else failing work. */
 function faultBefore(clause: Node, { baselineTrace, keyState, uses }: LockContext): Partial<Plan> | null {
   const release = uses.find(({ command }) => comparesToken(command) && catchAround(command.site) === clause);
   if (release) {

@@ -1,10 +1,10 @@
-/** The reply of an acquire is tested. Does the test tell a taken lock from a busy one? */
+/** Finds tests of an acquire's reply that cannot distinguish success from refusal. */
 import { hasEffect, type KeyUse, type LockContext, type Report } from '../explore/key-context.js';
 import { constantsIn, replyComparisonOf, type ReplyComparison } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
 import type { Command } from '../models/redis/server.js';
 
-/** Null where it does, and where nobody tests the reply at all. */
+/** Returns null if the test works, or if there is none. */
 export function findBrokenReplyTest({
   baselineTrace,
   keyState: { acquire },
@@ -27,29 +27,29 @@ export function findBrokenReplyTest({
   if (isInverted) return { defect: 'invertedReply', site, faultTrace: trace };
   const compared = replyComparisonOf(baselineTrace, trace, acquire);
   const differs = untilReleased(baselineTrace, acquire, uses) !== untilReleased(trace, acquire, uses);
-  // SET … GET answers a refused request with whatever is stored.
+  // SET … GET returns the stored value to a refused request.
   const refused = trace.commands[acquire.number]?.reply;
   if (refused && constantsIn(refused).length === 0) return null;
   if (!compared || differs || canFail(compared)) return null;
   return { defect: 'cannotFail', site, compared, faultTrace: trace };
 }
 
-/** It can, where one of the answers is asked for and another is not; then it is something else that lets A in. */
+/** True if the comparison matches some possible replies and not others. */
 function canFail({ replies, with: compared }: ReplyComparison): boolean {
-  const asked = replies.filter((answer) => compared.includes(answer));
-  return asked.length > 0 && asked.length < replies.length;
+  const matched = replies.filter((reply) => compared.includes(reply));
+  return matched.length > 0 && matched.length < replies.length;
 }
 
-/** All that others see between asking for the lock and giving it back, or looking whose it is before that. */
+/** The observable events between the acquire and the release or its owner check. */
 function untilReleased(
   { events, commands }: Trace,
-  { number, site: asking }: Command,
+  { number, site: acquireSite }: Command,
   uses: readonly KeyUse[],
 ): string {
-  const places = uses.flatMap((use) =>
-    hasEffect(use, 'delete', 'read') && use.command.site !== asking ? [use.command.site] : [],
+  const releaseSites = uses.flatMap((use) =>
+    hasEffect(use, 'delete', 'read') && use.command.site !== acquireSite ? [use.command.site] : [],
   );
-  const release = commands.find(({ number: other, site }) => other > number && places.includes(site));
+  const release = commands.find(({ number: other, site }) => other > number && releaseSites.includes(site));
   return events
     .slice((commands[number]?.eventIndex ?? 0) + 1, release?.eventIndex)
     .flatMap(({ kind, id }) => (kind === 'command' ? [] : [`${kind} ${id}`]))

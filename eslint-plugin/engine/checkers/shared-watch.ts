@@ -1,4 +1,4 @@
-/** WATCH belongs to a connection: where others use it as well, their EXEC ends it, and the DEL of A goes through after B took the lock. */
+/** Reports WATCH on a shared connection: another request's EXEC cancels it, so the DEL can remove B's lock. */
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import { readVariable } from '../interpreter/patterns.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -26,10 +26,10 @@ export function checkSharedWatch({
   }
 }
 
-/** Calls that bring a connection which nobody else has. */
-const OWN = /^(?:duplicate|acquire|connect|getConnection|getResource|multi|pipeline)$/;
+/** Methods that return a dedicated connection. */
+const DEDICATED_CONNECTION = /^(?:duplicate|acquire|connect|getConnection|getResource|multi|pipeline)$/;
 
-/** Is a command sent on a connection that is there for all requests? */
+/** True if the command uses a connection that all requests share. */
 function isShared({ site, scope }: TraceEvent): boolean {
   const callee = site.type === 'CallExpression' ? unwrapExpression(site.callee) : site;
   const client = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : callee;
@@ -37,5 +37,5 @@ function isShared({ site, scope }: TraceEvent): boolean {
   if (!scope.declaringScope(client.name)?.parent) return true;
   const value = readVariable(client.name, scope);
   if (value.kind !== 'unknown' || value.origin === 'parameter') return false;
-  return !OWN.test(value.name) && value.path.at(-1) !== 'new';
+  return !DEDICATED_CONNECTION.test(value.name) && value.path.at(-1) !== 'new';
 }

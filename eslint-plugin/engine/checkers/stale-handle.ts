@@ -1,4 +1,4 @@
-/** An extension may bring a new lock. Whoever throws that away can't extend the old one again, and works on when it has run out. */
+/** Reports a renewal through an outdated handle, for libraries whose `extend` returns a new one. */
 import { hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkStaleHandle({ uses, report }: LockContext): void {

@@ -1,45 +1,72 @@
-/** Keys that this file only takes, or only deletes: together with another file they may be a lock. */
-import { isCalledLock } from '../classify/names.js';
-import { hasEffect, isPartOfAcquire, type KeyUse } from '../explore/key-context.js';
-import { blameSite } from '../explore/sites.js';
+/** Turns classified keys into the records of an analysis result. */
+import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../classify/index.js';
+import { mutationsOf } from '../classify/key-on-path.js';
+import { creationKind, hasEffect } from '../explore/key-context.js';
+import { blameSite, localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
-import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
-import type { FileSummary, LockOnPath } from './findings.js';
+import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
 import { timeToLive } from './time-to-live.js';
 
-export function summarizeFile(traces: readonly Trace[], locks: readonly LockOnPath[]): FileSummary {
-  const known = new Set<Node>(
-    locks.flatMap(({ keyState, uses }) => [
-      keyState.acquire.site,
-      ...uses.map(({ command }) => command.site),
-    ]),
-  );
-  const taken = new Map<Node, LockOnPath>();
-  const ended = new Map<Node, Command>();
-  for (const trace of traces) {
-    for (const command of trace.commands) {
-      if (known.has(command.site)) continue;
-      for (const { kind, keyState } of command.effects) {
-        if (!keyState && kind === 'miss') ended.set(command.site, command);
-        if (!keyState || !(kind === 'acquire' || (kind === 'increment' && isCalledLock(keyState)))) continue;
-        // Several functions may take their locks with the same helper.
-        const place = blameSite(command, keyState.key);
-        if (!taken.has(place)) taken.set(place, describeLock(trace, keyState, []));
-      }
-    }
-  }
-  return { acquiredOnly: [...taken.values()], deletedOnly: [...ended.values()] };
+export function describeLocks(keys: readonly ClassifiedKey[]): LockOnPath[] {
+  const renewed = new Set(keys.filter(isRenewed).map(({ keyState }) => keyState.acquire.site));
+  return keys.map(({ baselineTrace, keyState, uses, verdict, evidence }) => ({
+    keyState,
+    uses,
+    baselineTrace,
+    confidence: verdict === 'notALock' ? 'undecided' : verdict,
+    evidence,
+    ttl: timeToLive(baselineTrace, keyState),
+    renewed: renewed.has(keyState.acquire.site),
+  }));
 }
 
-export const describeLock = (
-  baselineTrace: Trace,
-  keyState: KeyState,
-  uses: readonly KeyUse[],
-): LockOnPath => ({
-  keyState,
-  uses,
-  baselineTrace,
-  ttl: timeToLive(baselineTrace, keyState),
-  renewed: keyState.renews || uses.some((use) => hasEffect(use, 'extend') && !isPartOfAcquire(use, keyState)),
-});
+const isRenewed = (key: ClassifiedKey): boolean =>
+  key.keyState.renews || mutationsOf(key).some((use) => hasEffect(use, 'extend'));
+
+/** Lists each call once, under the first verdict that it got, unless it belongs to a lock. */
+export function describeOtherKeys(
+  keys: readonly ClassifiedKey[],
+): Pick<AnalysisResult, 'undecided' | 'rejected'> {
+  const lockSites = sitesOf(keys.filter(isLock), localSite);
+  const others = uniqueBySite(keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire))));
+  return {
+    undecided: describeLocks(others.filter(({ verdict }) => verdict === 'undecided')),
+    rejected: others
+      .filter(({ verdict }) => verdict === 'notALock')
+      .map(({ keyState, evidence }) => ({ keyState, evidence })),
+  };
+}
+
+/** Collects the keys that this file only acquires or only deletes. Together with another file they may form a lock. */
+export function summarizeFile(traces: readonly Trace[], keys: readonly ClassifiedKey[]): FileSummary {
+  const settled = sitesOf(
+    keys.filter((key) => isLock(key) || isExcluded(key)),
+    ({ site }) => site,
+  );
+  const acquired = keys.filter(
+    ({ keyState, verdict }) =>
+      !settled.has(keyState.acquire.site) &&
+      (creationKind(keyState) === 'acquire' ||
+        (creationKind(keyState) === 'increment' && verdict === 'undecided')),
+  );
+  const deleted = traces
+    .flatMap(({ commands }) => commands)
+    .filter(
+      ({ site, effects }) =>
+        !settled.has(site) && effects.some(({ kind, keyState }) => kind === 'miss' && !keyState),
+    );
+  return {
+    acquiredOnly: describeLocks(uniqueBySite(acquired).map((key) => ({ ...key, uses: [] }))),
+    deletedOnly: [...new Map(deleted.map((command) => [command.site, command])).values()],
+  };
+}
+
+function uniqueBySite(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const bySite = new Map<Node, ClassifiedKey>();
+  for (const key of keys) {
+    const site = blameSite(key.keyState.acquire, key.keyState.key);
+    if (!bySite.has(site)) bySite.set(site, key);
+  }
+  return [...bySite.values()];
+}

@@ -1,4 +1,4 @@
-/** B had the lock first, and A reads it, finds it too old and deletes it. A third request may have done so a moment before. */
+/** Reports a refused request that reads the lock and then deletes or renews it: the holder may change in between. */
 import { dependsOnReply, guardsCommand } from '../explore/control-dependence.js';
 import {
   damageToCompetitor,
@@ -8,6 +8,7 @@ import {
   type LockContext,
 } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
+import { flipBranch } from '../explore/trace.js';
 
 const MAX_FLIPS = 3;
 
@@ -15,26 +16,26 @@ export function checkTakeover({ keyState, contended: { trace }, replay, report }
   const read = trace.commands.flatMap((command) =>
     readsKey(command, keyState) ? (command.reply ?? []) : [],
   );
-  const turned = trace.run.branches
+  const flipped = trace.run.branches
     .filter(({ condition }) => read.some((value) => dependsOnReply(condition, value)))
     .slice(0, MAX_FLIPS)
-    .map(({ id, value }) =>
-      replay({
-        ...trace.plan,
-        branchOverrides: new Map([...(trace.plan.branchOverrides ?? []), [id, !value]]),
-      }),
-    );
-  for (const faultTrace of [trace, ...turned]) {
+    .map((branch) => replay(flipBranch(trace.plan, branch)));
+  for (const faultTrace of [trace, ...flipped]) {
     const [use] = damageToCompetitor(faultTrace, 0, keyState);
     if (
       !use ||
-      !hasEffect(use, 'delete') ||
+      !hasEffect(use, 'delete', 'extend') ||
       use.effect.range ||
       entryOf(use.command) !== entryOf(keyState.acquire)
     )
       continue;
     const related = faultTrace.commands.find((read) => guardsCommand(read, use.command, faultTrace));
     if (related)
-      report({ defect: 'compareInClient', site: blameSite(use.command, keyState.key), related, faultTrace });
+      report({
+        defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
+        site: blameSite(use.command, keyState.key),
+        related,
+        faultTrace,
+      });
   }
 }

@@ -1,4 +1,4 @@
-/** How long a lock is held at most, where the text says it as a number. */
+/** Reads a lock's constant TTL, and reports one that seems to be in the wrong unit. */
 import { expressionOf } from '../explore/expressions.js';
 import type { LockContext } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
@@ -16,15 +16,15 @@ export function timeToLive({ events }: Trace, { expiry, ttl }: KeyState): TimeTo
   return { site: expressionOf(ttl.value, sent) ?? sent.site, unit: ttl.unit, amount, ms: amount * factor };
 }
 
-/** No work is done in less, and no request waits for longer. */
+/** The range of plausible TTLs. */
 const SHORTEST_MS = 100;
 const LONGEST_S = 10_000;
 
-/** 30 given to PX is gone at once; 30000 given to EX stays for hours. */
+/** `PX 30` expires at once, and `EX 30000` lasts for hours. */
 export function checkTtlUnit({ baselineTrace, keyState, report }: LockContext): void {
   const ttl = timeToLive(baselineTrace, keyState);
   if (!ttl) return;
   const { site, unit, amount } = ttl;
-  const isSlip = unit === 'PX' ? amount < SHORTEST_MS : amount >= LONGEST_S && amount % 1000 === 0;
-  if (isSlip) report({ defect: 'wrongUnit', site, related: keyState.expiry });
+  const isWrongUnit = unit === 'PX' ? amount < SHORTEST_MS : amount >= LONGEST_S && amount % 1000 === 0;
+  if (isWrongUnit) report({ defect: 'wrongUnit', site, related: keyState.expiry });
 }

@@ -1,4 +1,4 @@
-/** B has the lock, and A writes late. Does the database let it? */
+/** Reports a database update under a lock that would also succeed after the lease has expired. */
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import { isUnconditionalUpdate } from '../models/databases.js';
 

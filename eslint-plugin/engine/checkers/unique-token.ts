@@ -1,6 +1,8 @@
-/** B runs the same code for the same thing. Does it store the value that A stored? */
+/** Reports an acquire whose stored value can be equal for two concurrent requests. A value of unknown origin is assumed unique. */
 import { isSameRequest } from '../classify/behaviour.js';
+import { isDeliberateTakeover } from '../classify/deliberate-release.js';
 import { isRead } from '../classify/stored-value.js';
+import { argumentsOf } from '../explore/arguments.js';
 import {
   callStack,
   comparesToken,
@@ -12,56 +14,60 @@ import {
   type KeyContext,
   type Report,
 } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
 import { prescan } from '../explore/prescan/index.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type FreshSource, type Value } from '../interpreter/values.js';
 import { isRawMethod } from '../knowledge/command-aliases.js';
 import type { Defect } from '../knowledge/defects.js';
-import { isTakeoverName } from '../knowledge/vocabulary.js';
+import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
 import { dependsOnInput, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { calledName, isWithin, unwrapExpression, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  inferredName,
+  isWithin,
+  receiverName,
+  unwrapExpression,
+  type Node,
+} from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { isReentry } from './non-atomic-acquire.js';
 
-/** What makes a token, from the strongest sign on. */
-export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'handed in' | 'id' | 'same'>;
+/** Where the parts of a token come from. */
+export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id' | 'same'>;
 
-const UNSEEN =
-  /token|uuid|nonce|owner|value|holder|locker|(?:lock|acquir|claim)ed_?by|held_?by|lease|secret|random|lock_?id|instance|worker|processor|consumer|runner|executor|server|replica|master|machine|node_?id|pod_?(?:id|name)|process_?id|identi(?:fier|ty)|request_?id|run_?id|execution_?id|correlation|trace/i;
-/** `now + getTimeout()` */
-const SETTING = /(?:timeout|ttl|getProperty|toMillis)$/i;
-const BUSINESS = /id$|key$|no$|name$|code$|num|email|user/i;
-
-/** What tells processes apart, when it is made once for each. */
-const MADE_ONCE: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
+/** Generated once per process, these distinguish processes but not requests. */
+const RANDOM_SOURCES: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
 
 export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
   const isPerRequest = dependsOnInput(key);
   return new Set(
     leavesOf(token).map((leaf) => {
       if (leaf.kind === 'fresh')
-        return isPerRequest && leaf.created === 'once' && MADE_ONCE.has(leaf.source) ? 'shared' : leaf.source;
-      // INCR hands out each number once.
-      if (leaf.kind === 'reply') return 'handed in';
+        return isPerRequest && leaf.created === 'once' && RANDOM_SOURCES.has(leaf.source)
+          ? 'shared'
+          : leaf.source;
+      // INCR returns each number once.
+      if (leaf.kind === 'reply') return 'external';
       if (leaf.kind !== 'unknown') return 'same';
-      // The name of a machine is right for the one key that its processes compete for.
-      if (isOfProcess(leaf)) return isPerRequest ? 'same' : 'handed in';
+      // A host name suffices for a single key that only processes compete for.
+      if (isProcessProperty(leaf)) return isPerRequest ? 'same' : 'external';
       if (leaf.origin === 'state' && isCounted(token)) return 'counter';
-      if (leaf !== token && SETTING.test(leaf.name)) return 'same';
-      // Whoever wants the same key has the same parts of it.
-      if (leavesOf(key).some(({ id }) => id === leaf.id) && !UNSEEN.test(leaf.name)) return 'id';
-      if (UNSEEN.test(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'handed in';
-      return leaf === token && leaf.origin === 'parameter' && !BUSINESS.test(leaf.name) ? 'handed in' : 'id';
+      if (leaf !== token && isDurationName(leaf.name)) return 'same';
+      // Competitors for a key share all of its parts.
+      if (leavesOf(key).some(({ id }) => id === leaf.id) && !isOwnerName(leaf.name)) return 'id';
+      if (isOwnerName(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'external';
+      return leaf === token && leaf.origin === 'parameter' && !isBusinessName(leaf.name) ? 'external' : 'id';
     }),
   );
 }
 
-const isOfProcess = (value: Value): boolean => value.kind === 'unknown' && value.path[0] === 'process';
+const isProcessProperty = (value: Value): boolean => value.kind === 'unknown' && value.path[0] === 'process';
 
-/** `next + 1`: every process counts for itself. */
+/** An in-process counter such as `next + 1`, which repeats across processes. */
 const isCounted = (token: Value): boolean =>
   token.kind === 'template'
     ? token.parts.some(isCounted)
@@ -71,64 +77,68 @@ const isCounted = (token: Value): boolean =>
 
 const CHANGING = ['clock', 'counter', 'random'] as const;
 
-/** Would two requests at the same moment store two values? */
-export function isUnique(makers: TokenSources): boolean {
-  if (makers.has('unique') || makers.has('handed in')) return true;
-  const changes = CHANGING.some((maker) => makers.has(maker));
+/** True if two concurrent requests would store different values. */
+export function isUnique(sources: TokenSources): boolean {
+  if (sources.has('unique') || sources.has('external')) return true;
+  const changes = CHANGING.some((source) => sources.has(source));
   return (
-    (makers.has('shared') && changes) ||
-    (makers.has('random') &&
-      makers.size > 1 &&
-      ['clock', 'pid', 'counter', 'host'].some((maker) => makers.has(maker as FreshSource)))
+    (sources.has('shared') && changes) ||
+    (sources.has('random') &&
+      sources.size > 1 &&
+      ['clock', 'pid', 'counter', 'host'].some((source) => sources.has(source as FreshSource)))
   );
 }
 
-function defectOf(token: Value, makers: TokenSources): Defect | null {
-  if (isUnique(makers)) return null;
-  if (makers.has('shared')) return 'sharedToken';
-  const made = [...makers].filter((maker) => maker !== 'same' && maker !== 'id');
+/** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
+export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
+
+function defectOf(token: Value, sources: TokenSources): Defect | null {
+  if (isUnique(sources)) return null;
+  if (sources.has('shared')) return 'sharedToken';
+  const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
   if (made.length > 0) return 'weakToken';
   return leavesOf(token).every(({ kind }) => kind === 'constant') ? 'fixedValue' : 'businessValue';
 }
 
 export function checkUniqueToken(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, report } = lock;
-  const makers = tokenSourcesOf(keyState);
-  const defect = defectOf(keyState.value, makers);
-  const endings = uses.filter((use) => hasEffect(use, 'delete'));
+  const sources = tokenSourcesOf(keyState);
+  const defect = defectOf(keyState.value, sources);
+  const releases = uses.filter((use) => hasEffect(use, 'delete'));
   if (
-    isTakenOver(keyState) ||
-    (endings.length > 0 && endings.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
+    isDeliberateTakeover(lock) ||
+    (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
   )
     return;
   if (creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value))) return;
-  const isAsked = uses.some((use) => comparesToken(use.command) || hasEffect(use, 'read'));
-  if (!defect || (defect === 'sharedToken' && !isForMany(lock))) return;
-  // Where one request takes the lock and another gives it back, only a lasting name can connect them, if anybody asks for it.
-  const together = uses.some(
+  const isOwnerRead = uses.some((use) => comparesToken(use.command) || hasEffect(use, 'read'));
+  if (!defect || (defect === 'sharedToken' && !servesConcurrentRequests(lock))) return;
+  // If one request acquires and another releases, the owner has to be a stable id.
+  const inOneRequest = uses.some(
     (use) =>
       !hasEffect(use, 'read', 'refused') &&
       !isPartOfAcquire(use, keyState) &&
       isSameRequest(use.command, keyState.acquire, baselineTrace),
   );
-  // There a user's id tells owners apart, and the time beside it does no harm.
-  if (!together && (isAsked || hasOwnerField(lock)) && makers.has('id') && makers.has('clock')) return;
+  // A timestamp beside that id does no harm.
+  if (!inOneRequest && (isOwnerRead || hasOwnerField(lock)) && sources.has('id') && sources.has('clock'))
+    return;
   if (
     defect === 'businessValue' &&
-    !together &&
-    !isOfProcess(keyState.value) &&
-    (isAsked || !isSaidTwice(keyState))
+    !inOneRequest &&
+    !isProcessProperty(keyState.value) &&
+    (isOwnerRead || !repeatsOtherArguments(keyState))
   )
     return;
-  for (const acquire of [keyState.acquire, ...laterTries(lock)])
-    report({ defect, ...givenAt({ ...keyState, acquire }) });
+  for (const acquire of [keyState.acquire, ...findRetries(lock)])
+    report({ defect, ...findValueOrigin({ ...keyState, acquire }) });
 }
 
 /** `JSON.stringify({ ...lock, expiresAt })` keeps the token that was there. */
 const isCopied = (value: Value): boolean =>
   value.kind === 'unknown' && value.from.some((part) => part.kind === 'object' && part.spread);
 
-/** `JSON.stringify({ userId, lockedAt })`, and somebody reads it. */
+/** True for `JSON.stringify({ userId, lockedAt })`, if the value is read back. */
 const hasOwnerField = ({ keyState: { key, value, pattern }, traces }: KeyContext): boolean =>
   value.kind === 'unknown' &&
   value.name === 'JSON.stringify' &&
@@ -137,8 +147,8 @@ const hasOwnerField = ({ keyState: { key, value, pattern }, traces }: KeyContext
   ) &&
   isRead(pattern, traces);
 
-/** The other places where a refused request tries again, with such a value. */
-function laterTries({ keyState, replay }: KeyContext): Command[] {
+/** The other calls with which a refused request retries, storing the same value. */
+function findRetries({ keyState, replay }: KeyContext): Command[] {
   const { number, name, site } = keyState.acquire;
   const { acquireCalls } = prescan(keyState.acquire.activation.module.program);
   const { fn } = keyState.acquire.activation;
@@ -155,20 +165,17 @@ function laterTries({ keyState, replay }: KeyContext): Command[] {
   );
 }
 
-/** `set(key, key, …)`: is the value made of nothing but what the command says anyway? */
-function isSaidTwice({ acquire: { name, args }, value }: KeyState): boolean {
+/** True if the value only repeats other arguments, as in `set(key, key, …)`. */
+function repeatsOtherArguments({ acquire: { name, args }, value }: KeyState): boolean {
   if (name !== 'set' && name !== 'setnx') return false;
-  const said = new Set(args.flatMap((arg, index) => (index === 1 ? [] : leavesOf(arg))).map(({ id }) => id));
-  return leavesOf(value).every(({ kind, id }) => kind === 'constant' || said.has(id));
+  const otherParts = new Set(
+    args.flatMap((arg, index) => (index === 1 ? [] : leavesOf(arg))).map(({ id }) => id),
+  );
+  return leavesOf(value).every(({ kind, id }) => kind === 'constant' || otherParts.has(id));
 }
 
-/** An administrator's function puts its own value in place of whatever is there. */
-const isTakenOver = (keyState: KeyState): boolean =>
-  isTakeoverName(callerNames(keyState.acquire)[0]) &&
-  keyState.acquire.effects.some((effect) => effect.keyState === keyState && effect.kind === 'write');
-
-/** Where the value is chosen: by the command, or by whoever hands it to the function around. */
-function givenAt(keyState: KeyState): Pick<Report, 'site' | 'part'> {
+/** Finds the call that chooses the value: the command itself, or a caller that passes it in. */
+function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
   const { key, value, acquire } = keyState;
   const { site, activation, args } = acquire;
   const position = args.findIndex(({ id }) => id === value.id);
@@ -186,11 +193,13 @@ function givenAt(keyState: KeyState): Pick<Report, 'site' | 'part'> {
     found = { site: at.site, part: given };
     name = nameAt(given);
   }
-  return activation.module.tag === '' || found.part ? found : (handedOver(keyState) ?? found);
+  return activation.module.tag === '' || found.part
+    ? found
+    : (findHelperCall(keyState) ?? findConstructorArgument(keyState) ?? found);
 }
 
-/** `acquire({ key, owner: row.id })`: the call of another file's helper that is handed a part of the value. */
-function handedOver({ key, value, acquire }: KeyState): Pick<Report, 'site'> | null {
+/** Finds a call such as `acquire({ key, owner: row.id })`, which passes the value to another file's helper. */
+function findHelperCall({ key, value, acquire }: KeyState): Pick<Report, 'site'> | null {
   const site = localSite(acquire);
   const given =
     callStack(acquire)
@@ -201,6 +210,28 @@ function handedOver({ key, value, acquire }: KeyState): Pick<Report, 'site'> | n
   return given.some(isOwner) ? { site } : null;
 }
 
+/** Finds the `'refunds'` of `new Guard(key, 'refunds')`, where another file's class stores that field as its token. */
+function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'site' | 'part'> | null {
+  const call = localSite(acquire);
+  if (
+    value.kind !== 'constant' ||
+    call.type !== 'CallExpression' ||
+    argumentsOf(acquire).value?.type === 'Literal'
+  )
+    return null;
+  const search = (node: Node): Node[] =>
+    node.type === 'Literal' && node.value === value.value ? [node] : childrenOf(node).flatMap(search);
+  for (const part of search(ancestorsOf(call).at(-1) ?? call)) {
+    const ancestors = ancestorsOf(part);
+    const site = ancestors.find(({ type }) => type === 'CallExpression' || type === 'NewExpression');
+    const initialisesReceiver = ancestors.some(
+      (node) => node.parent && inferredName(node.parent, node) === receiverName(call),
+    );
+    if (site && initialisesReceiver) return { site, part };
+  }
+  return null;
+}
+
 const nameAt = (node: Node | undefined): string | null => {
   const inner = node && unwrapExpression(node);
   // `JSON.stringify(data)`, `String(id)`
@@ -208,8 +239,8 @@ const nameAt = (node: Node | undefined): string | null => {
   return inner?.type === 'Identifier' ? inner.name : null;
 };
 
-/** Does an object that is there for all requests know that it holds the lock? Then the process is the owner, and no request. */
-function isRemembered({ run }: Trace, { key }: KeyState): boolean {
+/** If a long-lived service records the locks that it holds, the owner is the process and not a request. */
+function isTrackedByService({ run }: Trace, { key }: KeyState): boolean {
   const parts = new Set(
     [key, ...leavesOf(key)].flatMap((part) => (part.kind === 'constant' ? [] : [part.id])),
   );
@@ -223,29 +254,29 @@ function isRemembered({ run }: Trace, { key }: KeyState): boolean {
 }
 
 export interface Token {
-  /** Does it hold something that nobody else has? */
+  /** It has a globally unique part. */
   readonly isUnique: boolean;
-  /** Would two requests at the same moment store two values, also as their callers hand them in? */
+  /** Two concurrent requests store different values, assuming that callers pass unique ones. */
   readonly isOwn: boolean;
-  /** What else it is made of that changes. */
+  /** Its varying part that is not unique. */
   readonly weak: Exclude<FreshSource, 'unique'> | null;
 }
 
-/** What a lock stores, for messages and repairs. */
+/** Describes the stored value, for messages and fixes. */
 export function tokenOf(keyState: KeyState): Token {
-  const makers = tokenSourcesOf(keyState);
-  const weak = (['clock', 'random', 'pid', 'host', 'counter'] as const).find((maker) => makers.has(maker));
-  return { isUnique: makers.has('unique'), isOwn: isUnique(makers), weak: weak ?? null };
+  const sources = tokenSourcesOf(keyState);
+  const weak = (['clock', 'random', 'pid', 'host', 'counter'] as const).find((source) => sources.has(source));
+  return { isUnique: sources.has('unique'), isOwn: isUnique(sources), weak: weak ?? null };
 }
 
 /**
- * One token for all acquisitions of an object is wrong where several requests use it at once. It is meant so where the second
- * acquire succeeds (the process is the owner), or is turned away before it asks Redis (one object for each lock).
+ * One token per object is wrong if requests share the object. It is intended if a second acquire succeeds (the process is
+ * the owner), or is refused without asking Redis (one object per lock).
  */
-function isForMany({ baselineTrace, keyState, uses, replay }: KeyContext): boolean {
-  const stage = stepIndexOf(baselineTrace, keyState.acquire);
-  const step = baselineTrace.plan.steps[stage];
-  // One call takes it and gives it back, so a second call after it shows nothing.
+function servesConcurrentRequests({ baselineTrace, keyState, uses, replay }: KeyContext): boolean {
+  const stepIndex = stepIndexOf(baselineTrace, keyState.acquire);
+  const step = baselineTrace.plan.steps[stepIndex];
+  // If one call acquires and releases, a second call after it shows nothing.
   if (
     !step ||
     uses.some(
@@ -254,11 +285,11 @@ function isForMany({ baselineTrace, keyState, uses, replay }: KeyContext): boole
   )
     return true;
   const twice = replay({
-    steps: [...baselineTrace.plan.steps.slice(0, stage + 1), { by: stage - 1, ...step }],
+    steps: [...baselineTrace.plan.steps.slice(0, stepIndex + 1), { by: stepIndex - 1, ...step }],
   });
   const { commands, stepResults } = twice;
-  const [first, second] = stepResults.slice(stage);
-  if (!first || !second || first.result.id === second.result.id || isRemembered(twice, keyState))
+  const [first, second] = stepResults.slice(stepIndex);
+  if (!first || !second || first.result.id === second.result.id || isTrackedByService(twice, keyState))
     return false;
   return commands.slice(second.commands[0]).some(({ site }) => site === keyState.acquire.site);
 }

@@ -1,191 +1,142 @@
-/** Locks that a function gives back or extends without having taken them: another file does that, or another request. */
+/** Finds keys that a function deletes or renews without having set them, and replays it as their holder. */
+import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/index.js';
-import {
-  comparesToken,
-  creationKind,
-  hasEffect,
-  scansKeys,
-  usesOf,
-  type KeyUse,
-} from '../explore/key-context.js';
-import { callerNames, wordsOf } from '../explore/names.js';
-import { lastSegment, type Path } from '../explore/path.js';
+import { creationKind, hasEffect, usesOf } from '../explore/key-context.js';
+import { callerNames, entryNames, wordsOf } from '../explore/names.js';
+import { lastSegment } from '../explore/path.js';
 import { prescan } from '../explore/prescan/index.js';
 import { blameSite } from '../explore/sites.js';
-import { execute, type AnalysisContext, type Trace } from '../explore/trace.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import type { Defect } from '../knowledge/defects.js';
+import { execute, flipBranch, type Trace } from '../explore/trace.js';
+import type { Value } from '../interpreter/values.js';
 import {
   hasLockWord,
-  isForcedName,
+  isLockKeyName,
   isMarkerWord,
   isReleaseName,
-  isRemovalName,
   isRenewName,
   isUnlockName,
 } from '../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
-import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { isInFinally } from './behaviour.js';
-import { isSetByAcquire } from './names.js';
+import { patternOf, sharedPattern } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { isSetByLockFunction } from './names.js';
 
 const MAX_FLIPS = 4;
 
-export interface PreheldLock {
-  readonly baselineTrace: Trace;
-  readonly keyState: KeyState;
-  readonly uses: readonly KeyUse[];
-  /** What can be told of it. */
-  readonly defects: ReadonlySet<Defect>;
+type HeldKey = Pick<KeyOnPath, 'baselineTrace' | 'keyState' | 'uses'>;
+
+interface Access {
+  readonly command: Command;
+  readonly key: Value;
 }
 
-const COMPARING: ReadonlySet<Defect> = new Set<Defect>([
-  'compareInClient',
-  'compareThenRenew',
-  'deleteAfterLost',
-  'droppedRenewal',
-  'sharedWatch',
-  'swallowedLoss',
-  'uncheckedRelease',
-]);
-/** A DEL that asks nobody may be meant for any key: it counts where the key is surely a lock. */
-const ANY: ReadonlySet<Defect> = new Set<Defect>([...COMPARING, 'blindDelete']);
+export const isAcquiredElsewhere = ({ acquire }: KeyState): boolean => acquire.number < 0;
 
-/**
- * @param taken patterns of the keys that this file takes
- * @param isKnown is that a lock of this file, or one that another file takes?
- */
-export function* findPreheldLocks(
-  context: AnalysisContext,
-  paths: readonly Path[],
-  taken: ReadonlySet<string>,
-  isKnown: (pattern: string) => boolean,
-): Generator<PreheldLock> {
-  const isLock = (key: Value): boolean => isKnown(patternOf(key)) && isSpecificPattern(patternOf(key));
-  const takesLocks = paths.some(({ trace }) =>
-    trace.server.acquired.some(
-      (keyState) =>
-        creationKind(keyState) === 'acquire' && isSetByAcquire(keyState) && keyState.acquire.library === null,
-    ),
-  );
-  for (const { entry, trace } of paths) {
-    // `releaseLock(key)` beside a function that takes one: whatever it deletes, on any way, is that lock.
-    const isUnlock =
-      takesLocks &&
-      isUnlockName(lastSegment(entry.name)) &&
-      trace.commands.every(({ name }) => name === 'del');
-    if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
-    const theirs = trace.commands.filter(({ effects }) => effects.some(isOfOthers));
-    const first =
-      theirs.find((command) => keysOfOthers(command).some(isLock)) ??
-      theirs.find((command) => keysOfOthers(command).some((key) => hasLockWord(textsOf(key)))) ??
-      theirs[0];
-    const keys = first ? keysOfOthers(first) : [];
-    const lock = keys.find(isLock);
-    const key = lock ?? keys.find((one) => isUnlock || !taken.has(patternOf(one)));
-    // What a helper does whose code can't be read is its own affair.
-    if (!first || !key || first.library === OPAQUE_WRAPPER) continue;
-    const names = [lastSegment(entry.name), ...callerNames(first)];
-    const isMeant =
-      (!!lock || isUnlock || endsWork(first, key)) &&
-      !names.some((name) => isForcedName(name) || isRemovalName(name)) &&
-      (taken.has(patternOf(key)) || !isClearing(first, key, trace));
-    if (!isMeant && !first.library && !speaksOfLock(names, key)) continue;
-    const found = borrowed(execute(context, { ...trace.plan, preheld: { at: first.number, key } }));
-    if (!found) continue;
-    const best = isActedOn(found) ? found : (otherPath(context, found) ?? found);
-    // A DEL that asks nobody says nothing of an owner.
-    if (!isMeant && !best.uses.some((use) => comparesToken(use.command) || hasEffect(use, 'read'))) continue;
-    yield { ...best, defects: isMeant ? ANY : COMPARING };
-    if (isMeant && !taken.has(patternOf(key)))
-      for (const other of otherEnds(context, trace, best)) yield { ...other, defects: ANY };
-  }
-}
-
-/** All locks that a search finds, or the one lock of a service before any work: somebody makes a fresh start. */
-function isClearing(command: Command, key: Value, { commands, events }: Trace): boolean {
-  if (commands.slice(0, command.number).some(scansKeys)) return true;
-  const hasWorked = events.slice(0, command.eventIndex).some(({ kind }) => kind === 'call');
-  return key.kind === 'constant' && !hasWorked && !callerNames(command).some(isReleaseName);
-}
-
-/** The other places where an entry deletes the lock: further on, and in each `catch`. */
-function* otherEnds(context: AnalysisContext, usual: Trace, { keyState, uses }: Found): Generator<Found> {
-  const failed = prescan(context.program).catches.flatMap((clause) => {
-    const failingCall = lastCallCaughtBy(clause, usual, [{ eventIndex: -1 }]);
-    return failingCall === null ? [] : execute(context, { ...usual.plan, failingCall });
-  });
-  const known = new Set(uses.map(({ command }) => blameSite(command, keyState.key)));
-  for (const { plan, commands } of [usual, ...failed]) {
-    const own = commands.flatMap((command) =>
-      keysOfOthers(command).flatMap((key) => (patternOf(key) === keyState.pattern ? { command, key } : [])),
-    );
-    for (const { command, key } of own) {
-      // A DEL behind a look at the owner is not judged without that look.
-      if (readsValue(command)) break;
-      if (known.has(blameSite(command, key))) continue;
-      const found = borrowed(execute(context, { ...plan, preheld: { at: command.number, key } }));
-      for (const use of found?.uses ?? []) known.add(blameSite(use.command, key));
-      if (found && isActedOn(found)) yield found;
-    }
-  }
-}
-
-/** The other file that has a lock of this pattern. */
+/** Returns the other file that has a lock with this key pattern. */
 export const fileWithPattern = (
   files: ReadonlyMap<string, string> | undefined,
   pattern: string,
 ): string | null => files?.get(sharedPattern(pattern) ?? '') ?? null;
 
-export const isAcquiredElsewhere = ({ acquire }: KeyState): boolean => acquire.number < 0;
+export function* findPreheldKeys(
+  traces: readonly Trace[],
+  isKnownLock: (pattern: string) => boolean,
+): Generator<HeldKey> {
+  const setHere = new Set(traces.flatMap(({ server }) => server.acquired.map(({ pattern }) => pattern)));
+  for (const trace of traces) {
+    const isUnlock = isUnlockFunction(trace, traces);
+    if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
+    const accesses = foreignAccesses(trace).filter(
+      ({ command, key }) => command.library !== OPAQUE_WRAPPER && !trace.server.releasedAt(key),
+    );
+    const unpaired = accesses.filter(({ key }) => isUnlock || !setHere.has(patternOf(key)));
+    const access =
+      accesses.find(
+        ({ command, key }) => isKnownLock(patternOf(key)) || isDeclaredLock(command, key, trace),
+      ) ??
+      unpaired.find(({ key }) => isLockKeyName(sharedPattern(patternOf(key)))) ??
+      unpaired.find(
+        ({ command, key }) =>
+          command === accesses[0]?.command &&
+          (isUnlock || command.library !== null || hasReleaseNames(command, key, trace)),
+      );
+    const held = access && replayAsHolder(trace, access);
+    if (!held) continue;
+    const found = isMutated(held) ? held : (flipToMutation(held) ?? held);
+    if (mutationsOf(found).length > 0) yield found;
+    if (!setHere.has(found.keyState.pattern)) yield* findOtherReleases(trace, found);
+  }
+}
 
-const isOfOthers = ({ kind, keyState }: Effect): boolean => !keyState && (kind === 'miss' || kind === 'read');
+/** A `releaseLock(key)` in a file with an acquiring function: whatever it deletes is that lock. */
+export const isUnlockFunction = (trace: Trace, traces: readonly Trace[]): boolean =>
+  entryNames(trace).some((name) => isUnlockName(lastSegment(name))) &&
+  trace.commands.every(({ name }) => name === 'del') &&
+  traces.some(({ server }) =>
+    server.acquired.some(
+      (keyState) =>
+        creationKind(keyState) === 'acquire' &&
+        isSetByLockFunction(keyState) &&
+        keyState.acquire.library === null,
+    ),
+  );
 
-const keysOfOthers = ({ effects }: Command): Value[] => effects.filter(isOfOthers).map(({ key }) => key);
-
-/** `finally { await redis.del(lockKey) }` of a worker: whoever sent the job has taken the lock. */
-const endsWork = (command: Command, key: Value): boolean =>
-  hasLockWord(textsOf(key)) && !isMarkerWord(textsOf(key)) && isInFinally(blameSite(command, key));
-
-function speaksOfLock(names: readonly string[], key: Value): boolean {
+function hasReleaseNames(command: Command, key: Value, trace: Trace): boolean {
+  const names = [...entryNames(trace).map(lastSegment), ...callerNames(command)];
   const words = `${names.join(' ')} ${wordsOf({ key })}`;
   return (
     hasLockWord(words) &&
     !isMarkerWord(words) &&
-    (names.some((name) => isReleaseName(name) || isRenewName(name) || hasLockWord(name)) ||
-      hasLockWord(textsOf(key)))
+    names.some((name) => isReleaseName(name) || isRenewName(name) || hasLockWord(name))
   );
 }
 
-/** What a key says for itself, whatever its variables are called. */
-const textsOf = (key: Value): string =>
-  leavesOf(key)
-    .map((leaf) => (leaf.kind === 'constant' ? String(leaf.value) : ''))
-    .join(' ');
-
-type Found = Omit<PreheldLock, 'defects'>;
-
-function borrowed(baselineTrace: Trace): Found | null {
-  const held = baselineTrace.commands
-    .flatMap(({ effects }) => effects)
-    .find(({ keyState }) => keyState && isAcquiredElsewhere(keyState));
-  return held?.keyState
-    ? { baselineTrace, keyState: held.keyState, uses: usesOf(baselineTrace, held.keyState) }
-    : null;
+/** The entry's other releases of the key: further on, and in each `catch`. */
+function* findOtherReleases(defaultTrace: Trace, { keyState, uses }: HeldKey): Generator<HeldKey> {
+  const { context, plan } = defaultTrace;
+  const failures = prescan(context.program).catches.flatMap((clause) => {
+    const failingCall = lastCallCaughtBy(clause, defaultTrace, [{ eventIndex: -1 }]);
+    return failingCall === null ? [] : execute(context, { ...plan, failingCall });
+  });
+  const covered = new Set(uses.map(({ command }) => blameSite(command, keyState.key)));
+  for (const trace of [defaultTrace, ...failures])
+    for (const access of foreignAccesses(trace).filter(({ key }) => patternOf(key) === keyState.pattern)) {
+      // A DEL after a GET may be guarded by it, so it must not be replayed alone.
+      if (readsValue(access.command)) break;
+      if (covered.has(blameSite(access.command, access.key))) continue;
+      const found = replayAsHolder(trace, access);
+      for (const use of found?.uses ?? []) covered.add(blameSite(use.command, access.key));
+      if (found && isMutated(found)) yield found;
+    }
 }
 
-const isActedOn = ({ uses }: Found): boolean => uses.some((use) => hasEffect(use, 'delete', 'extend'));
+/** Reads, deletes and renewals of keys that the path has not set. */
+const foreignAccesses = ({ commands }: Trace): Access[] =>
+  commands.flatMap((command) =>
+    command.effects.flatMap(({ kind, key, keyState }) =>
+      !keyState && (kind === 'miss' || kind === 'read') ? { command, key } : [],
+    ),
+  );
 
-/** `if (stored === token) await redis.del(key)`: the usual way is past the condition, the one that matters leads through it. */
-function otherPath(context: AnalysisContext, { baselineTrace }: Found): Found | null {
-  for (const { id, value } of branchesToFlip(baselineTrace, context).slice(0, MAX_FLIPS)) {
-    const found = borrowed(
-      execute(context, { ...baselineTrace.plan, branchOverrides: new Map([[id, !value]]) }),
-    );
-    if (found && isActedOn(found)) return found;
+const replayAsHolder = ({ context, plan }: Trace, { command, key }: Access): HeldKey | null =>
+  preheldKeyOf(execute(context, { ...plan, preheld: { at: command.number, key } }));
+
+function preheldKeyOf(baselineTrace: Trace): HeldKey | null {
+  const keyState = baselineTrace.server.acquired.find(isAcquiredElsewhere);
+  return keyState ? { baselineTrace, keyState, uses: usesOf(baselineTrace, keyState) } : null;
+}
+
+const isMutated = ({ uses }: HeldKey): boolean => uses.some((use) => hasEffect(use, 'delete', 'extend'));
+
+/** The default path skips the body of `if (stored === token) await redis.del(key)`. */
+function flipToMutation({ baselineTrace }: HeldKey): HeldKey | null {
+  const { context, plan } = baselineTrace;
+  for (const branch of branchesToFlip(baselineTrace, context).slice(0, MAX_FLIPS)) {
+    const found = preheldKeyOf(execute(context, flipBranch(plan, branch)));
+    if (found && isMutated(found)) return found;
   }
   return null;
 }

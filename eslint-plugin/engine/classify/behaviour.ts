@@ -1,26 +1,26 @@
-/** What requests do with a key, and what they do when they find it taken. */
-import type { ContendedRun } from '../explore/contended-run.js';
-import { readsValue } from '../explore/control-dependence.js';
+/** Behavioural evidence: what a request does with a key, and what it does when the key is already held. */
+import { runContended, type ContendedRun } from '../explore/contended-run.js';
+import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
   comparesToken,
   damageToCompetitor,
   hasEffect,
+  readBeforeAcquire,
   readsKey,
-  scansKeys,
   stepIndexOf,
-  type KeyContext,
   type KeyUse,
-  type LockContext,
 } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
-import { isSweepName } from '../knowledge/vocabulary.js';
+import { hasFresh } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { routeOf, type Node } from '../syntax.js';
+import { routeOf } from '../syntax.js';
+import type { Facts } from './facts.js';
+import { keyOnPath, type KeyOnPath } from './key-on-path.js';
 
-/** Two handlers of events serve two requests, though one function registered both. */
+/** Two event handlers serve two requests, even if one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
   if (stepIndexOf(baselineTrace, a) !== stepIndexOf(baselineTrace, b)) return false;
   const runsIn = (inner: Command, outer: Command): boolean => {
@@ -30,7 +30,7 @@ export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boo
   return runsIn(a, b) || runsIn(b, a);
 }
 
-/** The timer, or the innermost handler of a named event, that something runs in; undefined for the request itself. */
+/** The timer or innermost event handler on the call stack; undefined for the request itself. */
 export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activation | undefined =>
   callStack(inside).find(
     ({ background, caller, fn, site }) =>
@@ -39,10 +39,10 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
         (site?.type === 'CallExpression' && fn?.parent === site && routeOf(site) !== null)),
   );
 
-/** Does A look whose key it is before it acts? Either the command compares, or a GET before it keeps A from touching the key of B. */
-export function isComparing(
+/** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
+export function comparesOwner(
   { command }: KeyUse,
-  { uses, baselineTrace, keyState, replay }: LockContext,
+  { uses, baselineTrace, keyState, replay }: KeyOnPath,
 ): boolean {
   const isHarmless = (): boolean =>
     damageToCompetitor(
@@ -52,17 +52,17 @@ export function isComparing(
     ).every((harm) => comparesToken(command) && harm.command.site !== command.site);
   if (comparesToken(command)) return command.name !== 'eval' || isHarmless();
   if (!readsValue(command)) return false;
-  const stage = stepIndexOf(baselineTrace, command);
-  const steered = uses.some(
+  const step = stepIndexOf(baselineTrace, command);
+  const isFollowedByChange = uses.some(
     (use) =>
       hasEffect(use, 'delete', 'extend', 'write') &&
       use.command.number > command.number &&
-      stepIndexOf(baselineTrace, use.command) === stage,
+      stepIndexOf(baselineTrace, use.command) === step,
   );
-  return steered && isHarmless();
+  return isFollowedByChange && isHarmless();
 }
 
-/** Does a refused request leave out work, or answer something else? */
+/** True if a refused request skips work or returns something else. */
 export function rejectsCompetitor({ eventsIfAcquired, eventsIfRefused }: ContendedRun): boolean {
   const [first, second] = [eventsIfAcquired, eventsIfRefused].map((events) =>
     events.flatMap(({ kind, id }) => (kind === 'command' ? [] : id)).join(),
@@ -70,50 +70,58 @@ export function rejectsCompetitor({ eventsIfAcquired, eventsIfRefused }: Contend
   return first !== second;
 }
 
-/** Does a request that finds the key taken ask for it again and again, before it goes on all the same? */
-export function pollsKey({ baselineTrace, keyState, contended }: LockContext): boolean {
-  const looksIn = ({ commands }: Trace): number =>
+/** True if a request that finds the key held reads it repeatedly. */
+export function pollsKey({ baselineTrace, keyState, contended }: Facts): boolean {
+  const countReads = ({ commands }: Trace): number =>
     commands.filter((command) => readsKey(command, keyState)).length;
-  return looksIn(contended.trace) > looksIn(baselineTrace);
+  return countReads(contended.trace) > countReads(baselineTrace);
 }
 
-/** A timer keeps the key while the work goes on. */
+/** A renewal that a timer sends. */
 export const isHeartbeat = (use: KeyUse): boolean =>
   hasEffect(use, 'extend') && use.command.activation.background;
 
-/** On some way the work goes well and the key stays: then it is given back only when something went wrong. */
-export const isKeptAfterWork = ({ acquire }: KeyState, traces: readonly Trace[]): boolean =>
-  traces.some(
-    ({ server, stepResults, events }) =>
-      !stepResults.some(({ threw }) => threw) &&
-      server.keyStates.some(
-        (keyState) =>
-          keyState.acquire.site === acquire.site &&
-          events.slice(keyState.acquire.eventIndex + 1).some(({ kind }) => kind === 'call'),
-      ),
+/** True if the program reacts to a refused acquire, or at least tries to. */
+export const noticesContention = (facts: Facts): boolean =>
+  facts.contended.changesBehaviour || facts.contended.replyEscapes || facts.checksReply;
+
+/** True if a generated value is stored and later removed by an atomic compare-and-delete. */
+export const releasesWithToken = (facts: Facts): boolean =>
+  hasFresh(facts.keyState.value) &&
+  facts.mutations.some((use) => comparesToken(use.command) && hasEffect(use, 'delete')) &&
+  facts.comparesOwner;
+
+/** True if a delete or renewal depends on the stored value, whether or not that protects a competitor. */
+export const hasGuardedMutation = ({ mutations, baselineTrace }: Facts): boolean =>
+  mutations.some(
+    ({ command }) =>
+      comparesToken(command) ||
+      baselineTrace.commands.some((read) => guardsCommand(read, command, baselineTrace)),
   );
 
-/** All that can be seen are ways that end in an error, and each gives the key back for itself, not in a `finally`: who knows of the good end? */
-export const isForFailures = (
-  { acquire }: KeyState,
-  uses: readonly KeyUse[],
-  traces: readonly Trace[],
-): boolean =>
-  !uses.some(({ command }) => isInFinally(command.site)) &&
-  traces.every(
-    ({ stepResults, commands }) =>
-      !commands.some(({ site }) => site === acquire.site) || stepResults.some(({ threw }) => threw),
-  );
+export const hasSeparateExpiry = ({ expiry, acquire }: KeyState): boolean =>
+  expiry !== null && expiry !== acquire;
 
-export function isInFinally(site: Node): boolean {
-  for (let node: Node | undefined = site; node; node = node.parent) {
-    const { parent }: { parent?: Node } = node;
-    if (parent?.type === 'TryStatement' && parent.finalizer === node) return true;
-  }
-  return false;
+/** True if the key is read and then set before any work. An account lockout is set after the work, when a login has failed. */
+export function isCheckedBeforeWork({ baselineTrace, keyState }: Facts): boolean {
+  const read = readBeforeAcquire(baselineTrace, keyState);
+  return !!read && !hasCall(baselineTrace.events.slice(read.eventIndex, keyState.acquire.eventIndex));
 }
 
-/** `deleteRoom(id)` means to delete the lock of that room. Who deletes all that a search finds hits the locks of others. */
-export const isSwept = ({ uses, baselineTrace }: KeyContext): boolean =>
-  uses.every(({ command }) => callerNames(command).some(isSweepName)) &&
-  !baselineTrace.commands.some(scansKeys);
+export const hasCall = (events: readonly TraceEvent[]): boolean => events.some(({ kind }) => kind === 'call');
+
+/** True if this caller ignores a refusal, while another caller of the same acquire skips its work. */
+export const isRespectedElsewhere = ({ keyState: { acquire, pattern }, contended, traces }: Facts): boolean =>
+  !contended.changesBehaviour &&
+  traces.some((trace) =>
+    trace.server.acquired.some(
+      (other) =>
+        other.acquire.site === acquire.site &&
+        other.pattern === pattern &&
+        runContended(keyOnPath(trace, other, traces)).skipsWork,
+    ),
+  );
+
+/** True if a request that finds the key set backs off without writing it. */
+export const backsOff = ({ contended }: Facts): boolean =>
+  !contended.overwrites && rejectsCompetitor(contended);

@@ -1,249 +1,197 @@
-/**
- * Is it meant to keep others out? SET NX also marks events as seen, throttles, holds seats and locks accounts out. No run can tell
- * for sure, so this question has one home.
- */
-import { isToken, mayBeLock, readsReply, storesCallResult } from '../explore/candidates.js';
-import { runContended } from '../explore/contended-run.js';
-import {
-  comparesToken,
-  hasEffect,
-  isPartOfAcquire,
-  readBeforeAcquire,
-  type KeyContext,
-  type LockContext,
-} from '../explore/key-context.js';
-import { callerNames, entryNames, wordsOf } from '../explore/names.js';
-import type { Trace } from '../explore/trace.js';
-import { hasFresh, leavesOf } from '../interpreter/values.js';
+/** Finds the keys on the explored paths and classifies each with the evidence table. */
+import { withLockBudget } from '../explore/budget.js';
+import { lastCallCaughtBy } from '../explore/failures.js';
+import type { Paths } from '../explore/index.js';
+import { callStack, comparesToken, creationKind } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { prescan } from '../explore/prescan/index.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import type { AnalysisContext, Trace } from '../explore/trace.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
-import {
-  hasLockWord,
-  isBusyWord,
-  isFailureName,
-  isGenericName,
-  isMarkerWord,
-  isStartAndEnd,
-} from '../knowledge/vocabulary.js';
-import { isCommand } from '../models/redis/commands.js';
-import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
-import {
-  isForFailures,
-  isHeartbeat,
-  isInFinally,
-  isKeptAfterWork,
-  isSwept,
-  pollsKey,
-  rejectsCompetitor,
-} from './behaviour.js';
-import { collectEvidence, type Evidence } from './evidence.js';
-import {
-  isAboutAnother,
-  isClaim,
-  isConsumed,
-  isData,
-  isDocument,
-  isForAnotherKey,
-  isNumber,
-  isOwnKey,
-  isProtected,
-  isRecord,
-  isSentAway,
-  isSwitch,
-  isWrittenLast,
-} from './look-alikes.js';
-import { hasLockKey, isSetByAcquire } from './names.js';
-import { containsFreshRandom, namesOwner, storesFlag, storesHeartbeat } from './stored-value.js';
+import { isModelledCommand } from '../knowledge/commands.js';
+import { hasLockWord, isGenericName } from '../knowledge/vocabulary.js';
+import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
+import type { Command, Effect, KeyState } from '../models/redis/server.js';
+import { nodesWithin, type Node, type Program } from '../syntax.js';
+import { fileWithPattern, findPreheldKeys } from './acquired-elsewhere.js';
+import { isDeliberateRelease } from './deliberate-release.js';
+import type { Classification } from './evidence.js';
+import { collectFacts } from './facts.js';
+import { keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { classify } from './table.js';
 
-export function isLock(key: KeyContext): boolean {
-  const { keyState, uses, traces } = key;
-  if (keyState.acquire.library) return true;
-  const acting = uses.filter(
-    (use) => hasEffect(use, 'delete', 'extend', 'miss') && !isPartOfAcquire(use, keyState),
+export interface ClassifiedKey extends KeyOnPath, Classification {}
+
+export const isLock = ({ verdict }: Classification): boolean =>
+  verdict === 'confirmed' || verdict === 'likely';
+
+/** True if the user has declared that the key is not a lock. */
+export const isExcluded = ({ evidence }: Classification): boolean =>
+  evidence.some(({ name }) => name === 'annotatedNotALock' || name === 'ignoredKey');
+
+/** The sites of all commands on these keys. */
+export const sitesOf = (keys: readonly KeyOnPath[], siteOf: (command: Command) => Node): ReadonlySet<Node> =>
+  new Set(
+    keys.flatMap(({ keyState, uses }) =>
+      [keyState.acquire, ...uses.map(({ command }) => command)].map(siteOf),
+    ),
   );
-  if (
-    acting.length === 0 ||
-    !mayBeLock(key.baselineTrace, keyState) ||
-    isRecord(keyState, traces) ||
-    isNumber(keyState, traces) ||
-    isOwnKey(keyState)
-  )
-    return false;
-  const contended = runContended(key);
-  const evidence = { ...key, contended };
-  const clues = collectEvidence(evidence, acting);
-  const { creation, hasLockName, comparesOwner, checksReply, inOneRequest, deletes } = clues;
-  // Where nobody is kept out, only a word, an owner or a test of the reply tells that somebody should be.
-  if (
-    !contended.changesBehaviour &&
-    !contended.replyEscapes &&
-    !comparesOwner &&
-    !hasLockName &&
-    !checksReply
-  )
-    return false;
-  // A first value for a counter or a cache.
-  if (!contended.changesBehaviour && !hasLockName && storesCallResult(keyState)) return false;
-  if (!inOneRequest && !comparesOwner && isSwitch(keyState)) return false;
-  if (isDocument(evidence, clues)) return false;
-  if (isProtected(evidence, clues) || (inOneRequest && !comparesOwner && isClaim(evidence, clues)))
-    return false;
-  // A counter keeps others out if the second one leaves the work to the first, or if it says so and is taken back afterwards.
-  if (
-    creation === 'increment' &&
-    !contended.skipsWork &&
-    !(hasLockName && contended.changesBehaviour && inOneRequest && deletes)
-  )
-    return false;
-  if (creation === 'write') return isLockWithoutNx(evidence, clues);
-  return inOneRequest ? isLockOfOneRequest(evidence, clues) : isLockOfTwoEntries(evidence, clues);
+
+/** Maximum classification attempts per set of call sites. */
+const MAX_ATTEMPTS = 3;
+
+/** @param assumedLocks key patterns to confirm without evidence, as when a fixed program is verified */
+export function classifyKeys(
+  context: AnalysisContext,
+  paths: Paths,
+  assumedLocks: ReadonlySet<string>,
+): ClassifiedKey[] {
+  const traces = paths.single.map(({ trace }) => trace);
+  const keysOn = (trace: Trace): KeyOnPath[] =>
+    [...new Set(trace.commands.flatMap(keysSetBy))].map((keyState) => keyOnPath(trace, keyState, traces));
+  const keys = traces.flatMap(keysOn);
+  const paired = classifyPaired(
+    [...keys, ...[...keys.flatMap(failurePaths), ...paths.pairs()].flatMap(keysOn)],
+    assumedLocks,
+  );
+  const releaseOnly = classifyReleaseOnly(context, traces, paired);
+  return [...paired, ...releaseOnly, ...classifyAcquireOnly(context, keys, paired)];
 }
 
-/** What is a lock for two functions is one for a third, if that names the key: `expire(key)` may be called for any. */
-export function meansLock(key: KeyContext): boolean {
-  const { keyState, uses } = key;
-  const servesAny = (name: string): boolean => isGenericName(name) || isCommand(canonicalName(name));
-  const isOfStore =
-    !hasLockWord(keyState.pattern) &&
-    uses.every(({ command }) => servesAny(callerNames(command).at(-1) ?? ''));
-  const isNamed = isSpecificPattern(keyState.pattern) ? isSpecificPattern : hasLockWord;
-  return uses.every(({ effect }) => isNamed(patternOf(effect.key))) && !isOfStore && !isSwept(key);
+function classifyKey(key: KeyOnPath, isKnownLock: boolean): ClassifiedKey {
+  const classification = withLockBudget(key.baselineTrace.context, key.keyState, () =>
+    classify(collectFacts(key, isKnownLock)),
+  );
+  return { ...key, ...(classification ?? { verdict: 'undecided', evidence: [] }) };
 }
 
-/** A plain SET is mostly a cache. */
-function isLockWithoutNx(lock: LockContext, evidence: Evidence): boolean {
-  const { keyState, contended } = lock;
-  const {
-    mutations,
-    hasLockName,
-    hasMarkerName,
-    comparesOwner,
-    checksReply,
-    inOneRequest,
-    hasAcquireName,
-    deletes,
-    onlyGenericDeletes,
-  } = evidence;
+/** For a key that the path leaves set, the runs in which its work fails and an enclosing `catch` may release it. */
+function failurePaths(key: KeyOnPath): Trace[] {
+  const { baselineTrace, keyState, replay } = key;
+  const { context, plan } = baselineTrace;
   if (
-    hasMarkerName ||
-    storesHeartbeat(keyState) ||
-    (!comparesOwner && isData(lock) && !contended.changesBehaviour)
+    creationKind(keyState) !== 'acquire' ||
+    mutationsOf(key).length > 0 ||
+    plan.branchOverrides ||
+    plan.failingCall
   )
-    return false;
-  if (!hasAcquireName && isWrittenLast(lock)) return false;
-  const isNew = containsFreshRandom(keyState.value) && !isAboutAnother(lock);
-  const isOwned =
-    (isToken(keyState.value) && comparesOwner) ||
-    ((isNew || checksReply) && hasAcquireName) ||
-    (inOneRequest && hasLockKey(keyState) && readsReply(keyState));
-  if (contended.overwrites && !isOwned && !pollsKey(lock)) return false;
-  // Whoever is locked out is only marked; a lock names its holder.
-  const isMeant =
-    hasAcquireName || (hasLockKey(keyState) && contended.skipsWork && leavesOf(keyState.value).length > 1);
-  if (inOneRequest && isOwned && comparesOwner) return true;
-  if (!hasLockName)
-    return (
-      contended.skipsWork &&
-      deletes &&
-      (inOneRequest ? storesFlag(keyState) : hasAcquireName && evidence.hasReleaseName)
-    );
+    return [];
+  return catchesAround(keyState.acquire, context.program).flatMap((clause) => {
+    const failingCall = lastCallCaughtBy(clause, baselineTrace, [keyState.acquire]);
+    return failingCall === null
+      ? []
+      : (withLockBudget(context, keyState, () => replay({ failingCall })) ?? []);
+  });
+}
+
+const catchesAround = (command: Command, program: Program): Node[] =>
+  callStack(command).flatMap(({ fn }) => (fn ? nodesWithin(fn, prescan(program).catches) : []));
+
+function classifyPaired(keys: readonly KeyOnPath[], assumedLocks: ReadonlySet<string>): ClassifiedKey[] {
+  const attempts = new Map<string, number>();
+  const results: ClassifiedKey[] = [];
+  for (const key of keys.filter((each) => mutationsOf(each).length > 0)) {
+    const signature = callSiteSignature(key);
+    const count = attempts.get(signature) ?? 0;
+    if (count >= MAX_ATTEMPTS) continue;
+    const result = classifyKey(key, assumedLocks.has(key.keyState.pattern));
+    attempts.set(signature, result.verdict === 'confirmed' ? MAX_ATTEMPTS : count + 1);
+    results.push(result);
+  }
+  const confirmed = confirmedPatterns(results);
+  const acquires = new Set(results.filter(({ verdict }) => verdict === 'confirmed').map(acquireId));
+  const isOtherExit = (key: KeyOnPath): boolean =>
+    key.baselineTrace.plan.steps.length === 1 && acquires.has(acquireId(key));
+  return results.map((key) =>
+    key.verdict !== 'confirmed' &&
+    confirmed.has(key.keyState.pattern) &&
+    (targetsSameLock(key) || isOtherExit(key))
+      ? classifyKey(key, true)
+      : key,
+  );
+}
+
+function classifyReleaseOnly(
+  context: AnalysisContext,
+  traces: readonly Trace[],
+  paired: readonly ClassifiedKey[],
+): ClassifiedKey[] {
+  const confirmed = confirmedPatterns(paired);
+  const excluded = new Set(paired.filter(isExcluded).map(({ keyState }) => keyState.pattern));
+  const isKnownLock = (pattern: string): boolean =>
+    isSpecificPattern(pattern) &&
+    (confirmed.has(pattern) ||
+      confirmed.has(sharedPattern(pattern) ?? '') ||
+      fileWithPattern(context.crossFile?.taken, pattern) !== null);
+  return [...findPreheldKeys(traces, isKnownLock)]
+    .filter(({ keyState: { pattern } }) => confirmed.has(pattern) || !excluded.has(pattern))
+    .map(({ baselineTrace, keyState }) => keyOnPath(baselineTrace, keyState, traces))
+    .map((key) => classifyKey(key, isKnownLock(key.keyState.pattern) && targetsSameLock(key)));
+}
+
+function classifyAcquireOnly(
+  context: AnalysisContext,
+  keys: readonly KeyOnPath[],
+  paired: readonly ClassifiedKey[],
+): ClassifiedKey[] {
+  const covered = sitesOf(paired.filter(isLock), ({ site }) => site);
+  const results = new Map<string, ClassifiedKey>();
+  for (const key of keys) {
+    const { acquire, pattern } = key.keyState;
+    const id = acquireId(key);
+    if (covered.has(acquire.site) || results.has(id) || mutationsOf(key).length > 0) continue;
+    results.set(id, classifyKey(key, fileWithPattern(context.crossFile?.released, pattern) !== null));
+  }
+  const confirmed = confirmedPatterns([...paired, ...results.values()]);
+  return [...results.values()].map((key) => {
+    const { pattern } = key.keyState;
+    return key.verdict !== 'confirmed' && isSpecificPattern(pattern) && confirmed.has(pattern)
+      ? classifyKey(key, true)
+      : key;
+  });
+}
+
+const acquireId = ({ keyState: { acquire, pattern } }: KeyOnPath): string =>
+  `${acquire.callStack.map(({ range }) => range[0]).join()} ${pattern}`;
+
+const confirmedPatterns = (keys: readonly ClassifiedKey[]): ReadonlySet<string> =>
+  new Set(keys.flatMap(({ verdict, keyState }) => (verdict === 'confirmed' ? keyState.pattern : [])));
+
+/** A confirmed lock extends to a third function only if that function names its key: `expire(key)` may serve any key. */
+function targetsSameLock({ keyState: { pattern }, uses, baselineTrace, traces }: KeyOnPath): boolean {
+  const isPassThrough = (name = ''): boolean => isGenericName(name) || isModelledCommand(canonicalName(name));
+  const namesKey = isSpecificPattern(pattern) ? isSpecificPattern : hasLockWord;
   return (
-    inOneRequest ||
-    ((contended.changesBehaviour || isOwned) &&
-      isMeant &&
-      !onlyGenericDeletes &&
-      !isForAnotherKey(mutations, lock))
+    uses.every(({ effect }) => namesKey(patternOf(effect.key))) &&
+    (hasLockWord(pattern) || !uses.every(({ command }) => isPassThrough(callerNames(command).at(-1)))) &&
+    !uses.every(({ command }) => isDeliberateRelease(command, baselineTrace, traces))
   );
 }
 
-/** One request takes the key, works, and gives it back, also when all went well. */
-function isLockOfOneRequest(
-  { keyState, contended, traces }: LockContext,
-  { mutations, hasLockName, comparesOwner }: Evidence,
-): boolean {
-  if (comparesOwner) return true;
-  if (hasLockName) return !(isMarkerWord(keyState.pattern) && isKeptAfterWork(keyState, traces));
-  const isFinal = mutations.some(({ command }) => isInFinally(command.site));
-  if (isFinal && isBusyWord(keyState.pattern)) return true;
-  if (isMarkerWord(wordsOf({ key: keyState.key }))) return false;
-  if (mutations.some(isHeartbeat)) return true;
-  const works = contended.changesBehaviour || contended.eventsIfAcquired.some(({ kind }) => kind === 'call');
-  return (
-    works &&
-    (contended.replyEscapes || !isKeptAfterWork(keyState, traces)) &&
-    !isForFailures(keyState, mutations, traces)
+/** Skips what a script writes beside the key that it acquires or checks, such as a result or a fencing counter. */
+function keysSetBy({ effects }: Command): KeyState[] {
+  const read = effects.filter(({ kind }) => kind === 'read').map(({ key }) => key.id);
+  const isWritten = ({ kind, key }: Effect): boolean =>
+    (kind === 'increment' || kind === 'write') && (read.length === 0 || read.includes(key.id));
+  const acquires = effects.filter(({ kind }) => kind === 'acquire');
+  return (acquires.length > 0 ? acquires : effects.filter(isWritten)).flatMap(
+    ({ keyState }) => keyState ?? [],
   );
 }
 
-/** The work between the two can't be seen, so it takes one more sign: an owner that is compared, or names. */
-function isLockOfTwoEntries(lock: LockContext, evidence: Evidence): boolean {
-  const { keyState, contended } = lock;
-  const {
-    mutations,
-    hasLockName,
-    hasMarkerName,
-    comparesOwner,
-    hasAcquireName,
-    hasReleaseName,
-    onlyGenericDeletes,
-  } = evidence;
-  const isMarker = isMarkerWord(keyState.pattern) && !hasLockWord(keyState.pattern) && !hasAcquireName;
-  if ((hasMarkerName && !hasLockName) || isMarker || onlyGenericDeletes) return false;
-  if (
-    comparesOwner &&
-    hasFresh(keyState.value) &&
-    mutations.some((use) => comparesToken(use.command) && hasEffect(use, 'delete')) &&
-    !isSentAway(lock)
-  )
-    return true;
-  // Nobody asks whether it was set, and nothing is done under it: an account is locked out.
-  if (
-    !hasAcquireName &&
-    !comparesOwner &&
-    !contended.changesBehaviour &&
-    !contended.eventsIfAcquired.some(({ kind }) => kind === 'call')
-  )
-    return false;
-  if ((hasReleaseName && (hasLockName || hasAcquireName)) || (hasAcquireName && comparesOwner)) return true;
-  if (!hasReleaseName && !comparesOwner && isData(lock)) return false;
-  if (hasLockName) return comparesOwner || !hasMarkerName;
-  if (!hasReleaseName && (isSentAway(lock) || !rejectsCompetitor(contended))) return false;
-  return isBusyFlag(lock, evidence) || (comparesOwner && !mutations.some((use) => isConsumed(use, lock)));
-}
-
-/** It keeps others out for a time, and says only that somebody is at work. */
-function isBusyFlag(lock: LockContext, { creation, releaserNames }: Evidence): boolean {
-  const { keyState, contended } = lock;
-  if (
-    creation !== 'acquire' ||
-    !keyState.expiry ||
-    !storesFlag(keyState) ||
-    !rejectsCompetitor(contended) ||
-    releaserNames.some(isFailureName)
-  )
-    return false;
-  const starter = callerNames(keyState.acquire).at(-1) ?? '';
-  return (
-    isBusyWord(keyState.pattern) ||
-    releaserNames.some((name) => isStartAndEnd(starter, name)) ||
-    namesOwner(lock)
+/** Equal for two paths on which the checkers would find the same defects. */
+function callSiteSignature({ baselineTrace, keyState, uses }: KeyOnPath): string {
+  const sites = [keyState.acquire, ...uses.map(({ command }) => command)]
+    .flatMap((command) => [command.site, localSite(command), blameSite(command, keyState.key)])
+    .map(({ range }) => range[0]);
+  // Each caller of an acquire or a guarded release may ignore its result.
+  const callers = [keyState.acquire, ...uses.map(({ command }) => command).filter(comparesToken)].flatMap(
+    ({ activation }) => activation.site?.range[0] ?? [],
   );
-}
-
-/**
- * Nobody gives it back, but it is called a lock, and it is looked for and set before any work. An account is locked out after the
- * work, when the password was wrong.
- */
-export function isGuard(baselineTrace: Trace, keyState: KeyState): boolean {
-  const isCalledSo =
-    (hasLockKey(keyState) && storesFlag(keyState)) ||
-    (isSetByAcquire(keyState) && !storesCallResult(keyState) && !storesHeartbeat(keyState));
-  const isThrottle = entryNames(baselineTrace).some(isMarkerWord);
-  const look = isCalledSo && !isThrottle && readBeforeAcquire(baselineTrace, keyState);
-  return (
-    !!look &&
-    !baselineTrace.events
-      .slice(look.eventIndex, keyState.acquire.eventIndex)
-      .some(({ kind }) => kind === 'call')
-  );
+  // `code ?? '1'` is a token on one path and a constant on the other.
+  return [
+    ...new Set([...sites, ...callers]),
+    keyState.value.kind,
+    !keyState.expiry && !baselineTrace.plan.branchOverrides,
+  ].join();
 }

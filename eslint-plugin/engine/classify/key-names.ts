@@ -1,14 +1,14 @@
-/** What is known of a command beyond its own file: which key it is about, and the names around it. */
+/** Describes a command so that it can be matched with commands in other files. */
 import { callerNames, wordsOf } from '../explore/names.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 
 export interface KeyNames {
-  /** The same for the same key in every file, with `*` for what callers fill in; null where only its own file can tell it. */
+  /** Equal for the same key in every file, with `*` for variable parts; null if the key has no literal part. */
   readonly pattern: string | null;
-  /** The functions around, from the inside out. */
+  /** The functions on the call stack, innermost first. */
   readonly names: readonly string[];
-  /** The names and texts that the key is made of. */
+  /** The identifiers and strings that make up the key. */
   readonly words: string;
 }
 

@@ -1,5 +1,5 @@
-/** Keys that are set and deleted as locks are, and are something else. */
-import { isToken } from '../explore/candidates.js';
+/** Evidence against a lock: caches, counters, records and codes are set and deleted with the same commands. */
+import { isToken, readsReply } from '../explore/candidates.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
@@ -13,46 +13,48 @@ import {
   usesOf,
   valueArgument,
   type KeyUse,
-  type LockContext,
 } from '../explore/key-context.js';
 import { isCalledLockKey, wordsOf } from '../explore/names.js';
-import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { hasLockWord, isBusyWord, isTokenName } from '../knowledge/vocabulary.js';
+import { hasLockWord, isLockedState, isSendName, isTokenName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { protectedBlockOf, type Node } from '../syntax.js';
-import { isKeptAfterWork } from './behaviour.js';
-import type { Evidence } from './evidence.js';
-import { isCalledLock } from './names.js';
-import { containsFreshRandom } from './stored-value.js';
+import { ancestorsOf } from '../syntax.js';
+import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
+import type { Facts } from './facts.js';
+import { hasLockingCaller } from './names.js';
+import { containsFreshRandom, storesFlag, storesOwner } from './stored-value.js';
 
-/** Whoever deletes the key works with what it held: a price, a ticket. */
-export function isData({ baselineTrace, uses, keyState }: LockContext): boolean {
+/** True if the stored value is read back and passed to other code, like a price or a ticket. */
+export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {
   const read = uses.find(({ command }) => readsValue(command))?.command;
   const parts = [
     keyState.value,
     ...leavesOf(keyState.value).filter((part) => !derivesFrom(keyState.key, part)),
   ];
-  return !!read && parts.some((part) => isHandedOut(part, baselineTrace.events.slice(read.eventIndex)));
+  return !!read && parts.some((part) => isPassedToCall(part, baselineTrace.events.slice(read.eventIndex)));
 }
 
-/** What is stored goes to somebody who has to say it again: a code in a text message. */
-export const isSentAway = ({ keyState, contended }: LockContext): boolean =>
+/** True if a generated value is sent out by mail or text message. */
+const isSentToUser = ({ keyState, contended }: Facts): boolean =>
   containsFreshRandom(keyState.value) &&
-  isHandedOut(
+  isPassedToCall(
     keyState.value,
-    contended.eventsIfAcquired.filter(({ name }) => /send|mail|sms/i.test(name)),
+    contended.eventsIfAcquired.filter(({ name }) => isSendName(name)),
   );
 
-const isHandedOut = (value: Value, events: readonly TraceEvent[]): boolean =>
+export const isOneTimeCode = (facts: Facts): boolean =>
+  isSentToUser(facts) ||
+  (!releasesWithToken(facts) && facts.comparesOwner && facts.mutations.some((use) => isConsumed(use, facts)));
+
+const isPassedToCall = (value: Value, events: readonly TraceEvent[]): boolean =>
   value.kind !== 'constant' &&
   events.some(({ kind, values }) => kind === 'call' && values.some((given) => derivesFrom(given, value)));
 
-/** Does it remember the token of another lock? */
-export function isAboutAnother({ baselineTrace, keyState }: LockContext): boolean {
+/** True if the value is the token of another lock. */
+function storesOtherToken({ baselineTrace, keyState }: Facts): boolean {
   const parts = new Set(leavesOf(keyState.value).map(({ id }) => id));
   return baselineTrace.server.acquired.some(
     ({ value, symbolicKey }) =>
@@ -61,15 +63,9 @@ export function isAboutAnother({ baselineTrace, keyState }: LockContext): boolea
   );
 }
 
-/** Nobody else asks for a key that this request has just thought up. */
-export const isOwnKey = ({ key }: KeyState): boolean => containsFreshRandom(key);
-
-/** `fill(id)` writes a cache under a lock, and gives the lock back by the same call: that has nothing to do with the cache. */
-export const isForAnotherKey = (
-  acting: readonly KeyUse[],
-  { baselineTrace, keyState }: LockContext,
-): boolean =>
-  acting.every(({ command }) =>
+/** True if the deleting call also ran beside the SET: it releases the lock under which this key was written. */
+export const isForAnotherKey = ({ mutations, baselineTrace, keyState }: Facts): boolean =>
+  mutations.every(({ command }) =>
     baselineTrace.commands.some(
       (other) =>
         other.site === command.site &&
@@ -77,29 +73,28 @@ export const isForAnotherKey = (
     ),
   );
 
-/** The key is used up, and then the work begins: a code, a ticket, an invitation. A lock is given back when the work is done. */
-export function isConsumed({ command }: KeyUse, { baselineTrace, replay }: LockContext): boolean {
+/** True if the work follows the delete and depends on it. A lock is released after the work. */
+function isConsumed({ command }: KeyUse, { baselineTrace, replay }: Facts): boolean {
   const [, end] = baselineTrace.stepResults[stepIndexOf(baselineTrace, command)]?.events ?? [];
   const work = baselineTrace.events.slice(command.eventIndex + 1, end).filter(({ kind }) => kind === 'call');
   if (work.length === 0) return false;
   const { events } = replay({
-    interleaving: { at: firstOf(command, baselineTrace), when: 'expiredAndTaken' },
+    interleaving: { at: firstCommandOfStep(command, baselineTrace), when: 'expiredAndTaken' },
   });
-  const still = new Set(events.map(({ id }) => id));
-  return work.some(({ id }) => !still.has(id));
+  const remaining = new Set(events.map(({ id }) => id));
+  return work.some(({ id }) => !remaining.has(id));
 }
 
-/** The first command of the step that a command belongs to. */
-const firstOf = (command: Command, baselineTrace: Trace): number =>
+const firstCommandOfStep = (command: Command, baselineTrace: Trace): number =>
   baselineTrace.stepResults[stepIndexOf(baselineTrace, command)]?.commands[0] ?? command.number;
 
-/** Somewhere the key gets another value, and nobody has looked at the owner before: a result, which stays. */
-export const isRecord = (keyState: KeyState, traces: readonly Trace[]): boolean =>
+/** True if some path overwrites the key with a lasting value, without an owner check. */
+export const isReplacedByResult = ({ keyState, traces }: Facts): boolean =>
   isSpecificPattern(keyState.pattern) &&
   traces.some((trace) =>
     trace.commands.some((command) => {
       const { effects, activation } = command;
-      // A timer that writes the key again keeps the lock.
+      // A write from a timer is a renewal.
       if (activation.background) return false;
       // `if redis.call('GET', key) == token then redis.call('SET', key, token, 'PX', ttl)`
       if (comparesToken(command) && readsKey(command, keyState)) return false;
@@ -108,43 +103,55 @@ export const isRecord = (keyState: KeyState, traces: readonly Trace[]): boolean 
         ({ kind, keyState: other }) => kind === 'write' && other?.pattern === keyState.pattern,
       )?.keyState;
       if (!written || !value || patternOf(value) === patternOf(initialValue(keyState))) return false;
-      // Another request writes a token of its own, or the one that it was given.
+      // One token replaces another.
       if (
         (isToken(value) || (value.kind === 'unknown' && isTokenName(value.name))) &&
         isToken(initialValue(keyState))
       )
         return false;
-      if (isGivenBackAfter(command, written, trace)) return false;
+      if (isDeletedAfter(command, written, trace)) return false;
       return !trace.commands.some(
         (read) =>
-          guardsCommand(read, command, trace) || (written.acquire === command && sawFree(read, written)),
+          guardsCommand(read, command, trace) ||
+          (written.acquire === command && precedesAcquire(read, written)),
       );
     }),
   );
 
-/** It is set and counted up, or counted up and down: a sequence, or how many are at work. A lock is only ever counted up. */
-export function isNumber({ pattern }: KeyState, traces: readonly Trace[]): boolean {
+/** An INCR acts as a lock only if the second request backs off. */
+export function isCounter(facts: Facts): boolean {
+  if (isUsedAsNumber(facts.keyState, facts.traces)) return true;
+  if (facts.creation === 'acquire')
+    return facts.contended.trace.commands.some(
+      ({ name, args: [key] }) => name === 'incr' && key?.id === facts.keyState.key.id,
+    );
+  if (facts.creation !== 'increment' || facts.contended.skipsWork) return false;
+  return !(facts.names.lock && facts.contended.changesBehaviour && facts.inOneRequest && facts.deletes);
+}
+
+/** True if the key is both set and incremented, or is decremented. */
+function isUsedAsNumber({ pattern }: KeyState, traces: readonly Trace[]): boolean {
   if (!isSpecificPattern(pattern)) return false;
-  const deeds = new Set(
+  const kinds = new Set(
     traces.flatMap(({ commands }) =>
       commands.flatMap(({ effects }) =>
         effects.flatMap(({ kind, keyState }) => (keyState?.pattern === pattern ? [kind] : [])),
       ),
     ),
   );
-  const isCountedDown = ({ kind, name, values: [key] }: TraceEvent): boolean =>
+  const isDecrement = ({ kind, name, values: [key] }: TraceEvent): boolean =>
     kind === 'call' &&
     /^(?:decr|incr_?by)/i.test(name.split('.').at(-1) ?? '') &&
     key !== undefined &&
     patternOf(key) === pattern;
   return (
-    (deeds.has('increment') && (deeds.has('acquire') || deeds.has('write'))) ||
-    traces.some(({ events }) => events.some(isCountedDown))
+    (kinds.has('increment') && (kinds.has('acquire') || kinds.has('write'))) ||
+    traces.some(({ events }) => events.some(isDecrement))
   );
 }
 
-/** Progress is written into a lock, too; a result stays, at least until another event. */
-const isGivenBackAfter = (command: Command, written: KeyState, trace: Trace): boolean =>
+/** A value that the same request deletes again is progress information, not a result. */
+const isDeletedAfter = (command: Command, written: KeyState, trace: Trace): boolean =>
   usesOf(trace, written).some(
     (use) =>
       hasEffect(use, 'delete') &&
@@ -152,7 +159,7 @@ const isGivenBackAfter = (command: Command, written: KeyState, trace: Trace): bo
       !isInOtherHandler(use.command, command),
   );
 
-/** `pipe(tap(() => …), catchError(() => …))`: is it sent by a function that was handed over, and the other command by another one? */
+/** True if the commands run in different callbacks, as in `pipe(tap(…), catchError(…))`. */
 function isInOtherHandler(command: Command, other: Command): boolean {
   const shared = new Set(callStack(other));
   const own = callStack(command);
@@ -164,59 +171,80 @@ function isInOtherHandler(command: Command, other: Command): boolean {
     .some(({ fn }) => fn?.parent.type === 'CallExpression');
 }
 
-/** Whoever looks first, finds nothing and then writes, takes the key. */
-const sawFree = (read: Command, keyState: KeyState): boolean =>
+/** A read followed by a write is a non-atomic acquire. */
+const precedesAcquire = (read: Command, keyState: KeyState): boolean =>
   read.number < keyState.acquire.number && readsKey(read, keyState);
 
-/** `thread:7:locked` stays until somebody turns it off. */
-export const isSwitch = ({ expiry, pattern }: KeyState): boolean => !expiry && /locked$/i.test(pattern);
+/** A key such as `thread:7:locked` without a TTL, which stays until another request clears it. */
+export const isStateFlag = (facts: Facts): boolean =>
+  !facts.inOneRequest &&
+  !facts.keyState.expiry &&
+  isLockedState(facts.keyState.pattern) &&
+  !facts.comparesOwner;
 
-/** What is written or counted while a lock is held is what that lock protects, unless its own key says otherwise. */
-export function isProtected(
-  { baselineTrace, keyState, contended }: LockContext,
-  { creation }: Evidence,
-): boolean {
-  const isAskedFor =
+/** True for data that another lock protects, unless its own key is named as a lock. */
+export function isWrittenUnderLock({ baselineTrace, keyState, contended, creation }: Facts): boolean {
+  const isContended =
     creation === 'acquire' && contended.changesBehaviour && keyState.acquire.transaction === null;
-  if (hasLockWord(wordsOf({ key: keyState.key })) || isAskedFor) return false;
+  if (hasLockWord(wordsOf({ key: keyState.key })) || isContended) return false;
   const isNamed = (other: KeyState): boolean =>
-    hasLockWord(wordsOf({ key: other.key })) || (creation === 'write' && isCalledLock(other));
+    hasLockWord(wordsOf({ key: other.key })) || (creation === 'write' && hasLockingCaller(other));
   return baselineTrace.server.acquired.some(
     (other) =>
       other.acquire.number < keyState.acquire.number && creationKind(other) === 'acquire' && isNamed(other),
   );
 }
 
-/** It stays when the work has gone well, and nobody else is given it: only a `catch` deletes it, so that one may try again. */
-export const isClaim = ({ keyState, traces, contended }: LockContext, { mutations }: Evidence): boolean =>
-  mutations.every(({ command }) => isInCatch(blameSite(command, keyState.key))) &&
-  isKeptAfterWork(keyState, traces) &&
-  !isHandedOut(keyState.key, contended.eventsIfAcquired);
+/** True if the key is passed to other code, such as a job queue, which may release it. */
+export const isKeyPassedOn = ({ keyState, contended }: Facts): boolean =>
+  isPassedToCall(keyState.key, contended.eventsIfAcquired);
 
-const isInCatch = (node: Node | undefined): boolean =>
-  !!node && (protectedBlockOf(node) !== null || isInCatch(node.parent));
+/** True if a second request simply overwrites the key, and nothing suggests that the SET was meant to be refused. */
+export function isPlainOverwrite(facts: Facts): boolean {
+  const { keyState, names } = facts;
+  const storesNewToken = containsFreshRandom(keyState.value) && !storesOtherToken(facts);
+  const expectsRefusal =
+    (isToken(keyState.value) && facts.comparesOwner) ||
+    (names.acquire && (storesNewToken || facts.checksReply)) ||
+    (facts.inOneRequest && names.lockKey && readsReply(keyState));
+  return facts.contended.overwrites && !expectsRefusal && !pollsKey(facts);
+}
 
-/** It is looked for, then the work is done, and then it is set: it remembers what came of the work. */
-export function isWrittenLast({ baselineTrace, keyState }: LockContext): boolean {
+/** Read, work, then set: the key caches the result. */
+export function isWrittenAfterWork({ baselineTrace, keyState }: Facts): boolean {
   const read = readBeforeAcquire(baselineTrace, keyState);
   const [, end] = baselineTrace.stepResults[stepIndexOf(baselineTrace, keyState.acquire)]?.events ?? [];
-  const works = (from: number, to?: number): boolean =>
-    baselineTrace.events.slice(from, to).some(({ kind }) => kind === 'call');
+  const works = (from: number, to?: number): boolean => hasCall(baselineTrace.events.slice(from, to));
   return (
     !!read && works(read.eventIndex, keyState.acquire.eventIndex) && !works(keyState.acquire.eventIndex, end)
   );
 }
 
-/** `set(key, JSON.stringify(game), 'NX')` stores all that it was handed, and nothing calls it a lock: NX only keeps it from being made twice. */
-export function isDocument({ keyState }: LockContext, { hasAcquireName }: Evidence): boolean {
+/** A lock's value may hold a token, a host, a process id and a timestamp. */
+const MAX_OWNER_FIELDS = 4;
+
+/** In `set(key, JSON.stringify(game), 'NX')`, NX only prevents a duplicate record. */
+export function isDocument({ keyState, names }: Facts): boolean {
   const value = initialValue(keyState);
   const [whole] = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from : [];
-  const isHandedIn = whole?.kind === 'unknown' || (whole?.kind === 'object' && whole.open);
+  const isInput =
+    whole?.kind === 'unknown' ||
+    (whole?.kind === 'object' && (whole.open || whole.properties.size > MAX_OWNER_FIELDS));
   return (
-    isHandedIn &&
-    !hasAcquireName &&
+    isInput &&
+    !names.acquire &&
     !hasLockWord(wordsOf(keyState)) &&
-    !isBusyWord(keyState.pattern) &&
+    !names.busyKey &&
     !isCalledLockKey(keyState.acquire)
   );
 }
+
+/** A SETNX without a TTL whose reply is discarded gives a record or a counter its first value. */
+export const isInitialValue = ({ keyState, creation, names }: Facts): boolean =>
+  creation === 'acquire' &&
+  !keyState.expiry &&
+  !names.lock &&
+  !storesFlag(keyState) &&
+  !storesOwner(keyState) &&
+  ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression')?.type ===
+    'ExpressionStatement';

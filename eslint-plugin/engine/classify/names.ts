@@ -1,33 +1,101 @@
-/** What the code calls a key, and the functions around it. */
-import { callerNames } from '../explore/names.js';
+/** Name heuristics: what the key and the functions on its call stacks are called. */
+import type { KeyUse } from '../explore/key-context.js';
+import { callerNames, entryNames, isCalledLockKey, wordsOf } from '../explore/names.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
-import { hasLockWord, isAcquireName, isMarkerWord } from '../knowledge/vocabulary.js';
+import {
+  hasLockWord,
+  isAcquireName,
+  isBusyWord,
+  isFailureName,
+  isGenericName,
+  isLockFunctionName,
+  isLockKeyName,
+  isLockKeyPart,
+  isMarkerWord,
+  isReleaseName,
+  isRenewName,
+  isStartAndEnd,
+  namesLockKey,
+} from '../knowledge/vocabulary.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
+import type { KeyOnPath } from './key-on-path.js';
 
-/** Nobody gives it back in this file, but the function that takes it says what it is: `async lock(key) { … }`. */
-export function isCalledLock(keyState: KeyState): boolean {
-  // What counts locks is no lock, though a lock's function calls it.
-  if (keyState.acquire.name === 'incr') return isSetByAcquire(keyState);
-  return callerNames(keyState.acquire).some(
-    (name) => hasLockWord(name) && isAcquireName(name) && !isMarkerWord(name),
+export interface NameFacts {
+  /** A lock word occurs in the key, the value or a function. */
+  readonly lock: boolean;
+  /** The key's literal text has a lock word and no marker word. */
+  readonly lockKey: boolean;
+  /** A marker word occurs in the key, the value or a function. */
+  readonly marker: boolean;
+  readonly markerKey: boolean;
+  readonly busyKey: boolean;
+  /** A function such as `acquire` sets the key. */
+  readonly acquire: boolean;
+  /** A function such as `release` or `renew` deletes or renews it. */
+  readonly release: boolean;
+  /** A function such as `onFailure` deletes it. */
+  readonly failure: boolean;
+  readonly startAndEnd: boolean;
+}
+
+export function collectNames(
+  { baselineTrace, keyState }: KeyOnPath,
+  mutations: readonly KeyUse[],
+): NameFacts {
+  const { acquire, key, value, pattern } = keyState;
+  const acquirers = callerNames(acquire);
+  const releasers = mutations.map(releaserName);
+  const functions = [
+    ...entryNames(baselineTrace),
+    ...acquirers,
+    ...mutations.flatMap(({ command }) => callerNames(command)),
+  ];
+  return {
+    lock:
+      hasLockWord([...functions, wordsOf({ key: value })].join(' ')) ||
+      hasLockPart(key) ||
+      (pattern.match(/⟨[^⟨⟩]*/g) ?? []).some(namesLockKey) ||
+      isCalledLockKey(acquire),
+    lockKey: hasLockKey(keyState),
+    marker: [...functions, wordsOf(keyState), pattern].some(isMarkerWord),
+    markerKey: isMarkerWord(pattern),
+    busyKey: isBusyWord(pattern),
+    acquire: acquirers.some(isAcquireName),
+    release: releasers.some((name) => isReleaseName(name) || isRenewName(name)),
+    failure: releasers.some(isFailureName),
+    startAndEnd: releasers.some((name) => isStartAndEnd(acquirers.at(-1) ?? '', name)),
+  };
+}
+
+/** The innermost caller that is not a pass-through: `releaseLock` may call `delKey`. */
+export function releaserName({ command }: KeyUse): string {
+  const names = callerNames(command);
+  return names.find((name) => !isGenericName(name)) ?? names[0] ?? '';
+}
+
+export const hasLockPart = (key: Value): boolean =>
+  leavesOf(key).some((leaf) =>
+    leaf.kind === 'constant'
+      ? namesLockKey(String(leaf.value))
+      : leaf.kind === 'unknown' && isLockKeyPart(leaf.name),
   );
+
+const hasLockKey = ({ pattern }: KeyState): boolean =>
+  namesLockKey(sharedPattern(pattern)) && !isMarkerWord(pattern);
+
+/** True if a function such as `lock(key)` is on the acquire's call stack. */
+export function hasLockingCaller(keyState: KeyState): boolean {
+  // An INCR further down the stack is usually a statistic about the lock.
+  if (keyState.acquire.name === 'incr') return isSetByLockFunction(keyState);
+  return callerNames(keyState.acquire).some((name) => isLockKeyName(name) && isAcquireName(name));
 }
 
-/** `lockSeats()` sets it by itself, or by a `set` of the house. */
-export function isSetByAcquire({ acquire }: KeyState): boolean {
-  const name = callerNames(acquire).find((each) => !/^set/i.test(each)) ?? '';
-  return /^(?:try|acquire|lock)/i.test(name) && hasLockWord(name) && !isMarkerWord(name);
-}
+/** True if a function such as `lockSeats()` sets the key, directly or through a `set` wrapper. */
+export const isSetByLockFunction = ({ acquire }: KeyState): boolean =>
+  isLockFunctionName(callerNames(acquire).find((name) => !/^set/i.test(name)));
 
-/** Its key says what it is: `lock:send:7`. */
-export const hasLockKey = (keyState: KeyState): boolean =>
-  hasLockWord(sharedPattern(keyState.pattern)) && !isMarkerWord(keyState.pattern);
-
-/** `cleanup()` of a service that has one key gives back its own lock, whatever that name means elsewhere. */
-export const isShutdown = (name: string, { pattern }: KeyState): boolean =>
-  !pattern.includes('*') && /^(?:clean_?up|destroy)$/i.test(name);
-
-/** `setIfAbsent(key, value, ttl)` of the house: whoever calls it counts on the time to live. */
-export const isOwnSetNx = ({ acquire }: KeyState): boolean =>
+/** True inside a project's own `setIfAbsent(key, value, ttl)`. */
+export const isSetNxWrapper = ({ acquire }: KeyState): boolean =>
   canonicalName(callerNames(acquire).at(-1) ?? '') === 'setnx';

@@ -1,14 +1,14 @@
-/** What the value of a key says of it. */
+/** Evidence from the value that a key stores. */
 import { readsValue } from '../explore/control-dependence.js';
-import type { LockContext } from '../explore/key-context.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
-import { isHeartbeatWord } from '../knowledge/vocabulary.js';
+import { hasFresh, leavesOf, type Value } from '../interpreter/values.js';
+import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
+import type { Facts } from './facts.js';
 
-/** Is something in it that this request has just thought up, and nobody else has? */
+/** True if the value contains a random part that this request generated. */
 export const containsFreshRandom = (value: Value): boolean =>
   leavesOf(value).some(
     (leaf) =>
@@ -17,27 +17,30 @@ export const containsFreshRandom = (value: Value): boolean =>
       (leaf.source === 'unique' || leaf.source === 'random'),
   );
 
-/** `active`, `1`, a random text: what is stored says nothing but that somebody is at work. A `false` says more, as in a cache. */
+/** A constant or generated value carries no data. `false` is the exception: it is a cached answer. */
 export const storesFlag = ({ value }: KeyState): boolean =>
   leavesOf(value).every((leaf) =>
     leaf.kind === 'constant' ? String(leaf.value) !== 'false' : leaf.kind === 'fresh',
   );
 
-/** `heartbeat:7` holds the time at which somebody was last seen, and is written again and again. */
+/** A last-seen timestamp under a key such as `heartbeat:7`. */
 export const storesHeartbeat = ({ key, value }: KeyState): boolean =>
   isHeartbeatWord(wordsOf({ key })) &&
   leavesOf(value).every((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock');
 
-/** A new UUID that nobody reads can only be there to name an owner. */
-export const namesOwner = ({ keyState: { value, pattern }, traces }: LockContext): boolean =>
+/** A fresh UUID that is never read can only be meant as an owner token. */
+export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: Facts): boolean =>
   isSpecificPattern(pattern) &&
   leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'unique') &&
   !isRead(pattern, traces);
 
-/** Does anybody ask what such a key holds? */
+/** True if some path reads the value of a key with this pattern. */
 export const isRead = (pattern: string, traces: readonly Trace[]): boolean =>
   traces.some(({ commands }) =>
     commands.some(
       (command) => readsValue(command) && command.effects.some(({ key }) => patternOf(key) === pattern),
     ),
   );
+
+export const storesOwner = ({ value }: KeyState): boolean =>
+  hasFresh(value) || isOwnerName(wordsOf({ key: value }));

@@ -1,33 +1,35 @@
-/** Cheap heuristics that keep exploration away from keys that are plainly caches. */
+/** Selects the keys worth exploring: those that the user declares to be locks, and those that are not plainly caches. */
 import { leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
-import type { KeyState } from '../models/redis/server.js';
+import { isIgnored } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
 import { callerNames, entryNames, isCalledLockKey, wordsOf } from './names.js';
 import { blameSite } from './sites.js';
 import type { Trace } from './trace.js';
 
-/** What can be told without a second run. A plain SET is a cache, unless somebody looks first or calls it a lock. */
+/** A plain SET is a cache, unless the key is read first, the reply is used, or a name suggests a lock. */
 export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {
-  if (creationKind(keyState) !== 'write') return true;
+  if (creationKind(keyState) !== 'write' || isDeclaredLock(keyState.acquire, keyState.key, baselineTrace))
+    return true;
   if (storesCallResult(keyState)) return false;
   const names = [...entryNames(baselineTrace), ...callerNames(keyState.acquire)];
-  const isCalledSo =
+  const hasLockName =
     names.some(isAcquireName) ||
     hasLockWord([...names, wordsOf(keyState)].join(' ')) ||
     isCalledLockKey(keyState.acquire);
-  return isCalledSo || readsReply(keyState) || !!readBeforeAcquire(baselineTrace, keyState);
+  return hasLockName || readsReply(keyState) || !!readBeforeAcquire(baselineTrace, keyState);
 }
 
-/** Made for this request alone: whoever compares it later means to own the key. */
+/** True if the value was generated for this request. */
 export const isToken = (value: Value): boolean =>
   leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.created === 'perRequest');
 
-/** What somebody else's function brought is kept there: a cache. */
+/** True if the key stores the result of an external call, as a cache does. */
 export const storesCallResult = ({ value }: KeyState): boolean =>
   leavesOf(value).some((leaf) => leaf.kind === 'unknown' && leaf.origin === 'result');
 
-/** `const taken = await cache.set(key, value)`: whoever reads the reply of a plain SET thinks that it can be refused. */
+/** Code that reads the reply of a plain SET expects that it can be refused. */
 export function readsReply({ acquire, key }: KeyState): boolean {
   const { parent } = blameSite(acquire, key);
   return (
@@ -35,3 +37,15 @@ export function readsReply({ acquire, key }: KeyState): boolean {
     /^(?:VariableDeclarator|UnaryExpression|IfStatement)$/.test(parent.parent.type)
   );
 }
+
+/** The comment on the outermost annotated call wins, so a caller can override a shared helper. */
+export const annotationOf = (command: Command, { context }: Trace): 'lock' | 'not-a-lock' | undefined =>
+  command.callStack
+    .flatMap((site) => (site.type === 'Program' ? [] : (context.annotationAt?.(site) ?? [])))
+    .at(-1);
+
+export const matchesSetting = (key: Value, setting: 'ignoreKeys' | 'lockKeys', { context }: Trace): boolean =>
+  isIgnored(key, context.names[setting] ?? []);
+
+export const isDeclaredLock = (command: Command, key: Value, trace: Trace): boolean =>
+  annotationOf(command, trace) === 'lock' || matchesSetting(key, 'lockKeys', trace);

@@ -2,7 +2,7 @@
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
-import { isLockKeyName } from '../knowledge/vocabulary.js';
+import { isForceFlag, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
 import { functionName, isFunction, lastName, unwrapExpression, type Node } from '../syntax.js';
 import type { Trace } from './trace.js';
@@ -10,7 +10,7 @@ import type { Trace } from './trace.js';
 /** The names of the functions that a command runs in, from the inside out. */
 export function callerNames({ activation }: Command): string[] {
   const names: string[] = [];
-  for (let at: Activation | null = activation; at; at = writerOf(at)) {
+  for (let at: Activation | null = activation; at; at = logicalCaller(at)) {
     const name = at.fn && functionName(at.fn);
     if (name) names.push(name);
   }
@@ -21,32 +21,32 @@ export function callerNames({ activation }: Command): string[] {
 export const entryNames = ({ plan }: Trace): string[] =>
   plan.steps.flatMap((step) => ('entry' in step ? [step.entry.name] : []));
 
-/** Who calls; for a function that was handed over, as in `withLock(key, work)`, who handed it. */
-function writerOf({ fn, caller }: Activation): Activation | null {
-  let writer = caller;
-  while (writer?.args.some((arg) => arg.kind === 'function' && arg.node === fn)) writer = writer.caller;
-  return writer;
+/** The caller; for a callback such as the `work` of `withLock(key, work)`, the function that passed it. */
+function logicalCaller({ fn, caller }: Activation): Activation | null {
+  let owner = caller;
+  while (owner?.args.some((arg) => arg.kind === 'function' && arg.node === fn)) owner = owner.caller;
+  return owner;
 }
 
-/** The names and texts that a key is made of, and what is stored in it. */
+/** The identifiers and strings that make up a key and its value. */
 export const wordsOf = ({ key, value }: { readonly key: Value; readonly value?: Value }): string =>
   [...leavesOf(key), ...(value ? leavesOf(value) : [])]
     .map((leaf) => (leaf.kind === 'unknown' ? leaf.name : leaf.kind === 'constant' ? String(leaf.value) : ''))
     .join(' ');
 
-/** `SET running:7`, but the code calls it `lockKey`. */
+/** True if the key argument is a variable such as `lockKey`, whatever it contains. */
 export function isCalledLockKey({ name, site }: Command): boolean {
   const key = name !== 'eval' && name !== 'incr' && 'arguments' in site ? site.arguments[0] : null;
-  return !!key && isLockKeyName([...identifiersIn(key)].join(' '));
+  return !!key && [...identifiersIn(key)].some((name) => isLockKeyName(name) && isLockKeyPart(name));
 }
 
-/** `if (force) await redis.del(key)`: the caller has asked for the lock to be taken from its holder. */
+/** True inside `if (force) …`. */
 export function isBehindForceFlag(node: Node): boolean {
   const { parent } = node;
   if (!parent || isFunction(node)) return false;
-  const isAsked =
+  const isForced =
     parent.type === 'IfStatement' &&
     parent.consequent === node &&
-    /^(?:force|flush)/i.test(lastName(unwrapExpression(parent.test)));
-  return isAsked || isBehindForceFlag(parent);
+    isForceFlag(lastName(unwrapExpression(parent.test)));
+  return isForced || isBehindForceFlag(parent);
 }

@@ -1,82 +1,166 @@
-/** What names say: names are weak evidence, asked only together with structure. */
+/**
+ * The name heuristics of all stages and languages. Names are split into words first, so `concert` does not match `once`, nor `block`
+ * `lock`. They are weak evidence: the classifier ranks behaviour above them.
+ */
+import { memoizeByName } from '../memoize.js';
 
-/** Not of block, clock, a lockout, somebody who is locked out. */
-const LOCK = String.raw`(?<![bcfv]|pad)lock(?!out|down|smith|er?room|ed(?:$|[^a-z])|screen|chain)`;
-/** lock, mutex, lease, leader … as a word part; not release, leaderboard. */
-const LOCK_WORD = new RegExp(`${LOCK}|mutex|(?<!re|p)lease(?!d)|leader(?!board)|exclusive`, 'i');
-const RELEASE_NAME = new RegExp(
-  `release|unlock|^un(?!der)\\w*lock$|^free|^drop|^give|relinquish|^yield|resign|^leave|^__a?exit__$|^(?:done|unset)|(?:del|delete|remove|clear|end|finish|stop|cleanup).*${LOCK}`,
-  'i',
+type NameTest = (name: string | null | undefined) => boolean;
+
+/** Lower-case compounds such as `redislock` and `lockkey`, which have no separator to split at. */
+const LOCK_COMPOUND =
+  /\b(redis|red|d|dist|distributed|try|get|set|del|acquire|release|spin|r|w|rw|read|write|job|task|cron|sync|run|file)?(locks?|mutex)(key|name|id|prefix|token|value)?\b/g;
+
+/** Turns `tryJobLock`, `TRY_JOB_LOCK` and `try:joblock` into `try job lock`. */
+const splitWords = memoizeByName((name) =>
+  (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? [])
+    .join(' ')
+    .toLowerCase()
+    .replaceAll(LOCK_COMPOUND, '$1 $2 $3')
+    .replaceAll(/ +/g, ' ')
+    .replaceAll(/\bun lock/g, 'unlock')
+    .trim(),
 );
-const ACQUIRE_NAME = new RegExp(
-  `ac?quire|(?<!un)${LOCK}|^take|^(?:handle|on|try)?_?hold|^obtain|^grab|campaign|^elect|exclusive|mutex|^__a?enter__$`,
-  'i',
+
+/** Builds a test from regular expressions over space-separated words. Each alternative must match whole words. */
+function words(...alternatives: string[]): NameTest {
+  const pattern = new RegExp(String.raw`\b(?:${alternatives.join('|')})\b`);
+  return (name) => !!name && pattern.test(splitWords(name));
+}
+
+const LOCK = 'lock(?:s|er|ing|able)?(?! (?:out|down|screen|room)\\b)';
+const LOCK_NOUN = `${LOCK}|mutex(?:es)?|leases?|leader(?:ship)?(?! board)|exclusive(?:ly)?`;
+const TAKEOVER = 'force[d]?|forcibly|admin|steal|take ?over';
+
+// Keys and variables
+
+const hasLockNoun = words(LOCK_NOUN);
+const hasUnlockWord = words('unlock');
+const hasLockoutWord = words('lock ?outs?');
+
+/** Names that mention an account lockout do not count: there, `unlock` readmits a user. */
+export const hasLockWord: NameTest = (name) =>
+  (hasLockNoun(name) || hasUnlockWord(name)) && !hasLockoutWord(name);
+
+/** The other uses of SET NX: deduplication, throttling, one-time codes and presence. */
+export const isMarkerWord: NameTest = words(
+  'de ?dup\\w*|idempot\\w*|replay|nonces?|seen|notified|processed|(?<!lock )once',
+  'cool ?downs?|throttl\\w+|debounc\\w+|rate ?limit\\w*|window',
+  'otp|verification|resend|sms|captcha|online|presence',
 );
-const RENEW_NAME = /extend|renew|refresh|heart_?beat|keep_?alive|prolong|touch|watch_?dog|beat|expire/i;
-const FORCED_NAME =
-  /force|admin|steal|take_?over|orphan|reset|purge|(?<!release_?)all$|pattern|prefix|flush|stale|expired|cleanup(?!.*lock)/i;
-const GENERIC_NAME =
-  /^_?(?:redis|cache|kv|safe)?_?(?:del|delete|remove|unlink|clear|invalidate|evict|p?expire(?:at)?|set_?(?:expir\w+|ttl)|flush|destroy|purge|reset|forget|bust|touch|consume)(?:from)?(?:key|keys|cache|redis|many|all|bypattern|pattern|byprefix)?(?:async)?$/i;
 
-/** What a SET NX is for when it is no lock: a record that something happened, or a throttle. */
-const MARKER_WORD =
-  /dedup|idempot|replay|cool_?down|throttle|nonce|debounce|rate_?limit|seen|notified|processed|once(?<!lock\w*)|otp|verification|window|online|presence|resend|\bsms|captcha/i;
+/** For a key's text or variable. `unlock` does not count here: keys such as `level_unlock` are application data. */
+export const namesLockKey: NameTest = (name) => hasLockNoun(name) && !hasLockoutWord(name);
 
-/** What a key says while somebody is at work. */
-const BUSY_WORD =
-  /busy|running|processing|executing|syncing|refreshing|generating|in[_-]?(?:progress|flight)|single_?flight/i;
+export const isLockKeyName: NameTest = (name) => namesLockKey(name) && !isMarkerWord(name);
 
-/** A `JobLock` is no block. */
-const apart = (text: string): string => text.replaceAll(/(?<=[bcfv])(?=Lock)/g, '_');
+/** A variable that holds a lock's key or a part of it, such as `lockName`, but not `lockPeriod`. */
+export const isLockKeyPart: NameTest = words(
+  `(?:${LOCK_NOUN})(?:$|.* (?:keys?|names?|id|prefix|suffix|path|resource))`,
+);
 
-export const isHeartbeatWord = (text: string): boolean =>
-  /heart_?beat|alive|last_?(?:seen|active)/i.test(text);
-export const isBusyWord = (text: string): boolean => BUSY_WORD.test(text);
-/** A function that runs when the work has not been done. */
-export const isFailureName = (name: string): boolean =>
-  /fail|error|roll_?back|abort|cancel|retry/i.test(name);
-export const isMarkerWord = (text: string): boolean => MARKER_WORD.test(text);
-/** Where accounts are locked out, `unlock` lets somebody in again. */
-export const hasLockWord = (text: string | null | undefined): boolean =>
-  !!text && LOCK_WORD.test(apart(text)) && !/lock_?out/i.test(text);
-/** What the code calls a key: `lockKey`; not `lockedKey`, for somebody who is locked out. */
-export const isLockKeyName = (name: string): boolean =>
-  hasLockWord(name) && !isMarkerWord(name) && !/locked/i.test(name);
-export const isReleaseName = (name: string | null | undefined): boolean =>
-  !!name && RELEASE_NAME.test(apart(name));
-export const isAcquireName = (name: string | null | undefined): boolean =>
-  !!name && ACQUIRE_NAME.test(apart(name));
-export const isRenewName = (name: string | null | undefined): boolean => !!name && RENEW_NAME.test(name);
-/** It takes the lock from its holder, and says so. */
-export const isTakeoverName = (name: string | null | undefined): boolean =>
-  !!name && /force|admin|steal|take_?over/i.test(name);
-/** A release that is meant to take the lock from its holder: for administrators and cleaners. */
-export const isForcedName = (name: string | null | undefined): boolean => !!name && FORCED_NAME.test(name);
-/** What stands for a held lock: `lock`, `existingLock`, `lease`; not `lockKey`. */
-export const isLockName = (name: string): boolean => /(?:^|[a-z_])(?:lock|lease|mutex|handle)$/i.test(name);
-/** The end of a record, not of the work on it. */
-export const isRemovalName = (name: string): boolean => /^(?:del|delete|remove|destroy)/i.test(name);
-/** A pass-through such as `del(key)` of a cache service, which says nothing about locks. */
-export const isGenericName = (name: string | null | undefined): boolean => !!name && GENERIC_NAME.test(name);
-/** What a Redis client is called, or a cache around one. */
-export const isClientName = (name: string): boolean => /redis|cache|client|kv|store|valkey/i.test(name);
-/** `startImport` and `finishImport`: something lasts from one to the other. */
+/** A variable that holds an acquired lock, such as `existingLock`, but not `lockKey`. */
+export const isLockName: NameTest = words('(?:lock|lease|mutex|handle)$');
+
+export const isTokenName: NameTest = words('^(?:token|owner|holder)(?: ?id)?$', 'lock (?:token|id|value)$');
+
+/** A value that may identify one acquisition or one process, as opposed to a business entity. */
+export const isOwnerName: NameTest = words(
+  '\\w*(?:token|uuid|value)s?|nonce|secret|random|identifier|identity|correlation|trace(?:id)?',
+  'owner\\w*|holder|locker|lease|(?:locked|acquired|claimed|held) ?by',
+  '(?:instance|worker|processor|consumer|runner|executor|server|replica|master|machine)(?:id)?',
+  '(?:lock|node|pod|process|request|run|execution) ?id|pod ?name',
+);
+
+export const isBusinessName: NameTest = words('(?:\\w*id|key|no|\\w*name|code)$|num(?:ber)?|email|user');
+
+export const isDurationName: NameTest = words('(?:time ?out|ttl|get property|to millis)$');
+
+export const isBusyWord: NameTest = words(
+  'busy|running|processing|executing|syncing|refreshing|generating',
+  'in ?(?:progress|flight)|single ?flight',
+);
+
+export const isHeartbeatWord: NameTest = words('heart ?beats?|(?:keep)?alive|last ?(?:seen|active)');
+
+/** A key that records a state, such as `thread:7:locked`. */
+export const isLockedState: NameTest = words('locked$');
+
+export const isClientName: NameTest = words('\\w*(?:redis|valkey|cache|client|kv|store)\\w*');
+
+// Functions
+
+const hasAcquireWord = words(
+  `(?:re|try)?ac?quire\\w*|${LOCK}|mutex|exclusive(?:ly)?|campaign`,
+  '^(?:take|obtain|grab|elect(?:ion)?)|^(?:(?:handle|on|try) )?hold',
+);
+
+export const isAcquireName: NameTest = (name) => hasAcquireWord(name) || /^__a?enter__$/.test(name ?? '');
+
+export const isReleaseName: NameTest = words(
+  'released?|unlock|relinquish|resign|^un .*lock$',
+  '^(?:free|drop|give|yield|leave|done|unset)|^(?:a?exit|close|dispose)$',
+  `(?:del|delete|remove|clear|end|finish|stop|clean ?up) (?:.* )?${LOCK}`,
+);
+
+export const isRenewName: NameTest = words(
+  'extend|renew(?:al|er)?|refresh|prolong|touch|p?expire',
+  '(?:heart)?beat|keep ?alive|watch ?dog',
+);
+
+const startsWithAcquireVerb = words('^(?:try|acquire|lock)');
+
+/** A function whose only job is to acquire, such as `tryLock` or `lockSeats`. */
+export const isLockFunctionName: NameTest = (name) => startsWithAcquireVerb(name) && isLockKeyName(name);
+
+/** A function whose only job is to release. */
+export const isUnlockName: NameTest = words('^(?:unlock|release (?:redis |distributed )?lock)$');
+
+/** A function that runs a callback under a lock. */
+export const isWithLockName: NameTest = words('^(?:(?:run )?with (?:.* )?lock|using)$');
+
+const isStartName = words('^(?:try )?(?:start|begin|enter)');
+const isEndName = words('^(?:finish|end|exit)');
+
+/** A pair such as `startImport` and `finishImport`. */
 export const isStartAndEnd = (first: string, second: string): boolean =>
-  /^(?:try_?)?(?:start|begin|enter)/i.test(first) && /^(?:finish|end|exit)/i.test(second);
-/** What a cache calls its other commands. */
-export const isStoringName = (name: string): boolean =>
-  /^(?:add|put|putIfAbsent|save|write|touch)$/.test(name);
-/** It deletes a lock on purpose, whoever holds it: `forceUnlock`, or `deleteRoom` with all keys of the room. */
-export const isSweepName = (name: string): boolean =>
-  isForcedName(name) ||
-  (/^(?:delete|destroy|evict)_?[A-Za-z]{4}/.test(name) &&
-    !isGenericName(name) &&
-    !/lock|hold|lease|mutex|leader/i.test(name));
+  isStartName(first) && isEndName(second);
 
-/** A name that says no more than that a lock is given back. */
-export const isUnlockName = (name: string): boolean =>
-  /^_?(?:unlock|release(?:redis|distributed)?lock)$/i.test(name);
+export const isFailureName: NameTest = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
 
-/** What a function calls the token that it is handed. */
-export const isTokenName = (name: string): boolean =>
-  /^(?:token|owner|holder)(?:_?id)?$|lock_?(?:token|id|value)$/i.test(name);
+export const isShutdownName: NameTest = words('^(?:clean ?up|destroy)$');
+
+export const isSendName: NameTest = words('(?:re)?send\\w*|e?mail\\w*|sms');
+
+/** A pass-through such as a cache service's `del(key)`, which serves any key. */
+export const isGenericName: NameTest = words(
+  '^(?:redis|cache|kv|safe)? ?' +
+    '(?:del|delete|remove|unlink|clear|invalidate|evict|p? ?expire(?: ?at)?|set ?(?:expir.+|ttl)|flush|destroy|purge|reset|forget|bust|touch|consume)' +
+    '(?: from)? ?(?:keys?|cache|redis|many|all|(?:by )?pattern|by prefix)?(?: async)?$',
+);
+
+export const isStoringName: NameTest = words('^(?:add|put|put if absent|save|write|touch)$');
+
+// Deliberate releases
+
+/** A function that takes a lock from its holder. */
+export const isTakeoverName: NameTest = words(TAKEOVER);
+
+/** A takeover, or maintenance such as `purgeStaleLocks`. */
+export const isForcedName: NameTest = words(
+  TAKEOVER,
+  'orphan\\w*|reset|purge|flush\\w*|stale|expired|pattern|prefix|(?<!release )all$|clean ?up(?!.*lock)',
+);
+
+export const isForceFlag: NameTest = words('^(?:forced?|flush)');
+
+export const isBulkReleaseName: NameTest = words('^(?:clear|release|remove|delete) all');
+
+export const isBreakName: NameTest = words('^(?:clear|break)');
+
+export const isRemovalName: NameTest = words('^(?:del|delete|remove|destroy)');
+
+const deletesEntity = words('^(?:delete|destroy|evict) (?!.*holds?\\b)\\w+');
+
+/** A forced release, or a function such as `deleteRoom` that removes an entity with all its keys. */
+export const isSweepName: NameTest = (name) =>
+  isForcedName(name) || (deletesEntity(name) && !isGenericName(name) && !hasLockWord(name));

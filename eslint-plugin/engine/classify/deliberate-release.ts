@@ -1,0 +1,154 @@
+/** Decides whether a command is meant to remove a lock whoever holds it. Such a command needs no owner check. */
+import { guardsCommand } from '../explore/control-dependence.js';
+import {
+  callStack,
+  comparesToken,
+  creationKind,
+  entryOf,
+  hasEffect,
+  scansKeys,
+  stepIndexOf,
+} from '../explore/key-context.js';
+import { callerNames, isBehindForceFlag } from '../explore/names.js';
+import type { Trace } from '../explore/trace.js';
+import {
+  isBreakName,
+  isBulkReleaseName,
+  isForcedName,
+  isGenericName,
+  isReleaseName,
+  isRemovalName,
+  isShutdownName,
+  isSweepName,
+  isTakeoverName,
+  namesLockKey,
+} from '../knowledge/vocabulary.js';
+import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
+import type { Command } from '../models/redis/server.js';
+import { functionName, isWithin, type Node } from '../syntax.js';
+import { hasCall } from './behaviour.js';
+import type { Facts } from './facts.js';
+import type { KeyOnPath } from './key-on-path.js';
+import { releaserName } from './names.js';
+
+/** @param traces the file's other paths, which show how the lock is normally released */
+export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
+  if (isBehindForceFlag(command.site)) return true;
+  if (isSentByHolder(command, trace)) return false;
+  const names = callerNames(command);
+  if (names.some(isTakeoverName) || isOperatorScript(command, trace, traces)) return true;
+  if (trace.commands.some((read) => guardsCommand(read, command, trace))) return false;
+  // Deleting every key of a scan hits live locks, so only an explicit `releaseAll` counts.
+  if (trace.commands.some((other) => scansKeys(other) && entryOf(other) === entryOf(command)))
+    return isBulkReleaseName(names.at(-1));
+  return (
+    names.some((name) => isSweepName(name) && !isShutdown(name, command)) ||
+    (command.effects.length > 1 && names.some((name) => isRemovalName(name) && !isGenericName(name))) ||
+    (isBreakName(names.at(-1)) && hasGuardedRelease(command, traces))
+  );
+}
+
+/** True if a function such as `forceLock` overwrites the key. A request that goes on to release it is an ordinary holder. */
+export const isDeliberateTakeover = ({ keyState, uses, baselineTrace }: KeyOnPath): boolean =>
+  creationKind(keyState) === 'write' &&
+  callerNames(keyState.acquire).some(isTakeoverName) &&
+  !uses.some((use) => hasEffect(use, 'delete') && isSentByHolder(use.command, baselineTrace));
+
+/** True if only forced releases and general-purpose functions such as `del(key)` change the key. */
+export const hasOnlyDeliberateDeletes = (facts: Facts): boolean =>
+  !facts.comparesOwner &&
+  facts.mutations.every((use) => {
+    const { command, effect } = use;
+    const name = releaserName(use);
+    if (isSentByHolder(command, facts.baselineTrace) || isShutdown(name, command)) return false;
+    // A `setTtl(name)` that builds `lock:${name}` serves only locks.
+    return isSweepName(name) || (isGenericName(name) && !namesLockKey(patternOf(effect.key)));
+  });
+
+/** True if another function deletes an arbitrary key, which only may be that of a library's lock. */
+export const isUnrelatedToLibraryLock = ({ keyState, mutations, inOneRequest, names }: Facts): boolean =>
+  keyState.acquire.library !== null &&
+  !inOneRequest &&
+  !names.release &&
+  mutations.every(
+    ({ command, effect }) => !comparesToken(command) && !isSpecificPattern(patternOf(effect.key)),
+  );
+
+/** For a key acquired elsewhere, also counts removing its entity, and a reset at start-up. */
+export function isClearedByNonHolder({ mutations, keyState, baselineTrace, traces, names }: Facts): boolean {
+  const isSetHere = traces.some(({ server }) =>
+    server.acquired.some(({ pattern }) => pattern === keyState.pattern),
+  );
+  const isReset = ({ number, eventIndex }: Command): boolean =>
+    baselineTrace.commands.slice(0, number).some(scansKeys) ||
+    (keyState.key.kind === 'constant' &&
+      !names.release &&
+      !hasCall(baselineTrace.events.slice(0, eventIndex)));
+  return mutations.every(
+    ({ command }) =>
+      isDeliberateRelease(command, baselineTrace, traces) ||
+      callerNames(command).some(
+        (name) => isForcedName(name) || (isRemovalName(name) && !isGenericName(name) && !isReleaseName(name)),
+      ) ||
+      (!isSetHere && isReset(command)),
+  );
+}
+
+/** True if the request that acquired the key sends the command, or a closure of the acquiring function does. */
+const isSentByHolder = (command: Command, trace: Trace): boolean =>
+  command.effects.some(({ keyState }) => {
+    if (!keyState || keyState.acquire.number < 0) return false;
+    const { acquire } = keyState;
+    const { fn } = acquire.activation;
+    return (
+      stepIndexOf(trace, acquire) === stepIndexOf(trace, command) || (!!fn && isWithin(fn, command.site))
+    );
+  });
+
+/** The `cleanup()` of a service with one fixed key releases that service's own lock. */
+const isShutdown = (name: string, { effects }: Command): boolean =>
+  isShutdownName(name) && effects.every(({ key }) => !patternOf(key).includes('*'));
+
+function hasGuardedRelease(command: Command, traces: readonly Trace[]): boolean {
+  const patterns = command.effects.map(({ key }) => patternOf(key));
+  return traces
+    .flatMap(({ commands }) => commands)
+    .some(
+      (other) =>
+        other.site !== command.site &&
+        comparesToken(other) &&
+        other.effects.some(({ key, kind }) => kind !== 'acquire' && patterns.includes(patternOf(key))),
+    );
+}
+
+/** A file that acquires nothing, and is in `scripts/` or deletes the key as soon as it is run. */
+function isOperatorScript(command: Command, { context, events }: Trace, traces: readonly Trace[]): boolean {
+  if (traces.some(({ server }) => server.acquired.length > 0)) return false;
+  if (/[\\/]scripts[\\/][^\\/]+$/.test(context.path)) return true;
+  const main = callStack(command).findLast(({ fn }) => fn)?.fn;
+  const name = main && functionName(main);
+  const hasWorked = events
+    .slice(0, command.eventIndex)
+    .some(
+      ({ kind, site, values }) =>
+        kind === 'call' && values.length > 0 && site.parent?.type === 'AwaitExpression',
+    );
+  return (
+    !hasWorked &&
+    (!main ||
+      context.program.body.some((statement) => {
+        const callee = statement.type === 'ExpressionStatement' && firstCallee(statement.expression);
+        return callee && (callee === main || (callee.type === 'Identifier' && callee.name === name));
+      }))
+  );
+}
+
+/** The `main` of `void main().catch(…)`. */
+function firstCallee(node: Node): Node {
+  if (node.type === 'CallExpression') return firstCallee(node.callee);
+  if (node.type === 'MemberExpression' && node.object.type === 'CallExpression')
+    return firstCallee(node.object);
+  return node.type === 'AwaitExpression' || node.type === 'UnaryExpression'
+    ? firstCallee(node.argument)
+    : node;
+}

@@ -1,0 +1,95 @@
+/** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
+import { callStack, hasEffect } from '../explore/key-context.js';
+import { blameSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { ancestorsOf, isWithin, protectedBlockOf, type Node } from '../syntax.js';
+import { isSameRequest } from './behaviour.js';
+import type { Facts } from './facts.js';
+
+const isInFinally = (site: Node): boolean =>
+  ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
+
+const isInCatch = (site: Node): boolean => ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
+
+const endsWithError = ({ stepResults }: Trace): boolean => stepResults.some(({ threw }) => threw);
+
+/** True if one request sets the key, works, and deletes the key although nothing failed. */
+export function isReleasedAfterWork(facts: Facts): boolean {
+  const { baselineTrace, keyState, mutations } = facts;
+  if (baselineTrace.plan.failingCall) return false;
+  const workIfKept = workOnKeepingPaths(facts);
+  return mutations.some((use) => {
+    const { command } = use;
+    if (!hasEffect(use, 'delete') || !isSameRequest(command, keyState.acquire, baselineTrace)) return false;
+    const work = workUnder(keyState, baselineTrace, command);
+    if (work.length === 0 || (workIfKept.length > 0 && dependsOnOutcome(command, work))) return false;
+    if (command.callStack.some(isInFinally)) return true;
+    const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;
+    // A side path that keeps the key and does less work is an early return that leaks the lock.
+    return (
+      !endsWithError(baselineTrace) &&
+      workIfKept.every((kept) => isDefaultPath && countAwaited(kept) < countAwaited(work))
+    );
+  });
+}
+
+/** True if the key stays set on some path whose work succeeds. */
+export const isKeptAfterWork = (facts: Facts): boolean => workOnKeepingPaths(facts).length > 0;
+
+export const isDeletedOnlyInCatch = ({ mutations, keyState }: Facts): boolean =>
+  mutations.every(({ command }) => isInCatch(blameSite(command, keyState.key)));
+
+export const isDeletedInFinally = ({ mutations }: Facts): boolean =>
+  mutations.some(({ command }) => command.callStack.some(isInFinally));
+
+/** True if every explored path through the acquire throws, so the success path is unknown. */
+export const hasOnlyFailingPaths = (facts: Facts): boolean =>
+  !isDeletedInFinally(facts) &&
+  facts.traces.every(
+    (trace) =>
+      endsWithError(trace) || !trace.commands.some(({ site }) => site === facts.keyState.acquire.site),
+  );
+
+/** The external calls and the commands on other keys between the acquire and the release. */
+function workUnder(keyState: KeyState, { events, commands }: Trace, release?: Command): TraceEvent[] {
+  const own = commands
+    .filter(({ effects }) => effects.some((effect) => effect.keyState === keyState))
+    .map(({ eventIndex }) => events[eventIndex]);
+  return events
+    .slice(keyState.acquire.eventIndex + 1, release?.eventIndex)
+    .filter((event) => event.kind === 'call' || (event.kind === 'command' && !own.includes(event)));
+}
+
+const countAwaited = (work: readonly TraceEvent[]): number =>
+  work.filter(({ site }) => site.parent?.type === 'AwaitExpression').length;
+
+/** For each successful path that leaves the key set, the work that it does. */
+const workOnKeepingPaths = ({ keyState: { acquire }, traces }: Facts): TraceEvent[][] =>
+  traces
+    .filter((trace) => !endsWithError(trace))
+    .flatMap((trace) =>
+      trace.server.keyStates
+        .filter((kept) => kept.acquire.site === acquire.site && haveSameCallers(kept.acquire, acquire))
+        .map((kept) => workUnder(kept, trace)),
+    )
+    .filter((work) => work.some(({ kind }) => kind === 'call'));
+
+/** One helper may set a lock for one caller and a marker for another. */
+function haveSameCallers(a: Command, b: Command): boolean {
+  const callers = callStack(b);
+  return callStack(a).every(({ fn }, depth) => fn === callers[depth]?.fn);
+}
+
+/** True for `if (!receipt.ok) await redis.del(key)`: the release is under a condition that the first work is not. */
+function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[]): boolean {
+  const workSites = first ? [first.site, ...callStack(first.scope).flatMap(({ site }) => site ?? [])] : [];
+  return release.callStack
+    .flatMap(ancestorsOf)
+    .some(
+      (node) =>
+        node.type === 'IfStatement' &&
+        !workSites.some((site) => isWithin(node, site) && !isWithin(node.test, site)),
+    );
+}

@@ -1,0 +1,326 @@
+/**
+ * The evidence table, for every language. SET NX also deduplicates, throttles and initialises, so each key is classified before it is
+ * checked. The first matching row decides: the user's declarations, then behaviour, then names.
+ */
+import { annotationOf, isToken, matchesSetting, mayBeLock, storesCallResult } from '../explore/candidates.js';
+import { initialValue } from '../explore/key-context.js';
+import { localSite } from '../explore/sites.js';
+import { namesLockKey } from '../knowledge/vocabulary.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.js';
+import {
+  backsOff,
+  hasCall,
+  hasGuardedMutation,
+  hasSeparateExpiry,
+  isCheckedBeforeWork,
+  isHeartbeat,
+  isRespectedElsewhere,
+  noticesContention,
+  rejectsCompetitor,
+  releasesWithToken,
+} from './behaviour.js';
+import {
+  hasOnlyDeliberateDeletes,
+  isClearedByNonHolder,
+  isUnrelatedToLibraryLock,
+} from './deliberate-release.js';
+import type { Classification, EvidenceName, Verdict } from './evidence.js';
+import type { Facts } from './facts.js';
+import {
+  isCounter,
+  isDocument,
+  isForAnotherKey,
+  isInitialValue,
+  isKeyPassedOn,
+  isOneTimeCode,
+  isPlainOverwrite,
+  isReplacedByResult,
+  isStateFlag,
+  isValueUsed,
+  isWrittenAfterWork,
+  isWrittenUnderLock,
+} from './look-alikes.js';
+import { hasLockingCaller, isSetByLockFunction, isSetNxWrapper } from './names.js';
+import {
+  containsFreshRandom,
+  storesFlag,
+  storesHeartbeat,
+  storesOwner,
+  storesUnreadToken,
+} from './stored-value.js';
+import {
+  hasOnlyFailingPaths,
+  isDeletedInFinally,
+  isDeletedOnlyInCatch,
+  isKeptAfterWork,
+  isReleasedAfterWork,
+} from './success-path.js';
+
+type Row = readonly [verdict: Verdict, name: EvidenceName, applies: (facts: Facts) => boolean];
+
+interface Section {
+  readonly rows: readonly Row[];
+  readonly otherwise: readonly [Verdict, EvidenceName];
+}
+
+const DECLARED: readonly Row[] = [
+  [
+    'notALock',
+    'annotatedNotALock',
+    (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'not-a-lock',
+  ],
+  ['confirmed', 'annotatedLock', (f) => annotationOf(f.keyState.acquire, f.baselineTrace) === 'lock'],
+  ['notALock', 'ignoredKey', (f) => matchesSetting(f.keyState.key, 'ignoreKeys', f.baselineTrace)],
+  ['confirmed', 'configuredKey', (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace)],
+];
+
+/** Shared by all keys that are set and then deleted or renewed. */
+const PAIRED: readonly Row[] = [
+  ['notALock', 'deliberateRelease', isUnrelatedToLibraryLock],
+  ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
+  ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
+  ['notALock', 'unconditionalWrite', (f) => !mayBeLock(f.baselineTrace, f.keyState)],
+  ['notALock', 'privateKey', (f) => containsFreshRandom(f.keyState.key)],
+  ['notALock', 'counter', isCounter],
+  ['notALock', 'storesData', isInitialValue],
+  [
+    'confirmed',
+    'ownerCompared',
+    (f) =>
+      f.creation === 'acquire' &&
+      f.inOneRequest &&
+      containsFreshRandom(initialValue(f.keyState)) &&
+      f.comparesOwner,
+  ],
+  ['notALock', 'replacedByResult', isReplacedByResult],
+  [
+    'confirmed',
+    'releasedAfterWork',
+    (f) => f.creation === 'acquire' && f.contended.changesBehaviour && isReleasedAfterWork(f),
+  ],
+  ['notALock', 'writtenUnderLock', isWrittenUnderLock],
+  [
+    'confirmed',
+    'releasedAfterWork',
+    (f) =>
+      storesFlag(f.keyState) &&
+      (f.creation === 'acquire' || (f.contended.skipsWork && !f.contended.overwrites)) &&
+      isReleasedAfterWork(f),
+  ],
+  [
+    'notALock',
+    'excludesNoRequest',
+    (f) => !noticesContention(f) && !(f.comparesOwner && storesOwner(f.keyState)) && !f.names.lock,
+  ],
+  [
+    'notALock',
+    'storesData',
+    (f) => !f.contended.changesBehaviour && !f.names.lock && storesCallResult(f.keyState),
+  ],
+  ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
+  [
+    'notALock',
+    'releasedOnlyOnFailure',
+    (f) =>
+      f.inOneRequest &&
+      !f.comparesOwner &&
+      isDeletedOnlyInCatch(f) &&
+      isKeptAfterWork(f) &&
+      !isKeyPassedOn(f),
+  ],
+];
+
+/** A conditional acquire that the same request deletes or renews, though not plainly after successful work. */
+const ONE_REQUEST: Section = {
+  rows: [
+    ...PAIRED,
+    ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
+    ['confirmed', 'renewedDuringWork', (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey],
+    ['notALock', 'markerName', (f) => f.names.markerKey && (!f.names.lock || isKeptAfterWork(f))],
+    ['confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
+    [
+      'confirmed',
+      'releasedByHolder',
+      (f) => f.names.lock && (!isKeptAfterWork(f) || !f.deletes || isKeyPassedOn(f)),
+    ],
+    ['likely', 'keptOnSuccess', (f) => f.names.lock],
+    ['notALock', 'releasedOnlyOnFailure', (f) => isKeptAfterWork(f) && !f.contended.replyEscapes],
+    ['confirmed', 'releasedByHolder', (f) => noticesContention(f) && !hasOnlyFailingPaths(f)],
+  ],
+  otherwise: ['undecided', 'unclearDelete'],
+};
+
+/** A conditional acquire that another function deletes or renews. The work between them is not visible. */
+const TWO_FUNCTIONS: Section = {
+  rows: [
+    ...PAIRED,
+    ['confirmed', 'ownerCompared', (f) => releasesWithToken(f) && !isOneTimeCode(f)],
+    [
+      'notALock',
+      'markerName',
+      (f) =>
+        (f.names.marker && !f.names.lock) ||
+        (f.names.markerKey && !f.names.acquire && !namesLockKey(f.keyState.pattern)),
+    ],
+    ['notALock', 'deliberateRelease', hasOnlyDeliberateDeletes],
+    // An account lockout ignores the reply and does no work under the key.
+    [
+      'notALock',
+      'excludesNoRequest',
+      (f) =>
+        !f.names.acquire &&
+        !f.comparesOwner &&
+        !f.contended.changesBehaviour &&
+        !hasCall(f.contended.eventsIfAcquired),
+    ],
+    ['confirmed', 'ownerCompared', (f) => f.comparesOwner && (f.names.acquire || f.names.lock)],
+    ['confirmed', 'pairedRelease', (f) => f.names.release && (f.names.acquire || f.names.lock)],
+    ['notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
+    ['notALock', 'markerName', (f) => f.names.marker],
+    ['confirmed', 'pairedRelease', (f) => f.names.lock],
+    ['notALock', 'oneTimeCode', isOneTimeCode],
+    ['notALock', 'excludesNoRequest', (f) => !f.names.release && !rejectsCompetitor(f.contended)],
+    ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
+    ['notALock', 'releasedOnlyOnFailure', (f) => f.names.failure],
+    ['notALock', 'counter', (f) => f.creation === 'increment'],
+    [
+      'confirmed',
+      'pairedRelease',
+      (f) =>
+        !!f.keyState.expiry &&
+        storesFlag(f.keyState) &&
+        (f.names.busyKey || f.names.startAndEnd || storesUnreadToken(f)),
+    ],
+  ],
+  otherwise: ['undecided', 'unclearDelete'],
+};
+
+/** A plain SET, which is usually a cache. */
+const WITHOUT_NX: Section = {
+  rows: [
+    ...PAIRED,
+    ['notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
+    ['notALock', 'storesData', (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour],
+    ['notALock', 'storesData', (f) => !f.names.acquire && isWrittenAfterWork(f)],
+    ['notALock', 'unconditionalWrite', isPlainOverwrite],
+    ['confirmed', 'ownerCompared', (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner],
+    ['confirmed', 'renewedDuringWork', (f) => backsOff(f) && f.mutations.some(isHeartbeat)],
+    ['confirmed', 'brokenAcquire', (f) => f.names.lock && isReleasedAfterWork(f)],
+    [
+      'likely',
+      'nonAtomicAcquire',
+      (f) =>
+        f.inOneRequest &&
+        (f.names.lock ||
+          (f.contended.skipsWork && f.deletes && storesFlag(f.keyState) && isCheckedBeforeWork(f))),
+    ],
+    ['notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f)],
+    [
+      'confirmed',
+      'brokenAcquire',
+      (f) =>
+        f.names.lock &&
+        f.names.acquire &&
+        (f.checksReply || f.comparesOwner || (f.names.release && backsOff(f))),
+    ],
+    [
+      'likely',
+      'nonAtomicAcquire',
+      (f) => f.names.acquire && (f.names.lock || (f.names.release && f.contended.skipsWork)),
+    ],
+    [
+      'likely',
+      'nonAtomicAcquire',
+      (f) => f.names.lockKey && f.contended.skipsWork && f.keyState.value.kind !== 'constant',
+    ],
+  ],
+  otherwise: ['notALock', 'storesData'],
+};
+
+/** A key that this file sets, and neither deletes nor renews. */
+const ACQUIRE_ONLY: Section = {
+  rows: [
+    [
+      'likely',
+      'nonAtomicAcquire',
+      (f) =>
+        f.creation === 'write' &&
+        !f.names.marker &&
+        ((f.names.lockKey && storesFlag(f.keyState)) ||
+          (isSetByLockFunction(f.keyState) &&
+            !storesCallResult(f.keyState) &&
+            !storesHeartbeat(f.keyState))) &&
+        isCheckedBeforeWork(f),
+    ],
+    ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
+    ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f.keyState)],
+    ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
+    ['confirmed', 'lockLibrary', (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library)],
+    [
+      'confirmed',
+      'excludesCompetitor',
+      (f) =>
+        (f.names.lockKey || hasLockingCaller(f.keyState)) &&
+        (isRespectedElsewhere(f) ||
+          (f.checksReply && !f.contended.changesBehaviour) ||
+          hasSeparateExpiry(f.keyState)),
+    ],
+    ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
+    ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
+    [
+      'undecided',
+      'noReleaseFound',
+      (f) => f.names.lock || f.names.acquire || f.names.busyKey || storesUnreadToken(f),
+    ],
+  ],
+  otherwise: ['notALock', 'leftToExpire'],
+};
+
+/** A key that a function deletes or renews without having set it. */
+const RELEASE_ONLY: Section = {
+  rows: [
+    ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock && !isClearedByNonHolder(f)],
+    ['confirmed', 'pairedRelease', (f) => isUnlockFunction(f.baselineTrace, f.traces)],
+    ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
+    ['confirmed', 'ownerCompared', (f) => f.comparesOwner || hasGuardedMutation(f)],
+    ['notALock', 'deliberateRelease', isClearedByNonHolder],
+    ['likely', 'lockName', (f) => f.names.lockKey && isDeletedInFinally(f)],
+  ],
+  otherwise: ['undecided', 'noAcquireFound'],
+};
+
+function sectionFor({ keyState, mutations, creation, inOneRequest }: Facts): Section {
+  if (isAcquiredElsewhere(keyState)) return RELEASE_ONLY;
+  if (mutations.length === 0) return ACQUIRE_ONLY;
+  if (creation === 'write') return WITHOUT_NX;
+  return inOneRequest ? ONE_REQUEST : TWO_FUNCTIONS;
+}
+
+/** Evidence that is located at the release. The rest is located at the acquire. */
+const AT_RELEASE: ReadonlySet<EvidenceName> = new Set<EvidenceName>([
+  'deliberateRelease',
+  'ownerCompared',
+  'pairedRelease',
+  'releasedAfterWork',
+  'releasedByHolder',
+  'releasedOnlyOnFailure',
+  'unclearDelete',
+]);
+
+export function classify(facts: Facts): Classification {
+  const { rows, otherwise } = sectionFor(facts);
+  const [verdict, reason] = [...DECLARED, ...rows].find(([, , applies]) => applies(facts)) ?? otherwise;
+  const reasons = new Set([reason]);
+  if (verdict !== 'notALock' && facts.creation === 'acquire') reasons.add('conditionalAcquire');
+  if (verdict !== 'notALock' && facts.names.lock) reasons.add('lockName');
+  const { acquire } = facts.keyState;
+  const release = facts.mutations.at(-1)?.command ?? acquire;
+  return {
+    verdict,
+    evidence: [...reasons].map((name) => ({
+      name,
+      site: localSite(AT_RELEASE.has(name) ? release : acquire),
+    })),
+  };
+}
