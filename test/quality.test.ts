@@ -4,8 +4,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { checkOut } from '../scripts/quality/checkout.mjs';
-import { score } from '../scripts/quality/score.mjs';
+import { checkOut } from '../scripts/quality/checkout.js';
+import { computeFigures } from '../scripts/quality/figures.js';
+import { parseLabels, readLabels, selectSample } from '../scripts/quality/sample.js';
+import { score } from '../scripts/quality/score.js';
 
 describe('the code of a commit', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-quality-'));
@@ -36,45 +38,75 @@ describe('the code of a commit', () => {
     vi.unstubAllEnvs();
   });
 
-  it('is fetched as it was then, without what no rule reads', () => {
+  it('is checked out whole, at that commit', () => {
     const found = checkOut({ name: 'shop/stock', commit: first }, join(folder, 'cache'));
-    expect(readdirSync(found, { recursive: true }).sort()).toEqual(['package.json', 'src', 'src/stock.ts']);
+    expect(readdirSync(found, { recursive: true }).sort()).toEqual([
+      'package.json',
+      'src',
+      'src/stock.ts',
+      'stock.png',
+    ]);
     expect(readFileSync(join(found, 'src/stock.ts'), 'utf8')).toBe('first');
   });
 
-  it('is not taken for fetched after a failure', () => {
+  it('is not cached after a failed fetch', () => {
     const missing = { name: 'shop/orders', commit: first };
     for (let i = 0; i < 2; i++) expect(() => checkOut(missing, join(folder, 'cache'))).toThrow();
   });
 });
 
+describe('the sample', () => {
+  it('does not depend on the order of the list, and has each repository once', () => {
+    const all = readLabels('go');
+    expect(selectSample([...all.toReversed(), ...all], 20)).toEqual(selectSample(all, 20));
+  });
+
+  it('rejects a malformed label', () => {
+    expect(() => parseLabels('stock.ts:9')).toThrow('stock.ts:9');
+  });
+});
+
 describe('the score', () => {
-  const place = (line: number, verdict: string) => ({ path: 'stock.ts', line, verdict });
-  const report = (line: number, rule: string) => ({ path: 'stock.ts', line, endLine: line, rule });
+  const label = (verdict: string) => ({ path: 'stock.ts', line: 9, verdict });
+  const report = (line: number, rule: string) => ({
+    file: 'stock.ts',
+    line,
+    endLine: line,
+    rule: `lockproof/${rule}`,
+  });
 
   it.each([
-    [
-      'found',
-      'its own rule reports a wrong call',
-      [place(9, 'no-blind-release')],
-      [report(10, 'no-blind-release')],
-    ],
-    ['missed', 'nothing reports a wrong call', [place(9, 'no-blind-release')], []],
-    ['missed', 'another rule reports it', [place(9, 'no-blind-release')], [report(9, 'require-expiry')]],
-    ['false alarm', 'a right call is reported', [place(9, 'right')], [report(9, 'require-expiry')]],
-    [
-      'not judged',
-      'a call is reported that nobody judged',
-      [place(9, 'right')],
-      [report(90, 'require-expiry')],
-    ],
-    [
-      undefined,
-      'a call is reported whose label is unsure',
-      [place(9, 'unsure')],
-      [report(9, 'require-expiry')],
-    ],
-  ])('is "%s" when %s', (what, _when, places, reports) => {
-    expect(score(places, reports).map((each) => each.what)).toEqual(what ? [what] : []);
+    ['no-blind-release', [report(10, 'no-blind-release')], ['correct', 'reported']],
+    ['no-blind-release', [], ['missed']],
+    ['no-blind-release', [report(9, 'require-expiry')], ['unlabelled', 'missed']],
+    ['right', [report(9, 'require-expiry')], ['false alarm']],
+    ['right', [report(90, 'require-expiry')], ['unlabelled']],
+    ['unsure', [report(9, 'require-expiry')], ['unlabelled']],
+  ])('of the label %s and the reports %j is %j', (verdict, findings, outcomes) => {
+    const { reports, faults } = score({ findings }, [label(verdict)]);
+    expect([...reports, ...faults].map(({ outcome }) => outcome)).toEqual(outcomes);
+  });
+
+  it.each([
+    ['undecided', 'listed'],
+    ['pass', 'missed'],
+  ])('of a fault in a lock with the verdict %s is %s', (verdict, outcome) => {
+    const locks = [
+      { confidence: 'confirmed', verdict, gaps: [], uses: [{ ...report(9, ''), callStack: [] }] },
+    ];
+    expect(score({ findings: [], locks }, [label('no-blind-release')]).faults).toMatchObject([{ outcome }]);
+  });
+
+  it('counts every report for precision, no report label for recall, and fixes per lock', () => {
+    const findings = [
+      { ...report(9, 'require-expiry'), lockId: 'a', fix: { kind: 'safe' } },
+      { ...report(90, 'no-blind-release'), lockId: 'a', fix: { kind: 'unsafe' } },
+    ] as const;
+    expect(computeFigures([score({ findings }, [], [label('require-expiry')])])).toMatchObject({
+      precision: '0.50 (1/2)',
+      'severe faults reported': '–',
+      'locks with a safe fix': '0.00 (0/1)',
+      'locks with any fix': '1.00 (1/1)',
+    });
   });
 });

@@ -1,0 +1,48 @@
+/** Reads the labels in `places/`, and selects the fixed sample. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+export const SAMPLE_SIZES = { javascript: 60, go: 20, java: 20, python: 20 } as const;
+
+export type Language = keyof typeof SAMPLE_SIZES;
+
+export interface Label {
+  readonly path: string;
+  readonly line: number;
+  /** The rule that has to report the call, `right` if none may, or `unsure`. */
+  readonly verdict: string;
+}
+
+export interface Repository {
+  readonly name: string;
+  readonly commit: string;
+  readonly labels: Label[];
+}
+
+/** The format is a line `owner/name commit`, followed by lines `path:line verdict`. */
+export function parseLabels(text: string): Repository[] {
+  const repositories: Repository[] = [];
+  for (const row of text.split('\n').filter((each) => each && !each.startsWith('#'))) {
+    const [, name, commit] = /^(\S+) ([\da-f]{40})$/.exec(row) ?? [];
+    const [, path, line, verdict] = /^(.+):(\d+) ([\w-]+)$/.exec(row) ?? [];
+    const current = repositories.at(-1);
+    if (name && commit) repositories.push({ name, commit, labels: [] });
+    else if (current && path && verdict) current.labels.push({ path, line: Number(line), verdict });
+    else throw new Error(`Expected "owner/name commit" or "path:line verdict": ${row}`);
+  }
+  return repositories;
+}
+
+export const readLabels = (list: Language | 'reports'): Repository[] =>
+  parseLabels(readFileSync(join(import.meta.dirname, `places/${list}.txt`), 'utf8'));
+
+/** The repositories whose names have the lowest SHA-256, each at its first listed commit. Never tune on them. */
+export function selectSample(repositories: readonly Repository[], size: number): Repository[] {
+  const hashOf = ({ name }: Repository): string => createHash('sha256').update(name).digest('hex');
+  const byHash = new Map(repositories.toReversed().map((each) => [hashOf(each), each]));
+  return [...byHash.keys()]
+    .sort()
+    .slice(0, size)
+    .flatMap((hash) => byHash.get(hash) ?? []);
+}
