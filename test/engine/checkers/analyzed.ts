@@ -14,7 +14,7 @@ const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call(
 const EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0";
 `;
 
-function parse(code: string): Program {
+export function parse(code: string): Program {
   const { ast } = parseForESLint(code, { range: true, loc: true, sourceType: 'module' });
   return linkParents(ast as Program);
 }
