@@ -75,9 +75,37 @@ const isNode = (value: unknown): value is Node => typeof (value as Node | null)?
 
 /** Each file is walked from end to end, so this makes nothing but its result. */
 export function childrenOf(node: Node): Node[] {
+  // The commonest nodes avoid the reflective loop below.
+  switch (node.type) {
+    case 'Identifier':
+    case 'Literal':
+    case 'TemplateElement':
+    case 'ThisExpression':
+      return [];
+    case 'MemberExpression':
+      return [node.object, node.property];
+    case 'Property':
+      return [node.key, node.value];
+    case 'BinaryExpression':
+    case 'LogicalExpression':
+    case 'AssignmentExpression':
+      return [node.left, node.right];
+    case 'CallExpression':
+      return [node.callee, ...node.arguments];
+    case 'ExpressionStatement':
+      return [node.expression];
+    case 'AwaitExpression':
+    case 'UnaryExpression':
+      return [node.argument];
+    case 'BlockStatement':
+      return [...node.body];
+    case 'ObjectExpression':
+      return [...node.properties];
+    case 'VariableDeclaration':
+      return [...node.declarations];
+    default:
+  }
   const children: Node[] = [];
-  if (node.type === 'Identifier' || node.type === 'Literal' || node.type === 'TemplateElement')
-    return children;
   for (const name of Object.keys(node)) {
     if (NO_CHILDREN.has(name)) continue;
     const child = (node as unknown as Record<string, unknown>)[name];

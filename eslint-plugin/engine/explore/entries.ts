@@ -1,12 +1,15 @@
 /** Where others can enter a file: its functions, the methods of its classes and objects, and what it runs when it is loaded. */
 import { callValue } from '../interpreter/calls.js';
-import { constructorOf, instantiate, serviceOf } from '../interpreter/classes.js';
+import { layoutOf } from '../interpreter/class-layout.js';
+import { instantiate } from '../interpreter/classes.js';
 import { declaredBy } from '../interpreter/definitions.js';
 import { evaluate } from '../interpreter/expressions.js';
+import { identifiersIn } from '../interpreter/facts.js';
 import { Stopped, Thrown } from '../interpreter/flow.js';
 import { propertyOf, SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
+import { serviceOf } from '../interpreter/services.js';
 import { runStatement } from '../interpreter/statements.js';
 import { UNDEFINED, type Class, type Value } from '../interpreter/values.js';
 import {
@@ -64,7 +67,7 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
 
   /** `constructor() { setInterval(async () => { … }, 1000); }`: what a service does by itself, once it is there. */
   const addConstructor = (name: string, { node }: Class, find: Find): void => {
-    const fn = constructorOf(node)?.value;
+    const fn = layoutOf(node).constructorNode?.value;
     if (!fn || !prescan(module.program).acquireCalls.some((call) => isWithin(fn, call))) return;
     seen.add(fn);
     entries.push({
@@ -126,6 +129,13 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
   for (const statement of module.program.body) {
     // Each statement has the whole step limit, so a long file does not hide its last entries.
     module.run.resetSteps();
+    // Reading a `require` would load its file, and other files have no entries of this one.
+    if (
+      statement.type === 'VariableDeclaration' &&
+      identifiersIn(statement).has('require') &&
+      nodesWithin(statement, leading).length === 0
+    )
+      continue;
     ignoreAborts(() => {
       for (const name of namesOf(statement)) explore(name, module.read(name), (inside) => inside.read(name));
       const exported = defaultOf(statement);

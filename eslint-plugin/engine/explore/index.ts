@@ -2,7 +2,16 @@
 import type { Branch } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { exitsBlock, isFunction, isWithin, nodesBetween, nodesWithin, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  exitsBlock,
+  isFunction,
+  isWithin,
+  nodesBetween,
+  nodesWithin,
+  type Node,
+  type Program,
+} from '../syntax.js';
 import { mayBeLock } from './candidates.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
 import { pathsToUnreached } from './goals.js';
@@ -16,6 +25,10 @@ import { execute, flipBranch, startRun, type AnalysisContext, type Plan, type Tr
 
 /** Conditions of one entry that are turned, one at a time. */
 const MAX_FLIPS = 10;
+/** Shared by the entries that show no sign of a lock. */
+const STEPS_FOR_CACHE_ENTRIES = 3_000;
+/** In longer runs, only the branches that can change the lock's commands are flipped. */
+const SHORT_RUN_STEPS = 200;
 
 export interface Paths {
   readonly single: readonly Path[];
@@ -24,29 +37,34 @@ export interface Paths {
 }
 
 export function explore(context: AnalysisContext): Paths {
-  const { lockFunctions, acquireCalls, releaseCalls, acquiresAtTopLevel } = prescan(context.program);
-  const { module } = startRun(context, { steps: [] });
-  const entries = [
-    ...findEntries(module, lockFunctions),
-    ...(acquiresAtTopLevel ? [topLevelEntry(context.program)] : []),
-  ].sort((a, b) => distance(a, acquireCalls) - distance(b, acquireCalls) || sizeOf(a) - sizeOf(b));
-  const through = (some: readonly Entry[]): Path[] => some.flatMap((entry) => defaultPaths(entry, context));
-
-  const single = through(entries);
-  single.push(...through(enclosingHandlers(unreachedBy(single, acquireCalls))));
-  single.push(
-    ...through(
-      enclosingLockMethods([...acquireCalls, ...releaseCalls]).filter((entry) => !isEntered(entry, single)),
-    ),
+  const { program, budget } = context;
+  const { lockFunctions, suspectFunctions, lockCalls, acquireCalls, releaseCalls, acquiresAtTopLevel } =
+    prescan(program);
+  const single: Path[] = [];
+  const enter = (entries: readonly Entry[], isEssential: (node: Node) => boolean = () => true): void => {
+    for (const entry of entries) {
+      const run = (): Path[] => defaultPaths(entry, context);
+      single.push(
+        ...(isEssential(entry.node) ? run() : (budget.spend(entries, STEPS_FOR_CACHE_ENTRIES, run) ?? [])),
+      );
+    }
+  };
+  const entries = findEntries(startRun(context, { steps: [] }).module, lockFunctions);
+  if (acquiresAtTopLevel) entries.push(topLevelEntry(program));
+  entries.sort((a, b) => distance(a, acquireCalls) - distance(b, acquireCalls) || sizeOf(a) - sizeOf(b));
+  enter(entries, (node) => nodesWithin(node, acquireCalls, releaseCalls, suspectFunctions).length > 0);
+  enter(enclosingHandlers(unreachedBy(single, acquireCalls)));
+  enter(
+    enclosingLockMethods([...acquireCalls, ...releaseCalls]).filter((entry) => !isEntered(entry, single)),
   );
-
   single.push(...flippedPaths(single, context));
-
   single.push(...pathsToUnreached(single, context));
-  // What was given up on the way has not seen how the lock ends.
-  const ended = single.filter(({ trace }) => trace.stopped === null);
-
-  single.push(...through(blockEntries(unreachedBy(ended, acquireCalls), releaseCalls)));
+  // A run that was cut short has not seen how its lock ends.
+  const finished = single.filter(({ trace }) => trace.stopped === null);
+  enter(
+    blockEntries(unreachedBy(finished, acquireCalls), releaseCalls),
+    (node) => nodesWithin(node, lockCalls).length > 0,
+  );
   return { single, pairs: () => explorePairs(context, single) };
 }
 
@@ -88,7 +106,7 @@ const isEntered = ({ node }: Entry, paths: readonly Path[]): boolean =>
   );
 
 /** The default paths with one branch flipped. Every entry gets its first flip before any gets its second. */
-function* flippedPaths(defaults: readonly Path[], context: AnalysisContext): Generator<Path> {
+export function* flippedPaths(defaults: readonly Path[], context: AnalysisContext): Generator<Path> {
   const flips = defaults
     .filter(isWorthFlipping)
     .map((path) => ({ path, branches: branchesToFlip(path.trace, context) }));
@@ -96,9 +114,24 @@ function* flippedPaths(defaults: readonly Path[], context: AnalysisContext): Gen
     for (const { path, branches } of flips) {
       const branch = branches[index];
       const trace =
-        branch && withEntryBudget(path, 'flips', () => execute(context, flipBranch(path.trace.plan, branch)));
+        branch &&
+        (path.trace.run.steps < SHORT_RUN_STEPS || mayAffectLock(branch, context.program)) &&
+        withEntryBudget(path, 'flips', () => execute(context, flipBranch(path.trace.plan, branch)));
       if (trace) yield { entry: path.entry, trace };
     }
+}
+
+/** False for a branch in a function that has nothing to do with Redis, and for one that only selects data. */
+function mayAffectLock({ site }: Branch, program: Program): boolean {
+  if (!site || !isWithin(program, site)) return true;
+  const { lockFunctions, transitiveAcquireCalls, releaseCalls } = prescan(program);
+  const ancestors = ancestorsOf(site);
+  const fn = ancestors.findLast(isFunction);
+  if (fn && !lockFunctions.has(fn)) return false;
+  const user = ancestors.find(({ type }) => type !== 'LogicalExpression' && type !== 'ConditionalExpression');
+  if (user?.type !== 'Property' && user?.type !== 'TemplateLiteral') return true;
+  const statement = ancestors.find(({ type }) => /Statement$|Declaration$/.test(type)) ?? program;
+  return nodesWithin(statement, transitiveAcquireCalls, releaseCalls).length > 0;
 }
 
 function isWorthFlipping(path: Path): boolean {

@@ -1,12 +1,12 @@
 /** Ways in for calls that no entry gets to: a long function is entered in its middle, at the block that holds a lock from end to end. */
 import { callValue } from '../interpreter/calls.js';
-import { serviceOf } from '../interpreter/classes.js';
 import { declaredBy } from '../interpreter/definitions.js';
 import { containsAwait, identifiersIn } from '../interpreter/facts.js';
 import type { Flow } from '../interpreter/flow.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
 import { Activation, Scope } from '../interpreter/scope.js';
+import { serviceOf } from '../interpreter/services.js';
 import { functionValue, runBlock } from '../interpreter/statements.js';
 import { UNDEFINED, unknown, type Value } from '../interpreter/values.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';

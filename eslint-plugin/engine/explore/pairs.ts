@@ -22,7 +22,7 @@ import { execute, type AnalysisContext, type Plan, type Step, type Trace } from 
 
 /** Limits for the pairs that are not essential to any lock. */
 const MAX_OTHER_PAIRS = 24;
-const STEPS_FOR_OTHER_PAIRS = 15_000;
+const STEPS_FOR_OTHER_PAIRS = 6_000;
 const MAX_GOALS = 6;
 
 export function* explorePairs(context: AnalysisContext, single: readonly Path[]): Generator<Trace> {

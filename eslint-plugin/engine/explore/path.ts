@@ -39,7 +39,7 @@ export function unreachedBy(paths: readonly Pick<Path, 'trace'>[], calls: readon
 export const callSitesOf = ({ callStack }: Command): readonly Node[] => callStack;
 
 const STEPS_PER_ENTRY = 12_000;
-const STEPS_FOR_OTHER_ENTRIES = 8_000;
+const STEPS_FOR_OTHER_ENTRIES = 4_000;
 
 /**
  * Runs optional exploration of an entry. An entry that visibly acquires a lock has its own budget for each phase; all other entries

@@ -1,10 +1,10 @@
 /** Runs the steps of a plan in order, as an outside caller would. */
 import { callValue } from '../interpreter/calls.js';
-import { serviceOf, widenClosure } from '../interpreter/classes.js';
 import { Stopped, Thrown } from '../interpreter/flow.js';
 import { propertyOf } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import type { Run } from '../interpreter/run.js';
+import { serviceOf, widenClosure } from '../interpreter/services.js';
 import { fingerprint, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
 import { isLockName } from '../knowledge/vocabulary.js';
 import type { Environment } from '../models/index.js';

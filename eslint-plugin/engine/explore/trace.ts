@@ -1,7 +1,8 @@
 /** Runs entries of a program in turn, and keeps what happened. */
 import { Files, type Resolve } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
-import { Run, type Branch, type Steering, type TraceEvent } from '../interpreter/run.js';
+import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
+import type { Steering } from '../interpreter/steering.js';
 import { isLibrary } from '../knowledge/libraries.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';

@@ -1,23 +1,20 @@
 /** Calling: functions of the program run, all others are the world's. */
-import { isWithin, propertyName, type FunctionNode, type Node } from '../syntax.js';
-import { typeError } from './built-in/errors.js';
-import { callGlobal } from './built-in/globals.js';
+import type { Node } from '../syntax.js';
 import { builtInMethod } from './built-in/index.js';
-import { gatherAll } from './built-in/promises.js';
 import { callWithinBudget } from './call-budget.js';
-import { dependencyOf, instantiate, packageOfType } from './classes.js';
+import { instantiate } from './classes.js';
 import { evaluate } from './expressions.js';
+import { callExternal, ERROR_NAME } from './external-calls.js';
 import { hoistedIn } from './facts.js';
-import { raise, type Flow } from './flow.js';
+import type { Flow } from './flow.js';
 import { generatorObject } from './generators.js';
 import { propertyOf } from './members.js';
 import { bind, isInformativeDefault } from './patterns.js';
-import { finish, pending, reject, rejected, resolve, start, whenReady } from './promises.js';
-import type { ExternalCall, Run } from './run.js';
+import { finish, start } from './promises.js';
 import { Activation, Scope } from './scope.js';
+import { dependencyOf, injectLazily, packageOfType } from './services.js';
 import { runBlock } from './statements.js';
 import {
-  fingerprint,
   isUndefined,
   listOf,
   NULL,
@@ -74,8 +71,12 @@ function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside
   for (const [index, param] of params.entries()) {
     let value =
       param.type === 'RestElement' ? listOf(`rest:${callPath}`, args.slice(index), fromOutside) : args[index];
-    if (!value && fromOutside && !(yield* hasDefault(param, scope)))
-      value = dependencyOf(param, scope) ?? parameter(param, index === 0 && params.length > 1, scope);
+    if (!value && fromOutside && !(yield* hasDefault(param, scope))) {
+      const inject = (): Value =>
+        dependencyOf(param, scope) ?? parameter(param, index === 0 && params.length > 1, scope);
+      if (injectLazily(param, body, scope, inject)) continue;
+      value = inject();
+    }
     value ??= UNDEFINED;
     if (param.type === 'Identifier') scope.declare(param.name, value);
     else yield* bind(param, value, scope, 'declare');
@@ -101,7 +102,7 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const node = declared.type === 'AssignmentPattern' ? declared.left : declared;
   const name = node.type === 'Identifier' ? node.name : '';
   // Node's callbacks get the error first, then the result; the usual call has none, a way to a missed call may.
-  if (isFirstOfMany && ERROR.test(name) && !scope.run.steering.goal) return NULL;
+  if (isFirstOfMany && ERROR_NAME.test(name) && !scope.run.seeksGoal) return NULL;
   const { run, activation } = scope;
   // Callbacks of settings, `(value) => value.trim()`, have nothing to do with each other.
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
@@ -201,11 +202,8 @@ const isRenamed = (method: Value, self: Value, name: string): boolean =>
   method.name !== name &&
   method.from.length === 1;
 
-const isBuiltIn = ({ kind }: Value): boolean => kind !== 'object' && kind !== 'class' && kind !== 'unknown';
-
-/** `NaN.slice()`; texts may have methods that a library gave them. */
-const lacks = (self: Value, name: string): boolean =>
-  self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
+export const isBuiltIn = ({ kind }: Value): boolean =>
+  kind !== 'object' && kind !== 'class' && kind !== 'unknown';
 
 const isCallable = ({ kind }: Value): boolean => kind === 'function' || kind === 'native' || kind === 'class';
 
@@ -224,132 +222,3 @@ export function construct(callee: Value, args: readonly Value[], site: Node, sco
   const name = callee.kind === 'unknown' ? callee.name : '';
   return callExternal({ scope, site, callee, self: null, name, args, isNew: true });
 }
-
-/**
- * Somebody else's function. Where the world doesn't know it, it may call the functions that it is given, once, and then
- * usually answers what they did: `retry(() => …)`, `withTimeout(…)`, `pool.use(…)`.
- */
-function callExternal(call: ExternalCall): Value {
-  const { scope, site, args, callee, isNew } = call;
-  const { run } = scope;
-  if (callee.kind === 'constant' && (!call.self || !isBuiltIn(call.self) || lacks(call.self, call.name)))
-    raise(typeError(`${call.name || 'it'} is not a function`, scope));
-  const known = callGlobal(call) ?? run.externals.call({ ...call, written: args });
-  if (known) return known;
-  const wrapped = wrappedCallback(call);
-  if (wrapped) return wrapped;
-  const name = callee.kind === 'unknown' && callee.path.length > 0 ? callee.path.join('.') : call.name;
-  // Work that was handed in is the same work wherever it is called.
-  const work = callee.kind === 'unknown' && callee.origin === 'parameter' ? callee.id : site.range[0];
-  run.record({
-    kind: 'call',
-    site,
-    name: isNew ? `new ${name}` : name,
-    id: `${work}(${args.map((arg) => fingerprint(arg)).join()})`,
-    scope,
-    values: args,
-    self: call.self,
-  });
-  const fails = run.callFails();
-  // What a constructor is given may run some day; what waits for a job or an event is the world's to tell.
-  const given = isNew
-    ? []
-    : args
-        .filter((arg) => mayHoldFunctions(arg))
-        .flatMap((arg) => [...functionsIn([arg], fails), ...deeperIn(arg, site, run)]);
-  const answers = given.map((fn) =>
-    run.whileStarting(false, () =>
-      callFunction(fn, UNDEFINED, [], site, scope.activation, { fromOutside: true }),
-    ),
-  );
-  if (fails)
-    return rejected(
-      scope.activation.idAt(site),
-      unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }),
-    );
-  const result = unknown(scope.activation.idAt(site), 'result', {
-    name: call.name,
-    path: isNew && callee.kind === 'unknown' ? [...callee.path, 'new'] : [],
-    module: callee.kind === 'unknown' ? callee.module : null,
-    from: call.self ? [call.self, ...args] : args,
-  });
-  if (isNew) return { ...result, origin: 'member' };
-  const answer = answers[0] ?? promiseIn(call);
-  if (!answer || isUndefined(answer)) return result;
-  if (answer.kind === 'promise') return orElse(call, answer, result);
-  // `ask(desk, isValid).then(…)`: what is checked with `isValid` comes later.
-  return isChained(site) ? result : answer;
-}
-
-/** `client.del(key, traced((error, reply) => …))`: what wraps a callback hands it on. */
-function wrappedCallback({ site, args }: ExternalCall): Value | undefined {
-  const last = args.at(-1);
-  const isLast = site.parent?.type === 'CallExpression' && site.parent.arguments.at(-1) === site;
-  return isLast && last?.kind === 'function' && getsError(last.node) ? last : undefined;
-}
-
-const isChained = ({ parent }: Node): boolean =>
-  parent?.type === 'MemberExpression' &&
-  /^(?:then|catch|finally)$/.test(propertyName({ key: parent.property, computed: parent.computed }));
-
-/** `withTimeout(promise)`, `promiseAll([first, second])` */
-function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {
-  for (const arg of args) {
-    if (arg.kind === 'promise') return arg;
-    if (arg.kind === 'list' && arg.items.length > 0 && arg.items.every(({ kind }) => kind === 'promise'))
-      return gatherAll(arg, { site, scope });
-  }
-  return undefined;
-}
-
-/** The same answer, or something unknown where it has none. */
-function orElse({ scope, site }: ExternalCall, answer: Value, result: Value): Value {
-  const { run } = scope;
-  const promise = pending(scope.activation.idAt(site));
-  whenReady(run, answer, (state, value) => {
-    if (state === 'rejected') reject(run, promise, value);
-    else resolve(run, promise, isUndefined(value) ? result : value);
-  });
-  return promise;
-}
-
-function mayHoldFunctions(value: Value, depth = 3): boolean {
-  if (value.kind === 'function') return true;
-  if (depth === 0 || (value.kind !== 'object' && value.kind !== 'list')) return false;
-  for (const part of value.kind === 'list' ? value.items : value.properties.values())
-    if (mayHoldFunctions(part, depth - 1)) return true;
-  return false;
-}
-
-/** The functions among arguments, also within an object of options: `{ next, error }` has one that runs when something fails. */
-export function functionsIn(args: readonly Value[], fails = false): Function[] {
-  return args
-    .filter((arg) => mayHoldFunctions(arg))
-    .flatMap((arg) => {
-      if (arg.kind === 'function') return fails || !isErrorHandler(arg.node) ? [arg] : [];
-      if (arg.kind !== 'object' || arg.proto) return [];
-      return [...arg.properties].flatMap(([name, value]) =>
-        value.kind === 'function' && (fails || !ERROR_HANDLER_NAME.test(name)) ? [value] : [],
-      );
-    });
-}
-
-/** `series([take, work, release])`, `serve({ routes: { pay } })`: functions further inside run if one of them is being watched. */
-function deeperIn(arg: Value, site: Node, { externals }: Run): Function[] {
-  const parts = arg.kind === 'object' && !arg.proto ? [...arg.properties.values()] : [arg];
-  const inside = parts.flatMap((part) =>
-    part.kind === 'list' ? functionsIn(part.items) : part.kind === 'object' ? functionsIn([part]) : [],
-  );
-  // What is only handed on, such as a service among options, was written elsewhere.
-  const written = inside.filter(({ node }) => isWithin(site, node));
-  return written.some((fn) => externals.reachesLock(fn)) ? written : [];
-}
-
-/** `(error, request, response, next) => …`, as Express asks for it: a usual request does without. */
-const isErrorHandler = (fn: FunctionNode): boolean => fn.params.length === 4 && getsError(fn);
-
-const getsError = ({ params: [first] }: FunctionNode): boolean =>
-  first?.type === 'Identifier' && ERROR.test(first.name);
-
-const ERROR = /^_?err(?:or)?$/i;
-const ERROR_HANDLER_NAME = /^(?:on)?_?(?:catch|error|fail(?:ure|ed)?|reject(?:ed)?)$/i;

@@ -1,15 +1,15 @@
 /** Classes: their statics, their methods, and the objects made of them. */
 import type { ClassNode, Node, TSESTree } from '../syntax.js';
 import { callFunction, construct } from './calls.js';
+import { layoutOf, LazyMethods } from './class-layout.js';
 import { evaluate } from './expressions.js';
-import { implementersIn, mayHaveChanged, propertiesIn, writtenIn } from './facts.js';
+import { writtenIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { nameOfKey } from './keys.js';
-import { propertyOf, SERVICE } from './members.js';
-import type { Module } from './module.js';
-import { readVariable } from './patterns.js';
+import { propertyOf } from './members.js';
 import { finish } from './promises.js';
 import { Activation, Scope } from './scope.js';
+import { dependencyOf, widenFields } from './services.js';
 import { functionValue, runBlock } from './statements.js';
 import {
   isNullish,
@@ -39,14 +39,14 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
     scope,
     parent,
     statics: new Map(),
-    prototype: plainObject(`${id}.prototype`, [], above),
+    prototype: { ...plainObject(`${id}.prototype`, [], above), properties: new LazyMethods(node, scope) },
   };
   made.prototype.properties.set('constructor', made);
   if (node.id) scope.declare(node.id.name, made);
   scope.declare(PARENT, above ?? UNDEFINED);
   const inside = scopeFor(made, made, outer.activation);
   inside.declare(PARENT, parent ?? UNDEFINED);
-  for (const member of node.body.body) {
+  for (const member of layoutOf(node).otherMembers) {
     if (member.type !== 'MethodDefinition' || member.kind === 'constructor') continue;
     const name = yield* nameOf(member, inside);
     const fn = functionOf(member, member.static ? inside : scope);
@@ -54,7 +54,7 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
     if (fn) defineMember(holder, name, fn, member.kind);
   }
   // `static readonly settings = Settings.load()` may call a method that stands below it.
-  for (const member of node.body.body) {
+  for (const member of layoutOf(node).otherMembers) {
     if (member.type === 'PropertyDefinition' && member.static)
       yield* setField(made, made.statics, member, inside);
     else if (member.type === 'StaticBlock')
@@ -119,7 +119,7 @@ export function instantiate(
 ): Instance {
   const made = plainObject(service ?? `new:${caller.idAt(site)}`, [], owner.prototype);
   // Frameworks, decorators and other requests may set what this code doesn't.
-  made.open = service !== undefined || caller.run.loading || isDecorated(owner.node);
+  made.open = service !== undefined || caller.run.loading || layoutOf(owner.node).isDecorated;
   caller.run.whileStarting(caller.run.loading, () => {
     initialise(owner, args, { made, site, caller, fromOutside: service !== undefined });
   });
@@ -127,23 +127,11 @@ export function instantiate(
   return made;
 }
 
-const isDecorated = (node: ClassNode): boolean => [node, ...node.body.body].some(hasDecorators);
-
-/** Parsers of plain JavaScript know no decorators. */
-const hasDecorators = (node: object): boolean =>
-  'decorators' in node && Array.isArray(node.decorators) && node.decorators.length > 0;
-
-export const constructorOf = ({ body }: ClassNode): TSESTree.MethodDefinition | undefined =>
-  body.body.find(
-    (member): member is TSESTree.MethodDefinition =>
-      member.type === 'MethodDefinition' && member.kind === 'constructor',
-  );
-
 /** Runs the fields and the constructor of a class, and of those above it, on an object. */
 function initialise(owner: Class, args: readonly Value[], making: Construction): void {
   const { made, site, caller, fromOutside } = making;
   const { parent } = owner;
-  const constructor = constructorOf(owner.node);
+  const constructor = layoutOf(owner.node).constructorNode;
   const above = (given: readonly Value[]): Value => {
     if (parent?.kind === 'class') initialise(parent, given, making);
     else if (parent?.kind === 'function') callFunction(parent, made, given, site, caller);
@@ -165,7 +153,7 @@ function initialise(owner: Class, args: readonly Value[], making: Construction):
 
 function setFields(owner: Class, { made, caller }: Construction): void {
   const scope = scopeFor(owner, made, caller);
-  for (const member of owner.node.body.body) {
+  for (const member of layoutOf(owner.node).otherMembers) {
     if (member.type !== 'PropertyDefinition' || member.static || member.declare) continue;
     // A framework fills in what has no value here.
     if (!member.value && made.open) {
@@ -193,103 +181,4 @@ function* setField(
   const value = isFilled ? unknown(`${made.id}.${name}`, 'field', { name, from: [made] }) : first;
   fields.set(name, value);
   return value;
-}
-
-/** What is there for all requests was made long ago: its fields may have changed by now, and so may its maps and sets. */
-export function widenFields(made: Instance, module: Module): void {
-  widenAll(made.properties, made.id, module, '.', [made]);
-  for (const value of made.properties.values()) if (value.kind === 'function') widenClosure(value);
-}
-
-/** The same for the names around a function that somebody got long ago: `const { acquire, release } = createLock()`. */
-export function widenClosure({ scope }: Function): void {
-  const { module } = scope.activation;
-  for (let at: Scope | null = scope; at && at !== module.scope; at = at.parent)
-    widenAll(at.names, `${module.tag}${at.activation.callPath}`, module);
-}
-
-function widenAll(
-  values: Map<string, Value>,
-  id: string,
-  module: Module,
-  dot: '.' | '' = '',
-  from: readonly Value[] = [],
-): void {
-  for (const [name, value] of values) {
-    if (value.kind === 'collection') value.open = true;
-    const written = dot + name.replace(/^#/, '');
-    if (value.kind === 'constant' && mayHaveChanged(module.program, written, value.value))
-      values.set(
-        name,
-        unknown(`${id}.${name}`, 'state', { name, from: [...module.factoryResultsFor(written), ...from] }),
-      );
-  }
-}
-
-/** `const state = {}` gets `state.client` from a function that ran before this request. */
-export function addAssignedProperties(made: Instance, name: string, module: Module): void {
-  for (const property of propertiesIn(module.program).get(name) ?? []) {
-    if (property === '*') made.open = true;
-    else if (!made.properties.has(property))
-      made.properties.set(
-        property,
-        unknown(`${made.id}.${property}`, 'state', {
-          name: property,
-          from: [...module.factoryResultsFor(`.${property}`), made],
-        }),
-      );
-  }
-}
-
-/**
- * What a framework hands in where a class is asked for, or an interface that one class of the file implements:
- * `constructor(private readonly locks: LockService)`.
- *
- * @returns null where the type is no class that this program defines, or one that isn't worth running
- */
-export function dependencyOf(declared: Node, scope: Scope): Value | null {
-  const owner = typeOf(declared, scope);
-  if (owner?.kind !== 'class' || !scope.run.externals.shouldInstantiate(owner)) return null;
-  return serviceOf(owner, scope.activation);
-}
-
-/** The package that the type of a parameter comes from: `locks: Locks`. */
-export function packageOfType(declared: Node, scope: Scope): string | null {
-  const type = typeOf(declared, scope);
-  return type?.kind === 'unknown' ? type.module : null;
-}
-
-function typeOf(declared: Node, scope: Scope): Value | null {
-  const target = declared.type === 'TSParameterProperty' ? declared.parameter : declared;
-  const { typeAnnotation } = target as Partial<TSESTree.Identifier>;
-  const type = typeAnnotation?.typeAnnotation;
-  if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return null;
-  const { name } = type.typeName;
-  if (scope.declaringScope(name)) return readVariable(name, scope);
-  const implementer = implementersIn(scope.activation.module.program).get(name);
-  return implementer && scope.declaringScope(implementer) ? readVariable(implementer, scope) : null;
-}
-
-/** The one object of a class, or of a function with a prototype, that serves all requests. */
-export function serviceOf(owner: Class | Function, caller: Activation): Value {
-  const { run } = caller;
-  const id = SERVICE + owner.id;
-  const known = run.services.get(id);
-  if (known) return known;
-  // Two services may need each other.
-  run.services.set(id, unknown(id, 'field', { name: 'id' in owner.node ? (owner.node.id?.name ?? '') : '' }));
-  const made = run.whileLoading(() =>
-    owner.kind === 'class' ? instantiate(owner, [], owner.node, caller, id) : setUp(owner, caller, id),
-  );
-  run.services.set(id, made);
-  return made;
-}
-
-/** `function Lock(name) { this.name = name; }` */
-function setUp(owner: Function, caller: Activation, id: string): Instance {
-  const made = plainObject(id, [], propertyOf(owner, 'prototype', owner.scope));
-  made.open = true;
-  callFunction(owner, made, [], owner.node, caller, { fromOutside: true });
-  widenFields(made, owner.scope.activation.module);
-  return made;
 }

@@ -1,4 +1,5 @@
 /** Expressions: one function for each kind of node. */
+import { memoizeByNode } from '../memoize.js';
 import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
@@ -12,17 +13,8 @@ import { asNumber, asString, binary, unary } from './operators.js';
 import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
-import {
-  concat,
-  constant,
-  isNullish,
-  listOf,
-  plainObject,
-  TRUE,
-  UNDEFINED,
-  unknown,
-  type Value,
-} from './values.js';
+import { defaultArm, hasStringFallback, isEmptyFallback } from './steering.js';
+import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.js';
 
 type Evaluators = {
   readonly [Type in Node['type']]?: (node: Extract<Node, { type: Type }>, scope: Scope) => Flow;
@@ -40,6 +32,18 @@ const wrapped = ({ expression }: { expression: Node }, scope: Scope): Flow => ev
 
 /** What `a?.b` brings without an `a`: the rest of the chain is passed over. */
 const CUT = constant(undefined);
+
+/** Evaluates the commonest leaves without allocating a flow; undefined for any other node. */
+function evaluateLeaf(node: Node, scope: Scope): Value | undefined {
+  const { type } = node;
+  if (type !== 'Identifier' && type !== 'ThisExpression' && (type !== 'Literal' || 'regex' in node))
+    return undefined;
+  scope.run.step();
+  if (type === 'Identifier') return readVariable(node.name, scope);
+  return type === 'Literal' ? literalValue(node) : scope.activation.self;
+}
+
+const literalValue = memoizeByNode((node: TSESTree.Literal) => constant(node.value as never));
 
 const EVALUATORS: Evaluators = {
   TSAsExpression: wrapped,
@@ -59,7 +63,7 @@ const EVALUATORS: Evaluators = {
             ],
             REGEXP_PROTOTYPE,
           )
-        : constant(node.value as never),
+        : literalValue(node),
     ),
   Identifier: ({ name }, scope) => finished(readVariable(name, scope)),
   ThisExpression: (_, scope) => finished(scope.activation.self),
@@ -117,7 +121,7 @@ const EVALUATORS: Evaluators = {
       const name = property.computed
         ? nameOfKey(yield* evaluate(property.key, scope))
         : keyName(property.key);
-      const value = yield* evaluate(property.value, scope);
+      const value = evaluateLeaf(property.value, scope) ?? (yield* evaluate(property.value, scope));
       if (value.kind === 'function') defineMember(made.properties, name, value, property.kind);
       else made.properties.set(name, value);
     }
@@ -129,14 +133,9 @@ const EVALUATORS: Evaluators = {
     return value === CUT ? UNDEFINED : value;
   },
 
-  *MemberExpression(node, scope) {
-    const { object, name } = yield* member(node, scope);
-    if (object === CUT) return CUT;
-    if (node.object.type !== 'Super') return propertyOf(object, name, scope);
-    const self = scope.activation.self;
-    return self.kind === 'object'
-      ? lookUp(readVariable(PARENT, scope), self, name, scope)
-      : propertyOf(object, name, scope);
+  MemberExpression(node, scope) {
+    const object = node.computed || node.optional ? undefined : evaluateLeaf(node.object, scope);
+    return object ? finished(propertyOf(object, keyName(node.property), scope)) : readMember(node, scope);
   },
 
   *CallExpression(node, scope) {
@@ -147,28 +146,34 @@ const EVALUATORS: Evaluators = {
       return callValue(
         readVariable(PARENT_CONSTRUCTOR, scope),
         null,
-        yield* argumentsOf(node, scope),
+        (yield* evaluateAll(node.arguments, scope)).items,
         node,
         scope,
       );
     if (callee.type !== 'MemberExpression') {
       const fn = yield* evaluate(callee, scope);
       if (fn === CUT || (node.optional && run.isMissing(fn))) return CUT;
-      return callValue(fn, null, yield* argumentsOf(node, scope), node, scope);
+      return callValue(fn, null, (yield* evaluateAll(node.arguments, scope)).items, node, scope);
     }
     const { object, name } = yield* member(callee, scope);
     if (object === CUT) return CUT;
     if (callee.object.type === 'Super') {
       const method = propertyOf(object, name, scope);
-      return callValue(method, scope.activation.self, yield* argumentsOf(node, scope), node, scope);
+      return callValue(
+        method,
+        scope.activation.self,
+        (yield* evaluateAll(node.arguments, scope)).items,
+        node,
+        scope,
+      );
     }
     if (node.optional && run.isMissing(propertyOf(object, name, scope))) return CUT;
-    return callMethod(object, name, yield* argumentsOf(node, scope), node, scope);
+    return callMethod(object, name, (yield* evaluateAll(node.arguments, scope)).items, node, scope);
   },
 
   *NewExpression(node, scope) {
     const callee = yield* evaluate(node.callee, scope);
-    return construct(callee, yield* argumentsOf(node, scope), node, scope);
+    return construct(callee, (yield* evaluateAll(node.arguments, scope)).items, node, scope);
   },
 
   *AwaitExpression({ argument }, scope) {
@@ -221,23 +226,17 @@ const EVALUATORS: Evaluators = {
   *LogicalExpression({ operator, left, right }, scope) {
     const value = yield* evaluate(left, scope);
     // `token ?? 'locked'`: some callers leave it out.
-    if (operator === '??' && isDefaultText(value, right))
+    if (operator === '??' && hasStringFallback(value, right))
       return scope.run.decide(value, true, left) ? value : yield* evaluate(right, scope);
     // `body.id || ''`: who asks usually sends one.
-    const usual = operator === '&&' || isEmpty(right);
+    const usual = operator === '&&' || isEmptyFallback(right);
     return needsRight(operator, value, left, scope, usual) ? yield* evaluate(right, scope) : value;
   },
 
-  *ConditionalExpression({ test, consequent, alternate }, scope) {
-    const { run } = scope;
-    const { externals } = run;
+  *ConditionalExpression(node, scope) {
+    const { test, consequent, alternate } = node;
     const value = yield* evaluate(test, scope);
-    // `isBuild ? null : createClient()`, `value === undefined ? 10 : value`: who asks for something usually gets it.
-    const isOther = (): boolean =>
-      (isNothing(consequent) && !isNothing(alternate)) ||
-      (!externals.prefersBranch(consequent, scope) &&
-        (asksForNothing(value) || externals.prefersBranch(alternate, scope)));
-    const holds = run.truthOf(value) ?? run.decide(value, !isOther(), test);
+    const holds = scope.run.truthOf(value) ?? scope.run.decide(value, defaultArm(node, value, scope), test);
     return yield* evaluate(holds ? consequent : alternate, scope);
   },
 
@@ -268,39 +267,6 @@ const EVALUATORS: Evaluators = {
     finished(unknown(`${meta.name}.${property.name}`, 'global', { name: property.name })),
 };
 
-const isDefaultText = (value: Value, other: Node): boolean =>
-  value.kind === 'unknown' &&
-  value.origin === 'parameter' &&
-  other.type === 'Literal' &&
-  typeof other.value === 'string' &&
-  other.value !== '';
-
-/** `value === undefined` */
-const asksForNothing = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  value.predicate?.kind === 'same' &&
-  [value.predicate.left, value.predicate.right].some((side) => isNullish(side));
-
-/** `null`, `undefined as never`, `{ reader: undefined }` */
-function isNothing(node: Node): boolean {
-  const inner = unwrapExpression(node);
-  return (
-    (inner.type === 'Literal' && inner.value === null) ||
-    (inner.type === 'Identifier' && inner.name === 'undefined') ||
-    (inner.type === 'ObjectExpression' &&
-      inner.properties.length > 0 &&
-      inner.properties.every((property) => property.type === 'Property' && isNothing(property.value)))
-  );
-}
-
-/** `''`, `null`, `{}`, `() => null`: what stands in for something that is missing. */
-const isEmpty = (node: Node): boolean =>
-  (node.type === 'ArrowFunctionExpression' && isEmpty(node.body)) ||
-  (node.type === 'BlockStatement' && node.body.length === 0) ||
-  (node.type === 'Literal' && !node.value) ||
-  (node.type === 'ObjectExpression' && node.properties.length === 0) ||
-  (node.type === 'ArrayExpression' && node.elements.length === 0);
-
 function needsRight(
   operator: '&&' | '||' | '??',
   left: Value,
@@ -317,7 +283,10 @@ export function* member(
   { object: of, property, computed, optional }: TSESTree.MemberExpression,
   scope: Scope,
 ): Flow<{ object: Value; name: string }> {
-  const object = of.type === 'Super' ? readVariable(PARENT, scope) : yield* evaluate(of, scope);
+  const object =
+    of.type === 'Super'
+      ? readVariable(PARENT, scope)
+      : (evaluateLeaf(of, scope) ?? (yield* evaluate(of, scope)));
   if (object === CUT || (optional && scope.run.isMissing(object))) return { object: CUT, name: '' };
   return { object, name: computed ? nameOfKey(yield* evaluate(property, scope)) : keyName(property) };
 }
@@ -331,7 +300,7 @@ function* evaluateAll(
   let open = false;
   for (const node of nodes) {
     if (node?.type !== 'SpreadElement') {
-      items.push(node ? yield* evaluate(node, scope) : UNDEFINED);
+      items.push(node ? (evaluateLeaf(node, scope) ?? (yield* evaluate(node, scope))) : UNDEFINED);
       continue;
     }
     const from = scope.run.refine(yield* evaluate(node.argument, scope));
@@ -341,9 +310,11 @@ function* evaluateAll(
   return { items, open };
 }
 
-function* argumentsOf(
-  { arguments: nodes }: TSESTree.CallExpression | TSESTree.NewExpression,
-  scope: Scope,
-): Flow<Value[]> {
-  return (yield* evaluateAll(nodes, scope)).items;
+function* readMember(node: TSESTree.MemberExpression, scope: Scope): Flow {
+  const { object, name } = yield* member(node, scope);
+  if (object === CUT) return CUT;
+  const { self } = scope.activation;
+  return node.object.type === 'Super' && self.kind === 'object'
+    ? lookUp(object, self, name, scope)
+    : propertyOf(object, name, scope);
 }

@@ -1,4 +1,5 @@
 /** What a piece of the tree says about itself. Worked out once for all runs. */
+import { memoizeByNode } from '../memoize.js';
 import {
   boundNames,
   childrenOf,
@@ -9,22 +10,13 @@ import {
   type TSESTree,
 } from '../syntax.js';
 
-function once<Result>(work: (node: Node) => Result): (node: Node) => Result {
-  const known = new WeakMap<Node, Result>();
-  return (node) => {
-    let result = known.get(node);
-    if (result === undefined) known.set(node, (result = work(node)));
-    return result;
-  };
-}
-
 /** Calls `look` for each node inside, but goes into none for which it answers false. */
 function walk(node: Node, look: (node: Node) => boolean): void {
   for (const child of childrenOf(node)) if (look(child)) walk(child, look);
 }
 
 /** The names that a function's body has without a declaration that runs: those of `var`, and `arguments` where it is used. */
-export const hoistedIn = once((body) => {
+export const hoistedIn = memoizeByNode((body: Node): ReadonlySet<string> => {
   const names = new Set<string>();
   walk(body, (node) => {
     if (node.type === 'Identifier' && node.name === 'arguments') names.add(node.name);
@@ -39,7 +31,7 @@ export const hoistedIn = once((body) => {
 });
 
 /** Does it wait for anything, apart from the functions inside? */
-export const containsAwait = once((inside) => {
+export const containsAwait = memoizeByNode((inside: Node) => {
   let waits = false;
   walk(inside, (node) => {
     waits ||= node.type === 'AwaitExpression' || node.type === 'YieldExpression';
@@ -49,7 +41,7 @@ export const containsAwait = once((inside) => {
 });
 
 /** All names that are mentioned. */
-export const identifiersIn = once((inside) => {
+export const identifiersIn = memoizeByNode((inside: Node) => {
   const names = new Set<string>(inside.type === 'Identifier' ? [inside.name] : []);
   walk(inside, (node) => {
     if (node.type === 'Identifier') names.add(node.name);
@@ -59,7 +51,7 @@ export const identifiersIn = once((inside) => {
 });
 
 /** The names that inner functions tell their callers of: `() => lost`, `check() { if (lost) throw … }`. */
-export const exposedNamesIn = once((fn) => {
+export const exposedNamesIn = memoizeByNode((fn: Node) => {
   const names = new Set<string>();
   const note = (node: Node): boolean => {
     const told =
@@ -88,7 +80,7 @@ interface Write {
 }
 
 /** What is written to somewhere inside, after it was made. */
-const writesIn = once((inside) => {
+const writesIn = memoizeByNode((inside: Node) => {
   const writes: Write[] = [];
   walk(inside, (node) => {
     if (node.type === 'AssignmentExpression') writes.push({ target: node.left, value: node.right });
@@ -109,10 +101,12 @@ function namesOf(target: Node): string[] {
 }
 
 /** The names of what is written to; those of properties start with a dot. */
-export const writtenIn = once((inside) => new Set(writesIn(inside).flatMap(({ target }) => namesOf(target))));
+export const writtenIn = memoizeByNode(
+  (inside: Node) => new Set(writesIn(inside).flatMap(({ target }) => namesOf(target))),
+);
 
 /** The names of what is only ever set to one word or another: `this.state = 'ready'`. */
-const statesIn = once((inside) => {
+const statesIn = memoizeByNode((inside: Node) => {
   const states = new Map<string, boolean>();
   for (const { target, value } of writesIn(inside)) {
     const isWord = value?.type === 'Literal' && typeof value.value === 'string';
@@ -129,7 +123,7 @@ export const mayHaveChanged = (program: Node, name: string, first: unknown): boo
   first && first !== true ? statesIn(program).get(name) === true : writtenIn(program).has(name);
 
 /** What makes the values that are written, by name: `this.client = await createClient().connect()` tells `.client`: `createClient`. */
-export const factoriesIn = once((inside) => {
+export const factoriesIn = memoizeByNode((inside: Node) => {
   const makers = new Map<string, string>();
   for (const { target, value } of writesIn(inside)) {
     const [name] = namesOf(target);
@@ -155,7 +149,7 @@ function factoryOf(value: Node): string | null {
 }
 
 /** The properties that are written to, by the name of what has them. */
-export const propertiesIn = once((inside) => {
+export const propertiesIn = memoizeByNode((inside: Node) => {
   const properties = new Map<string, Set<string>>();
   for (const { target } of writesIn(inside)) {
     const place = unwrapExpression(target);
@@ -167,7 +161,7 @@ export const propertiesIn = once((inside) => {
 });
 
 /** The classes of a file that say which interface they implement, by its name; null where there are several. */
-export const implementersIn = once((program) => {
+export const implementersIn = memoizeByNode((program: Node) => {
   const implementers = new Map<string, string | null>();
   walk(program, (node) => {
     if (node.type !== 'ClassDeclaration') return !isFunction(node);

@@ -187,7 +187,7 @@ function accessorOf(start: Holder, name: string): Accessor | null {
   for (let at: Value | null = start; at; at = parentOf(at)) {
     if (at.kind !== 'object' && at.kind !== 'class' && at.kind !== 'function') return null;
     const own = propertiesOf(at).get(name);
-    if (own) return own.kind === 'accessor' ? own : null;
+    if (own) return own.kind === 'accessor' && !own.isLazyField ? own : null;
   }
   return null;
 }

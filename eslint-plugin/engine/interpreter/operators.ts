@@ -71,7 +71,7 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   const [x, y] = [asConstant(a, scope), asConstant(b, scope)];
   const compute = ON_CONSTANTS[operator];
   // `round % 50 === 0` comes true some time, though not in the few rounds of a run.
-  if (operator === '%' && run.steering.goal) return known(null, a, operator, b);
+  if (operator === '%' && run.seeksGoal) return known(null, a, operator, b);
   if (x && y && compute && !isHugeBigInt(operator, x, y)) return calculate(compute, x, y, scope);
   if (operator === '<=') return not(binary('<', b, a, site, scope));
   if (operator === '>=') return not(binary('<', a, b, site, scope));

@@ -85,7 +85,7 @@ function isOption(value: Value): boolean {
  */
 export const isInformativeDefault = (standard: Value, { run }: Scope): boolean =>
   standard.kind === 'constant'
-    ? !run.steering.goal && typeof standard.value !== 'boolean' && Boolean(standard.value)
+    ? !run.seeksGoal && typeof standard.value !== 'boolean' && Boolean(standard.value)
     : !['list', 'object', 'collection'].includes(standard.kind);
 
 /** `const [token, error] = newToken()`: what is made on the spot comes first. */

@@ -6,7 +6,8 @@ import type { Module } from './module.js';
 import { PathCondition } from './path-condition.js';
 import { Scheduler } from './scheduler.js';
 import type { Scope } from './scope.js';
-import { leavesOf, unknown, type Class, type Function, type Unknown, type Value } from './values.js';
+import { truthFromCompetitor, type Steering } from './steering.js';
+import { unknown, type Class, type Function, type Unknown, type Value } from './values.js';
 
 /** A call of something that the program did not write. */
 export interface ExternalCall {
@@ -20,7 +21,7 @@ export interface ExternalCall {
   readonly name: string;
   readonly args: readonly Value[];
   /** The arguments as the program passed them, before a model rewrote `args`. */
-  readonly written?: readonly Value[];
+  written?: readonly Value[];
   readonly isNew: boolean;
   /** Was it given a signal that is aborted already? */
   readonly isAborted?: boolean;
@@ -81,39 +82,12 @@ export interface Branch {
   readonly loading: boolean;
 }
 
-/** What is settled before a run begins. */
-export interface Steering {
-  /** The ways to take at conditions that can't be known, by their ids; elsewhere the usual one. */
-  readonly branchOverrides?: ReadonlyMap<string, boolean>;
-  /** A call to get to: the function that holds it goes straight there. */
-  readonly goal?: Node;
-  /** A statement before which the run is given up. */
-  readonly until?: Node | undefined;
-  /** The number of the call of somebody else's function that throws, from 1. */
-  readonly failingCall?: number;
-}
-
 const MAX_STEPS = 4_000;
 /** For what still runs when the work has been cut short: the `catch` and `finally` around it. */
 const STEPS_TO_LEAVE = 500;
 const TOO_LONG = 'too many steps';
 export const TOO_DEEP = 'nested too deeply';
 const CUT_SHORT = unknown('error of long work', 'member', { name: 'Error' });
-
-/** What a function makes of something that B stored is there, as that is; null for what says nothing of it. */
-function truthFromCompetitor(value: Value): boolean | null {
-  if (value.kind !== 'unknown') return null;
-  const { predicate, origin, name, from } = value;
-  const isParsed = name === 'JSON.parse';
-  if (predicate?.kind === 'not' && !isParsed) {
-    const inner = truthFromCompetitor(predicate.of);
-    return inner === null ? null : !inner;
-  }
-  if (origin !== 'result' && !isParsed) return null;
-  const isTheirs = (part: Value): boolean =>
-    leavesOf(part).some((leaf) => leaf.kind === 'fresh' && leaf.by === 'B');
-  return from.some(isTheirs) || null;
-}
 
 export class Run extends PathCondition {
   readonly scheduler = new Scheduler();
@@ -178,6 +152,11 @@ export class Run extends PathCondition {
   /** True if a limit of the interpreter, not the program, ended the run. */
   get isTruncated(): boolean {
     return this.stopped === TOO_LONG || this.stopped === TOO_DEEP;
+  }
+
+  /** True while heading for an unreached call. Assumptions about a typical request may be what hid it, so they are dropped. */
+  get seeksGoal(): boolean {
+    return this.steering.goal !== undefined;
   }
 
   resetSteps(): void {

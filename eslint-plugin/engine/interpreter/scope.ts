@@ -88,9 +88,8 @@ export class Scope {
 
   declaringScope(name: string): Scope | null {
     if (this.names.has(name)) return this;
-    let at = this.parent;
-    while (at && !at.names.has(name)) at = at.parent;
-    return at;
+    if (this.parent) return this.parent.declaringScope(name);
+    return this.activation.module.declares(name) ? this : null;
   }
 
   /** A scope within this one. */

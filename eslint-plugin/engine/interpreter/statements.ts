@@ -1,20 +1,9 @@
 /** Statements: one function for each kind of node. */
-import {
-  boundNames,
-  calledName,
-  endsWithThrow,
-  exitsBlock,
-  isFunction,
-  isWithin,
-  type FunctionNode,
-  type Node,
-  type TSESTree,
-} from '../syntax.js';
+import { boundNames, type FunctionNode, type Node, type TSESTree } from '../syntax.js';
 import { typeError } from './built-in/errors.js';
 import { callMethod } from './calls.js';
-import { declaredBy, define, type Definition } from './definitions.js';
+import { define, type Definition } from './definitions.js';
 import { evaluate } from './expressions.js';
-import { identifiersIn } from './facts.js';
 import { finished, GeneratorClosed, raise, rethrow, Stopped, Thrown, type Flow } from './flow.js';
 import { has } from './iteration.js';
 import { ASYNC_DISPOSE, DISPOSE } from './keys.js';
@@ -22,6 +11,7 @@ import { forIn, forOf, loop } from './loops.js';
 import { binary } from './operators.js';
 import { bind, readVariable } from './patterns.js';
 import type { Scope } from './scope.js';
+import { defaultBranch, defaultCase, failsForGoal } from './steering.js';
 import { UNDEFINED, type Function, type Value } from './values.js';
 
 /** How a statement ended the way through; null when the next one runs. */
@@ -55,102 +45,6 @@ export function* runStatement(node: Node, scope: Scope): Flow {
   return UNDEFINED;
 }
 
-const returnsFalsy = (statement: Node | undefined): boolean =>
-  statement?.type === 'ReturnStatement' &&
-  (!statement.argument ||
-    (statement.argument.type === 'Literal' && !statement.argument.value) ||
-    (statement.argument.type === 'Identifier' && statement.argument.name === 'undefined'));
-
-/** `if (found) return found;` before `return null` or a last `throw`: who asks for something usually gets it. */
-function returnsResult(node: TSESTree.IfStatement): boolean {
-  const { parent, consequent } = node;
-  const [last] = consequent.type === 'BlockStatement' ? consequent.body.slice(-1) : [consequent];
-  if (parent.type !== 'BlockStatement' || last?.type !== 'ReturnStatement' || returnsFalsy(last))
-    return false;
-  return (
-    returnsFalsy(parent.body[parent.body.indexOf(node) + 1]) || parent.body.at(-1)?.type === 'ThrowStatement'
-  );
-}
-
-/** `if (fits(desk)) { found = desk; break; }` in a loop through all desks: who looks for one usually finds it. */
-function isFound({ consequent }: TSESTree.IfStatement): boolean {
-  if (consequent.type !== 'BlockStatement' || consequent.body.at(-1)?.type !== 'BreakStatement') return false;
-  const loop = loopAround(consequent);
-  const items = loop?.type === 'ForOfStatement' ? declaredBy(loop.left) : [];
-  return consequent.body.some(
-    (statement) =>
-      statement.type === 'ExpressionStatement' &&
-      statement.expression.type === 'AssignmentExpression' &&
-      statement.expression.right.type === 'Identifier' &&
-      items.includes(statement.expression.right.name),
-  );
-}
-
-function loopAround(node: Node): Node | null {
-  for (let at = node.parent; at && !isFunction(at); at = at.parent)
-    if (/^(?:For|While|Do)/.test(at.type)) return at;
-  return null;
-}
-
-/** `if (offline) console.warn('Redis is away')`: what somebody is warned of is not the usual way. */
-function onlyWarns(consequent: Node): boolean {
-  const statements = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
-  return statements.every(
-    (statement) =>
-      statement.type === 'ExpressionStatement' &&
-      statement.expression.type === 'CallExpression' &&
-      /^(?:warn(?:ing)?|error)$/.test(calledName(statement.expression)),
-  );
-}
-
-/** Is it still to come, in the function that asks? */
-function isAhead(goal: Node, { range }: Node, { activation: { fn, module } }: Scope): boolean {
-  const [, end] = fn?.range ?? module.program.range;
-  return module.tag === '' && range[0] < goal.range[0] && goal.range[1] <= end;
-}
-
-/** The branch that holds the goal, and else past all that is not on the way. */
-function leadsTo(
-  { range: [start, end] }: Node,
-  { range, consequent, alternate }: TSESTree.IfStatement,
-): boolean {
-  const holds = (node: Node | null): boolean => !!node && node.range[0] <= start && end <= node.range[1];
-  if (start < range[1]) return holds(consequent);
-  return !exitsBlock(consequent) && exitsBlock(alternate);
-}
-
-/** `try { JSON.parse(stored) … } catch { if (stored === token) … }`: the way to a goal there is a text that does not parse. */
-function failsForGoal({ block, handler }: TSESTree.TryStatement, goal: Node | undefined): boolean {
-  const [first] = block.body;
-  if (!goal || !first || !handler) return false;
-  return (
-    identifiersIn(first).has('parse') &&
-    handler.body.body.some((one) => one.type === 'IfStatement' && isWithin(one, goal))
-  );
-}
-
-/** Does it end in `continue`? */
-const endsWithContinue = (consequent: Node): boolean =>
-  (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
-
-/** Guards let the usual request pass; in the last round of a loop they are the way out. */
-function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean {
-  const { consequent, alternate } = node;
-  const { externals, steering } = scope.run;
-  if (steering.goal && isAhead(steering.goal, node, scope)) return leadsTo(steering.goal, node);
-  if (scope.activation.prefersExit && exitsBlock(consequent)) return !endsWithContinue(consequent);
-  // `if (client) return client; else throw …`
-  if (
-    returnsResult(node) ||
-    isFound(node) ||
-    (alternate && endsWithThrow(alternate) && !endsWithThrow(consequent))
-  )
-    return true;
-  if (!alternate && onlyWarns(consequent)) return false;
-  if (externals.prefersBranch(consequent, scope)) return true;
-  return !exitsBlock(consequent) && !(alternate && externals.prefersBranch(alternate, scope));
-}
-
 function* runBody(body: readonly Node[], scope: Scope): Flow<Completion> {
   for (const statement of body) {
     const end = yield* executeStatement(statement, scope);
@@ -158,6 +52,8 @@ function* runBody(body: readonly Node[], scope: Scope): Flow<Completion> {
   }
   return null;
 }
+
+const isDeclaration = ({ type }: Node): boolean => type.endsWith('Declaration');
 
 const RUNNERS: Runners = {
   *ExpressionStatement({ expression }, scope) {
@@ -168,12 +64,9 @@ const RUNNERS: Runners = {
   *VariableDeclaration({ declarations, kind }, scope) {
     for (const { id, init } of declarations) {
       if (!init && kind === 'var') continue;
-      yield* bind(
-        id,
-        init ? yield* evaluate(init, scope) : UNDEFINED,
-        scope,
-        kind === 'var' ? 'assign' : 'declare',
-      );
+      const value = init ? yield* evaluate(init, scope) : UNDEFINED;
+      if (id.type === 'Identifier' && kind !== 'var') scope.declare(id.name, value);
+      else yield* bind(id, value, scope, kind === 'var' ? 'assign' : 'declare');
     }
     return null;
   },
@@ -198,7 +91,8 @@ const RUNNERS: Runners = {
     return raise(error);
   },
 
-  BlockStatement: ({ body }, scope) => runBlock(body, scope.inner()),
+  BlockStatement: ({ body }, scope) =>
+    body.some(isDeclaration) ? runBlock(body, scope.inner()) : runBody(body, scope),
 
   *IfStatement(node, scope) {
     const { test, consequent, alternate } = node;
@@ -213,7 +107,7 @@ const RUNNERS: Runners = {
     let end: Completion = null;
     let error: unknown = null;
     try {
-      if (failsForGoal(node, scope.run.steering.goal)) raise(typeError('it is no JSON', scope));
+      if (failsForGoal(node, scope)) raise(typeError('it is no JSON', scope));
       end = yield* executeStatement(block, scope);
     } catch (thrown) {
       error = thrown;
@@ -242,8 +136,7 @@ const RUNNERS: Runners = {
       cases.flatMap(({ consequent }) => consequent),
       inner,
     );
-    const { goal } = scope.run.steering;
-    const wanted = cases.findIndex((one) => goal && isWithin(one, goal));
+    const wanted = defaultCase(cases, scope);
     let start = -1;
     for (const [index, { test }] of cases.entries()) {
       if (!test) continue;

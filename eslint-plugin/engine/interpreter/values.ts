@@ -86,6 +86,8 @@ export interface Accessor {
   readonly id: string;
   readonly get: Function | Native | null;
   readonly set: Function | null;
+  /** A plain field whose value is computed on the first read. A write replaces it. */
+  readonly isLazyField?: boolean;
 }
 
 export interface List {
@@ -282,6 +284,7 @@ export function somePart(
   childrenOf: (part: Value) => Iterable<Value> | null,
   maxDepth = MAX_PARTS,
 ): boolean {
+  if (value.kind === 'constant') return test(value);
   let visits = 0;
   const visit = (part: Value, depth: number): boolean => {
     if (test(part)) return true;

@@ -1,6 +1,7 @@
 /** Everything around a program that is neither Redis nor a lock library, told by its names: logs, clocks, ids, timers, events. */
 import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
-import { callValue, functionsIn } from '../interpreter/calls.js';
+import { callValue } from '../interpreter/calls.js';
+import { functionsIn } from '../interpreter/external-calls.js';
 import { raise } from '../interpreter/flow.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/scheduler.js';

@@ -1,7 +1,7 @@
 /** Runs functions of a program in a world that knows nothing but timers, to see what others would see of them. */
 import { parse } from '@typescript-eslint/parser';
 import { callValue } from '../../../eslint-plugin/engine/dist/interpreter/calls.js';
-import { serviceOf } from '../../../eslint-plugin/engine/dist/interpreter/classes.js';
+import { serviceOf } from '../../../eslint-plugin/engine/dist/interpreter/services.js';
 import { Stopped, Thrown } from '../../../eslint-plugin/engine/dist/interpreter/flow.js';
 import { propertyOf } from '../../../eslint-plugin/engine/dist/interpreter/members.js';
 import { Files } from '../../../eslint-plugin/engine/dist/interpreter/files.js';

@@ -1,6 +1,7 @@
 /** Finds the lock helpers that a file imports, by the commands that they send rather than by their names. */
 import { keyName } from '../../interpreter/classes.js';
 import type { SourceFile } from '../../interpreter/files.js';
+import { importedName } from '../../interpreter/top-level.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import { calledName, lastName, propertyName, type Program, type TSESTree } from '../../syntax.js';
 import type { Host } from '../trace.js';
@@ -49,10 +50,7 @@ const importsOf = ({ body }: Program): Import[] =>
 
 function aliasOf(specifier: TSESTree.ImportClause | TSESTree.ExportSpecifier): [string, string] {
   if (specifier.type === 'ExportSpecifier') return [keyName(specifier.local), keyName(specifier.exported)];
-  return [
-    specifier.type === 'ImportSpecifier' ? keyName(specifier.imported) : 'default',
-    specifier.local.name,
-  ];
+  return [importedName(specifier), specifier.local.name];
 }
 
 function requiredBy({ id, init }: TSESTree.VariableDeclarator): Import[] {

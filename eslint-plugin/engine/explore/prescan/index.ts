@@ -1,6 +1,7 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { hasLockWord } from '../../knowledge/vocabulary.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import { boundNames, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
@@ -12,6 +13,7 @@ import {
   type Region,
   type ScannedCall,
 } from './call-graph.js';
+import { receivesLockKey } from './named-keys.js';
 import {
   isBareRelease,
   isNamedLikeRedis,
@@ -30,6 +32,8 @@ export interface Prescan {
   readonly acquireCalls: readonly Node[];
   /** The subset that visibly acquires: a conditional write, or a call of a lock helper. */
   readonly lockCalls: ReadonlySet<Node>;
+  /** Functions that lead to one of `lockCalls`, to a script or to a lock-like key. The others most likely serve a cache. */
+  readonly suspectFunctions: ReadonlySet<Node>;
   readonly acquiresAtTopLevel: boolean;
   /** `acquireCalls` and the calls of functions that contain them. */
   readonly transitiveAcquireCalls: readonly Node[];
@@ -88,6 +92,11 @@ function scanProgram(program: Program, helpers: CallRoles): Prescan {
     ),
     acquireCalls: callsWhere(({ role }) => role === 'acquire'),
     lockCalls,
+    suspectFunctions: new Set(
+      reaching((call) => lockCalls.has(call.node) || scripts.has(call.name) || isSuspect(call)).map(
+        ({ node }) => node,
+      ),
+    ),
     acquiresAtTopLevel: calls.some(({ role, enclosing }) => role === 'acquire' && enclosing.length === 0),
     transitiveAcquireCalls: callsWhere(
       (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),
@@ -99,6 +108,13 @@ function scanProgram(program: Program, helpers: CallRoles): Prescan {
     helpers: findHelpers(graph, lockCalls),
   };
 }
+
+const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
+  role !== null &&
+  (role === 'receivesKey' ||
+    commandSpec(canonicalName(name))?.kind === 'script' ||
+    receivesLockKey(node, new Set()) ||
+    enclosing.some((region) => hasLockWord(region.name)));
 
 const accessesKey = ({ name, node }: ScannedCall): boolean =>
   isNamedLikeRedis(node) &&

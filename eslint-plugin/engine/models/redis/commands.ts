@@ -202,8 +202,7 @@ const get: Handler = ([key = NULL], context) => {
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState) return server.valueSeenBy(command, keyState);
   // On the way to a call that was missed, no lock stands in the way.
-  const { goal } = command.activation.run.steering;
-  const isFree = goal && hasLockWord(patternOf(key));
+  const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
   return isFree || wasDeleted(key, server) ? NULL : found(key, context);
 };
 
@@ -285,7 +284,7 @@ function exists(key: Value, context: CommandContext): Value {
   const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState) return ONE;
-  return command.activation.run.steering.goal || wasDeleted(key, server) ? ZERO : found(key, context);
+  return command.activation.run.seeksGoal || wasDeleted(key, server) ? ZERO : found(key, context);
 }
 
 const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {

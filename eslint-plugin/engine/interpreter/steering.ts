@@ -1,0 +1,196 @@
+/**
+ * Chooses the side of a branch whose condition is unknown. `Run.decide` applies, in this order: the plan's override, what the
+ * competitor's value implies, and the default from this file, which heads for the plan's goal or else follows a typical request.
+ */
+import {
+  ancestorsOf,
+  calledName,
+  endsWithThrow,
+  exitsBlock,
+  isFunction,
+  isWithin,
+  unwrapExpression,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
+import { declaredBy } from './definitions.js';
+import { identifiersIn } from './facts.js';
+import type { Scope } from './scope.js';
+import { isNullish, leavesOf, type Value } from './values.js';
+
+/** What is settled before a run begins. */
+export interface Steering {
+  /** The ways to take at conditions that can't be known, by their ids; elsewhere the usual one. */
+  readonly branchOverrides?: ReadonlyMap<string, boolean>;
+  /** A call to get to: the function that holds it goes straight there. */
+  readonly goal?: Node;
+  /** A statement before which the run is given up. */
+  readonly until?: Node | undefined;
+  /** The number of the call of somebody else's function that throws, from 1. */
+  readonly failingCall?: number;
+}
+
+/** What a function makes of something that B stored is there, as that is; null for what says nothing of it. */
+export function truthFromCompetitor(value: Value): boolean | null {
+  if (value.kind !== 'unknown') return null;
+  const { predicate, origin, name, from } = value;
+  const isParsed = name === 'JSON.parse';
+  if (predicate?.kind === 'not' && !isParsed) {
+    const inner = truthFromCompetitor(predicate.of);
+    return inner === null ? null : !inner;
+  }
+  if (origin !== 'result' && !isParsed) return null;
+  const isTheirs = (part: Value): boolean =>
+    leavesOf(part).some((leaf) => leaf.kind === 'fresh' && leaf.by === 'B');
+  return from.some(isTheirs) || null;
+}
+
+/** Guards let the usual request pass; in the last round of a loop they are the way out. */
+export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean {
+  const { consequent, alternate } = node;
+  const { externals, steering } = scope.run;
+  if (steering.goal && isAhead(steering.goal, node, scope)) return leadsTo(steering.goal, node);
+  if (scope.activation.prefersExit && exitsBlock(consequent)) return !endsWithContinue(consequent);
+  // `if (client) return client; else throw …`
+  if (
+    returnsResult(node) ||
+    isFound(node) ||
+    (alternate && endsWithThrow(alternate) && !endsWithThrow(consequent))
+  )
+    return true;
+  if (!alternate && onlyWarns(consequent)) return false;
+  if (externals.prefersBranch(consequent, scope)) return true;
+  return !exitsBlock(consequent) && !(alternate && externals.prefersBranch(alternate, scope));
+}
+
+const returnsFalsy = (statement: Node | undefined): boolean =>
+  statement?.type === 'ReturnStatement' &&
+  (!statement.argument ||
+    (statement.argument.type === 'Literal' && !statement.argument.value) ||
+    (statement.argument.type === 'Identifier' && statement.argument.name === 'undefined'));
+
+/** `if (found) return found;` before `return null` or a last `throw`: who asks for something usually gets it. */
+function returnsResult(node: TSESTree.IfStatement): boolean {
+  const { parent, consequent } = node;
+  const [last] = consequent.type === 'BlockStatement' ? consequent.body.slice(-1) : [consequent];
+  if (parent.type !== 'BlockStatement' || last?.type !== 'ReturnStatement' || returnsFalsy(last))
+    return false;
+  return (
+    returnsFalsy(parent.body[parent.body.indexOf(node) + 1]) || parent.body.at(-1)?.type === 'ThrowStatement'
+  );
+}
+
+/** `if (fits(desk)) { found = desk; break; }` in a loop through all desks: who looks for one usually finds it. */
+function isFound({ consequent }: TSESTree.IfStatement): boolean {
+  if (consequent.type !== 'BlockStatement' || consequent.body.at(-1)?.type !== 'BreakStatement') return false;
+  const loop = ancestorsOf(consequent).find(
+    (node) => isFunction(node) || /^(?:For|While|Do)/.test(node.type),
+  );
+  const items = loop?.type === 'ForOfStatement' ? declaredBy(loop.left) : [];
+  return consequent.body.some(
+    (statement) =>
+      statement.type === 'ExpressionStatement' &&
+      statement.expression.type === 'AssignmentExpression' &&
+      statement.expression.right.type === 'Identifier' &&
+      items.includes(statement.expression.right.name),
+  );
+}
+
+/** `if (offline) console.warn('Redis is away')`: what somebody is warned of is not the usual way. */
+function onlyWarns(consequent: Node): boolean {
+  const statements = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
+  return statements.every(
+    (statement) =>
+      statement.type === 'ExpressionStatement' &&
+      statement.expression.type === 'CallExpression' &&
+      /^(?:warn(?:ing)?|error)$/.test(calledName(statement.expression)),
+  );
+}
+
+/** Is it still to come, in the function that asks? */
+function isAhead(goal: Node, { range }: Node, { activation: { fn, module } }: Scope): boolean {
+  const [, end] = fn?.range ?? module.program.range;
+  return module.tag === '' && range[0] < goal.range[0] && goal.range[1] <= end;
+}
+
+/** The branch that holds the goal, and else past all that is not on the way. */
+function leadsTo(
+  { range: [start, end] }: Node,
+  { range, consequent, alternate }: TSESTree.IfStatement,
+): boolean {
+  const holds = (node: Node | null): boolean => !!node && node.range[0] <= start && end <= node.range[1];
+  if (start < range[1]) return holds(consequent);
+  return !exitsBlock(consequent) && exitsBlock(alternate);
+}
+
+/** `try { JSON.parse(stored) … } catch { if (stored === token) … }`: the way to a goal there is a text that does not parse. */
+export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }: Scope): boolean {
+  const { goal } = run.steering;
+  const [first] = block.body;
+  if (!goal || !first || !handler) return false;
+  return (
+    identifiersIn(first).has('parse') &&
+    handler.body.body.some((one) => one.type === 'IfStatement' && isWithin(one, goal))
+  );
+}
+
+/** Does it end in `continue`? */
+const endsWithContinue = (consequent: Node): boolean =>
+  (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
+
+export const hasStringFallback = (value: Value, other: Node): boolean =>
+  value.kind === 'unknown' &&
+  value.origin === 'parameter' &&
+  other.type === 'Literal' &&
+  typeof other.value === 'string' &&
+  other.value !== '';
+
+/** `value === undefined` */
+const testsForNullish = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  value.predicate?.kind === 'same' &&
+  [value.predicate.left, value.predicate.right].some((side) => isNullish(side));
+
+/** `null`, `undefined as never`, `{ reader: undefined }` */
+function isNullishLiteral(node: Node): boolean {
+  const inner = unwrapExpression(node);
+  return (
+    (inner.type === 'Literal' && inner.value === null) ||
+    (inner.type === 'Identifier' && inner.name === 'undefined') ||
+    (inner.type === 'ObjectExpression' &&
+      inner.properties.length > 0 &&
+      inner.properties.every((property) => property.type === 'Property' && isNullishLiteral(property.value)))
+  );
+}
+
+/** `''`, `null`, `{}`, `() => null`: what stands in for something that is missing. */
+export const isEmptyFallback = (node: Node): boolean =>
+  (node.type === 'ArrowFunctionExpression' && isEmptyFallback(node.body)) ||
+  (node.type === 'BlockStatement' && node.body.length === 0) ||
+  (node.type === 'Literal' && !node.value) ||
+  (node.type === 'ObjectExpression' && node.properties.length === 0) ||
+  (node.type === 'ArrayExpression' && node.elements.length === 0);
+
+/** In `isBuild ? null : createClient()` and `value === undefined ? 10 : value`, a typical request gets the real value. */
+export function defaultArm(
+  { consequent, alternate }: TSESTree.ConditionalExpression,
+  test: Value,
+  scope: Scope,
+): boolean {
+  const { externals } = scope.run;
+  if (isNullishLiteral(consequent) && !isNullishLiteral(alternate)) return false;
+  return (
+    externals.prefersBranch(consequent, scope) ||
+    !(testsForNullish(test) || externals.prefersBranch(alternate, scope))
+  );
+}
+
+/** The index of the case that contains the goal; -1 selects the first case that can match. */
+export const defaultCase = (
+  cases: readonly Node[],
+  {
+    run: {
+      steering: { goal },
+    },
+  }: Scope,
+): number => cases.findIndex((each) => goal && isWithin(each, goal));

@@ -1,0 +1,121 @@
+/** Indexes a file's top-level bindings once, so that a run pays only for those that it reads. */
+import { memoizeByNode } from '../memoize.js';
+import {
+  boundNames,
+  isFunction,
+  unwrapExpression,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../syntax.js';
+import { keyName } from './classes.js';
+import { declaredBy, type Definition } from './definitions.js';
+import { identifiersIn, writtenIn } from './facts.js';
+
+export type Declaration =
+  | Definition
+  | TSESTree.FunctionDeclaration
+  | TSESTree.VariableDeclarator
+  | { readonly type: 'Import'; readonly source: string; readonly imported: string };
+
+interface Binding {
+  /** Null for CommonJS's `module` and `exports`. */
+  readonly declaration: Declaration | null;
+  /** The top-level statements that change its value. They run on the first read, after the declaration. */
+  readonly updates: Node[];
+}
+
+export const bindingsOf = memoizeByNode(({ body }: Program): ReadonlyMap<string, Binding> => {
+  const bindings = new Map<string, Binding>();
+  for (const [name, declaration] of body.flatMap(declarationsIn))
+    bindings.set(name, { declaration, updates: [] });
+  for (const statement of body)
+    for (const name of addedTo(statement)) {
+      if (!bindings.has(name) && (name === 'module' || name === 'exports'))
+        for (const each of ['module', 'exports']) bindings.set(each, { declaration: null, updates: [] });
+      bindings.get(name)?.updates.push(statement);
+    }
+  return bindings;
+});
+
+function declarationsIn(node: Node): (readonly [string, Declaration])[] {
+  // `declare const client: Redis` describes a value that is created elsewhere.
+  if ('declare' in node && node.declare) return [];
+  switch (node.type) {
+    case 'ExportNamedDeclaration':
+    case 'ExportDefaultDeclaration':
+      return node.declaration ? declarationsIn(node.declaration) : [];
+    case 'FunctionDeclaration':
+    case 'ClassDeclaration':
+    case 'TSEnumDeclaration':
+    case 'TSModuleDeclaration':
+      return declaredBy(node).map((name) => [name, node]);
+    case 'VariableDeclaration':
+      return node.declarations.flatMap((declarator) =>
+        boundNames(declarator.id).map((name) => [name, declarator] as const),
+      );
+    case 'ImportDeclaration':
+      return node.specifiers.map((each) => [
+        each.local.name,
+        { type: 'Import', source: node.source.value, imported: importedName(each) },
+      ]);
+    case 'TSImportEqualsDeclaration': {
+      if (node.moduleReference.type !== 'TSExternalModuleReference') return [];
+      return [
+        [
+          node.id.name,
+          { type: 'Import', source: keyName(node.moduleReference.expression), imported: 'default' },
+        ],
+      ];
+    }
+    default:
+      return [];
+  }
+}
+
+export function importedName(specifier: TSESTree.ImportClause): string {
+  if (specifier.type === 'ImportSpecifier') return keyName(specifier.imported);
+  return specifier.type === 'ImportDefaultSpecifier' ? 'default' : '*';
+}
+
+/** Calls that change what they are given first. */
+const CHANGES_FIRST = new Set(['assign', 'defineProperties', 'defineProperty', 'inherits', 'setPrototypeOf']);
+
+/** Calls that change what they are a method of. */
+const CHANGES_ITSELF = new Set(['add', 'push', 'set', 'unshift']);
+
+/** The names whose values a statement at the top of a file changes: `Lock.prototype.free = …`, `exports.lock = …`. */
+function addedTo(statement: Node): readonly string[] {
+  switch (statement.type) {
+    case 'ExpressionStatement': {
+      const expression = unwrapExpression(statement.expression);
+      if (expression.type === 'AssignmentExpression') return rootsOf(expression);
+      if (expression.type !== 'CallExpression') return [];
+      const callee = unwrapExpression(expression.callee);
+      // A function that is called where it is written is how files kept their names to themselves: `(function () { … }).call(this)`.
+      const called = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : callee;
+      if (isFunction(called))
+        return ['module', 'exports'].filter((word) => identifiersIn(expression).has(word));
+      const name = callee.type === 'MemberExpression' ? keyName(callee.property) : '';
+      const [first] = expression.arguments;
+      if (CHANGES_FIRST.has(name) && first) return rootsOf(first);
+      return CHANGES_ITSELF.has(name) && callee.type === 'MemberExpression' ? rootsOf(callee.object) : [];
+    }
+    case 'IfStatement':
+    case 'TryStatement':
+    case 'ForOfStatement':
+    case 'BlockStatement':
+      return [...writtenIn(statement)].filter((name) => !name.startsWith('.'));
+    default:
+      return [];
+  }
+}
+
+/** The first name of `a.b.c`; of `a.b = c.d = …`, each. */
+function rootsOf(node: Node): string[] {
+  const target = unwrapExpression(node);
+  if (target.type === 'AssignmentExpression')
+    return [...rootsOf(target.left), ...(target.right.type === target.type ? rootsOf(target.right) : [])];
+  if (target.type === 'MemberExpression') return rootsOf(target.object);
+  return target.type === 'Identifier' ? [target.name] : [];
+}
