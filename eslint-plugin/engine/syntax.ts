@@ -1,4 +1,4 @@
-/** The syntax tree that the engine reads (ESTree with TypeScript). Types only; the tree belongs to the host and is never written on. */
+/** Queries on the syntax tree (ESTree with TypeScript). The host owns the tree, so the engine never modifies it. */
 import type { TSESTree } from '@typescript-eslint/utils';
 
 export type { TSESTree };
@@ -19,7 +19,7 @@ const WRAPPERS: ReadonlySet<string> = new Set([
   'TSTypeAssertion',
 ]);
 
-/** The expression itself, without casts and the like. */
+/** Strips type assertions, parentheses and optional-chain wrappers. */
 export function unwrapExpression(node: Node): Node {
   let inner = node;
   while (WRAPPERS.has(inner.type)) inner = (inner as unknown as { expression: Node }).expression;
@@ -31,14 +31,14 @@ export const isFunction = (node: Node): node is FunctionNode =>
   node.type === 'FunctionExpression' ||
   node.type === 'ArrowFunctionExpression';
 
-/** The nodes around a node, from the inside out. */
+/** Innermost first. */
 export function ancestorsOf(node: Node): Node[] {
-  const around: Node[] = [];
-  for (let at = node.parent; at; at = at.parent) around.push(at);
-  return around;
+  const ancestors: Node[] = [];
+  for (let at = node.parent; at; at = at.parent) ancestors.push(at);
+  return ancestors;
 }
 
-/** The name of a function: its own, that of the variable or property that holds it, or what it is registered under. */
+/** A function's own name, or that of its variable, property, route or event. */
 export function functionName(fn: FunctionNode): string | null {
   if ('id' in fn && fn.id?.type === 'Identifier') return fn.id.name;
   const parent = fn.parent as Node | undefined;
@@ -52,7 +52,7 @@ export function functionName(fn: FunctionNode): string | null {
   return parent && 'key' in parent ? nameOf(parent.key) : null;
 }
 
-/** What a handler is registered under: one word, or a path. */
+/** The route or event name in a call that registers a handler. */
 export function routeOf({ arguments: [first] }: TSESTree.CallExpression): string | null {
   const text = first?.type === 'Literal' ? String(first.value) : '';
   return /^(?:\/.*|[\w-]+)$/.test(text) ? text : null;
@@ -73,7 +73,7 @@ const NO_CHILDREN: ReadonlySet<string> = new Set([
 
 const isNode = (value: unknown): value is Node => typeof (value as Node | null)?.type === 'string';
 
-/** Each file is walked from end to end, so this makes nothing but its result. */
+/** The child nodes, without type annotations. */
 export function childrenOf(node: Node): Node[] {
   // The commonest nodes avoid the reflective loop below.
   switch (node.type) {
@@ -119,7 +119,6 @@ export function childrenOf(node: Node): Node[] {
   return children;
 }
 
-/** The names that a pattern binds. */
 export function boundNames(pattern: Node | null): string[] {
   switch (pattern?.type) {
     case 'Identifier':
@@ -141,13 +140,12 @@ export function boundNames(pattern: Node | null): string[] {
   }
 }
 
-/** Does a statement end by a `throw` of its own? */
 export const endsWithThrow = (statement: Node): boolean =>
   statement.type === 'BlockStatement'
     ? statement.body.at(-1)?.type === 'ThrowStatement'
     : statement.type === 'ThrowStatement';
 
-/** Does the way through this statement end here: by return, throw, continue or break? */
+/** True if a statement always ends in a return, throw, continue or break. */
 export function exitsBlock(statement: Statement | null): boolean {
   if (!statement) return false;
   switch (statement.type) {
@@ -176,7 +174,7 @@ function throwsByName(node: Node): boolean {
   return /^(?:throw|exit$)/.test(callee.property.name);
 }
 
-/** The code whose errors come to a `catch`, or to a function that handles those of a promise; null for any other node. */
+/** The code whose errors reach a catch clause or rejection handler; null for any other node. */
 export function protectedBlockOf(handler: Node): Node | null {
   if (handler.type === 'CatchClause') return handler.parent.block;
   const call = handler.parent;
@@ -189,20 +187,19 @@ export function rejectionHandlerOf(call: TSESTree.CallExpression): Node | undefi
   return call.arguments[['catch', 'then'].indexOf(calledName(call))];
 }
 
-/** Is a node part of a tree? */
 export function isWithin(root: Node, node: Node): boolean {
   if (root === node) return true;
   const isAround = root.range[0] <= node.range[0] && node.range[1] <= root.range[1];
   if (!isAround) return false;
   for (let at = node.parent; at; at = at.parent) if (at === root) return true;
-  // In a repaired program, what has not changed still has its old parents.
+  // In a fixed program, unchanged nodes still point to their old parents.
   return childrenOf(root).some((child) => isWithin(child, node));
 }
 
 /** The name of the function or method that is called. */
 export function calledName({ callee }: TSESTree.CallExpression): string {
   const called = unwrapExpression(callee);
-  // `lock.Acquire` of another Go package is one name.
+  // The Go frontend lowers a package member such as `lock.Acquire` to one identifier.
   if (called.type === 'Identifier') return called.name.slice(called.name.lastIndexOf('.') + 1);
   return called.type === 'MemberExpression'
     ? propertyName({ key: called.property, computed: called.computed })
@@ -233,7 +230,7 @@ export const propertyName = ({ key, computed }: { key: Node; computed: boolean }
         ? String(key.value)
         : '';
 
-/** The name that a function gets from where it stands. */
+/** The name of the variable or property that a function is assigned to. */
 export function inferredName(node: Node, child: Node): string | null {
   switch (node.type) {
     case 'VariableDeclarator':
@@ -248,7 +245,7 @@ export function inferredName(node: Node, child: Node): string | null {
         : node.left.type === 'Identifier'
           ? node.left.name
           : null;
-    // A function in an argument serves whoever calls with it: `const run = useCallback(() => …)`.
+    // A callback, as in `const run = useCallback(() => …)`, has no name of its own.
     default:
       return null;
   }

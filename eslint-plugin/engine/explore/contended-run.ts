@@ -1,4 +1,4 @@
-/** The same way with the lock in the hands of B, and what A does differently then. */
+/** Replays a path while request B holds the lock, and compares it with the baseline. */
 import type { TraceEvent } from '../interpreter/run.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -14,51 +14,54 @@ import type { Trace } from './trace.js';
 
 export interface ContendedRun {
   readonly trace: Trace;
-  /** What A does after it asked: with the lock, and without it. */
+  /** The events after the acquire, in the baseline and in the contended run. */
   readonly eventsIfAcquired: readonly TraceEvent[];
   readonly eventsIfRefused: readonly TraceEvent[];
-  /** Does being refused change anything that others can see? */
+  /** True if the refusal changes any observable event. */
   readonly changesBehaviour: boolean;
-  /** Is there work that is left out then? */
+  /** True if the refused request omits an external call. */
   readonly skipsWork: boolean;
-  /** Does A write the key all the same? */
+  /** True if A writes the key although B holds it. */
   readonly overwrites: boolean;
-  /** Does the answer go where it can't be followed: `from(reply).pipe(…)`, `client.set(…, next)`? */
+  /** True if the reply flows into external code: `from(reply).pipe(…)`, `client.set(…, next)`. */
   readonly replyEscapes: boolean;
 }
 
-/** Runs the same way again, with the lock in the hands of B. */
 export function runContended({
   baselineTrace,
   keyState,
   replay,
 }: Pick<LockContext, 'baselineTrace' | 'keyState' | 'replay'>): ContendedRun {
-  const asked = contentionPoint(baselineTrace, keyState);
-  const looks = asked !== keyState.acquire.number;
+  const contention = contentionPoint(baselineTrace, keyState);
+  const readsFirst = contention !== keyState.acquire.number;
   const trace = replay({
-    interleaving: { at: asked, when: 'alreadyHeld', ...(looks && { stores: initialValue(keyState) }) },
+    interleaving: {
+      at: contention,
+      when: 'alreadyHeld',
+      ...(readsFirst && { stores: initialValue(keyState) }),
+    },
   });
-  const eventsIfAcquired = eventsAfter(baselineTrace, asked);
-  const eventsIfRefused = eventsAfter(trace, asked);
+  const eventsIfAcquired = eventsAfter(baselineTrace, contention);
+  const eventsIfRefused = eventsAfter(trace, contention);
   const left = callsIn(eventsIfRefused);
   return {
     trace,
     eventsIfAcquired,
     eventsIfRefused,
     changesBehaviour: eventIds(eventsIfAcquired).join() !== eventIds(eventsIfRefused).join(),
-    // One of many jobs may be left out.
+    // Calls are counted, because only one of several jobs may be skipped.
     skipsWork: [...callsIn(eventsIfAcquired)].some(([site, times]) => (left.get(site) ?? 0) < times),
     overwrites: trace.commands.some(
       ({ site, effects }) =>
         site === keyState.acquire.site &&
         effects.some(({ kind, key }) => kind === 'write' && symbolicKeyOf(key) === keyState.symbolicKey),
     ),
-    replyEscapes: !looks && eventsIfAcquired.some((event) => getsReply(event, keyState.acquire)),
+    replyEscapes: !readsFirst && eventsIfAcquired.some((event) => receivesReply(event, keyState.acquire)),
   };
 }
 
-/** Is somebody else's function the callback of a command, or a method of a promise that is made around it? */
-const getsReply = ({ kind, site, self }: TraceEvent, acquire: Command): boolean =>
+/** True if an external function is the command's callback, or a method of a promise that wraps it. */
+const receivesReply = ({ kind, site, self }: TraceEvent, acquire: Command): boolean =>
   kind === 'call' &&
   (site === acquire.site ||
     (self?.kind === 'promise' &&
@@ -66,19 +69,19 @@ const getsReply = ({ kind, site, self }: TraceEvent, acquire: Command): boolean 
         (call) => call.site && isWithin(site, call.site) && site !== call.site,
       )));
 
-/** The command that finds out whether the key is free: mostly the one that takes it, else the EXISTS or GET before it. */
+/** The number of the command that tests whether the key is free: the acquire, or the EXISTS or GET before a plain write. */
 export function contentionPoint(baselineTrace: Trace, keyState: KeyState): number {
   const { acquire } = keyState;
   if (acquire.effects.some(({ kind }) => kind !== 'write')) return acquire.number;
   return readBeforeAcquire(baselineTrace, keyState)?.number ?? acquire.number;
 }
 
-/** What is seen after a command, up to the end of the step that sent it. */
+/** The events after a command, up to the end of its step and without logs. */
 function eventsAfter(trace: Trace, number: number): TraceEvent[] {
   const command = trace.commands[number];
   if (!command) return [];
-  const stage = trace.stepResults.find(({ commands: [start, end] }) => number >= start && number < end);
-  return trace.events.slice(command.eventIndex + 1, stage?.events[1]).filter(({ kind }) => kind !== 'log');
+  const step = trace.stepResults.find(({ commands: [start, end] }) => number >= start && number < end);
+  return trace.events.slice(command.eventIndex + 1, step?.events[1]).filter(({ kind }) => kind !== 'log');
 }
 
 const callsIn = (events: readonly TraceEvent[]): Map<Node, number> =>

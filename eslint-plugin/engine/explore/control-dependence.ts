@@ -1,31 +1,31 @@
-/** A GET, a comparison in the client, and a command that was sent because of it. */
+/** Finds commands that are control dependent on a comparison of a GET's reply. */
 import { derivesFrom, isNullish, leavesOf, type Value } from '../interpreter/values.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import type { Trace } from './trace.js';
 
-/** Does it tell whose lock it is? A TTL does not. */
+/** True if the reply can identify the owner, unlike that of TTL or EXISTS. */
 export const readsValue = ({ name }: Command): boolean => /^m?get$/.test(name);
 
-/** Did what this GET brought decide that the later command was sent? Then the two belong together, and come too far apart. */
+/** True if a comparison of the read's reply decided that the later command was sent. */
 export const guardsCommand = (read: Command, act: Command, { run, commands }: Trace): boolean => {
   const { reply, number, eventIndex, effects } = read;
   const keys = new Set(act.effects.map(({ key }) => symbolicKeyOf(key)));
   if (!effects.some(({ kind, key }) => kind === 'read' && keys.has(symbolicKeyOf(key)))) return false;
   if (!readsValue(read) || !reply || number >= act.number) return false;
-  // What was read before the key was set asked whether it is free.
+  // A read before the key was set tests availability, not ownership.
   const between = commands.slice(number, act.number).flatMap((command) => command.effects);
   if (
     between.some(({ kind, key }) => (kind === 'write' || kind === 'acquire') && keys.has(symbolicKeyOf(key)))
   )
     return false;
   return run.branches.some(
-    ({ condition, eventIndex: asked }) =>
-      asked > eventIndex && asked <= act.eventIndex && comparesWith(condition, reply),
+    ({ condition, eventIndex: branchIndex }) =>
+      branchIndex > eventIndex && branchIndex <= act.eventIndex && comparesWith(condition, reply),
   );
 };
 
-/** `stored < now` compares, `!stored` only asks whether there is something, and one of several is a state and no owner. */
+/** `stored < now` is a comparison. `!stored` tests existence and `includes` tests a status, so they are not. */
 function comparesWith(condition: Value, reply: Value): boolean {
   if (condition.kind !== 'unknown') return false;
   const { predicate } = condition;
@@ -35,7 +35,7 @@ function comparesWith(condition: Value, reply: Value): boolean {
   return condition.name !== 'includes' && condition.id !== reply.id && dependsOnReply(condition, reply);
 }
 
-/** Is a value made from what was read, or from a part of it: the time within its JSON? */
+/** True if a value derives from the reply or from a part of it, such as a timestamp in its JSON. */
 export const dependsOnReply = (value: Value, reply: Value): boolean =>
   derivesFrom(value, reply) ||
   leavesOf(reply).some((part) => part.kind === 'fresh' && part.by === 'B' && derivesFrom(value, part));

@@ -1,4 +1,4 @@
-/** Where others can enter a file: its functions, the methods of its classes and objects, and what it runs when it is loaded. */
+/** Finds a file's entry points: its functions, the methods of its classes and objects, and its top-level code. */
 import { callValue } from '../interpreter/calls.js';
 import { layoutOf } from '../interpreter/class-layout.js';
 import { instantiate } from '../interpreter/classes.js';
@@ -31,12 +31,11 @@ export interface Entry {
   /** `LockService.acquire` */
   readonly name: string;
   readonly node: Node;
-  /** The names of its parameters, where it has some. */
   readonly parameters: readonly string[];
-  /** What it belongs to: entries of one owner work on the same object. */
+  /** The class or object that has this method. Entries with one owner share an instance. */
   readonly owner: string;
-  /** @param given arguments by position; what is missing is unknown */
-  readonly enter: (module: Module, given: readonly Value[]) => Value;
+  /** Calls the entry. Missing arguments are unknown values. */
+  readonly enter: (module: Module, args: readonly Value[]) => Value;
 }
 
 /** Finds a value again in another run of the same file. */
@@ -47,25 +46,25 @@ export const parametersOf = (fn: FunctionNode): string[] =>
 
 const FROM_OUTSIDE = { fromOutside: true };
 
-/** @param module of a run that nobody looks at: it only shows what there is */
-export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[] {
+/** @param module loaded in a scratch run, only to inspect its values */
+export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): Entry[] {
   const entries: Entry[] = [];
   const seen = new Set<Node>();
 
   const addFunction = (name: string, owner: string, fn: Value, self: Find, find: Find): void => {
-    if (fn.kind !== 'function' || !leading.has(fn.node) || seen.has(fn.node)) return;
+    if (fn.kind !== 'function' || !lockFunctions.has(fn.node) || seen.has(fn.node)) return;
     seen.add(fn.node);
     entries.push({
       name,
       owner,
       node: fn.node,
       parameters: parametersOf(fn.node),
-      enter: (inside, given) =>
-        callValue(find(inside), self(inside), given, fn.node, inside.scope, FROM_OUTSIDE),
+      enter: (inside, args) =>
+        callValue(find(inside), self(inside), args, fn.node, inside.scope, FROM_OUTSIDE),
     });
   };
 
-  /** `constructor() { setInterval(async () => { … }, 1000); }`: what a service does by itself, once it is there. */
+  /** A constructor is an entry if it starts lock work itself, as from a `setInterval`. */
   const addConstructor = (name: string, { node }: Class, find: Find): void => {
     const fn = layoutOf(node).constructorNode?.value;
     if (!fn || !prescan(module.program).acquireCalls.some((call) => isWithin(fn, call))) return;
@@ -83,7 +82,7 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
     });
   };
 
-  const explore = (name: string, value: Value, find: Find, depth = 0): void => {
+  const visit = (name: string, value: Value, find: Find, depth = 0): void => {
     if (value.kind === 'function') addFunction(name, '', value, () => UNDEFINED, find);
     if (value.kind === 'function' || value.kind === 'class') {
       const self: Find = (inside) => {
@@ -92,9 +91,9 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
           ? serviceOf(owner, inside.scope.activation)
           : UNDEFINED;
       };
-      const model = value.kind === 'class' ? value.prototype : value.properties.get('prototype');
-      const instance = model ? self(module) : UNDEFINED;
-      const methods = [model, instance].flatMap((of) => (of?.kind === 'object' ? [...of.properties] : []));
+      const proto = value.kind === 'class' ? value.prototype : value.properties.get('prototype');
+      const instance = proto ? self(module) : UNDEFINED;
+      const methods = [proto, instance].flatMap((of) => (of?.kind === 'object' ? [...of.properties] : []));
       for (const [key, member] of methods)
         addFunction(`${name}.${key}`, name, member, self, (inside) =>
           propertyOf(self(inside), key, inside.scope),
@@ -105,17 +104,17 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
         );
       if (value.kind === 'class') addConstructor(name, value, find);
     } else if (value.kind === 'object' && depth < 3) {
-      const self: Find = (inside) => mixable(find(inside));
+      const self: Find = (inside) => withOpenProperties(find(inside));
       for (const [key, member] of value.properties) {
         const found: Find = (inside) => propertyOf(self(inside), key, inside.scope);
         if (member.kind === 'function') addFunction(`${name}.${key}`, name, member, self, found);
-        else explore(`${name}.${key}`, member.kind === 'accessor' ? found(module) : member, found, depth + 1);
+        else visit(`${name}.${key}`, member.kind === 'accessor' ? found(module) : member, found, depth + 1);
       }
     }
   };
 
   const addExpression = (name: string, node: Node): void => {
-    if (seen.has(node) || !hasUncoveredFunction(node, leading, seen)) return;
+    if (seen.has(node) || !hasUncoveredFunction(node, lockFunctions, seen)) return;
     seen.add(node);
     entries.push({
       name,
@@ -133,47 +132,46 @@ export function findEntries(module: Module, leading: ReadonlySet<Node>): Entry[]
     if (
       statement.type === 'VariableDeclaration' &&
       identifiersIn(statement).has('require') &&
-      nodesWithin(statement, leading).length === 0
+      nodesWithin(statement, lockFunctions).length === 0
     )
       continue;
     ignoreAborts(() => {
-      for (const name of namesOf(statement)) explore(name, module.read(name), (inside) => inside.read(name));
+      for (const name of namesOf(statement)) visit(name, module.read(name), (inside) => inside.read(name));
       const exported = defaultOf(statement);
       if (exported && !('id' in exported && exported.id))
-        explore('default', module.evaluate(exported), (inside) => inside.evaluate(exported));
+        visit('default', module.evaluate(exported), (inside) => inside.evaluate(exported));
       const assigned = assignedBy(statement);
       if (assigned)
-        explore(assigned.name, module.evaluate(assigned.node), (inside) => inside.evaluate(assigned.node));
+        visit(assigned.name, module.evaluate(assigned.node), (inside) => inside.evaluate(assigned.node));
     });
   }
   const common: Find = (inside) => inside.exported('*') ?? UNDEFINED;
   ignoreAborts(() => {
-    explore('exports', common(module), common);
+    visit('exports', common(module), common);
   });
-  // What is left runs when the file is loaded, or is handed to somebody who calls it.
+  // The remaining lock code runs at load time or is registered as a callback.
   for (const statement of module.program.body)
     for (const { name, node } of expressionsOf(statement)) addExpression(name, node);
   return entries;
 }
 
 /**
- * The functions around calls that no way in has got to, where they were handed to somebody else's function at the top of the file:
- * `export const POST = guarded(async (request) => { … })`. Whatever that does first, it calls them some day.
+ * Entries for the top-level callbacks that contain unreached calls, bypassing their wrapper: `export const POST =
+ * guarded(async (request) => { … })`.
  */
 export function enclosingHandlers(calls: readonly Node[]): Entry[] {
-  const handlers = new Set(calls.flatMap((call) => outermost(call) ?? []));
+  const handlers = new Set(calls.flatMap((call) => outermostCallback(call) ?? []));
   return [...handlers].map((fn) => ({
     name: functionName(fn) ?? `line ${fn.loc.start.line}`,
     owner: '',
     node: fn,
     parameters: parametersOf(fn),
-    enter: (inside, given) =>
-      callValue(inside.evaluate(fn), UNDEFINED, given, fn, inside.scope, FROM_OUTSIDE),
+    enter: (inside, args) => callValue(inside.evaluate(fn), UNDEFINED, args, fn, inside.scope, FROM_OUTSIDE),
   }));
 }
 
-/** The last function on the way up from a call, if it is an argument, or a part of one. */
-function outermost(call: Node): FunctionNode | null {
+/** The outermost function around a call, if it is an argument or part of one. */
+function outermostCallback(call: Node): FunctionNode | null {
   const last = ancestorsOf(call).findLast(isFunction);
   const holder =
     last &&
@@ -181,13 +179,13 @@ function outermost(call: Node): FunctionNode | null {
   return holder && 'callee' in holder && holder.callee !== last ? last : null;
 }
 
-/** `module.exports = { async lock(key) { await this.redis.set(…) } }`: a framework puts such methods into an object of its own. */
-function mixable(value: Value): Value {
+/** Frameworks mix exported methods into their own objects, so `this` may have further properties. */
+function withOpenProperties(value: Value): Value {
   if (value.kind === 'object') value.open = true;
   return value;
 }
 
-/** What a file does when it is loaded, from its first line to its last. */
+/** An entry that runs the file's top-level statements in order. */
 export const topLevelEntry = (program: Program): Entry => ({
   name: 'top level',
   owner: '',
@@ -210,7 +208,7 @@ function defaultOf(statement: Node): Node | null {
   return statement.type === 'TSExportAssignment' ? statement.expression : null;
 }
 
-/** The names that a statement brings, exported or not. */
+/** The names that a statement declares. */
 function namesOf(statement: Node): string[] {
   const node =
     statement.type === 'ExportNamedDeclaration' || statement.type === 'ExportDefaultDeclaration'
@@ -243,22 +241,28 @@ function expressionsOf(statement: Node): { name: string; node: Node }[] {
   if (exported) return [{ name: 'default', node: exported }];
   if (node?.type !== 'VariableDeclaration') return [];
   return node.declarations.flatMap(({ id, init }) => {
-    const made = init && unwrapExpression(init);
+    const initializer = init && unwrapExpression(init);
     const runs =
-      made?.type === 'CallExpression' || made?.type === 'NewExpression' || made?.type === 'AwaitExpression';
-    return runs ? [{ name: boundNames(id)[0] ?? line, node: made }] : [];
+      initializer?.type === 'CallExpression' ||
+      initializer?.type === 'NewExpression' ||
+      initializer?.type === 'AwaitExpression';
+    return runs ? [{ name: boundNames(id)[0] ?? line, node: initializer }] : [];
   });
 }
 
 /** True if a node contains a lock function that no other entry covers. */
-const hasUncoveredFunction = (node: Node, leading: ReadonlySet<Node>, seen: ReadonlySet<Node>): boolean =>
-  nodesWithin(node, leading).some(
+const hasUncoveredFunction = (
+  node: Node,
+  lockFunctions: ReadonlySet<Node>,
+  seen: ReadonlySet<Node>,
+): boolean =>
+  nodesWithin(node, lockFunctions).some(
     (fn) => !seen.has(fn) && ![...seen].some((entered) => isWithin(entered, fn)),
   );
 
-function ignoreAborts(explore: () => void): void {
+function ignoreAborts(visit: () => void): void {
   try {
-    explore();
+    visit();
   } catch (error) {
     if (!(error instanceof Thrown) && !(error instanceof Stopped)) throw error;
   }

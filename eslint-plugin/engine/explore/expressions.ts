@@ -1,4 +1,4 @@
-/** Where the text of a program names a value that a run brought. */
+/** Finds the subexpression of a call that evaluates to a given value. */
 import { evaluate } from '../interpreter/expressions.js';
 import { Stopped, Thrown } from '../interpreter/flow.js';
 import { finish } from '../interpreter/promises.js';
@@ -7,7 +7,7 @@ import type { Scope } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { childrenOf, isFunction, type Node } from '../syntax.js';
 
-/** The expression by which a call is given a value; null where it comes another way. */
+/** Unlike `argumentNode`, it also looks inside templates and operators. Null if the call does not mention the value. */
 export function expressionOf(value: Value, { site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Node | null {
   const find = (node: Node): Node | null => {
     if (isFunction(node)) return null;
@@ -34,7 +34,7 @@ const PLAIN: ReadonlySet<string> = new Set([
   'UnaryExpression',
 ]);
 
-/** Can it be worked out once more, without doing anything? */
+/** True if an expression can be evaluated again without side effects. */
 const isPlain = (node: Node): boolean => PLAIN.has(node.type) && [...childrenOf(node)].every(isPlain);
 
 function valueOf(node: Node, scope: Scope): Value | null {

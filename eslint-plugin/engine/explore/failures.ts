@@ -4,7 +4,7 @@ import { isFunction, isWithin, protectedBlockOf, rejectionHandlerOf, type Node }
 import { localSite } from './sites.js';
 import type { Trace } from './trace.js';
 
-/** The number of the last call between two commands whose failure comes to a `catch`; null where there is none. */
+/** The ordinal of the last external call between two commands whose failure reaches a handler, or null. */
 export function lastCallCaughtBy(
   clause: Node,
   { events }: Trace,
@@ -15,14 +15,14 @@ export function lastCallCaughtBy(
       ? [{ index, site: localSite({ site: event.site, activation: event.scope.activation }) }]
       : [],
   );
-  const last = (isHeard: (site: Node) => boolean): number =>
+  const last = (isCaught: (site: Node) => boolean): number =>
     calls.findLastIndex(
-      ({ index, site }) => index > from.eventIndex && index < (to?.eventIndex ?? Infinity) && isHeard(site),
+      ({ index, site }) => index > from.eventIndex && index < (to?.eventIndex ?? Infinity) && isCaught(site),
     );
-  // A promise that nobody awaits, as in `return res.json(…)`, fails after the `try` has ended.
+  // A promise that is not awaited, as in `return res.json(…)`, rejects after the `try` has ended.
   const awaited = last((site) => catchAround(site) === clause && isAwaited(site));
   const direct = awaited < 0 ? last((site) => catchAround(site) === clause) : awaited;
-  // Another `catch` within may throw again.
+  // An inner `catch` may rethrow.
   const call = direct < 0 ? last((site) => isWithin(protectedBlockOf(clause) ?? clause, site)) : direct;
   return call < 0 ? null : call + 1;
 }
@@ -33,7 +33,7 @@ function isAwaited(site: Node): boolean {
   return false;
 }
 
-/** The `catch` that hears first of what goes wrong at a place. */
+/** The innermost catch clause or rejection handler that covers a node. */
 export function catchAround(site: Node): Node | null {
   for (let node: Node | undefined = site; node; node = node.parent) {
     const { parent }: { parent?: Node } = node;

@@ -1,4 +1,4 @@
-/** Ways to the calls that no usual way has got to, and no turned one. */
+/** Goal-directed search for the calls that the default and flipped paths did not reach. */
 import { isFunction, isWithin, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
 import { reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
@@ -7,9 +7,9 @@ import { receivesLockKey } from './prescan/named-keys.js';
 import { localSite } from './sites.js';
 import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
-/** Calls of one entry that are tried. One that names a lock counts only if no way gets there. */
+/** Goals per entry. A visible lock operation counts only if the search for it fails. */
 const MAX_TRIES = 3;
-/** Conditions that are turned for one call. */
+/** Branches flipped for one goal. */
 const MAX_DETOURS = 6;
 const STEPS_FOR_DETOURS = 6_000;
 
@@ -45,16 +45,16 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
 
 const namesLock = (call: Node): boolean => call.type === 'CallExpression' && receivesLockKey(call, new Set());
 
-/** A way to a call behind several conditions: the straight one, or else with one of its last conditions turned. */
-function steerTo(goal: Node, usual: Plan, context: AnalysisContext): Trace | null {
-  for (const { plan, commands } of triesFor(goal, usual, context))
+/** Steers straight to a call, then retries with one of the last branches flipped. */
+function steerTo(goal: Node, basePlan: Plan, context: AnalysisContext): Trace | null {
+  for (const { plan, commands } of attemptsFor(goal, basePlan, context))
     if (commands.some((command) => localSite(command) === goal))
       return execute(context, { ...plan, until: undefined });
   return null;
 }
 
-function* triesFor(goal: Node, usual: Plan, context: AnalysisContext): Generator<Trace> {
-  const straight = execute(context, { ...usual, goal, until: statementAfter(goal) });
+function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Generator<Trace> {
+  const straight = execute(context, { ...basePlan, goal, until: statementAfter(goal) });
   yield straight;
   const failing = failTo(goal, straight, context);
   if (failing) yield failing;
@@ -64,7 +64,7 @@ function* triesFor(goal: Node, usual: Plan, context: AnalysisContext): Generator
     yield execute(context, flipBranch(straight.plan, branch));
 }
 
-/** What follows the outermost `if` around a call in its function: a run that gets there has made the call, or missed it. */
+/** The statement after the outermost `if` around a call. A run that gets there has either made or missed the call. */
 function statementAfter(call: Node): Node | undefined {
   let next: Node | undefined;
   for (let node = call; node.parent && !isFunction(node); node = node.parent)
@@ -76,7 +76,7 @@ function statementAfter(call: Node): Node | undefined {
 const releasesAt = ({ commands }: Trace, call: Node): boolean =>
   commands.some((command) => localSite(command) === call && command.effects.some(({ keyState }) => keyState));
 
-/** A way to a call in a `catch`, where nothing else gives the lock back: the work that holds it fails. */
+/** Reaches a release in a `catch` by failing the work under the lock. */
 function failTo(goal: Node, trace: Trace, context: AnalysisContext): Trace | null {
   const clause = prescan(context.program).catches.find((each) => isWithin(each, goal));
   const left =

@@ -1,4 +1,4 @@
-/** The ways through a program that may take a lock: each entry by itself, with each unknown condition turned, and two in a row. */
+/** Explores a file: each entry on its default path, with single branches flipped, towards unreached calls, and in pairs. */
 import type { Branch } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
@@ -23,7 +23,7 @@ import { prescan, type Prescan } from './prescan/index.js';
 import { returnedBy } from './returned.js';
 import { execute, flipBranch, startRun, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
-/** Conditions of one entry that are turned, one at a time. */
+/** Branches flipped per entry, one at a time. */
 const MAX_FLIPS = 10;
 /** Shared by the entries that show no sign of a lock. */
 const STEPS_FOR_CACHE_ENTRIES = 3_000;
@@ -32,7 +32,7 @@ const SHORT_RUN_STEPS = 200;
 
 export interface Paths {
   readonly single: readonly Path[];
-  /** Two entries in turn: the second acts on what the first one holds. Run when somebody asks. */
+  /** Lazily runs two entries in sequence, where the second may act on a key that the first left held. */
   readonly pairs: () => Iterable<Trace>;
 }
 
@@ -51,7 +51,7 @@ export function explore(context: AnalysisContext): Paths {
   };
   const entries = findEntries(startRun(context, { steps: [] }).module, lockFunctions);
   if (acquiresAtTopLevel) entries.push(topLevelEntry(program));
-  entries.sort((a, b) => distance(a, acquireCalls) - distance(b, acquireCalls) || sizeOf(a) - sizeOf(b));
+  entries.sort((a, b) => rankOf(a, acquireCalls) - rankOf(b, acquireCalls) || sizeOf(a) - sizeOf(b));
   enter(entries, (node) => nodesWithin(node, acquireCalls, releaseCalls, suspectFunctions).length > 0);
   enter(enclosingHandlers(unreachedBy(single, acquireCalls)));
   enter(
@@ -68,21 +68,21 @@ export function explore(context: AnalysisContext): Paths {
   return { single, pairs: () => explorePairs(context, single) };
 }
 
-/** The usual way through an entry, and through what it returns. */
+/** The default path through an entry, and through the functions that it returns. */
 function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
   const { lockFunctions } = prescan(context.program);
   const after = (trace: Trace): Trace[] =>
     returnedBy(trace, lockFunctions).map((step) =>
       execute(context, { ...trace.plan, steps: [...trace.plan.steps, step] }),
     );
-  const usual = firstRun(entry, context);
-  return [usual, ...after(usual).flatMap((made) => [made, ...after(made)])].map((trace) => ({
+  const first = firstRun(entry, context);
+  return [first, ...after(first).flatMap((second) => [second, ...after(second)])].map((trace) => ({
     entry,
     trace,
   }));
 }
 
-/** Other files may keep a run from the commands of this one: they take too long, or hand out a stand-in. Then it does without them. */
+/** Retries in isolation if imports keep the run from this file's commands, by using up the steps or by exporting a stub. */
 function firstRun(entry: Entry, context: AnalysisContext): Trace {
   const { acquireCalls, releaseCalls } = prescan(context.program);
   const own = nodesWithin(entry.node, acquireCalls, releaseCalls);
@@ -95,7 +95,7 @@ function firstRun(entry: Entry, context: AnalysisContext): Trace {
   return isPlain && !isolated.stopped && sent(isolated) >= Math.max(sent(whole), 1) ? isolated : whole;
 }
 
-/** Has a way begun with this function, or gone on with it as a step of its own? */
+/** True if the function has been a step of some path. */
 const isEntered = ({ node }: Entry, paths: readonly Path[]): boolean =>
   paths.some(
     ({ entry, trace }) =>
@@ -142,7 +142,7 @@ function isWorthFlipping(path: Path): boolean {
   return calls.length > 0 && !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
 }
 
-/** Has it made all calls that could take a lock, and were they all about a cache? */
+/** True if the path reached every possible acquire, and all of them were cache writes. */
 function onlyCaches(path: Path, calls: readonly Node[]): boolean {
   const { trace } = path;
   const { acquired } = trace.server;
@@ -155,7 +155,7 @@ function onlyCaches(path: Path, calls: readonly Node[]): boolean {
   return unreachedBy([path], calls).length === 0;
 }
 
-/** Ways that are known already. */
+/** Runs known plans instead of exploring. */
 export const replayPlans = (context: AnalysisContext, plans: readonly Plan[]): Paths => ({
   single: plans.flatMap((plan): Path[] => {
     const [first] = plan.steps;
@@ -164,34 +164,34 @@ export const replayPlans = (context: AnalysisContext, plans: readonly Plan[]): P
   pairs: () => [],
 });
 
-/** The conditions that a request could meet the other way round: each place once, however often it was passed. */
+/** The branches of a trace that are worth flipping, one per site. */
 export function branchesToFlip(
   { plan, run, commands }: Trace,
   { program }: AnalysisContext,
 ): readonly Branch[] {
-  const places = new Set<Node>();
+  const sites = new Set<Node>();
   const [first] = plan.steps;
   const untilRedis = commands[0]?.eventIndex ?? Infinity;
   const replies = commands.flatMap(({ reply }) => reply ?? []);
   const scan = prescan(program);
-  const turns = run.branches.filter(({ site, loading, eventIndex, condition }) => {
-    if (loading || (site && places.has(site))) return false;
-    // What another file does with other arguments is told there; what it finds in Redis may be anything.
+  const candidates = run.branches.filter(({ site, loading, eventIndex, condition }) => {
+    if (loading || (site && sites.has(site))) return false;
+    // Another file's branches are explored when that file is analysed, unless they depend on a Redis reply.
     if (site && !isWithin(program, site) && !replies.some((reply) => derivesFrom(condition, reply)))
       return false;
-    if (site) places.add(site);
+    if (site) sites.add(site);
     const isLate = eventIndex > untilRedis || !first || !('entry' in first);
     return !site || isLate || !isEarlyReturn(site, first.entry, scan);
   });
-  // `if (isDone) { await redis.del(lockKey); return }`: where a lock is given back, there is most to see.
-  const isTelling = ({ site }: Branch): boolean =>
+  // Branches that contain a release come first: `if (isDone) { await redis.del(lockKey); return }`.
+  const containsRelease = ({ site }: Branch): boolean =>
     site?.type === 'IfStatement' && nodesWithin(site, scan.releaseCalls).length > 0;
-  return [...turns.filter(isTelling), ...turns.filter((turn) => !isTelling(turn))];
+  return [...candidates.filter(containsRelease), ...candidates.filter((branch) => !containsRelease(branch))];
 }
 
 /**
- * `if (!user) return` sends a request home. Before it has a lock, nothing comes of that, unless it gives one back:
- * `if (!token) return redis.del(key)`.
+ * True for a guard clause without a lock operation, such as `if (!user) return`. Before the acquire, taking it shows
+ * nothing.
  */
 function isEarlyReturn(
   site: Node,
@@ -205,7 +205,7 @@ function isEarlyReturn(
 }
 
 /** Entries that contain an acquire come first, because they show the lock with the least code around it. */
-const distance = ({ node }: Entry, acquireCalls: readonly Node[]): number =>
+const rankOf = ({ node }: Entry, acquireCalls: readonly Node[]): number =>
   nodesBetween(acquireCalls, ...node.range).length > 0 ? 0 : 1;
 
 const sizeOf = ({ node: { range } }: Entry): number => range[1] - range[0];

@@ -1,4 +1,4 @@
-/** Ways in for calls that no entry gets to: a long function is entered in its middle, at the block that holds a lock from end to end. */
+/** Fallback entries inside functions, for lock code that no path from an ordinary entry reaches. */
 import { callValue } from '../interpreter/calls.js';
 import { declaredBy } from '../interpreter/definitions.js';
 import { containsAwait, identifiersIn } from '../interpreter/facts.js';
@@ -23,12 +23,9 @@ import {
 } from '../syntax.js';
 import { parametersOf, type Entry } from './entries.js';
 
-/**
- * @param taking calls that may take a lock
- * @param acting calls that may give one back
- */
-export function blockEntries(taking: readonly Node[], acting: readonly Node[]): Entry[] {
-  const starts = new Set(taking.flatMap((call) => startFor(call, acting) ?? []));
+/** Enters a long function at the block that contains both an acquire and a release. */
+export function blockEntries(acquireCalls: readonly Node[], releaseCalls: readonly Node[]): Entry[] {
+  const starts = new Set(acquireCalls.flatMap((call) => startFor(call, releaseCalls) ?? []));
   return [...starts].map((start) => {
     const [block = null] = blocksAround(start);
     const body = block?.body.slice(block.body.indexOf(start)) ?? [start];
@@ -44,7 +41,7 @@ export function blockEntries(taking: readonly Node[], acting: readonly Node[]): 
   });
 }
 
-/** `this.mutex = { lock(key) { … }, unlock(key) { … } }`: methods that a function makes and keeps, where no way in leads to them. */
+/** Entries for lock methods that are created inside a function: `this.mutex = { lock(key) { … } }`. */
 export function enclosingLockMethods(calls: readonly Node[]): Entry[] {
   const methods = new Set(calls.flatMap((call) => ancestorsOf(call).filter(isFunction).filter(isLockMethod)));
   return [...methods].map((fn) => ({
@@ -52,10 +49,10 @@ export function enclosingLockMethods(calls: readonly Node[]): Entry[] {
     owner: '',
     node: fn,
     parameters: parametersOf(fn),
-    enter: (inside, given) => {
+    enter: (inside, args) => {
       const scope = scopeAround(fn, inside);
       inside.run.whileLoading(() => finish(inside.run, runAll(declarationsFor([fn], fn), scope)));
-      return callValue(functionValue(fn, scope), UNDEFINED, given, fn, inside.scope, { fromOutside: true });
+      return callValue(functionValue(fn, scope), UNDEFINED, args, fn, inside.scope, { fromOutside: true });
     },
   }));
 }
@@ -66,15 +63,15 @@ const isLockMethod = (fn: FunctionNode): boolean =>
   hasLockWord(functionName(fn));
 
 /**
- * The first statement that does something with the key, in the smallest block that takes a lock and gives one back. An `if` on
- * another way is passed over.
+ * The first statement that uses the key, in the smallest block with the acquire and a release. Earlier `if` statements
+ * are skipped.
  */
-function startFor(call: Node, acting: readonly Node[]): Statement | null {
+function startFor(call: Node, releaseCalls: readonly Node[]): Statement | null {
   const [key] = call.type === 'CallExpression' ? call.arguments : [];
-  // `mutex.lock()` of this process needs no key.
+  // Without a key, `mutex.lock()` is an in-process lock.
   if (!key) return null;
   const words = [...identifiersIn(key)];
-  const block = blocksAround(call).find((each) => acting.some((other) => isWithin(each, other)));
+  const block = blocksAround(call).find((each) => releaseCalls.some((other) => isWithin(each, other)));
   const isStart = (statement: Statement): boolean =>
     isWithin(statement, call) ||
     (statement.type !== 'IfStatement' &&
@@ -88,42 +85,41 @@ function* runAll(statements: readonly Statement[], scope: Scope): Flow {
   return end?.kind === 'return' ? end.value : UNDEFINED;
 }
 
-/** Does it only name something that nobody waits for? */
 const isSyncDeclaration = (statement: Statement): statement is TSESTree.VariableDeclaration =>
   statement.type === 'VariableDeclaration' && !containsAwait(statement);
 
-/** What makes the names that some statements use, and those that they are made of, where nobody waits for it. */
+/** The backward slice of synchronous declarations that some statements depend on. */
 function declarationsFor(body: readonly Node[], start: Node): TSESTree.VariableDeclaration[] {
   const needed = new Set(body.flatMap((statement) => [...identifiersIn(statement)]));
-  const makers: TSESTree.VariableDeclaration[] = [];
+  const declarations: TSESTree.VariableDeclaration[] = [];
   const before = blocksAround(start).flatMap(({ body }) =>
     body.filter(({ range }) => range[1] <= start.range[0]).reverse(),
   );
   for (const statement of before) {
-    // What is declared without a value has got one since.
+    // A variable without an initialiser has been assigned since, so it stays unknown.
     if (!isSyncDeclaration(statement) || statement.declarations.some(({ init }) => !init)) continue;
     if (!declaredBy(statement).some((name) => needed.has(name))) continue;
     for (const word of identifiersIn(statement)) needed.add(word);
-    makers.unshift(statement);
+    declarations.unshift(statement);
   }
-  return makers;
+  return declarations;
 }
 
 const blocksAround = (node: Node): TSESTree.BlockStatement[] =>
   ancestorsOf(node).filter((each) => each.type === 'BlockStatement');
 
-/** What stands before a statement has been made, whatever it is. */
+/** A scope in which every enclosing variable is unknown. */
 function scopeAround(start: Node, module: Module): Scope {
-  const around = ancestorsOf(start);
-  const fn = around.find(isFunction) ?? null;
+  const ancestors = ancestorsOf(start);
+  const fn = ancestors.find(isFunction) ?? null;
   const scope = new Scope(
     module.scope,
-    new Activation(module.run, module, selfOf(around, module), fn, null, null, false),
+    new Activation(module.run, module, selfOf(ancestors, module), fn, null, null, false),
   );
   const declare = (name: string, value: Value = unknown(name, 'parameter', { name })): void => {
     if (!scope.names.has(name)) scope.declare(name, value);
   };
-  for (const node of around) {
+  for (const node of ancestors) {
     if (isFunction(node))
       for (const param of node.params)
         boundNames(param).forEach((name) => {
@@ -139,11 +135,11 @@ function scopeAround(start: Node, module: Module): Scope {
   return scope;
 }
 
-/** The object whose method this is, or the class, if the method belongs to that. */
-function selfOf(around: readonly Node[], module: Module): Value {
-  const owner = around.find((node) => node.type === 'ClassDeclaration');
-  const made = owner?.id ? module.read(owner.id.name) : UNDEFINED;
-  if (made.kind !== 'class') return unknown('this', 'field', { name: 'this' });
-  const isStatic = around.some((node) => node.type === 'MethodDefinition' && node.static);
-  return isStatic ? made : serviceOf(made, module.scope.activation);
+/** The value of `this`: the class's singleton, or the class itself in a static method. */
+function selfOf(ancestors: readonly Node[], module: Module): Value {
+  const owner = ancestors.find((node) => node.type === 'ClassDeclaration');
+  const ownerClass = owner?.id ? module.read(owner.id.name) : UNDEFINED;
+  if (ownerClass.kind !== 'class') return unknown('this', 'field', { name: 'this' });
+  const isStatic = ancestors.some((node) => node.type === 'MethodDefinition' && node.static);
+  return isStatic ? ownerClass : serviceOf(ownerClass, module.scope.activation);
 }

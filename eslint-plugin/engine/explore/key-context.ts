@@ -1,4 +1,4 @@
-/** One lock of one way through a program, and the means to run that way again. */
+/** The view of one key on one path that the classifier and the checkers share, and queries on it. */
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
@@ -11,38 +11,37 @@ import { isBehindForceFlag } from './names.js';
 import type { ReplyComparison } from './reply-flow.js';
 import type { Plan, Trace } from './trace.js';
 
-/** What a command did to a lock. */
+/** One effect of a command on the key. */
 export interface KeyUse {
   readonly command: Command;
   readonly effect: Effect;
 }
 
-/** One key on one way. */
 export interface KeyContext {
   readonly baselineTrace: Trace;
   readonly keyState: KeyState;
-  /** What happened to the key after it was taken. */
+  /** The effects on the key after its acquire. */
   readonly uses: readonly KeyUse[];
-  /** The ways through each entry of the file. */
+  /** All single-entry traces of the file. */
   readonly traces: readonly Trace[];
-  /** Defects that nobody asks for, so that no run is made for them alone. */
+  /** Defects that the caller does not need. Checkers skip the replays for them. */
   readonly skips: ReadonlySet<Defect>;
   readonly replay: (change: Partial<Plan>) => Trace;
   readonly report: (finding: Report) => void;
-  /** Says that a place is free of a defect, whatever other ways show. */
+  /** Suppresses a defect at a site, whatever other paths report. */
   readonly clear: (finding: Report) => void;
 }
 
-/** A lock that this file takes. */
+/** A lock that this file acquires. */
 export interface LockContext extends KeyContext {
-  /** The same way, where B had the lock first. */
+  /** The same path, with B holding the lock. */
   readonly contended: ContendedRun;
 }
 
 export interface Report {
   readonly defect: Defect;
   readonly site: Node;
-  /** The expression within it that is to blame. */
+  /** The offending subexpression of `site`. */
   readonly part?: Node | null;
   readonly range?: Effect['range'];
   readonly related?: Command | null;
@@ -67,7 +66,7 @@ export const comparesToken = ({ name, library }: Command): boolean =>
 export const hasEffect = ({ effect }: KeyUse, ...kinds: readonly EffectKind[]): boolean =>
   kinds.includes(effect.kind);
 
-/** The first command that gives a lock its time to live belongs to taking it. */
+/** The command that first sets the TTL, in the same entry, is part of the acquire. */
 export const isPartOfAcquire = ({ command }: KeyUse, { expiry, acquire }: KeyState): boolean =>
   (expiry === command && entryOf(command) === entryOf(acquire)) || isCopyOf(command, acquire);
 
@@ -80,25 +79,24 @@ const isCopyOf = (command: Command, acquire: Command): boolean =>
   command.name === 'set' &&
   acquire.name === 'set';
 
-/** The call from outside that a command belongs to: the same name in two runs that came the same way. */
+/** Identifies the entry call that a command runs in. It is stable across runs of the same path. */
 export function entryOf({ activation }: Pick<Command, 'activation'>): string {
   let entry = activation;
   while (entry.caller?.caller) entry = entry.caller;
   return entry.callPath;
 }
 
-/** The calls that a command, or anything else, runs in, from the inside out. */
+/** The active calls, innermost first. */
 export function callStack({ activation }: Pick<Command, 'activation'>): Activation[] {
   const calls: Activation[] = [];
   for (let at: Activation | null = activation; at; at = at.caller) calls.push(at);
   return calls;
 }
 
-/** Does a command only look at the key of a lock? */
 export const readsKey = ({ effects }: Command, { symbolicKey }: Pick<KeyState, 'symbolicKey'>): boolean =>
   effects.some(({ kind, key }) => kind === 'read' && symbolicKeyOf(key) === symbolicKey);
 
-/** What A did to the lock after B took it, from a command on. */
+/** The changes that A made to the key while B held it, from command number `from` on. */
 export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: KeyState): KeyUse[] =>
   trace.commands
     .filter(({ number, site }) => number >= from && !isBehindForceFlag(site))
@@ -113,11 +111,14 @@ export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: 
         .map((effect) => ({ command, effect })),
     );
 
-/** Did a command compare, and leave the key alone? */
+/** True if a command compared the token and left the key unchanged. */
 export const wasRefused = (command: Command): boolean =>
   comparesToken(command) && !command.effects.some(({ kind }) => kind === 'delete' || kind === 'extend');
 
-/** A release that was told, in this run, that the lock is no longer there. @param acts what happens to the lock otherwise */
+/**
+ * Finds an earlier release that reported the lock as lost.
+ * @param uses the uses of the key in the baseline
+ */
 export const earlierRefusedRelease = (
   trace: Trace,
   from: number,
@@ -133,25 +134,22 @@ export const earlierRefusedRelease = (
       other.effects.some(({ holder }) => holder === 'B'),
   ) ?? null;
 
-/** How often each thing happens. */
 export function countOccurrences<Thing>(ids: readonly Thing[]): Map<Thing, number> {
   const times = new Map<Thing, number>();
   for (const id of ids) times.set(id, (times.get(id) ?? 0) + 1);
   return times;
 }
 
-/** What a command is given to store. */
 export const valueArgument = ({ args, name }: Command): Value | undefined =>
   args[commandSpec(name)?.valueAt ?? 1];
 
-/** What was stored when the key was taken; it may hold something else by now. */
+/** The value that the acquire stored. `KeyState.value` may have changed since. */
 export const initialValue = ({ acquire, value }: KeyState): Value =>
   (acquire.name.startsWith('set') ? valueArgument(acquire) : undefined) ?? value;
 
-/** Does a command find keys by a pattern? */
 export const scansKeys = ({ name }: Command): boolean => commandSpec(name)?.kind === 'scan';
 
-/** How a key came to be. */
+/** The kind of effect that created the key. */
 export const creationKind = (keyState: KeyState): EffectKind | undefined =>
   keyState.acquire.effects.find((effect) => effect.keyState === keyState)?.kind;
 
@@ -160,11 +158,11 @@ export const readBeforeAcquire = (baselineTrace: Trace, keyState: KeyState): Com
   readsBeforeAcquire(baselineTrace, keyState)[0];
 
 export function readsBeforeAcquire(baselineTrace: Trace, keyState: KeyState): Command[] {
-  const stage = stepIndexOf(baselineTrace, keyState.acquire);
+  const step = stepIndexOf(baselineTrace, keyState.acquire);
   return baselineTrace.commands.filter(
     (command) =>
       command.number < keyState.acquire.number &&
-      stepIndexOf(baselineTrace, command) === stage &&
+      stepIndexOf(baselineTrace, command) === step &&
       readsKey(command, keyState),
   );
 }

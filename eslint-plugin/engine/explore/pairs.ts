@@ -1,4 +1,4 @@
-/** Two entries in turn: the second one acts on what the first one holds. */
+/** Runs two entries in sequence, for locks that one function acquires and another releases. */
 import type { Value } from '../interpreter/values.js';
 import {
   hasLockWord,
@@ -69,54 +69,57 @@ interface Pair {
   readonly score: number;
 }
 
-/** A service with fifty methods has more pairs than can be run, and most of them are about its cache. */
-function rankPairs(single: readonly Path[], direct: readonly Node[]): Pair[] {
+/** Orders pairs by how likely they form a lock. A large service has too many to run, and most concern its cache. */
+function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair[] {
   const candidatesFor = indexPartners(single);
   const pairs = new Map<string, Pair>();
   for (const path of single) {
     const { trace } = path;
-    const left = trace.server.keyStates.filter(
+    const heldKeys = trace.server.keyStates.filter(
       (keyState) => keyState.holder === 'A' && mayBeLock(trace, keyState),
     );
-    // What does not come to its end will not do so in a pair, either.
-    if (left.length === 0 || trace.stopped !== null || forwardsCommand(path, direct)) continue;
+    // A run that did not finish would not finish in a pair either.
+    if (heldKeys.length === 0 || trace.stopped !== null || forwardsCommand(path, acquireCalls)) continue;
     const name = nameOf(path);
-    const held = left.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
-    const lock = left.find(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
-    const remembers = trace.events.some(({ kind }) => kind === 'write');
-    for (const partner of partnersOf(path, candidatesFor(left))) {
+    const held = heldKeys.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
+    const lock = heldKeys.find(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
+    const writesState = trace.events.some(({ kind }) => kind === 'write');
+    for (const partner of partnersOf(path, candidatesFor(heldKeys))) {
       const id = `${name} ${partner.id} ${held}`;
       if (pairs.has(id)) continue;
       const effects = partner.trace.commands.flatMap((command) => command.effects);
-      const follows = comesAfter(name, partner.name);
-      // What an object keeps of its locks shows only when it has one.
-      const keeps =
-        (partner.shares || follows) && effects.every(({ key }) => follows && remembers && isKept(key));
+      const follows = namesFormPair(name, partner.name);
+      // A release that reads its key from the object's state sends nothing useful until an acquire has run.
+      const usesState =
+        (partner.shares || follows) && effects.every(({ key }) => follows && writesState && isFromState(key));
       if (
-        !keeps &&
-        !left.some((keyState) => meets(keyState, name, partner) && !isForOtherKeys(keyState, effects, single))
+        !usesState &&
+        !heldKeys.some(
+          (keyState) => mayActOn(keyState, name, partner) && !isForOtherKeys(keyState, effects, single),
+        )
       )
         continue;
-      const ends = effects.some(
-        ({ kind, key }) => kind === 'miss' && left.some(({ pattern }) => pattern === patternOf(key)),
+      const deletesKey = effects.some(
+        ({ kind, key }) => kind === 'miss' && heldKeys.some(({ pattern }) => pattern === patternOf(key)),
       );
-      pairs.set(id, { trace, partner, lock, score: [lock, follows, ends].filter(Boolean).length });
+      pairs.set(id, { trace, partner, lock, score: [lock, follows, deletesKey].filter(Boolean).length });
     }
   }
   return [...pairs.values()].sort((a, b) => b.score - a.score);
 }
 
-/** `this.held.key`: it comes from what an earlier call has left. */
-const isKept = (key: Value): boolean =>
-  key.kind === 'unknown' && (key.origin === 'state' || (key.origin === 'member' && key.from.some(isKept)));
+/** True if a key comes from state that an earlier call left, such as `this.held.key`. */
+const isFromState = (key: Value): boolean =>
+  key.kind === 'unknown' &&
+  (key.origin === 'state' || (key.origin === 'member' && key.from.some(isFromState)));
 
-/** Something that may be called next, and what it does by itself. */
+/** A candidate for the second step, with the trace of running it alone. */
 interface Partner {
   readonly id: string;
   readonly name: string;
   readonly step: Step;
   readonly trace: Trace;
-  /** Does it work on the same object, or on what the same call made? */
+  /** True if both steps share an instance or a closure. */
   readonly shares: boolean;
 }
 
@@ -130,7 +133,7 @@ function indexPartners(single: readonly Path[]): (held: readonly KeyState[]) => 
     // A flipped path counts only if it sends something new, as `release(key, token)` may without a token.
     if (trace.plan.branchOverrides && sent.size === size) continue;
     const patterns = trace.commands.flatMap(({ effects }) =>
-      effects.map(({ key }) => (isKept(key) ? '*' : patternOf(key))),
+      effects.map(({ key }) => (isFromState(key) ? '*' : patternOf(key))),
     );
     for (const pattern of new Set(patterns.length > 0 ? patterns : ['*']))
       if (!byPattern.get(pattern)?.push(index)) byPattern.set(pattern, [index]);
@@ -144,7 +147,7 @@ function indexPartners(single: readonly Path[]): (held: readonly KeyState[]) => 
 }
 
 function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] {
-  const made = trace.plan.steps.slice(0, -1);
+  const factorySteps = trace.plan.steps.slice(0, -1);
 
   return single.flatMap((path): Partner[] => {
     const { steps, branchOverrides } = path.trace.plan;
@@ -161,9 +164,10 @@ function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] 
       return [{ ...partner, step: { entry: path.entry }, shares }];
     }
     // `const { acquire, release } = createLock(key)`
-    const isBeside = steps.length === made.length + 1 && made.every((step, index) => step === steps[index]);
+    const isBeside =
+      steps.length === factorySteps.length + 1 && factorySteps.every((step, index) => step === steps[index]);
     return isBeside && 'returned' in last
-      ? [{ ...partner, step: { ...last, by: made.length - 1 }, shares: true }]
+      ? [{ ...partner, step: { ...last, by: factorySteps.length - 1 }, shares: true }]
       : [];
   });
 }
@@ -173,55 +177,59 @@ const nameOf = ({ entry, trace }: Path): string =>
     '.',
   );
 
-/** `tryLock(key)` may get any key. But where this file shows which ones it gets, a function that names others is no partner. */
+/** True if the file shows which keys a generic `tryLock(key)` receives, and the partner uses only other keys. */
 function isForOtherKeys(
   { pattern, acquire }: KeyState,
   effects: readonly Effect[],
   single: readonly Path[],
 ): boolean {
-  const theirs = effects.map(({ key }) => patternOf(key));
-  if (isSpecificPattern(pattern) || !theirs.every(isSpecificPattern)) return false;
-  const given = single
+  const partnerPatterns = effects.map(({ key }) => patternOf(key));
+  if (isSpecificPattern(pattern) || !partnerPatterns.every(isSpecificPattern)) return false;
+  const knownKeys = single
     .flatMap(({ trace }) => trace.server.acquired)
     .filter((keyState) => keyState.acquire.site === acquire.site && isSpecificPattern(keyState.pattern));
   return (
-    given.length > 0 && !given.some((keyState) => theirs.some((other) => mayAlias(keyState.pattern, other)))
+    knownKeys.length > 0 &&
+    !knownKeys.some((keyState) => partnerPatterns.some((other) => mayAlias(keyState.pattern, other)))
   );
 }
 
-/** Could the second one act on what the first one holds? */
-function meets(keyState: KeyState, taking: string, { name, trace }: Partner): boolean {
+/** True if the partner may act on the held key. */
+function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Partner): boolean {
   if (checksOwnerOf(keyState, trace)) return true;
   return trace.commands.some((command) =>
     command.effects.some(({ key, kind }) => {
-      if (kind === 'acquire' && taking !== name) return false;
+      if (kind === 'acquire' && acquirerName !== name) return false;
       const pattern = patternOf(key);
       if (!mayAlias(keyState.pattern, pattern)) return false;
-      const [a, b] = [lastSegment(taking), lastSegment(name)];
-      // A key that is handed in whole goes with a named one only if that one is named like a lock, or both functions are.
-      const speaks = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
-      if (isSpecificPattern(keyState.pattern) !== isSpecificPattern(pattern) && !speaks) return false;
+      const [a, b] = [lastSegment(acquirerName), lastSegment(name)];
+      // A key parameter is paired with a literal key only if that key, or both functions, are named as a lock.
+      const hasLockName = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
+      if (isSpecificPattern(keyState.pattern) !== isSpecificPattern(pattern) && !hasLockName) return false;
       if (keyState.pattern === pattern && isSpecificPattern(pattern)) return true;
-      // `del(job.data.lockKey)`; a script that deletes what the caller owns
+      // Matches `del(job.data.lockKey)` and compare-and-delete scripts.
       const isRelease =
         kind === 'miss' &&
         (comparesToken(command)
           ? isToken(keyState.value)
           : isCalledLockKey(command) && hasLockWord(keyState.pattern));
       return (
-        comesAfter(taking, name) ||
+        namesFormPair(acquirerName, name) ||
         (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))
       );
     }),
   );
 }
 
-/** One stores an owner for a time, under any key that it is given; the other does nothing but check an owner and act. That needs no names. */
+/**
+ * True if the acquire stores an owner with a TTL and the partner only checks the owner and acts. Such a pair needs no
+ * names.
+ */
 function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
   if (creationKind(keyState) !== 'acquire' || !keyState.expiry || keyState.value.kind === 'constant')
     return false;
   const effects = commands.flatMap((command) => command.effects);
-  // A script may be handed the key whole, as `handle.key`.
+  // A script may receive the whole key as a parameter, such as `handle.key`.
   const patterns = [keyState.pattern, ...(commands.every(comparesToken) ? ['*'] : [])];
   return (
     effects.every(({ key }) => patterns.includes(patternOf(key))) &&
@@ -231,8 +239,8 @@ function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
 }
 
 /** `acquire`, then `release` or `renew` */
-const comesAfter = (taking: string, name: string): boolean =>
-  isStartAndEnd(lastSegment(taking), lastSegment(name)) ||
-  (isAcquireName(lastSegment(taking)) &&
+const namesFormPair = (acquirerName: string, name: string): boolean =>
+  isStartAndEnd(lastSegment(acquirerName), lastSegment(name)) ||
+  (isAcquireName(lastSegment(acquirerName)) &&
     !/(?:session|cache|token)$/i.test(name) &&
     (isReleaseName(lastSegment(name)) || isRenewName(lastSegment(name))));

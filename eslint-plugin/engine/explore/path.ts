@@ -1,4 +1,4 @@
-/** One way through an entry, and the calls that it gets to. */
+/** A path through an entry, the calls that it reaches, and the budget for exploring from it. */
 import { canonicalName } from '../knowledge/command-aliases.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -15,14 +15,16 @@ export interface Path {
 
 export const lastSegment = (name: string): string => name.split('.').at(-1) ?? '';
 
-/** `set(key, value, options) { … this.client.set(key, value, options) }` of an adapter: what it is for is decided by its callers. */
-export function forwardsCommand(path: Path, direct: readonly Node[]): boolean {
+/** True if the entry only forwards the command that it is named after. Such adapters are analysed through their callers. */
+export function forwardsCommand(path: Path, acquireCalls: readonly Node[]): boolean {
   const { name, parameters } = path.entry;
   const command = canonicalName(lastSegment(name));
   const isPassed = ({ name: sent, effects }: Command): boolean =>
     effects.length === 0 ||
     (sent === command && effects.every(({ key }) => key.kind === 'unknown' && parameters.includes(key.name)));
-  return path.trace.commands.every(isPassed) && unreachedBy([path], direct).length < direct.length;
+  return (
+    path.trace.commands.every(isPassed) && unreachedBy([path], acquireCalls).length < acquireCalls.length
+  );
 }
 
 /** The calls that a run made. `client.call(...words)` counts, although only its callers can name the command. */

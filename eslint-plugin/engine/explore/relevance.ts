@@ -61,7 +61,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     return prescan(scope.activation.module.program).lockFunctions.has(node);
   }
 
-  /** In another file, only what leads to Redis, and what just puts a text together. */
+  /** In other files, only functions that lead to Redis or build a key or token are entered. */
   shouldEnter(fn: Function): boolean {
     const { tag, program } = fn.scope.activation.module;
     return (
@@ -70,7 +70,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       prescan(program).keyFunctions.has(fn.node) ||
       (functionName(fn.node) === 'get' && prescan(program).lockFunctions.size > 0) ||
       isShort(fn.node) ||
-      makesKeyOrToken(fn.node)
+      buildsKeyOrToken(fn.node)
     );
   }
 
@@ -78,15 +78,15 @@ export class GuidedEnvironment extends Environment implements Externals {
     return !this.reachesLock(fn);
   }
 
-  /** What leads to Redis, clients, what passes on the exports of others, and constants, such as keys and scripts. */
+  /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
-    const isLeading = prescan(program).lockFunctions.size > 0;
-    if (this.isolated) return !isLeading && !importsClient(program) && isConstant(program, name);
-    return isLeading || isConstant(program, name) || exportsClient(program, name);
+    const hasLockCode = prescan(program).lockFunctions.size > 0;
+    if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
+    return hasLockCode || isConstant(program, name) || exportsClient(program, name);
   }
 
-  /** A service that leads to Redis itself. */
+  /** Only a class that may acquire a lock is instantiated. */
   shouldInstantiate({ node, scope }: Class): boolean {
     const [start, end] = node.range;
     const { acquireCalls } = prescan(scope.activation.module.program);
@@ -98,13 +98,13 @@ export class GuidedEnvironment extends Environment implements Externals {
     if (!activation.fn && createsClientIn(program, node)) return true;
     const { transitiveAcquireCalls, releaseCalls } = prescan(program);
     const [first, last] = activation.fn?.range ?? [0, Infinity];
-    // What is called after this part; not in the one that stands in its place.
+    // Later calls are counted from the end of the whole `if`, so the other side does not count.
     const { parent } = node;
     const [, end] = (parent?.type === 'IfStatement' ? parent : node).range;
     const leadsTo = (calls: readonly Node[]): boolean =>
       nodesWithin(node, calls).length > 0 && nodesBetween(calls, end, last).length === 0;
     if (leadsTo(transitiveAcquireCalls)) return true;
-    // `if (redis) { await redis.del(key); return; }` is all that a release does.
+    // In a function that only releases, prefer the side with the release.
     return (
       nodesBetween(transitiveAcquireCalls, first, last).length === 0 &&
       !endsWithThrow(node) &&
@@ -113,24 +113,24 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 }
 
-/** A function of one expression, which may name its object first. */
+/** True for a single `return`, optionally after `const self = this`. */
 function isShort({ body }: FunctionNode): boolean {
   if (body.type !== 'BlockStatement') return true;
-  const [first, ...others] = body.body.filter((statement) => !namesItself(statement));
+  const [first, ...others] = body.body.filter((statement) => !aliasesThis(statement));
   return first?.type === 'ReturnStatement' && others.length === 0;
 }
 
 /** `buildLockKey(order)`, `generateLockValue(user)` */
-const makesKeyOrToken = (fn: FunctionNode): boolean =>
+const buildsKeyOrToken = (fn: FunctionNode): boolean =>
   !fn.async && /lock_?(?:key|name|value|token|id|owner)$/i.test(functionName(fn) ?? '');
 
-const namesItself = (statement: Node): boolean =>
+const aliasesThis = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&
   statement.declarations.every(({ init }) => init?.type === 'ThisExpression');
 
 const constants = new WeakMap<Program, ReadonlySet<string>>();
 
-/** Is a name exported whose value stands there, without a call that makes it? */
+/** True if an export is initialised without a call. */
 function isConstant(program: Program, name: string): boolean {
   let names = constants.get(program);
   if (!names) constants.set(program, (names = new Set(program.body.flatMap(constantsIn))));
@@ -170,7 +170,7 @@ function constantsIn(statement: Node): string[] {
   }
 }
 
-/** `class Keys { static ORDER = 'order:lock:' }`: nobody makes an object of it. */
+/** A class with static members only: `class Keys { static ORDER = 'order:lock:' }`. */
 const isNamespace = ({ body }: ClassNode): boolean =>
   body.body.every(
     (member) =>
@@ -178,7 +178,7 @@ const isNamespace = ({ body }: ClassNode): boolean =>
       (member.type === 'MethodDefinition' && member.kind === 'constructor'),
   );
 
-/** Does it call anything when the file is loaded? */
+/** True if evaluating the node at load time makes a call. */
 const calls = (node: Node): boolean =>
   (node.type === 'CallExpression' && !/^(?:freeze|require)$/.test(calledName(node))) ||
   node.type === 'NewExpression' ||

@@ -1,27 +1,26 @@
-/** Where the answer of a command goes. */
+/** Follows a command's reply through return values and comparisons. */
 import type { Activation } from '../interpreter/scope.js';
 import { fingerprint, type Primitive, type Value } from '../interpreter/values.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, type Node } from '../syntax.js';
 import type { Trace } from './trace.js';
 
-/** What the caller gets, also by a promise; `work().finally(() => release())` asks for nothing. */
+/** The settled result of a call. That of a `finally` callback is discarded. */
 function resultOf({ fn, site, result }: Activation): string | undefined {
   if (site?.type === 'CallExpression' && calledName(site) === 'finally' && site.arguments[0] === fn)
     return '';
-  let answer = result;
-  while (answer?.kind === 'promise' && answer.state !== 'pending') answer = answer.value;
-  return answer && fingerprint(answer);
+  let returned = result;
+  while (returned?.kind === 'promise' && returned.state !== 'pending') returned = returned.value;
+  return returned && fingerprint(returned);
 }
 
 /**
- * The calls that hand on the answer of a command, from the inside out. Whoever made the last one drops it.
- *
- * @param lost the same command in a run where it was refused
+ * The calls whose result depends on a command's reply, innermost first. The caller of the last one drops it.
+ * @param refused the same command in a run where it was refused
  */
-export function callsReturningReply(kept: Command, lost: Command): Activation[] {
+export function callsReturningReply(succeeded: Command, refused: Command): Activation[] {
   const calls: Activation[] = [];
-  let [a, b]: [Activation, Activation] = [kept.activation, lost.activation];
+  let [a, b]: [Activation, Activation] = [succeeded.activation, refused.activation];
   while (a.caller && b.caller && a.site && resultOf(a) !== resultOf(b)) {
     calls.push(a);
     [a, b] = [a.caller, b.caller];
@@ -29,19 +28,19 @@ export function callsReturningReply(kept: Command, lost: Command): Activation[] 
   return calls;
 }
 
-/** The places that the answer passes on its way out, from the command on. */
-export const replySites = (kept: Command, lost: Command): Node[] => [
-  kept.site,
-  ...callsReturningReply(kept, lost).flatMap(({ site }) => site ?? []),
+/** The command's site, then the sites of the calls that return its reply. */
+export const replySites = (succeeded: Command, refused: Command): Node[] => [
+  succeeded.site,
+  ...callsReturningReply(succeeded, refused).flatMap(({ site }) => site ?? []),
 ];
 
-/** What a reply can be, and what the program compares it with. */
+/** The possible replies, and the constants that the program compares them with. */
 export interface ReplyComparison {
   readonly replies: readonly Primitive[];
   readonly with: readonly Primitive[];
 }
 
-/** What the reply is compared with, and what it can be; null where nobody compares it. */
+/** Null if the reply is never compared. */
 export function replyComparisonOf(
   baselineTrace: Trace,
   refused: Trace,
@@ -53,11 +52,11 @@ export function replyComparisonOf(
       replies.includes(left) ? [right] : replies.includes(right) ? [left] : [],
     ),
   );
-  const answers = replies.flatMap((reply) => (reply ? constantsIn(reply) : []));
+  const variants = replies.flatMap((reply) => (reply ? constantsIn(reply) : []));
   const compared = [...new Set(others.flatMap(constantsIn))];
-  // True, whatever the server says later.
+  // Without a callback, node-redis 3 always returns true.
   if (replies.every((reply) => reply?.id === 'true')) return { replies: [true], with: [] };
-  return compared.length > 0 ? { replies: [...new Set(answers)], with: compared } : null;
+  return compared.length > 0 ? { replies: [...new Set(variants)], with: compared } : null;
 }
 
 export const constantsIn = (value: Value): readonly Primitive[] =>

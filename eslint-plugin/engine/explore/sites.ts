@@ -16,8 +16,8 @@ import { calledName, functionName, receiverName, type Node } from '../syntax.js'
 import type { Trace } from './trace.js';
 
 /**
- * Where the judged file is to blame for what a command does: at the command, or at the call of a function that just passes the key
- * on, as `cache.delete(key)` does. What a lock helper in another file does wrong is told there.
+ * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such
+ * as `cache.delete(key)`. A lock helper in another file is reported in that file.
  */
 export function blameSite(command: Command, key: Value): Node {
   const { site, activation } = command;
@@ -25,8 +25,8 @@ export function blameSite(command: Command, key: Value): Node {
   let isHere = false;
   for (let at: Activation | null = activation; at; at = at.caller) {
     const isOutside = at.module.tag !== '';
-    if (isOutside ? !isHere : isNamedAfter(at, command, key)) last = at;
-    // A callback belongs to the function around it that waits for it.
+    if (isOutside ? !isHere : isForwarder(at, command, key)) last = at;
+    // An anonymous callback is attributed to the function around it.
     else if (isOutside || !at.fn || functionName(at.fn) !== null) break;
     isHere ||= !isOutside;
   }
@@ -42,31 +42,31 @@ export function blameSite(command: Command, key: Value): Node {
     isModelledCommand(canonicalName(name)) ||
     endsInCommand(name) ||
     isStoringName(name);
-  const passesOn = last.args
+  const forwardsKey = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
-  return passesOn && !isHelper ? last.site : site;
+  return forwardsKey && !isHelper ? last.site : site;
 }
 
 /** `cacheDel(prefix, key)`, `cacheSetNx(prefix, key)` */
 const endsInCommand = (name: string): boolean =>
   [...name.matchAll(/[A-Z]/g)].some(({ index }) => isModelledCommand(name.slice(index).toLowerCase()));
 
-/** `const delKey = (client, key) => client.del(key)`: what it is called with decides what it means. */
-function isNamedAfter({ fn, args }: Activation, { name: command }: Command, key: Value): boolean {
+/** True for a forwarder such as `const delKey = (client, key) => client.del(key)`. */
+function isForwarder({ fn, args }: Activation, { name: command }: Command, key: Value): boolean {
   const name = fn && functionName(fn);
   const isPlain = isGenericName(name) || name?.toLowerCase().replace(/^_|async$/g, '') === command;
   return isPlain && args.some((arg) => arg.id === key.id);
 }
 
-/** Where the judged file sends a command, or makes another call: there, or where it calls a function of another file. */
+/** The innermost site on the call stack that lies in the analysed file. */
 export function localSite({ site, activation }: Pick<Command, 'site' | 'activation'>): Node {
-  let place = site;
-  for (let at = activation; at.module.tag !== '' && at.site && at.caller; at = at.caller) place = at.site;
-  return place;
+  let local = site;
+  for (let at = activation; at.module.tag !== '' && at.site && at.caller; at = at.caller) local = at.site;
+  return local;
 }
 
-/** Which argument of a call becomes the key further down, as in `setnx(client, key)`; the first where that can't be seen. */
+/** The position of the argument that becomes the key, as in `setnx(client, key)`; 0 if no trace shows it. */
 export function keyPositionAt(call: Node, traces: readonly Trace[]): number {
   let holder = -1;
   for (const { activation, effects } of traces.flatMap(({ commands }) => commands))

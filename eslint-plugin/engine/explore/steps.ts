@@ -13,7 +13,7 @@ import type { Entry } from './entries.js';
 import type { ReturnedStep, Step } from './trace.js';
 
 export interface StepResult {
-  /** How much had been seen, and sent, when it began and when it ended. */
+  /** The step's index ranges in the trace's events and commands, with exclusive ends. */
   readonly events: readonly [number, number];
   readonly commands: readonly [number, number];
   readonly result: Value;
@@ -75,7 +75,7 @@ function callReturned(
   return callValue(fn, self, [], program, scope, { fromOutside: true });
 }
 
-/** Waits for what a step brings. */
+/** Runs a step and awaits its result. */
 function settle(start: () => Value, run: Run): { value: Value; threw: boolean } {
   try {
     const value = start();
@@ -89,7 +89,7 @@ function settle(start: () => Value, run: Run): { value: Value; threw: boolean } 
   }
 }
 
-/** `acquire(key)` and `release(lockName)` get the same thing, whatever they call it. */
+/** Passes the same first argument to `acquire(key)` and `release(lockName)`, although they name it differently. */
 function sharedArguments(first: Entry, second: Entry): Value[] {
   const [name] = first.parameters;
   const [other] = second.parameters;
@@ -97,7 +97,7 @@ function sharedArguments(first: Entry, second: Entry): Value[] {
   return [unknown(name, 'parameter', { name })];
 }
 
-/** `release(lock)` gets what `acquire(key)` brought. */
+/** Passes the handle that `acquire(key)` returned to `release(lock)`. */
 function argumentsWithHandle({ parameters }: Entry, lock: Value): Value[] | null {
   const at = parameters.findIndex(isLockName);
   if (at < 0) return null;

@@ -1,4 +1,4 @@
-/** Runs entries of a program in turn, and keeps what happened. */
+/** Executes a plan (entry points, branch choices and injected faults) and returns its trace. */
 import { Files, type Resolve } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
@@ -14,13 +14,13 @@ import { prescan } from './prescan/index.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
 import { runSteps, type StepResult } from './steps.js';
 
-/** An entry, or something that a step brought, mostly the one before it: a returned function, a method of a returned object. */
+/** A call of an entry, or of a function that an earlier step returned. */
 export type Step = { readonly entry: Entry } | ReturnedStep;
 
 export interface ReturnedStep {
-  /** The name of a method; null for what was returned itself. */
+  /** The method to call on the result; null calls the result itself. */
   readonly returned: string | null;
-  /** The item that has it, where several things were returned in a list. */
+  /** The index to use if the result is a list. */
   readonly item?: number;
   readonly by?: number;
 }
@@ -29,13 +29,13 @@ export interface Plan extends Steering {
   readonly steps: readonly Step[];
   readonly interleaving?: Interleaving;
   readonly preheld?: PreheldKey;
-  /** Are other files read for their constants alone? */
+  /** Loads only constants from other files. */
   readonly isolated?: boolean;
-  /** The numbers of the first command that finds no server, and of the first one after it that does. */
+  /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
   readonly outage?: readonly [number, number];
 }
 
-/** The same entries, with nothing made to happen. */
+/** The same steps on their default path. */
 export const withoutFaults = ({ steps, isolated = false }: Plan): Plan => ({ steps, isolated });
 
 /** The same plan, taking the other side of one branch. */
@@ -53,11 +53,11 @@ export interface Trace {
   readonly server: Server;
   readonly opaqueCalls: readonly OpaqueCall[];
   readonly stepResults: readonly StepResult[];
-  /** Why it did not come to its end. */
+  /** Why the run ended early; null if it finished. */
   readonly stopped: string | null;
 }
 
-/** A program, and what all its runs share. */
+/** The state that all runs of one program share. */
 export interface AnalysisContext extends Omit<Host, 'resolve'> {
   readonly budget: Budget;
   readonly program: Program;
@@ -66,20 +66,20 @@ export interface AnalysisContext extends Omit<Host, 'resolve'> {
   readonly runs: Map<object | undefined, Trace[]>;
 }
 
-/** What the engine is told of the project around a program. */
+/** The engine's view of the surrounding project. */
 export interface Host {
   readonly path: string;
-  /** The installed major versions of clients and lock libraries, by package; what is not named is unknown. */
+  /** The installed major versions of clients and lock libraries, by package. */
   readonly majors?: Readonly<Record<string, number>>;
   readonly names: ProjectNames;
-  /** Finds other files; where it answers null, what they export is unknown. */
+  /** Resolves imports. The exports of an unresolved module are unknown values. */
   readonly resolve: Resolve;
   /** True if a specifier should name a file of the project, but none was found or it could not be parsed. */
   readonly isUnresolved?: (from: string, source: string) => boolean;
   /** True if an import may provide a lock helper. Only these imports are parsed before a run needs them. */
   readonly mayProvideLock?: (from: string, source: string) => boolean;
   readonly crossFile?: CrossFileFacts;
-  /** Does a call that fails end the function around it, unless somebody catches that? Not in a language that returns its errors. */
+  /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
   /** Returns the `lockproof:` comment that applies to a call, in any file. */
   readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
@@ -87,10 +87,10 @@ export interface Host {
   readonly checkCancelled?: () => void;
 }
 
-/** The locks of this file that others take or release: by the patterns of their keys, these other files. */
+/** For each key pattern of this file, another file that acquires or releases it. */
 export interface CrossFileFacts {
   readonly taken: ReadonlyMap<string, string>;
-  /** Only if the stored value is the right one. */
+  /** Only releases that compare the stored value. */
   readonly released: ReadonlyMap<string, string>;
 }
 

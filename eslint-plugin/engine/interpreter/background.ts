@@ -1,4 +1,4 @@
-/** What happens when the request has nothing left to do: events, and functions that others keep for later. */
+/** Runs event handlers and stored callbacks once the request is idle. */
 import type { Node } from '../syntax.js';
 import { callValue } from './calls.js';
 import { Thrown } from './flow.js';
@@ -13,10 +13,10 @@ export function callLater(fn: Value, site: Node, scope: Scope): void {
   });
 }
 
-/** An error in a timer or a handler reaches nobody who waits for the request. */
-export function ignoreThrown(happen: () => void): void {
+/** Discards an error of the analysed program, as when a timer or handler throws. */
+export function ignoreThrown(action: () => void): void {
   try {
-    happen();
+    action();
   } catch (error) {
     if (!(error instanceof Thrown)) throw error;
   }

@@ -1,54 +1,53 @@
-/** What has nothing to do with Redis leaves the steps of a long run to what does. */
+/** Saves step budget: in long runs, expensive functions unrelated to Redis return an unknown value. */
 import type { Node } from '../syntax.js';
 import { writtenIn } from './facts.js';
 import type { Scope } from './scope.js';
 import { unknown, type Function, type Value } from './values.js';
 
-/** What one such function may take in a run, and how long that must be before anything is spared. */
+/** The steps that one such function may use once the run is longer than `LONG_RUN`. */
 const MAX_UNRELATED_STEPS = 150;
 const LONG_RUN = 1_000;
 
-/** What a function has cost so far, and brought. */
+/** A function's accumulated cost in this run. */
 export interface CallCost {
   readonly steps: number;
-  /** Did nobody see anything of it? */
+  /** True if it has produced no event. */
   readonly isQuiet: boolean;
-  /** A text may be a key or a token. */
-  readonly isText: boolean;
+  /** True if it has returned a string. That may be a key or token, so it is never skipped. */
+  readonly returnsString: boolean;
 }
 
-const NOTHING: CallCost = { steps: 0, isQuiet: true, isText: false };
+const NOTHING: CallCost = { steps: 0, isQuiet: true, returnsString: false };
 
-/** Does it write to nothing but its own variables? */
-const isHarmless = ({ node, scope }: Function): boolean =>
+/** True if the function writes only to its own variables. */
+const writesOnlyLocals = ({ node, scope }: Function): boolean =>
   [...writtenIn(node)].every((name) => !name.startsWith('.') && !scope.declaringScope(name));
 
 /**
- * Calls a function, unless it had its share: then its answer is unknown.
- *
- * @param call runs it
- * @param pass leaves it out, as if it were somebody else's, where others saw something of it before
+ * Calls a function, or returns an unknown value if it has used up its steps.
+ * @param call interprets the function
+ * @param skip records it as an external call instead
  */
 export function callWithinBudget(
   fn: Function,
   args: readonly Value[],
   { site, scope }: { readonly site: Node; readonly scope: Scope },
   call: () => Value,
-  pass: () => Value,
+  skip: () => Value,
 ): Value {
   const { run, activation } = scope;
   const isNeeded = (value: Value): boolean => value.kind === 'function' && !run.externals.canSkip(value);
-  if (isNeeded(fn) || args.some(isNeeded) || !isHarmless(fn)) return call();
+  if (isNeeded(fn) || args.some(isNeeded) || !writesOnlyLocals(fn)) return call();
   const before = run.callCosts.get(fn.node) ?? NOTHING;
-  if (run.steps > LONG_RUN && before.steps > MAX_UNRELATED_STEPS && !before.isText)
-    return before.isQuiet ? unknown(activation.idAt(site), 'computed', { from: args }) : pass();
+  if (run.steps > LONG_RUN && before.steps > MAX_UNRELATED_STEPS && !before.returnsString)
+    return before.isQuiet ? unknown(activation.idAt(site), 'computed', { from: args }) : skip();
   const { steps, events } = run;
   const { length } = events;
-  const answer = call();
+  const result = call();
   run.callCosts.set(fn.node, {
     steps: before.steps + run.steps - steps,
     isQuiet: before.isQuiet && events.length === length,
-    isText: before.isText || answer.kind === 'template' || answer.kind === 'fresh',
+    returnsString: before.returnsString || result.kind === 'template' || result.kind === 'fresh',
   });
-  return answer;
+  return result;
 }

@@ -1,4 +1,4 @@
-/** Calling: functions of the program run, all others are the world's. */
+/** Calls of functions, methods and constructors. */
 import type { Node } from '../syntax.js';
 import { builtInMethod } from './built-in/index.js';
 import { callWithinBudget } from './call-budget.js';
@@ -25,12 +25,12 @@ import {
   type Value,
 } from './values.js';
 
-/** A function that calls itself more often than this, for reasons that are guessed, brings something unknown. */
+/** The recursion depth, counted across unknown conditions, at which a call returns an unknown value. */
 const MAX_SELF_CALLS = 4;
 const MAX_CALL_DEPTH = 60;
 
 export interface CallOptions {
-  /** Called by somebody whom we don't see: what is not handed in is unknown, not missing. */
+  /** The caller is external, so missing arguments are unknown rather than undefined. */
   readonly fromOutside?: boolean;
   /** Called by a timer or an event. */
   readonly background?: boolean;
@@ -39,25 +39,25 @@ export interface CallOptions {
 export function callFunction(
   fn: Function,
   self: Value,
-  handed: readonly Value[],
+  passed: readonly Value[],
   site: Node,
   caller: Activation,
   { fromOutside = false, background = caller.background }: CallOptions = {},
 ): Value {
   const { node, bound } = fn;
   const { run } = caller;
-  const args = bound ? [...bound.args, ...handed] : handed;
+  const args = bound ? [...bound.args, ...passed] : passed;
   // Overloads and abstract methods have no body.
   if (!(node.body as Node | null) || isTooDeep(caller, fn))
     return unknown(caller.idAt(site), 'result', { from: args, name: nameOf(fn) });
-  // Whoever calls from outside may call it as a method.
-  const given =
+  // An external caller may supply any `this`.
+  const receiver =
     bound?.self ?? (fromOutside && isUndefined(self) ? unknown('this', 'field', { name: 'this' }) : self);
-  const own = node.type === 'ArrowFunctionExpression' ? fn.scope.activation.self : given;
+  const own = node.type === 'ArrowFunctionExpression' ? fn.scope.activation.self : receiver;
   const activation = new Activation(run, fn.scope.activation.module, own, node, caller, site, background);
   activation.args = args;
   const flow = bodyOf(fn, args, new Scope(fn.scope, activation), fromOutside);
-  // Frameworks run generators as if `yield` were `await`; so does whoever calls one that we don't see.
+  // An external caller of a generator is assumed to treat `yield` as `await`, as co and Koa 1 do.
   if (node.generator && !fromOutside) return generatorObject(run, flow, activation.callPath, node.async);
   if (node.async || node.generator) return start(run, flow, activation.callPath, activation);
   return (activation.result = finish(run, flow));
@@ -88,7 +88,7 @@ function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside
   return end?.kind === 'return' ? end.value : UNDEFINED;
 }
 
-/** Does the function say what a parameter usually is? `ttlMs = 0` and `options = {}` only say that it may be missing. */
+/** True if a parameter's default is a typical value. `ttlMs = 0` and `options = {}` only make it optional. */
 function* hasDefault(param: Node, scope: Scope): Flow<boolean> {
   const pattern = param.type === 'TSParameterProperty' ? param.parameter : param;
   return (
@@ -96,17 +96,17 @@ function* hasDefault(param: Node, scope: Scope): Flow<boolean> {
   );
 }
 
-/** What a caller hands in whom we don't see. It is named as the parameter is: two functions that call it `orderId` mean the same. */
+/** An unknown argument, identified by the parameter's name, so that `orderId` is the same value in two entries. */
 function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const declared = pattern.type === 'TSParameterProperty' ? pattern.parameter : pattern;
   const node = declared.type === 'AssignmentPattern' ? declared.left : declared;
   const name = node.type === 'Identifier' ? node.name : '';
-  // Node's callbacks get the error first, then the result; the usual call has none, a way to a missed call may.
+  // The error parameter of a Node-style callback is null by default.
   if (isFirstOfMany && ERROR_NAME.test(name) && !scope.run.seeksGoal) return NULL;
   const { run, activation } = scope;
-  // Callbacks of settings, `(value) => value.trim()`, have nothing to do with each other.
+  // Load-time callbacks such as `(value) => value.trim()` do not share their parameters.
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
-  // A service gets its dependencies once, a request brings its own.
+  // Arguments at load time are shared by all requests.
   const origin = run.loading ? 'field' : 'parameter';
   return unknown(isOwn ? activation.idAt(node) : name || 'options', origin, {
     name,
@@ -117,10 +117,10 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
 function isTooDeep(caller: Activation, fn: Function): boolean {
   if (caller.depth > MAX_CALL_DEPTH) return true;
   let same = 0;
-  let guesses = caller.run.branches.length;
+  let branchCount = caller.run.branches.length;
   for (let at: Activation | null = caller; at; at = at.caller) {
-    if (at.fn !== fn.node || at.branchCount === guesses) continue;
-    guesses = at.branchCount;
+    if (at.fn !== fn.node || at.branchCount === branchCount) continue;
+    branchCount = at.branchCount;
     same++;
   }
   return same >= MAX_SELF_CALLS;
@@ -129,7 +129,6 @@ function isTooDeep(caller: Activation, fn: Function): boolean {
 const nameOf = ({ node }: Function): string =>
   node.type === 'ArrowFunctionExpression' ? '' : (node.id?.name ?? '');
 
-/** Calls whatever a value is. */
 export function callValue(
   callee: Value,
   self: Value | null,
@@ -140,7 +139,7 @@ export function callValue(
 ): Value {
   switch (callee.kind) {
     case 'function': {
-      const pass = (): Value =>
+      const skip = (): Value =>
         callExternal({
           scope,
           site,
@@ -150,10 +149,10 @@ export function callValue(
           args,
           isNew: false,
         });
-      if (!scope.run.externals.shouldEnter(callee)) return pass();
+      if (!scope.run.externals.shouldEnter(callee)) return skip();
       const call = (): Value =>
         callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
-      return callWithinBudget(callee, args, { site, scope }, call, pass);
+      return callWithinBudget(callee, args, { site, scope }, call, skip);
     }
     case 'native':
       return callee.call(args, site, self ?? UNDEFINED, scope);
@@ -170,11 +169,10 @@ export function callValue(
   }
 }
 
-/** A function that isn't worth running, as if its file were not there. */
+/** Represents a skipped function as an unresolved import. */
 const asExternal = (fn: Function): Value =>
   unknown(fn.id, 'import', { name: nameOf(fn), path: [fn.scope.activation.module.path, nameOf(fn)] });
 
-/** Calls a method by its name. */
 export function callMethod(
   self: Value,
   name: string,
@@ -185,16 +183,16 @@ export function callMethod(
   const { run } = scope;
   const known = run.refine(self);
   const builtIn = builtInMethod(known, name);
-  // Texts, lists and the like have no other methods; all else may have its own.
+  // Only objects, classes and unknown values can override a built-in method.
   const own = builtIn && isBuiltIn(known) ? undefined : propertyOf(self, name, scope);
   if (own && isRenamed(own, known, name)) return callValue(own, null, args, site, scope);
   if (own && isCallable(own)) return callValue(own, self, args, site, scope);
-  const made = builtIn?.(known, args, { site, scope });
-  if (made) return made;
+  const created = builtIn?.(known, args, { site, scope });
+  if (created) return created;
   return callExternal({ scope, site, callee: own ?? UNDEFINED, self, name, args, isNew: false });
 }
 
-/** `this.put = promisify(client.set)`: it is still the method of the client, under whatever name it is kept. */
+/** True for a client method stored under another name: `this.put = promisify(client.set)`. */
 const isRenamed = (method: Value, self: Value, name: string): boolean =>
   method.kind === 'unknown' &&
   method.origin === 'member' &&
@@ -211,13 +209,13 @@ export function construct(callee: Value, args: readonly Value[], site: Node, sco
   if (callee.kind === 'class') return instantiate(callee, args, site, scope.activation);
   if (callee.kind === 'native') return callee.call(args, site, UNDEFINED, scope);
   if (callee.kind === 'function') {
-    const made = plainObject(
+    const created = plainObject(
       `new:${scope.activation.idAt(site)}`,
       [],
       propertyOf(callee, 'prototype', scope),
     );
-    const result = callFunction(callee, made, args, site, scope.activation);
-    return result.kind === 'object' ? result : made;
+    const result = callFunction(callee, created, args, site, scope.activation);
+    return result.kind === 'object' ? result : created;
   }
   const name = callee.kind === 'unknown' ? callee.name : '';
   return callExternal({ scope, site, callee, self: null, name, args, isNew: true });

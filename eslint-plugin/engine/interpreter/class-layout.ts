@@ -60,6 +60,6 @@ export class LazyMethods extends Map<string, Value> {
   }
 }
 
-/** Parsers of plain JavaScript know no decorators. */
+/** JavaScript-only parsers omit `decorators`. */
 const hasDecorators = (node: object): boolean =>
   'decorators' in node && Array.isArray(node.decorators) && node.decorators.length > 0;

@@ -1,4 +1,4 @@
-/** Classes: their statics, their methods, and the objects made of them. */
+/** Class definitions and instantiation. */
 import type { ClassNode, Node, TSESTree } from '../syntax.js';
 import { callFunction, construct } from './calls.js';
 import { layoutOf, LazyMethods } from './class-layout.js';
@@ -23,47 +23,47 @@ import {
   type Value,
 } from './values.js';
 
-/** The names under which code in a class finds the class above: no identifier is called like this. */
+/** Scope entries for the superclass. They cannot collide with an identifier. */
 export const PARENT = 'super';
 export const PARENT_CONSTRUCTOR = 'super()';
 
 export function* defineClass(node: ClassNode, outer: Scope): Flow {
   const parent = node.superClass ? yield* evaluate(node.superClass, outer) : null;
-  const above = parent && parent !== NULL ? propertyOf(parent, 'prototype', outer) : null;
+  const inherited = parent && parent !== NULL ? propertyOf(parent, 'prototype', outer) : null;
   const scope = new Scope(outer, outer.activation);
   const id = `class:${outer.activation.idAt(node)}`;
-  const made: Class = {
+  const target: Class = {
     kind: 'class',
     id,
     node,
     scope,
     parent,
     statics: new Map(),
-    prototype: { ...plainObject(`${id}.prototype`, [], above), properties: new LazyMethods(node, scope) },
+    prototype: { ...plainObject(`${id}.prototype`, [], inherited), properties: new LazyMethods(node, scope) },
   };
-  made.prototype.properties.set('constructor', made);
-  if (node.id) scope.declare(node.id.name, made);
-  scope.declare(PARENT, above ?? UNDEFINED);
-  const inside = scopeFor(made, made, outer.activation);
+  target.prototype.properties.set('constructor', target);
+  if (node.id) scope.declare(node.id.name, target);
+  scope.declare(PARENT, inherited ?? UNDEFINED);
+  const inside = scopeFor(target, target, outer.activation);
   inside.declare(PARENT, parent ?? UNDEFINED);
   for (const member of layoutOf(node).otherMembers) {
     if (member.type !== 'MethodDefinition' || member.kind === 'constructor') continue;
     const name = yield* nameOf(member, inside);
     const fn = functionOf(member, member.static ? inside : scope);
-    const holder = member.static ? made.statics : made.prototype.properties;
+    const holder = member.static ? target.statics : target.prototype.properties;
     if (fn) defineMember(holder, name, fn, member.kind);
   }
-  // `static readonly settings = Settings.load()` may call a method that stands below it.
+  // Static fields come second, because `static settings = Settings.load()` may call a later method.
   for (const member of layoutOf(node).otherMembers) {
     if (member.type === 'PropertyDefinition' && member.static)
-      yield* setField(made, made.statics, member, inside);
+      yield* setField(target, target.statics, member, inside);
     else if (member.type === 'StaticBlock')
       yield* runBlock(member.body, new Scope(inside, inside.activation));
   }
-  return made;
+  return target;
 }
 
-/** Puts a method, a getter or a setter among properties. */
+/** Defines a method, getter or setter. */
 export function defineMember(
   holder: Map<string, Value>,
   name: string,
@@ -90,7 +90,7 @@ function* nameOf(
   return computed ? nameOfKey(yield* evaluate(key, scope)) : keyName(key);
 }
 
-/** The name that a key spells out: `a`, `'a'` and `1` as they are, private ones with their `#`. */
+/** The name of a non-computed key. A private name keeps its `#`. */
 export function keyName(key: Node): string {
   if (key.type === 'Identifier') return key.name;
   return key.type === 'PrivateIdentifier' ? `#${key.name}` : String((key as TSESTree.Literal).value);
@@ -103,10 +103,10 @@ const scopeFor = ({ scope, node }: Class, self: Value, caller: Activation): Scop
   );
 
 interface Construction {
-  readonly made: Instance;
+  readonly target: Instance;
   readonly site: Node;
   readonly caller: Activation;
-  /** By somebody whom we don't see: what is not handed in is unknown. */
+  /** The caller is external, so missing arguments are unknown rather than undefined. */
   readonly fromOutside: boolean;
 }
 
@@ -117,56 +117,56 @@ export function instantiate(
   caller: Activation,
   service?: string,
 ): Instance {
-  const made = plainObject(service ?? `new:${caller.idAt(site)}`, [], owner.prototype);
-  // Frameworks, decorators and other requests may set what this code doesn't.
-  made.open = service !== undefined || caller.run.loading || layoutOf(owner.node).isDecorated;
+  const target = plainObject(service ?? `new:${caller.idAt(site)}`, [], owner.prototype);
+  // Frameworks, decorators and other requests may add properties.
+  target.open = service !== undefined || caller.run.loading || layoutOf(owner.node).isDecorated;
   caller.run.whileStarting(caller.run.loading, () => {
-    initialise(owner, args, { made, site, caller, fromOutside: service !== undefined });
+    initialise(owner, args, { target, site, caller, fromOutside: service !== undefined });
   });
-  if (caller.run.loading) widenFields(made, owner.scope.activation.module);
-  return made;
+  if (caller.run.loading) widenFields(target, owner.scope.activation.module);
+  return target;
 }
 
-/** Runs the fields and the constructor of a class, and of those above it, on an object. */
-function initialise(owner: Class, args: readonly Value[], making: Construction): void {
-  const { made, site, caller, fromOutside } = making;
+/** Runs the field initialisers and constructors of a class and its superclasses. */
+function initialise(owner: Class, args: readonly Value[], construction: Construction): void {
+  const { target, site, caller, fromOutside } = construction;
   const { parent } = owner;
   const constructor = layoutOf(owner.node).constructorNode;
-  const above = (given: readonly Value[]): Value => {
-    if (parent?.kind === 'class') initialise(parent, given, making);
-    else if (parent?.kind === 'function') callFunction(parent, made, given, site, caller);
+  const inherited = (given: readonly Value[]): Value => {
+    if (parent?.kind === 'class') initialise(parent, given, construction);
+    else if (parent?.kind === 'function') callFunction(parent, target, given, site, caller);
     else if (parent && parent !== NULL) {
       const other = construct(parent, given, site, owner.scope);
       if (other.kind === 'object')
-        for (const [name, value] of other.properties) made.properties.set(name, value);
+        for (const [name, value] of other.properties) target.properties.set(name, value);
     }
-    setFields(owner, making);
+    setFields(owner, construction);
     return UNDEFINED;
   };
   const scope = new Scope(owner.scope, owner.scope.activation);
   const fn = constructor && functionOf(constructor, scope);
-  if (!fn || !parent) above(args);
+  if (!fn || !parent) inherited(args);
   if (!fn) return;
-  scope.declare(PARENT_CONSTRUCTOR, { kind: 'native', id: PARENT_CONSTRUCTOR, call: above });
-  callFunction(fn, made, args, site, caller, { fromOutside });
+  scope.declare(PARENT_CONSTRUCTOR, { kind: 'native', id: PARENT_CONSTRUCTOR, call: inherited });
+  callFunction(fn, target, args, site, caller, { fromOutside });
 }
 
-function setFields(owner: Class, { made, caller }: Construction): void {
-  const scope = scopeFor(owner, made, caller);
+function setFields(owner: Class, { target, caller }: Construction): void {
+  const scope = scopeFor(owner, target, caller);
   for (const member of layoutOf(owner.node).otherMembers) {
     if (member.type !== 'PropertyDefinition' || member.static || member.declare) continue;
-    // A framework fills in what has no value here.
-    if (!member.value && made.open) {
+    // A field without an initialiser may be injected.
+    if (!member.value && target.open) {
       const dependency = dependencyOf(member, scope);
-      if (dependency) made.properties.set(keyName(member.key), dependency);
+      if (dependency) target.properties.set(keyName(member.key), dependency);
       continue;
     }
-    finish(caller.run, setField(made, made.properties, member, scope));
+    finish(caller.run, setField(target, target.properties, member, scope));
   }
 }
 
 function* setField(
-  made: Instance | Class,
+  target: Instance | Class,
   fields: Map<string, Value>,
   member: TSESTree.PropertyDefinition,
   scope: Scope,
@@ -174,11 +174,11 @@ function* setField(
   const name = yield* nameOf(member, scope);
   const first = member.value ? yield* evaluate(member.value, scope) : UNDEFINED;
   const isWritten = writtenIn(scope.activation.module.program).has(`.${name.replace(/^#/, '')}`);
-  // `class Api { redis: RedisApi }` gets it from another file; a class has got its own, `static client = null`, before this request.
+  // Another file may assign `redis: RedisApi`, and an earlier request may have assigned `static client = null`.
   const isFilled = member.static
     ? !member.value || (isWritten && isNullish(first) === true)
     : !member.value && !isWritten;
-  const value = isFilled ? unknown(`${made.id}.${name}`, 'field', { name, from: [made] }) : first;
+  const value = isFilled ? unknown(`${target.id}.${name}`, 'field', { name, from: [target] }) : first;
   fields.set(name, value);
   return value;
 }

@@ -1,4 +1,4 @@
-/** What brings a name and a value of its own: classes, enums and namespaces. */
+/** Evaluates class, enum and namespace declarations. */
 import { boundNames, type Node, type TSESTree } from '../syntax.js';
 import { defineClass, keyName } from './classes.js';
 import { evaluate } from './expressions.js';
@@ -12,47 +12,47 @@ export type Definition =
   TSESTree.ClassDeclaration | TSESTree.TSEnumDeclaration | TSESTree.TSModuleDeclaration;
 
 export function* define(node: Definition, scope: Scope): Flow {
-  const made =
+  const definition =
     node.type === 'ClassDeclaration'
       ? yield* defineClass(node, scope)
       : node.type === 'TSEnumDeclaration'
         ? yield* defineEnum(node, scope)
         : yield* defineNamespace(node, scope);
-  if (node.id?.type === 'Identifier') scope.declare(node.id.name, made);
-  return made;
+  if (node.id?.type === 'Identifier') scope.declare(node.id.name, definition);
+  return definition;
 }
 
-/** As TypeScript does: numbers also lead back to their names, and members know those before them. */
+/** As in TypeScript, numeric members get a reverse mapping, and initialisers can use earlier members. */
 function* defineEnum(node: TSESTree.TSEnumDeclaration, outer: Scope): Flow {
-  const made = plainObject(`enum:${outer.activation.idAt(node)}`);
+  const definition = plainObject(`enum:${outer.activation.idAt(node)}`);
   const scope = outer.inner();
   let next: Value = constant(0);
   for (const { id, initializer } of node.body.members) {
     const name = keyName(id);
     const value = initializer ? yield* evaluate(initializer, scope) : next;
-    made.properties.set(name, value);
+    definition.properties.set(name, value);
     scope.declare(name, value);
     if (value.kind !== 'constant' || typeof value.value !== 'number') continue;
-    made.properties.set(String(value.value), constant(name));
+    definition.properties.set(String(value.value), constant(name));
     next = constant(value.value + 1);
   }
-  return made;
+  return definition;
 }
 
 function* defineNamespace(node: TSESTree.TSModuleDeclaration, outer: Scope): Flow {
-  const made = plainObject(`namespace:${outer.activation.idAt(node)}`);
+  const definition = plainObject(`namespace:${outer.activation.idAt(node)}`);
   // `declare namespace` has no code.
-  if (node.body?.type !== 'TSModuleBlock') return made;
+  if (node.body?.type !== 'TSModuleBlock') return definition;
   const scope = outer.inner();
   yield* runBlock(node.body.body, scope);
   for (const statement of node.body.body)
     if (statement.type === 'ExportNamedDeclaration' && statement.declaration)
       for (const name of declaredBy(statement.declaration))
-        made.properties.set(name, readVariable(name, scope));
-  return made;
+        definition.properties.set(name, readVariable(name, scope));
+  return definition;
 }
 
-/** The names that a declaration brings. */
+/** The names that a statement declares. */
 export function declaredBy(node: Node): string[] {
   if (node.type === 'VariableDeclaration') return node.declarations.flatMap(({ id }) => boundNames(id));
   return 'id' in node && typeof node.id === 'object' ? boundNames(node.id) : [];

@@ -1,4 +1,4 @@
-/** What a file exports with `export`. */
+/** Resolves the ES module exports of a file. */
 import type { Node, Program } from '../syntax.js';
 import { keyName } from './classes.js';
 import { declaredBy } from './definitions.js';
@@ -17,7 +17,7 @@ export function exportOf(module: Module, name: string): Value | null {
   return null;
 }
 
-/** Some build tools let `require` bring the default of a file that exports nothing else. */
+/** With some build tools, `require` returns the default export if it is the only one. */
 export const hasOnlyDefault = ({ body }: Program): boolean => {
   const [first, ...others] = body.filter(({ type }) => type.startsWith('Export'));
   return first?.type === 'ExportDefaultDeclaration' && others.length === 0;
@@ -50,7 +50,7 @@ function exportIn(module: Module, statement: Node, name: string): Value | null {
   }
 }
 
-/** All exports of a file as properties. Each is worked out when somebody reads it. */
+/** A module namespace whose exports are evaluated on first read. */
 class Namespace extends Map<string, Value> {
   private readonly module: Module;
 

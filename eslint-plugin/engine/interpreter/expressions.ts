@@ -20,17 +20,17 @@ type Evaluators = {
   readonly [Type in Node['type']]?: (node: Extract<Node, { type: Type }>, scope: Scope) => Flow;
 };
 
-/** What an expression brings. What isn't understood is unknown. */
+/** Evaluates an expression. Unsupported syntax yields an unknown value. */
 export function evaluate(node: Node, scope: Scope): Flow {
   scope.run.step();
   const evaluator = EVALUATORS[node.type] as ((node: Node, scope: Scope) => Flow) | undefined;
   return evaluator?.(node, scope) ?? finished(unknown(scope.activation.idAt(node), 'computed'));
 }
 
-/** A cast and the like: the expression itself. */
+/** Type assertions evaluate to their operand. */
 const wrapped = ({ expression }: { expression: Node }, scope: Scope): Flow => evaluate(expression, scope);
 
-/** What `a?.b` brings without an `a`: the rest of the chain is passed over. */
+/** Short-circuits the rest of an optional chain. */
 const CUT = constant(undefined);
 
 /** Evaluates the commonest leaves without allocating a flow; undefined for any other node. */
@@ -70,13 +70,13 @@ const EVALUATORS: Evaluators = {
   FunctionExpression(node, outer) {
     if (!node.id) return finished(functionValue(node, outer));
     const scope = outer.inner();
-    const made = functionValue(node, scope);
-    scope.declare(node.id.name, made);
-    return finished(made);
+    const result = functionValue(node, scope);
+    scope.declare(node.id.name, result);
+    return finished(result);
   },
   ArrowFunctionExpression: (node, scope) => finished(functionValue(node, scope)),
   ClassExpression: defineClass,
-  // Without a name, behind `export default`.
+  // Anonymous declarations after `export default`.
   ClassDeclaration: defineClass,
   FunctionDeclaration: (node, scope) => finished(functionValue(node, scope)),
 
@@ -108,24 +108,24 @@ const EVALUATORS: Evaluators = {
   },
 
   *ObjectExpression(node, scope) {
-    const made = plainObject(`object:${scope.activation.idAt(node)}`);
+    const result = plainObject(`object:${scope.activation.idAt(node)}`);
     for (const property of node.properties) {
       if (property.type === 'SpreadElement') {
         const from = scope.run.refine(yield* evaluate(property.argument, scope));
         if (from.kind === 'object')
-          for (const [, value, name] of ownEntries(from, scope)) made.properties.set(name, value);
-        if (from.kind === 'unknown') made.spread ??= from;
-        made.open ||= from.kind === 'unknown' || (from.kind === 'object' && from.open);
+          for (const [, value, name] of ownEntries(from, scope)) result.properties.set(name, value);
+        if (from.kind === 'unknown') result.spread ??= from;
+        result.open ||= from.kind === 'unknown' || (from.kind === 'object' && from.open);
         continue;
       }
       const name = property.computed
         ? nameOfKey(yield* evaluate(property.key, scope))
         : keyName(property.key);
       const value = evaluateLeaf(property.value, scope) ?? (yield* evaluate(property.value, scope));
-      if (value.kind === 'function') defineMember(made.properties, name, value, property.kind);
-      else made.properties.set(name, value);
+      if (value.kind === 'function') defineMember(result.properties, name, value, property.kind);
+      else result.properties.set(name, value);
     }
-    return made;
+    return result;
   },
 
   *ChainExpression({ expression }, scope) {
@@ -183,7 +183,7 @@ const EVALUATORS: Evaluators = {
   *YieldExpression(node, scope) {
     const { argument, delegate } = node;
     const value = argument ? yield* evaluate(argument, scope) : UNDEFINED;
-    // `yield* Effect.promise(…)` brings what the promise does.
+    // `yield* Effect.promise(…)` awaits the promise.
     if (!delegate || value.kind === 'promise' || value.kind === 'unknown') return yield new Yielded(value);
     const body = bodyBehind(value);
     if (body) return yield* body;
@@ -225,12 +225,12 @@ const EVALUATORS: Evaluators = {
 
   *LogicalExpression({ operator, left, right }, scope) {
     const value = yield* evaluate(left, scope);
-    // `token ?? 'locked'`: some callers leave it out.
+    // `token ?? 'locked'` is a branch, because some callers omit the argument.
     if (operator === '??' && hasStringFallback(value, right))
       return scope.run.decide(value, true, left) ? value : yield* evaluate(right, scope);
-    // `body.id || ''`: who asks usually sends one.
-    const usual = operator === '&&' || isEmptyFallback(right);
-    return needsRight(operator, value, left, scope, usual) ? yield* evaluate(right, scope) : value;
+    // In `body.id || ''`, the value is present by default.
+    const byDefault = operator === '&&' || isEmptyFallback(right);
+    return needsRight(operator, value, left, scope, byDefault) ? yield* evaluate(right, scope) : value;
   },
 
   *ConditionalExpression(node, scope) {
@@ -249,7 +249,7 @@ const EVALUATORS: Evaluators = {
     const before = target.read();
     const plain = operator.slice(0, -1);
     if (plain === '&&' || plain === '||' || plain === '??') {
-      // `this.client ??= createClient()` makes it the first time.
+      // Lazy initialisation: `this.client ??= createClient()`.
       const isNew = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
       if (isNew || needsRight(plain, before, left, scope)) return target.write(yield* evaluate(right, scope));
       return before;
@@ -272,13 +272,13 @@ function needsRight(
   left: Value,
   site: Node,
   { run }: Scope,
-  usual = operator === '&&',
+  byDefault = operator === '&&',
 ): boolean {
   if (operator === '??') return run.isMissing(left) === true;
-  return run.decide(left, usual, site) === (operator === '&&');
+  return run.decide(left, byDefault, site) === (operator === '&&');
 }
 
-/** The object and the name of a property; of `super`, the class above. */
+/** Evaluates the object and the property name of a member expression. */
 export function* member(
   { object: of, property, computed, optional }: TSESTree.MemberExpression,
   scope: Scope,
@@ -291,7 +291,7 @@ export function* member(
   return { object, name: computed ? nameOfKey(yield* evaluate(property, scope)) : keyName(property) };
 }
 
-/** Elements; what is spread out stands for its items. Open where these are unknown. */
+/** Evaluates elements or arguments. The result is open if a spread has unknown length. */
 function* evaluateAll(
   nodes: readonly (Node | null)[],
   scope: Scope,

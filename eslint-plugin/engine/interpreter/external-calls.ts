@@ -18,13 +18,16 @@ import {
 } from './values.js';
 
 /**
- * Somebody else's function. Where the world doesn't know it, it may call the functions that it is given, once, and then
- * usually answers what they did: `retry(() => …)`, `withTimeout(…)`, `pool.use(…)`.
+ * Calls an external function. Without a model, it is assumed to call each callback once and to return the first one's
+ * result, as `retry(() => …)` and `pool.use(…)` do.
  */
 export function callExternal(call: ExternalCall): Value {
   const { scope, site, args, callee, isNew } = call;
   const { run } = scope;
-  if (callee.kind === 'constant' && (!call.self || !isBuiltIn(call.self) || lacks(call.self, call.name)))
+  if (
+    callee.kind === 'constant' &&
+    (!call.self || !isBuiltIn(call.self) || lacksMethod(call.self, call.name))
+  )
     raise(typeError(`${call.name || 'it'} is not a function`, scope));
   call.written = args;
   const known = callGlobal(call) ?? run.externals.call(call);
@@ -32,7 +35,7 @@ export function callExternal(call: ExternalCall): Value {
   const wrapped = wrappedCallback(call);
   if (wrapped) return wrapped;
   const name = callee.kind === 'unknown' && callee.path.length > 0 ? callee.path.join('.') : call.name;
-  // Work that was handed in is the same work wherever it is called.
+  // A callback parameter is the same work at every call site.
   const work = callee.kind === 'unknown' && callee.origin === 'parameter' ? callee.id : site.range[0];
   run.record({
     kind: 'call',
@@ -44,13 +47,13 @@ export function callExternal(call: ExternalCall): Value {
     self: call.self,
   });
   const fails = run.callFails();
-  // What a constructor is given may run some day; what waits for a job or an event is the world's to tell.
-  const given = isNew
+  // Callbacks given to a constructor are left to the platform model.
+  const callbacks = isNew
     ? []
     : args
         .filter(mayHoldFunctions)
-        .flatMap((arg) => [...functionsIn([arg], fails), ...deeperIn(arg, site, run)]);
-  const answers = given.map((fn) =>
+        .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
+  const results = callbacks.map((fn) =>
     run.whileStarting(false, () =>
       callFunction(fn, UNDEFINED, [], site, scope.activation, { fromOutside: true }),
     ),
@@ -67,18 +70,18 @@ export function callExternal(call: ExternalCall): Value {
     from: call.self ? [call.self, ...args] : args,
   });
   if (isNew) return { ...result, origin: 'member' };
-  const answer = answers[0] ?? promiseIn(call);
-  if (!answer || isUndefined(answer)) return result;
-  if (answer.kind === 'promise') return orElse(call, answer, result);
-  // `ask(desk, isValid).then(…)`: what is checked with `isValid` comes later.
-  return isChained(site) ? result : answer;
+  const returned = results[0] ?? promiseIn(call);
+  if (!returned || isUndefined(returned)) return result;
+  if (returned.kind === 'promise') return orElse(call, returned, result);
+  // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.
+  return isChained(site) ? result : returned;
 }
 
-/** `NaN.slice()`; texts may have methods that a library gave them. */
-const lacks = (self: Value, name: string): boolean =>
+/** True for `NaN.slice()`. Strings are exempt, because libraries extend their prototype. */
+const lacksMethod = (self: Value, name: string): boolean =>
   self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
 
-/** `client.del(key, traced((error, reply) => …))`: what wraps a callback hands it on. */
+/** A wrapper around a Node-style callback is transparent: `client.del(key, traced((error, reply) => …))`. */
 function wrappedCallback({ site, args }: ExternalCall): Value | undefined {
   const last = args.at(-1);
   const isLast = site.parent?.type === 'CallExpression' && site.parent.arguments.at(-1) === site;
@@ -99,11 +102,11 @@ function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {
   return undefined;
 }
 
-/** The same answer, or something unknown where it has none. */
-function orElse({ scope, site }: ExternalCall, answer: Value, result: Value): Value {
+/** Follows a promise, replacing a result of undefined with `result`. */
+function orElse({ scope, site }: ExternalCall, returned: Value, result: Value): Value {
   const { run } = scope;
   const promise = pending(scope.activation.idAt(site));
-  whenReady(run, answer, (state, value) => {
+  whenReady(run, returned, (state, value) => {
     if (state === 'rejected') reject(run, promise, value);
     else resolve(run, promise, isUndefined(value) ? result : value);
   });
@@ -116,7 +119,7 @@ const membersOf = (value: Value): Iterable<Value> | null =>
 const mayHoldFunctions = (value: Value): boolean =>
   somePart(value, ({ kind }) => kind === 'function', membersOf, 3);
 
-/** The functions among arguments, also within an object of options: `{ next, error }` has one that runs when something fails. */
+/** The callbacks among the arguments and in option objects. Error handlers are included only if the call fails. */
 export function functionsIn(args: readonly Value[], fails = false): Function[] {
   return args
     .filter(({ kind }) => kind === 'function' || kind === 'object')
@@ -129,18 +132,18 @@ export function functionsIn(args: readonly Value[], fails = false): Function[] {
     });
 }
 
-/** `series([take, work, release])`, `serve({ routes: { pay } })`: functions further inside run if one of them is being watched. */
-function deeperIn(arg: Value, site: Node, { externals }: Run): Function[] {
+/** Nested callbacks, as in `series([acquire, work, release])`. They run only if one of them leads to a lock. */
+function nestedCallbacksIn(arg: Value, site: Node, { externals }: Run): Function[] {
   const parts = arg.kind === 'object' && !arg.proto ? [...arg.properties.values()] : [arg];
   const inside = parts.flatMap((part) =>
     part.kind === 'list' ? functionsIn(part.items) : part.kind === 'object' ? functionsIn([part]) : [],
   );
-  // What is only handed on, such as a service among options, was written elsewhere.
+  // A function defined outside the call, such as a service's method, is not a callback.
   const written = inside.filter(({ node }) => isWithin(site, node));
   return written.some((fn) => externals.reachesLock(fn)) ? written : [];
 }
 
-/** `(error, request, response, next) => …`, as Express asks for it: a usual request does without. */
+/** Express error middleware: `(error, request, response, next) => …`. */
 const isErrorHandler = (fn: FunctionNode): boolean => fn.params.length === 4 && getsError(fn);
 
 const getsError = ({ params: [first] }: FunctionNode): boolean =>

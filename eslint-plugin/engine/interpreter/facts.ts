@@ -1,4 +1,4 @@
-/** What a piece of the tree says about itself. Worked out once for all runs. */
+/** Syntactic facts about subtrees, computed once for all runs. */
 import { memoizeByNode } from '../memoize.js';
 import {
   boundNames,
@@ -10,12 +10,12 @@ import {
   type TSESTree,
 } from '../syntax.js';
 
-/** Calls `look` for each node inside, but goes into none for which it answers false. */
-function walk(node: Node, look: (node: Node) => boolean): void {
-  for (const child of childrenOf(node)) if (look(child)) walk(child, look);
+/** Visits the descendants of a node, skipping the children of those for which the visitor returns false. */
+function walk(node: Node, visit: (node: Node) => boolean): void {
+  for (const child of childrenOf(node)) if (visit(child)) walk(child, visit);
 }
 
-/** The names that a function's body has without a declaration that runs: those of `var`, and `arguments` where it is used. */
+/** The `var` names of a function body, and `arguments` if it is used. */
 export const hoistedIn = memoizeByNode((body: Node): ReadonlySet<string> => {
   const names = new Set<string>();
   walk(body, (node) => {
@@ -30,7 +30,7 @@ export const hoistedIn = memoizeByNode((body: Node): ReadonlySet<string> => {
   return names;
 });
 
-/** Does it wait for anything, apart from the functions inside? */
+/** True if the node awaits or yields outside nested functions. */
 export const containsAwait = memoizeByNode((inside: Node) => {
   let waits = false;
   walk(inside, (node) => {
@@ -40,7 +40,6 @@ export const containsAwait = memoizeByNode((inside: Node) => {
   return waits;
 });
 
-/** All names that are mentioned. */
 export const identifiersIn = memoizeByNode((inside: Node) => {
   const names = new Set<string>(inside.type === 'Identifier' ? [inside.name] : []);
   walk(inside, (node) => {
@@ -50,11 +49,11 @@ export const identifiersIn = memoizeByNode((inside: Node) => {
   return names;
 });
 
-/** The names that inner functions tell their callers of: `() => lost`, `check() { if (lost) throw … }`. */
+/** The variables that inner functions expose to their callers: `() => lost`, `check() { if (lost) throw … }`. */
 export const exposedNamesIn = memoizeByNode((fn: Node) => {
   const names = new Set<string>();
   const note = (node: Node): boolean => {
-    const told =
+    const exposed =
       node.type === 'ReturnStatement'
         ? node.argument
         : node.type === 'IfStatement' && endsWithThrow(node.consequent)
@@ -62,8 +61,8 @@ export const exposedNamesIn = memoizeByNode((fn: Node) => {
           : node.type === 'ArrowFunctionExpression' && node.expression
             ? node.body
             : null;
-    if (told && /^(?:Identifier|Unary|Logical|Binary)/.test(told.type))
-      for (const name of identifiersIn(told)) names.add(name);
+    if (exposed && /^(?:Identifier|Unary|Logical|Binary)/.test(exposed.type))
+      for (const name of identifiersIn(exposed)) names.add(name);
     return true;
   };
   walk(fn, (node) => {
@@ -79,7 +78,7 @@ interface Write {
   readonly value: Node | null;
 }
 
-/** What is written to somewhere inside, after it was made. */
+/** All assignments and updates in a subtree. */
 const writesIn = memoizeByNode((inside: Node) => {
   const writes: Write[] = [];
   walk(inside, (node) => {
@@ -96,16 +95,16 @@ const propertyIn = ({ computed, property }: TSESTree.MemberExpression): string =
 
 /** A variable, or a property with a dot before its name. */
 function namesOf(target: Node): string[] {
-  const place = unwrapExpression(target);
-  return place.type === 'MemberExpression' ? [`.${propertyIn(place)}`] : boundNames(place);
+  const reference = unwrapExpression(target);
+  return reference.type === 'MemberExpression' ? [`.${propertyIn(reference)}`] : boundNames(reference);
 }
 
-/** The names of what is written to; those of properties start with a dot. */
+/** The assigned names. Property names start with a dot. */
 export const writtenIn = memoizeByNode(
   (inside: Node) => new Set(writesIn(inside).flatMap(({ target }) => namesOf(target))),
 );
 
-/** The names of what is only ever set to one word or another: `this.state = 'ready'`. */
+/** For each assigned name, whether it receives only string literals: `this.state = 'ready'`. */
 const statesIn = memoizeByNode((inside: Node) => {
   const states = new Map<string, boolean>();
   for (const { target, value } of writesIn(inside)) {
@@ -116,21 +115,21 @@ const statesIn = memoizeByNode((inside: Node) => {
 });
 
 /**
- * May something hold another value by now than the one that it was made with? What starts as null, 0 or a switch may, if it is written to
- * anywhere; a text that is there from the start may be a setting, unless it is a state.
+ * True if an earlier request may have replaced an initial value. Falsy values and booleans may change if they are
+ * assigned anywhere; other values count as configuration, unless they are a status string.
  */
 export const mayHaveChanged = (program: Node, name: string, first: unknown): boolean =>
   first && first !== true ? statesIn(program).get(name) === true : writtenIn(program).has(name);
 
-/** What makes the values that are written, by name: `this.client = await createClient().connect()` tells `.client`: `createClient`. */
+/** Maps assigned names to their factory: `this.client = await createClient().connect()` maps `.client` to `createClient`. */
 export const factoriesIn = memoizeByNode((inside: Node) => {
-  const makers = new Map<string, string>();
+  const factories = new Map<string, string>();
   for (const { target, value } of writesIn(inside)) {
     const [name] = namesOf(target);
-    const maker = value && factoryOf(value);
-    if (name && maker) makers.set(name, maker);
+    const factory = value && factoryOf(value);
+    if (name && factory) factories.set(name, factory);
   }
-  return makers;
+  return factories;
 });
 
 function factoryOf(value: Node): string | null {
@@ -148,24 +147,24 @@ function factoryOf(value: Node): string | null {
   }
 }
 
-/** The properties that are written to, by the name of what has them. */
+/** The assigned properties of each variable. */
 export const propertiesIn = memoizeByNode((inside: Node) => {
   const properties = new Map<string, Set<string>>();
   for (const { target } of writesIn(inside)) {
-    const place = unwrapExpression(target);
-    if (place.type !== 'MemberExpression' || place.object.type !== 'Identifier') continue;
-    const { name } = place.object;
-    properties.set(name, (properties.get(name) ?? new Set()).add(propertyIn(place)));
+    const reference = unwrapExpression(target);
+    if (reference.type !== 'MemberExpression' || reference.object.type !== 'Identifier') continue;
+    const { name } = reference.object;
+    properties.set(name, (properties.get(name) ?? new Set()).add(propertyIn(reference)));
   }
   return properties;
 });
 
-/** The classes of a file that say which interface they implement, by its name; null where there are several. */
+/** Maps each interface to the class that implements it in this file; null if several do. */
 export const implementersIn = memoizeByNode((program: Node) => {
   const implementers = new Map<string, string | null>();
   walk(program, (node) => {
     if (node.type !== 'ClassDeclaration') return !isFunction(node);
-    // Parsers of plain JavaScript know no interfaces.
+    // JavaScript-only parsers omit `implements`.
     for (const { expression } of (node as Partial<TSESTree.ClassDeclaration>).implements ?? [])
       if (expression.type === 'Identifier')
         implementers.set(expression.name, implementers.has(expression.name) ? null : (node.id?.name ?? null));

@@ -1,4 +1,4 @@
-/** The files around a program. All its runs share what is found there once, and what no run can change. */
+/** Caches resolved imports and immutable exports across the runs of one analysis. */
 import type { Program } from '../syntax.js';
 import type { Value } from './values.js';
 
@@ -10,8 +10,8 @@ export interface SourceFile {
 /** Finds the file behind an import; null for packages, and where none can be read. */
 export type Resolve = (from: string, source: string) => SourceFile | null;
 
-/** Values that stay as they are, whatever is done with them. */
-const LASTING: ReadonlySet<Value['kind']> = new Set(['constant', 'template', 'unknown']);
+/** The immutable kinds of value. */
+const IMMUTABLE: ReadonlySet<Value['kind']> = new Set(['constant', 'template', 'unknown']);
 
 export class Files {
   private readonly found = new Map<string, SourceFile | null>();
@@ -26,7 +26,6 @@ export class Files {
     this.resolve = resolve;
   }
 
-  /** Looking for a file on a disk takes longer than running it. */
   find(from: string, source: string): SourceFile | null {
     const id = `${from} ${source}`;
     let file = this.found.get(id);
@@ -40,23 +39,23 @@ export class Files {
     return this.importers.get(source) ?? [];
   }
 
-  /** A short name for a file; nothing for the first one, which is the program itself. */
+  /** A short prefix for the ids of a file's values. It is empty for the analysed file. */
   tagOf(path: string): string {
     const tag = this.tags.get(path) ?? (this.tags.size === 0 ? '' : `${this.tags.size}:`);
     this.tags.set(path, tag);
     return tag;
   }
 
-  /** What a file exports, worked out in the first run that asks for it, and in each where runs could change it. */
+  /** Loads an export once if it is immutable, and otherwise in every run. */
   onceForAllRuns(name: string, load: () => Value | null): Value | null {
     const known = this.exports.get(name);
     if (known) return known;
-    // Files that need each other see each other half made.
+    // A nested load may see a half-initialised circular import, so it is not cached.
     const isWhole = !this.loading;
     this.loading = true;
     try {
       const value = load();
-      if (isWhole && value && LASTING.has(value.kind)) this.exports.set(name, value);
+      if (isWhole && value && IMMUTABLE.has(value.kind)) this.exports.set(name, value);
       return value;
     } finally {
       if (isWhole) this.loading = false;

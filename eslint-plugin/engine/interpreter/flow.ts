@@ -1,7 +1,7 @@
-/** Code that can wait: a generator that hands out what it waits for and gets back what that brought. */
+/** A flow is interpreted code that can suspend: a generator that yields what it awaits and resumes with the result. */
 import type { Value } from './values.js';
 
-/** What a generator of the program hands to its caller, as opposed to what code waits for. */
+/** Distinguishes the program's own `yield` from an `await`. */
 export class Yielded {
   readonly value: Value;
 
@@ -12,10 +12,7 @@ export class Yielded {
 
 export type Flow<Result = Value> = Generator<Value | Yielded, Result, Value>;
 
-/**
- * An error that the program threw. It passes through the interpreter as it does through the program.
- * It is no Error: those note down where they were made, which takes longer than all the rest.
- */
+/** An exception of the analysed program. It does not extend Error, because capturing a stack trace is slow. */
 export class Thrown {
   readonly value: Value;
 
@@ -26,18 +23,17 @@ export class Thrown {
 
 export const raise = (value: Value): never => rethrow(new Thrown(value));
 
-/** Throws on what was caught: an error of the program, or one that ends the run. */
 export function rethrow(error: unknown): never {
   throw error;
 }
 
-/** The run is over: it took too many steps, or waits for something that never comes. */
+/** Ends a run that exceeds a limit or waits forever. */
 export class Stopped extends Error {}
 
-/** Somebody stopped asking a generator: it ends where it is, and `finally` still runs. */
+/** Implements a generator's `return()`: it unwinds the body, running `finally` blocks. */
 export class GeneratorClosed extends Error {}
 
-/** A flow that has nothing to wait for. */
+/** A completed flow, which is cheaper than a generator. */
 class Finished<Result> {
   private readonly value: Result;
 

@@ -1,4 +1,4 @@
-/** Generator functions: an object that runs the body piece by piece. */
+/** Generator objects. */
 import { GeneratorClosed, Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { iteratorResult } from './iteration.js';
 import { ASYNC_ITERATOR, ITERATOR } from './keys.js';
@@ -14,21 +14,21 @@ const bodies = new WeakMap<Value, Flow>();
 
 export const bodyBehind = (value: Value): Flow | undefined => bodies.get(value);
 
-/** @param isAsync its methods answer with promises, and its body can wait */
+/** @param isAsync true if its methods return promises and its body can await */
 export function generatorObject(run: Run, flow: Flow, id: string, isAsync: boolean): Instance {
   let count = 0;
   let busy: Value | null = null;
-  const ask = (resume: (given: Value) => Resume): Native['call'] => {
-    return ([given = UNDEFINED]) => {
+  const resumeWith = (resume: (sent: Value) => Resume): Native['call'] => {
+    return ([sent = UNDEFINED]) => {
       const name = `${id}:${++count}`;
-      if (!isAsync) return result(resume(given)(), name);
+      if (!isAsync) return result(resume(sent)(), name);
       const before = busy;
-      return (busy = start(run, answer(before, resume(given), name), name));
+      return (busy = start(run, resumeAsync(before, resume(sent), name), name));
     };
   };
 
-  /** Runs on to the next `yield`; what comes before is waited for. */
-  function* answer(before: Value | null, resume: Resume, name: string): Flow {
+  /** Runs to the next `yield`, after the previous request has settled. */
+  function* resumeAsync(before: Value | null, resume: Resume, name: string): Flow {
     if (before?.kind === 'promise' && before.state === 'pending') yield before;
     let step = untilEnded(resume);
     while (!step.done && !(step.value instanceof Yielded)) {
@@ -45,22 +45,22 @@ export function generatorObject(run: Run, flow: Flow, id: string, isAsync: boole
     return result(step, name);
   }
 
-  const method = (name: string, resume: (given: Value) => Resume): [string, Native] => [
+  const method = (name: string, resume: (sent: Value) => Resume): [string, Native] => [
     name,
-    { kind: 'native', id: `${id}.${name}`, call: ask(resume) },
+    { kind: 'native', id: `${id}.${name}`, call: resumeWith(resume) },
   ];
-  const made = plainObject(`generator:${id}`, [
-    method('next', (given) => () => flow.next(given)),
-    method('throw', (given) => () => flow.throw(new Thrown(given))),
-    method('return', (given) => () => untilEnded(() => flow.throw(new GeneratorClosed()), given)),
+  const generator = plainObject(`generator:${id}`, [
+    method('next', (sent) => () => flow.next(sent)),
+    method('throw', (sent) => () => flow.throw(new Thrown(sent))),
+    method('return', (sent) => () => untilEnded(() => flow.throw(new GeneratorClosed()), sent)),
   ]);
-  made.properties.set(isAsync ? ASYNC_ITERATOR : ITERATOR, {
+  generator.properties.set(isAsync ? ASYNC_ITERATOR : ITERATOR, {
     kind: 'native',
     id: `${id}.iterator`,
-    call: () => made,
+    call: () => generator,
   });
-  bodies.set(made, flow);
-  return made;
+  bodies.set(generator, flow);
+  return generator;
 }
 
 function result(step: Step, name: string): Value {
@@ -69,7 +69,7 @@ function result(step: Step, name: string): Value {
   return iteratorResult(name, step.value, true);
 }
 
-/** The next piece of a body, which may end where it is told to: what it waits for in `finally` comes before that. */
+/** Resumes the body, and converts `GeneratorClosed` into normal completion. */
 function untilEnded(resume: Resume, value: Value = UNDEFINED): Step {
   try {
     return resume();

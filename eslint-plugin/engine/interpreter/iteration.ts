@@ -1,4 +1,4 @@
-/** Going through values: lists, what has an iterator, and what is unknown. */
+/** Iteration over lists, iterators and unknown values. */
 import type { Node } from '../syntax.js';
 import { itemsOfCollection } from './built-in/collections.js';
 import { typeError } from './built-in/errors.js';
@@ -9,10 +9,10 @@ import { propertyOf } from './members.js';
 import type { Scope } from './scope.js';
 import { constant, NULL, plainObject, unknown, type Instance, type Value } from './values.js';
 
-/** Items that stand for all of an unknown list: the second one shows what the first one changed. */
+/** The number of items that represent an unknown list. The second one sees the effects of the first. */
 export const ITEMS_OF_MANY = 2;
 
-/** Hands out the items one by one: what happens between two of them may change the rest. */
+/** Yields items lazily, because the loop body may change the rest. */
 export function* eachItem(
   value: Value,
   site: Node,
@@ -35,7 +35,7 @@ export function* eachItem(
         yield* itemsOfIterator(callMethod(value, ITERATOR, [], site, scope), site, scope);
         return;
       }
-      // What SCAN answers is a pair for some clients and an object for others.
+      // The model of SCAN's reply serves both as a pair and as an object.
       if (value.properties.has('0')) {
         for (let index = 0; value.properties.has(String(index)); index++)
           yield propertyOf(value, String(index), scope);
@@ -57,7 +57,6 @@ export function* eachItem(
     });
 }
 
-/** All items at once. */
 export const itemsOf = (value: Value, site: Node, scope: Scope, many?: number): readonly Value[] => [
   ...eachItem(value, site, scope, many),
 ];
@@ -80,14 +79,13 @@ function* itemsOfIterator(iterator: Value, site: Node, scope: Scope): Generator<
   }
 }
 
-/** What `next()` answers. */
 export const iteratorResult = (id: string, value: Value, done: boolean): Instance =>
   plainObject(`result:${id}`, [
     ['value', value],
     ['done', constant(done)],
   ]);
 
-/** As `for await` does: waits for each item, until `take` answers anything but `next`. */
+/** Implements `for await`, until the callback returns anything but `next`. */
 export function* eachAwaited<End>(
   value: Value,
   site: Node,

@@ -1,7 +1,7 @@
 /** The names of properties. */
 import { constant, unknown, type Value } from './values.js';
 
-/** Goes before the names that stand for unknown keys: no name that a program spells out starts like this. */
+/** Prefixes the property names that represent unknown keys, so they cannot collide with literal names. */
 const UNKNOWN_KEY = '\0';
 
 export const nameOfKey = (key: Value): string =>
@@ -9,7 +9,7 @@ export const nameOfKey = (key: Value): string =>
 
 export const isUnknownKey = (name: string): boolean => name.startsWith(UNKNOWN_KEY);
 
-/** What a name was made from. */
+/** The inverse of `nameOfKey`. */
 export const keyOfName = (name: string): Value =>
   name.startsWith(UNKNOWN_KEY) ? { ...unknown('key', 'computed'), id: name.slice(1) } : constant(name);
 
@@ -25,7 +25,7 @@ export const ASYNC_DISPOSE = symbolNamed('asyncDispose');
 const isHidden = (name: string): boolean =>
   name.startsWith('#') || (name.startsWith(UNKNOWN_KEY) && /^‹+Symbol\b/.test(name.slice(1)));
 
-/** `prices[id]`: is it the entry that was stored under another unknown name, or one of those that are spelled out? */
+/** True if a lookup may hit an existing property because one of the two keys is unknown. */
 export function mayHold(properties: ReadonlyMap<string, Value>, name: string): boolean {
   const isOpen = (one: string): boolean => one.startsWith(UNKNOWN_KEY) && !isHidden(one);
   return isOpen(name) ? properties.size > 0 : [...properties.keys()].some(isOpen);
@@ -33,7 +33,7 @@ export function mayHold(properties: ReadonlyMap<string, Value>, name: string): b
 
 const isIndex = (name: string): boolean => /^(?:0|[1-9]\d*)$/.test(name);
 
-/** In the order in which JavaScript goes through them: numbers come first. */
+/** Enumerable names in JavaScript's order: integer keys first. */
 export function inOrder(names: Iterable<string>): string[] {
   const visible = [...names].filter((name) => !isHidden(name));
   const indexes = visible.filter(isIndex);

@@ -1,4 +1,4 @@
-/** Loops: up to their bound, then on behind them. */
+/** Bounded loop unrolling. */
 import type { Node, TSESTree } from '../syntax.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
@@ -12,24 +12,21 @@ import type { Scope } from './scope.js';
 import { executeStatement, type Completion } from './statements.js';
 import { constant, unknown, type Value } from './values.js';
 
-/** Rounds of a loop whose end can't be known, of one that counts its tries of something outside, and of one that only counts. */
+/** Iteration limits: with an unknown condition, with observable effects, and for pure computation. */
 const MAX_OPEN_ROUNDS = 3;
 const MAX_TRIES = 10;
 const MAX_COUNTED_ROUNDS = 100;
 
 type Loop = TSESTree.WhileStatement | TSESTree.DoWhileStatement | TSESTree.ForStatement;
 
-/** How a round ended, for the loop: `next` goes on with it. */
+/** Maps the body's completion to the loop's; `next` continues it. */
 function afterRound(end: Completion, labels: readonly string[]): Completion | 'next' {
   if (!end || end.kind === 'return') return end ?? 'next';
   if (end.label && !labels.includes(end.label)) return end;
   return end.kind === 'continue' ? 'next' : null;
 }
 
-/**
- * Runs a loop up to its bound. Then the program goes on behind it, as if the condition had failed; one without a condition
- * goes on for ever, and nothing behind it runs.
- */
+/** Unrolls a loop to its bound, then widens its variables and exits. A loop without a condition suspends forever instead. */
 export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow<Completion> {
   let scope = outer.inner();
   const { run, activation } = scope;
@@ -38,11 +35,11 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
     yield* node.init.type === 'VariableDeclaration'
       ? executeStatement(node.init, scope)
       : evaluate(node.init, scope);
-  const usual = test && isAboutItems(test) ? ITEMS_OF_MANY : 1;
+  const defaultRounds = test && testsLength(test) ? ITEMS_OF_MANY : 1;
   const { prefersExit } = activation;
   const { widenings } = run;
-  const { length: seen } = run.events;
-  const { length: guessed } = run.branches;
+  const { length: eventCount } = run.events;
+  const { length: branchCount } = run.branches;
   let open = false;
   let last = new Map<string, Value>();
   try {
@@ -51,20 +48,23 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
       if (test && !(node.type === 'DoWhileStatement' && round === 1)) {
         const value = yield* evaluate(test, scope);
         open ||= run.truthOf(value) === null;
-        const counted = run.events.length > seen ? MAX_TRIES : MAX_COUNTED_ROUNDS;
+        const counted = run.events.length > eventCount ? MAX_TRIES : MAX_COUNTED_ROUNDS;
         if (round > (open ? MAX_OPEN_ROUNDS : counted)) {
-          // Nothing moves but the world outside: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
+          // A polling loop with no bound of its own never exits: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
           const isBound =
-            open || run.branches.length > guessed || !(containsAwait(node) || asks(run.events, seen));
-          if (!isBound && run.events.length > seen && isStill(test, last, scope)) yield pending('for ever');
-          forget(last, scope);
+            open ||
+            run.branches.length > branchCount ||
+            !(containsAwait(node) || sentCommand(run.events, eventCount));
+          if (!isBound && run.events.length > eventCount && isInvariant(test, last, scope))
+            yield pending('for ever');
+          widenVariables(last, scope);
           for (const change of run.widenings ?? []) change();
           return null;
         }
-        if (!run.decide(value, round <= usual, test)) return null;
+        if (!run.decide(value, round <= defaultRounds, test)) return null;
       } else if (!test) {
-        // Whatever it waits for must come from outside.
-        open ||= run.events.length > seen || run.branches.length > guessed;
+        // The exit depends on external state.
+        open ||= run.events.length > eventCount || run.branches.length > branchCount;
         if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) yield pending('for ever');
       }
       activation.prefersExit = open && round === MAX_OPEN_ROUNDS;
@@ -83,14 +83,14 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
   }
 }
 
-/** Each round has its own names, so that functions made in one keep what they saw. */
+/** Copies the loop variables, so that closures capture the values of their own iteration. */
 function nextRound(before: Scope, outer: Scope): Scope {
   const scope = outer.inner();
   for (const [name, value] of before.names) scope.declare(name, value);
   return scope;
 }
 
-/** What the names that a loop assigns hold now. */
+/** The current values of the variables that a loop assigns. */
 const valuesIn = (node: Loop, scope: Scope): Map<string, Value> =>
   new Map(
     [...writtenIn(node)].flatMap((name) =>
@@ -98,18 +98,20 @@ const valuesIn = (node: Loop, scope: Scope): Map<string, Value> =>
     ),
   );
 
-/** Was Redis asked? Some languages wait without a word for it. */
-const asks = (events: readonly TraceEvent[], from: number): boolean =>
+/** True if a command was sent. Go, Java and Python block without an `await`. */
+const sentCommand = (events: readonly TraceEvent[], from: number): boolean =>
   events.slice(from).some(({ kind }) => kind === 'command');
 
-/** Would another round find the same, if the world outside stays as it is? */
-function isStill(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {
-  const asked = identifiersIn(test);
-  return [...last].every(([name, before]) => !asked.has(name) || readVariable(name, scope).id === before.id);
+/** True if the last iteration changed no variable of the condition. */
+function isInvariant(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {
+  const testedNames = identifiersIn(test);
+  return [...last].every(
+    ([name, before]) => !testedNames.has(name) || readVariable(name, scope).id === before.id,
+  );
 }
 
-/** After a loop that was cut short: what still changed in its last round could be anything by now. */
-function forget(last: ReadonlyMap<string, Value>, scope: Scope): void {
+/** Makes the variables that still changed in the last iteration unknown. */
+function widenVariables(last: ReadonlyMap<string, Value>, scope: Scope): void {
   for (const [name, before] of last) {
     const now = readVariable(name, scope);
     if (now.id !== before.id)
@@ -120,7 +122,7 @@ function forget(last: ReadonlyMap<string, Value>, scope: Scope): void {
 }
 
 /** `index < rows.length`, `batch.size < 100` */
-const isAboutItems = (test: Node): boolean =>
+const testsLength = (test: Node): boolean =>
   test.type === 'BinaryExpression' &&
   [test.left, test.right].some(
     (side) =>
@@ -172,7 +174,7 @@ export function* forOf(
   }
 }
 
-/** Are all of its items known? */
+/** True if all items are known. */
 const isCounted = (value: Value): boolean =>
   value.kind === 'list' || value.kind === 'collection' ? !value.open : value.kind !== 'unknown';
 

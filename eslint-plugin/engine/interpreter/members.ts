@@ -25,7 +25,6 @@ import {
   type Value,
 } from './values.js';
 
-/** What reading `name` of a value brings. */
 export function propertyOf(of: Value, name: string, scope: Scope): Value {
   const { run } = scope;
   const value = run.refine(of);
@@ -44,7 +43,7 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
   }
   const known = expandoOf(value, name, run) ?? builtInProperty(value, name, scope);
   if (known) return known;
-  // What a function of others answers may be more than the promise of its callback: `router.get(path, handler).post(…)`.
+  // An external call may return more than its callback's promise: `router.get(path, handler).post(…)`.
   if (value.kind === 'promise') return unknown(`${value.id}.${name}`, 'member', { name });
   // `newTokens().access`
   return value.kind === 'fresh'
@@ -52,11 +51,11 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
     : UNDEFINED;
 }
 
-/** Most runs give nothing, and looking for a long name takes its time. */
+/** Most runs have no expandos, and hashing a long id is slow. */
 const expandoOf = ({ id }: Value, name: string, { expandos }: Run): Value | undefined =>
   expandos.size > 0 ? expandos.get(`${id}.${name}`) : undefined;
 
-/** Names of the object that holds all global names. */
+/** Aliases of the global object. */
 const GLOBAL = new Set(['globalThis', 'global', 'window', 'self']);
 
 function memberOf(value: Unknown, name: string, scope: Scope): Value {
@@ -66,7 +65,7 @@ function memberOf(value: Unknown, name: string, scope: Scope): Value {
   if (special) return special;
   if (value.origin === 'global' && GLOBAL.has(value.name))
     return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
-  // `ids[0]` is what a loop through `ids` begins with.
+  // `ids[0]` has the same id as the first item of a loop over `ids`.
   return unknown(/^\d+$/.test(name) ? `${value.id}[${name}]` : `${value.id}.${name}`, 'member', {
     name,
     from: [value],
@@ -83,11 +82,11 @@ const propertiesOf = (holder: Holder): Map<string, Value> =>
 const parentOf = (holder: Holder): Value | null =>
   holder.kind === 'object' ? holder.proto : holder.kind === 'class' ? holder.parent : null;
 
-/** Finds a property on an object, or on what that inherits from. */
+/** Looks a property up along the prototype chain. */
 export function lookUp(start: Value | null, self: Holder, name: string, scope: Scope): Value {
   for (let at = start; at; at = parentOf(at)) {
     if (at.kind !== 'object' && at.kind !== 'class' && at.kind !== 'function')
-      // Somebody else's class: what it has is its own, or was put there by it.
+      // An external superclass may define any property.
       return self.kind === 'object' && at.kind === 'unknown'
         ? unknown(`${self.id}.${name}`, 'field', { name, from: [self, at] })
         : propertyOf(at, name, scope);
@@ -103,7 +102,7 @@ export function lookUp(start: Value | null, self: Holder, name: string, scope: S
   return builtInProperty(self, name, scope) ?? UNDEFINED;
 }
 
-/** What functions and classes have without anybody putting it there. */
+/** The implicit `prototype` and `name` of functions and classes. */
 function intrinsicProperty(of: Holder, name: string): Value | undefined {
   if (of.kind === 'object') return undefined;
   if (name === 'prototype') {
@@ -117,7 +116,7 @@ function intrinsicProperty(of: Holder, name: string): Value | undefined {
   return undefined;
 }
 
-/** Writes a property. What outlives the request can be seen by others. */
+/** Writes a property, and records an event if the target outlives the request. */
 export function setProperty(of: Value, name: string, value: Value, site: Node, scope: Scope): void {
   const { run, activation } = scope;
   const target = run.refine(of);
@@ -155,10 +154,10 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
       if (!run.loading && value.kind === 'function' && run.externals.reachesLock(value))
         callLater(value, site, scope);
   }
-  // What a timer notes on an object that was handed out, others can read at any time.
-  const isTold =
+  // A timer's write to an escaped object is observable too.
+  const isObservable =
     activation.background && run.events.some(({ kind, values }) => kind !== 'log' && values.includes(target));
-  if (!run.loading && (outlives(target) || isTold))
+  if (!run.loading && (outlives(target) || isObservable))
     run.record({
       kind: 'write',
       site,
@@ -170,7 +169,7 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
     });
 }
 
-/** Lists have no gaps here: what nobody set is undefined. */
+/** Holes are filled with undefined. */
 function setItem(list: List, name: string, value: Value): void {
   const { items } = list;
   const index = name === 'length' ? (value.kind === 'constant' ? Number(value.value) : NaN) : Number(name);
@@ -192,7 +191,7 @@ function accessorOf(start: Holder, name: string): Accessor | null {
   return null;
 }
 
-/** Services are there for all requests, and so is what came from outside. */
+/** True for singletons, classes and external objects. */
 const outlives = (value: Value): boolean =>
   value.kind === 'unknown' ||
   value.kind === 'class' ||
@@ -200,7 +199,7 @@ const outlives = (value: Value): boolean =>
 
 export const SERVICE = 'service:';
 
-/** What `Object.entries` and `{ ...object }` bring. */
+/** The enumerable own properties, as `Object.entries` and spread see them. */
 export const ownEntries = (object: Instance, scope: Scope): [key: Value, value: Value, name: string][] =>
   inOrder(object.properties.keys()).map((name) => [
     keyOfName(name),

@@ -1,6 +1,4 @@
-/**
- * A file of the program. Its top-level names are worked out when somebody first reads them: a run costs what it uses.
- */
+/** A file in one run. Its top-level bindings are evaluated on first read. */
 import { boundNames, type Node, type Program, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { define } from './definitions.js';
@@ -19,7 +17,7 @@ import { bindingsOf, type Declaration } from './top-level.js';
 import { hasFresh, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
-  /** Goes before the places in this file, so that two files don't share names for values. */
+  /** Prefixes the ids of this file's values. It is empty for the analysed file. */
   readonly tag: string;
   readonly scope: Scope;
   /** The names whose declaration and updates have started to run. */
@@ -60,20 +58,20 @@ export class Module {
     return this.scope.names.get(name) ?? UNDEFINED;
   }
 
-  /** What others put into a variable, or into a property (`.client`), before this request: something that an import made. */
+  /** The imported factory whose result the file assigns to a variable or property (`.client`), if any. */
   factoryResultsFor(name: string): Value[] {
-    const maker = factoriesIn(this.program).get(name);
-    const value = maker && this.declares(maker) ? this.read(maker) : null;
+    const factory = factoriesIn(this.program).get(name);
+    const value = factory && this.declares(factory) ? this.read(factory) : null;
     return value?.kind === 'unknown' ? [value] : [];
   }
 
-  /** Once a request writes to it, what it held at first no longer matters. */
+  /** A write by a request makes the initialiser irrelevant. */
   write(name: string, value: Value): void {
     if (!this.run.loading) this.loaded.add(name);
     this.scope.declare(name, value);
   }
 
-  /** What an export holds, `*` for all of them; null where this file has none of that name. */
+  /** The value of an export, or the namespace for `*`; null if there is no such export. */
   exported(name: string): Value | null {
     const found = exportOf(this, name);
     if (found || !this.declares('module')) return found;
@@ -82,14 +80,14 @@ export class Module {
     return common.kind === 'object' ? (common.properties.get(name) ?? null) : null;
   }
 
-  /** `module.exports`, after all that is put into it. */
+  /** `module.exports` after all top-level assignments. */
   private commonExports(): Value {
     this.read('exports');
     const module = this.read('module');
     return (module.kind === 'object' ? module.properties.get('exports') : undefined) ?? UNDEFINED;
   }
 
-  /** An expression at the top of the file, once. */
+  /** Evaluates a top-level expression once per run. */
   evaluate(node: Node): Value {
     let value = this.evaluated.get(node);
     if (!value) {
@@ -99,7 +97,7 @@ export class Module {
     return value;
   }
 
-  /** What another file or a package exports under a name; `*` for all of it. */
+  /** Imports a name, or the namespace for `*`. It is unknown if the module is not loaded. */
   import(source: string, name: string): Value {
     const { run, files } = this;
     const isWhole = name === 'default' || name === '*';
@@ -114,7 +112,7 @@ export class Module {
     return files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load)) ?? outside;
   }
 
-  /** @param site `require(…)` and `require(…).default` ask for different things */
+  /** The call's parent distinguishes `require(…)` from `require(…).default`. */
   require(source: string, { parent }: Node): Value {
     const file = this.files.find(this.path, source);
     const asksForAll = parent?.type === 'MemberExpression' && keyName(parent.property) === 'default';
@@ -163,7 +161,7 @@ export class Module {
       );
   }
 
-  /** What a variable holds that this file writes to may have changed before this request. */
+  /** A variable that the file reassigns starts as unknown, because an earlier request may have changed it. */
   private *initialise({ id, init }: TSESTree.VariableDeclarator): Flow {
     const { program, scope, tag } = this;
     const value = init ? yield* evaluate(init, scope) : UNDEFINED;
@@ -176,11 +174,12 @@ export class Module {
       id.type === 'Identifier' &&
       (value.kind === 'constant'
         ? mayHaveChanged(program, id.name, value.value)
-        : isMade(value) && writtenIn(program).has(id.name))
+        : isGenerated(value) && writtenIn(program).has(id.name))
         ? unknown(`${tag}${id.name}`, 'state', { name: id.name, from: this.factoryResultsFor(id.name) })
         : value;
     return yield* bind(id, now, scope, 'declare');
   }
 }
 
-const isMade = (value: Value): boolean => value.kind !== 'object' && value.kind !== 'list' && hasFresh(value);
+const isGenerated = (value: Value): boolean =>
+  value.kind !== 'object' && value.kind !== 'list' && hasFresh(value);

@@ -66,11 +66,11 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   }
   if (operator === 'instanceof') return known(isInstance(a, b, scope), a, operator, b);
   if (operator === 'in') return known(hasName(a, b, scope), a, operator, b);
-  // Orders have one form, so that `a < b` and `a >= b` can't both hold.
+  // Comparisons are normalised to `<`, so that `a < b` and `a >= b` cannot both hold.
   if (operator === '>') return binary('<', b, a, site, scope);
   const [x, y] = [asConstant(a, scope), asConstant(b, scope)];
   const compute = ON_CONSTANTS[operator];
-  // `round % 50 === 0` comes true some time, though not in the few rounds of a run.
+  // `round % 50 === 0` holds eventually, although not within the loop bound.
   if (operator === '%' && run.seeksGoal) return known(null, a, operator, b);
   if (x && y && compute && !isHugeBigInt(operator, x, y)) return calculate(compute, x, y, scope);
   if (operator === '<=') return not(binary('<', b, a, site, scope));
@@ -80,7 +80,7 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
   return known(operator === '<' ? isBefore(a, b) : null, a, operator, b);
 }
 
-/** A clock, or what is left of a time, is past zero. */
+/** Timestamps and remaining TTLs are positive. */
 function isBefore(a: Value, b: Value): boolean | null {
   const isPast = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
   const isZero = (value: Value): boolean => value.kind === 'constant' && Number(value.value) <= 0;
@@ -88,16 +88,16 @@ function isBefore(a: Value, b: Value): boolean | null {
   return isZero(a) && isPast(b) ? true : null;
 }
 
-const known = (answer: boolean | null, a: Value, operator: string, b: Value): Value =>
-  answer === null
+const known = (result: boolean | null, a: Value, operator: string, b: Value): Value =>
+  result === null
     ? unknown(`${a.id}${operator}${b.id}`, 'computed', { name: operator, from: [a, b] })
-    : bool(answer);
+    : bool(result);
 
-/** Numbers of different kinds can't be mixed. */
+/** Mixing BigInt and Number throws in the program. */
 function calculate(compute: Compute, left: Constant, right: Constant, scope: Scope): Value {
   try {
-    const made = compute(left.value as never, right.value as never);
-    return typeof made === 'string' ? concat([constant(made)]) : constant(made);
+    const result = compute(left.value as never, right.value as never);
+    return typeof result === 'string' ? concat([constant(result)]) : constant(result);
   } catch (error) {
     return raise(typeError((error as Error).message, scope));
   }
@@ -119,7 +119,7 @@ const GLOBAL_CLASS: Partial<Record<Value['kind'], string>> = {
   promise: 'Promise',
 };
 
-/** Is it made by this class, or by one below it? */
+/** Implements `instanceof`; null if unknown. */
 function isInstance(value: Value, type: Value, scope: Scope): boolean | null {
   if (value.kind === 'constant' || value.kind === 'reply' || value.kind === 'template') return false;
   const own = value.kind === 'collection' ? value.type : GLOBAL_CLASS[value.kind];
@@ -146,7 +146,7 @@ function hasName(key: Value, of: Value, scope: Scope): boolean | null {
   return scope.run.refine(key).kind === 'constant' ? false : null;
 }
 
-/** As JavaScript spells a value when it needs a text. */
+/** JavaScript's ToString. */
 export function asString(value: Value, scope: Scope, depth = 10): Value {
   const is = scope.run.refine(value);
   if (depth === 0) return unknown(`text of ${is.id}`, 'computed', { from: [is] });
@@ -179,15 +179,15 @@ const isString = (value: Value): boolean =>
   (value.kind === 'constant' && typeof value.value === 'string') ||
   (value.kind === 'fresh' && value.source === 'unique');
 
-/** What operators work with: of an answer, the number that all its spellings mean (0 and false, 1 and true). */
+/** Converts to a concrete primitive. A reply converts if all its variants are the same number, as 1 and true are. */
 function asConstant(value: Value, scope: Scope): Constant | null {
   if (value.kind === 'constant') return value;
   if (value.kind === 'list' || value.kind === 'object') {
     const own = value.kind === 'object' ? value.properties.get('valueOf') : undefined;
-    const made = own && callValue(own, value, [], scope.activation.here, scope);
-    if (made?.kind === 'constant') return made;
-    const spelled = asString(value, scope);
-    return spelled.kind === 'constant' ? spelled : null;
+    const result = own && callValue(own, value, [], scope.activation.here, scope);
+    if (result?.kind === 'constant') return result;
+    const string = asString(value, scope);
+    return string.kind === 'constant' ? string : null;
   }
   if (value.kind !== 'reply') return null;
   const numbers = new Set(value.variants.map(Number));
@@ -195,7 +195,7 @@ function asConstant(value: Value, scope: Scope): Constant | null {
   return numbers.size === 1 && only !== undefined && !Number.isNaN(only) ? constant(only) : null;
 }
 
-/** As `==` does: a list or object is compared with a text or number as one. */
+/** Implements `==`, converting an object that is compared with a primitive. */
 function equalLoosely(a: Value, b: Value, scope: Scope): boolean | null {
   const [x, y] = [a, b].map((value) => value.kind === 'list' || value.kind === 'object');
   const missing = [a, b].some((value) => scope.run.isMissing(value) === true);
@@ -203,14 +203,14 @@ function equalLoosely(a: Value, b: Value, scope: Scope): boolean | null {
   return equal(asConstant(a, scope) ?? a, asConstant(b, scope) ?? b, true);
 }
 
-/** Are two values the same? Null where that can't be told. */
+/** Null if equality is unknown. */
 export function equal(a: Value, b: Value, loose = false): boolean | null {
   if (a.kind === 'constant' && b.kind === 'constant') return sameConstant(a.value, b.value, loose);
   if (a.kind === 'reply') return matches(a, b, loose);
   if (b.kind === 'reply') return matches(b, a, loose);
   if (a.id === b.id) return true;
   if (isFromCompetitor(a) !== isFromCompetitor(b)) return false;
-  // Only what B stored is B's, and only a unique value is like no other.
+  // Unique values, and values of different requests, are never equal.
   if (a.kind === 'fresh' && b.kind === 'fresh') return sameFresh(a, b);
   if (a.kind === 'unknown' || b.kind === 'unknown')
     return isFromCompetitor(a) || isFromCompetitor(b)
@@ -224,16 +224,16 @@ function sameConstant(a: Primitive, b: Primitive, loose: boolean): boolean {
   return loose ? a == b : a === b;
 }
 
-/** Whatever its client calls it: the answer is equal to each of its spellings. */
+/** A reply equals each of its variants, since the client may be any of them. */
 function matches({ variants }: Reply, other: Value, loose: boolean): boolean | null {
-  if (other.kind === 'reply') return variants.some((spelling) => other.variants.includes(spelling));
+  if (other.kind === 'reply') return variants.some((variant) => other.variants.includes(variant));
   if (other.kind !== 'constant') return other.kind === 'unknown' ? null : false;
-  return variants.some((spelling) => sameConstant(spelling, other.value, loose));
+  return variants.some((variant) => sameConstant(variant, other.value, loose));
 }
 
 const CONVERSIONS = new Set(['JSON.parse', 'Number', 'parseFloat', 'parseInt', 'String', 'toString']);
 
-/** Whoever makes a text of a number, or a number of a text, means the same: an id that comes back from Redis is the one that went there. */
+/** Ignores conversions between strings and numbers, so an id read back from Redis equals the one that was stored. */
 const withoutConversions = (value: Value): Value =>
   value.kind === 'unknown' && value.origin === 'computed' && CONVERSIONS.has(value.name) && value.from[0]
     ? withoutConversions(value.from[0])
@@ -257,9 +257,9 @@ const isFromCompetitor = (value: Value): boolean =>
 function sameText(a: Value, b: Value): boolean | null {
   const [x, y] = [a, b].map((value) => (value.kind === 'template' ? value.parts : [value]));
   if (!x || !y) return null;
-  const made = (parts: readonly Value[]): string[] =>
+  const result = (parts: readonly Value[]): string[] =>
     parts.filter((part) => part.kind === 'fresh' && part.source === 'unique').map((part) => part.id);
-  const [madeOfA, madeOfB] = [made(x), made(y)];
+  const [madeOfA, madeOfB] = [result(x), result(y)];
   if (madeOfA.join() !== madeOfB.join()) return x.some(isOpen) || y.some(isOpen) ? null : false;
   const [start, other] = [x[0], y[0]];
   if (start?.kind !== 'constant' || other?.kind !== 'constant') return null;
@@ -294,7 +294,7 @@ export function unary(operator: TSESTree.UnaryExpression['operator'], value: Val
   }
 }
 
-/** What `++` and `+` make of a value. */
+/** JavaScript's ToNumeric, for concrete values. */
 export function asNumber(value: Value, scope: Scope): Value {
   const known = asConstant(value, scope);
   if (!known) return value;

@@ -5,12 +5,12 @@ export class PathCondition {
   private readonly truths = new Map<string, boolean>();
   private readonly equals = new Map<string, Value>();
 
-  /** What an unknown turned out to be on this way, else the value itself. */
+  /** The value that an unknown is known to equal on this path, or the value itself. */
   refine(value: Value): Value {
     return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
   }
 
-  /** What is known already; null where it is open. */
+  /** The value's truthiness on this path; null if undecided. */
   truthOf(value: Value): boolean | null {
     const known = truth(this.refine(value));
     if (known !== null) return known;
@@ -28,12 +28,11 @@ export class PathCondition {
     return a !== null && b !== null && a !== b ? false : null;
   }
 
-  /** It is known to be there: neither null nor empty. */
+  /** Assumes that a value is truthy. */
   assume(value: Value): void {
     if (value.kind === 'unknown') this.truths.set(value.id, true);
   }
 
-  /** Is it null or undefined? */
   isMissing(value: Value): boolean | null {
     const known = isNullish(this.refine(value));
     return known ?? (this.truths.get(value.id) === true ? false : null);
@@ -47,11 +46,11 @@ export class PathCondition {
     if (predicate.kind === 'not') {
       if (this.truthOf(predicate.of) === null) this.learn(predicate.of, !holds);
     } else if (holds) {
-      const [open, told] =
+      const [open, other] =
         predicate.left.kind === 'unknown'
           ? [predicate.left, predicate.right]
           : [predicate.right, predicate.left];
-      if (open.kind === 'unknown') this.equals.set(open.id, told);
+      if (open.kind === 'unknown') this.equals.set(open.id, other);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Putting values into names, properties and patterns of them. */
+/** Variable access, assignment and destructuring. */
 import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { evaluate, member } from './expressions.js';
@@ -31,10 +31,10 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
       (yield* referTo(target, scope)).write(value);
       break;
     case 'AssignmentPattern': {
-      const standard = isUndefined(value) || isOption(value) ? yield* evaluate(target.right, scope) : value;
+      const fallback = isUndefined(value) || isOption(value) ? yield* evaluate(target.right, scope) : value;
       yield* bind(
         target.left,
-        isUndefined(value) || isInformativeDefault(standard, scope) ? standard : value,
+        isUndefined(value) || isInformativeDefault(fallback, scope) ? fallback : value,
         scope,
         how,
       );
@@ -73,22 +73,22 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
   return value;
 }
 
-/** What a caller whom we don't see may leave out of its options. */
+/** True for a property of an unknown argument, which the caller may omit. */
 function isOption(value: Value): boolean {
   const [of] = value.kind === 'unknown' && value.origin === 'member' ? value.from : [];
   return of?.kind === 'unknown' && of.origin === 'parameter';
 }
 
 /**
- * A token or a length of time says more than that there may be one; an empty list or a switch that is off does not. On the way to
- * a call that was missed, no constant does: `mode = 'fast'` may be what hid it.
+ * True if a default is a typical value, such as a token or a duration, rather than an empty placeholder. While seeking a
+ * goal no constant is, because `mode = 'fast'` may be what hid the call.
  */
-export const isInformativeDefault = (standard: Value, { run }: Scope): boolean =>
-  standard.kind === 'constant'
-    ? !run.seeksGoal && typeof standard.value !== 'boolean' && Boolean(standard.value)
-    : !['list', 'object', 'collection'].includes(standard.kind);
+export const isInformativeDefault = (fallback: Value, { run }: Scope): boolean =>
+  fallback.kind === 'constant'
+    ? !run.seeksGoal && typeof fallback.value !== 'boolean' && Boolean(fallback.value)
+    : !['list', 'object', 'collection'].includes(fallback.kind);
 
-/** `const [token, error] = newToken()`: what is made on the spot comes first. */
+/** In `const [token, error] = newToken()`, the fresh value is the first item. */
 function itemOf(value: Value, index: number, scope: Scope): Value {
   if (value.kind !== 'fresh') return propertyOf(value, String(index), scope);
   return index === 0 ? value : unknown(`${value.id}[${index}]`, 'member', { from: [value] });
@@ -138,7 +138,7 @@ function without(value: Value, taken: ReadonlySet<string>, site: Node, scope: Sc
   return rest;
 }
 
-/** A place that can be read and written, worked out once: `list[next()] += 1` calls `next` once. */
+/** An assignment target that is evaluated once: `list[next()] += 1` calls `next` once. */
 export interface Reference {
   readonly read: () => Value;
   readonly write: (value: Value) => Value;
@@ -167,17 +167,17 @@ export function* referTo(node: Node, scope: Scope): Flow<Reference> {
   };
 }
 
-/** Writes a name that exists, else a global one. What the module holds outlives the request. */
+/** Assigns a variable, or a global if it is undeclared. Writes to module state are recorded as events. */
 function assignName(name: string, value: Value, site: Node, scope: Scope): void {
-  const home = scope.declaringScope(name);
+  const owner = scope.declaringScope(name);
   const { run } = scope;
-  if (home?.parent === null) home.activation.module.write(name, value);
-  else if (home) home.declare(name, value);
+  if (owner?.parent === null) owner.activation.module.write(name, value);
+  else if (owner) owner.declare(name, value);
   else run.expandos.set(`global.${name}`, value);
-  // What a timer notes, others can ask for at any time.
-  const isTold =
-    scope.activation.background && home?.activation.fn && exposedNamesIn(home.activation.fn).has(name);
-  if (!run.loading && (!home?.parent || isTold))
+  // A timer's write to a variable that a closure exposes is observable too.
+  const isObservable =
+    scope.activation.background && owner?.activation.fn && exposedNamesIn(owner.activation.fn).has(name);
+  if (!run.loading && (!owner?.parent || isObservable))
     run.record({
       kind: 'write',
       site,
@@ -195,11 +195,10 @@ const CONSTANTS: Readonly<Record<string, Value>> = {
   Infinity: constant(Infinity),
 };
 
-/** The value of a name. */
 export function readVariable(name: string, scope: Scope): Value {
-  const home = scope.declaringScope(name);
-  if (home)
-    return home.parent === null ? home.activation.module.read(name) : (home.names.get(name) ?? UNDEFINED);
+  const owner = scope.declaringScope(name);
+  if (owner)
+    return owner.parent === null ? owner.activation.module.read(name) : (owner.names.get(name) ?? UNDEFINED);
   if (Object.hasOwn(CONSTANTS, name)) return CONSTANTS[name] ?? UNDEFINED;
   return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
 }

@@ -1,4 +1,4 @@
-/** Promises as values: they settle when what they stand for has happened, and what waits for them goes on then. */
+/** Promises and async functions on the simulated event loop. */
 import { Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import { TOO_DEEP, type Run } from './run.js';
@@ -22,68 +22,68 @@ export const rejected = (id: string, reason: Value): Promised => ({
   value: reason,
 });
 
-/** Somebody else's answer that may take its time. */
-const takesTime = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
+/** The result of an external call may be a slow promise. */
+const isExternalResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
 
 export function reject(run: Run, promise: Promised, reason: Value): void {
   settle(run, promise, 'rejected', reason);
 }
 
-/** Promises that were told what to follow, so that nothing else settles them. */
-const following = new WeakSet<Promised>();
+/** Promises that have adopted another one, so nothing else may settle them. */
+const adopting = new WeakSet<Promised>();
 
 /** As `resolve` does: a promise is followed, any other value fulfils. */
 export function resolve(run: Run, promise: Promised, value: Value): void {
-  if (promise.state !== 'pending' || following.has(promise)) return;
-  if (value.kind !== 'promise' && !takesTime(value)) {
+  if (promise.state !== 'pending' || adopting.has(promise)) return;
+  if (value.kind !== 'promise' && !isExternalResult(value)) {
     settle(run, promise, 'fulfilled', value);
     return;
   }
-  following.add(promise);
+  adopting.add(promise);
   const follow = (): void => {
     whenReady(run, value, (state, result) => {
-      following.delete(promise);
+      adopting.delete(promise);
       settle(run, promise, state, result);
     });
   };
-  // JavaScript asks another promise one turn later.
+  // JavaScript adopts a promise one microtask later.
   if (value.kind === 'promise') run.scheduler.enqueue(follow);
   else follow();
 }
 
 function settle(run: Run, promise: Promised, state: 'fulfilled' | 'rejected', value: Value): void {
-  if (promise.state !== 'pending' || following.has(promise)) return;
+  if (promise.state !== 'pending' || adopting.has(promise)) return;
   promise.state = state;
   promise.value = value;
-  for (const go of promise.waiting.splice(0)) run.scheduler.enqueue(go);
+  for (const resume of promise.waiting.splice(0)) run.scheduler.enqueue(resume);
 }
 
-/** Calls back when a value is there: later, even if it is there already. */
+/** Calls back when a value has settled, always asynchronously. */
 export function whenReady(
   run: Run,
   value: Value,
-  go: (state: 'fulfilled' | 'rejected', value: Value) => void,
+  resume: (state: 'fulfilled' | 'rejected', value: Value) => void,
 ): void {
   if (value.kind !== 'promise') {
-    const happen = (): void => {
-      go('fulfilled', value);
+    const action = (): void => {
+      resume('fulfilled', value);
     };
-    // What a service began when it was made goes on by itself, and the request only sees it if it waits for that.
-    if (takesTime(value) && run.starting) run.scheduler.whenIdle(happen);
-    else if (takesTime(value)) run.scheduler.afterWork(happen);
-    else run.scheduler.enqueue(happen);
+    // Work that a singleton's constructor started completes only if the request waits for it.
+    if (isExternalResult(value) && run.starting) run.scheduler.whenIdle(action);
+    else if (isExternalResult(value)) run.scheduler.afterWork(action);
+    else run.scheduler.enqueue(action);
     return;
   }
-  const goOn = (): void => {
+  const notify = (): void => {
     // An error is never null or empty.
     if (value.state === 'rejected') run.assume(value.value);
-    if (value.state !== 'pending') go(value.state, value.value);
+    if (value.state !== 'pending') resume(value.state, value.value);
   };
-  if (value.state === 'pending') value.waiting.push(goOn);
-  else run.scheduler.enqueue(goOn);
+  if (value.state === 'pending') value.waiting.push(notify);
+  else run.scheduler.enqueue(notify);
 }
 
-/** What a flow waits for. Frameworks that run generators wait for what these yield, also for other generators. */
+/** The value that a flow waits for. A yielded generator is run as a coroutine. */
 function awaited(run: Run, wanted: Value | Yielded): Value {
   if (!(wanted instanceof Yielded)) return wanted;
   const body = bodyBehind(wanted.value);
@@ -93,7 +93,7 @@ function awaited(run: Run, wanted: Value | Yielded): Value {
 /** Runs a flow that may wait, as the body of an async function. */
 export function start(run: Run, flow: Flow, id: string, activation?: Activation): Promised {
   const promise = pending(id);
-  const go = (send: () => IteratorResult<Value | Yielded, Value>): void => {
+  const resume = (send: () => IteratorResult<Value | Yielded, Value>): void => {
     let step: IteratorResult<Value | Yielded, Value>;
     try {
       step = send();
@@ -107,15 +107,15 @@ export function start(run: Run, flow: Flow, id: string, activation?: Activation)
       resolve(run, promise, step.value);
     } else {
       whenReady(run, awaited(run, step.value), (state, value) => {
-        go(state === 'fulfilled' ? () => flow.next(value) : () => flow.throw(new Thrown(value)));
+        resume(state === 'fulfilled' ? () => flow.next(value) : () => flow.throw(new Thrown(value)));
       });
     }
   };
-  go(() => flow.next(UNDEFINED));
+  resume(() => flow.next(UNDEFINED));
   return promise;
 }
 
-/** Runs a flow to its end here and now, and lets time pass where it waits. */
+/** Runs a flow to completion, advancing the scheduler whenever it waits. */
 export function finish(run: Run, flow: Flow): Value {
   try {
     let step = flow.next(UNDEFINED);
@@ -135,5 +135,5 @@ export function finish(run: Run, flow: Flow): Value {
   }
 }
 
-/** A program that nests too deeply for this interpreter ends the run, not the linter. */
+/** A stack overflow ends the run, not the analysis. */
 const stopping = (error: unknown): unknown => (error instanceof RangeError ? new Stopped(TOO_DEEP) : error);

@@ -1,4 +1,4 @@
-/** One run of a program: which way it took where that could not be known, and what was seen of it from outside. */
+/** The state of one run: the branches that it took and the events that it produced. */
 import type { Node, Program } from '../syntax.js';
 import type { CallCost } from './call-budget.js';
 import { raise, Stopped } from './flow.js';
@@ -9,82 +9,82 @@ import type { Scope } from './scope.js';
 import { truthFromCompetitor, type Steering } from './steering.js';
 import { unknown, type Class, type Function, type Unknown, type Value } from './values.js';
 
-/** A call of something that the program did not write. */
+/** A call of a function whose code is not available. */
 export interface ExternalCall {
   readonly scope: Scope;
   readonly site: Node;
-  /** What is called; for a method, the unknown that reading it brings. */
+  /** For a method call, the unknown value of the property. */
   readonly callee: Value;
-  /** The object of a method call. */
+  /** The receiver of a method call. */
   readonly self: Value | null;
-  /** The last name: that of the method or function. */
+  /** The unqualified name of the function or method. */
   readonly name: string;
   readonly args: readonly Value[];
   /** The arguments as the program passed them, before a model rewrote `args`. */
   written?: readonly Value[];
   readonly isNew: boolean;
-  /** Was it given a signal that is aborted already? */
+  /** True if it received an already aborted signal. */
   readonly isAborted?: boolean;
 }
 
-/** All that is not the program: Redis, libraries, the platform. */
+/** The interpreter's interface to the models, and to the policy on what to execute. */
 export interface Externals {
-  /** The answer to a call; undefined for what this world doesn't know. */
+  /** Returns undefined if no model handles the call. */
   call: (call: ExternalCall) => Value | undefined;
-  /** A property of something from outside; undefined for what has no special meaning. */
+  /** Returns undefined if no model handles the property. */
   member: (of: Unknown, name: string, scope: Scope) => Value | undefined;
-  /** Does this function lead to what is being watched? Its timers then fire while work goes on. */
+  /** True if the function may lead to a lock operation. Its timers then fire during external work. */
   reachesLock: (fn: Function) => boolean;
-  /** Is a function worth running? One that isn't is like somebody else's. */
+  /** If false, the function is treated as external. */
   shouldEnter: (fn: Function) => boolean;
-  /** Can a long run do without a function, once that took its time? */
+  /** True if a long run may skip the function once it has proved expensive. */
   canSkip: (fn: Function) => boolean;
-  /** Is another file worth running for what it exports under this name? */
+  /** True if a file is worth loading for this export. */
   shouldLoad: (program: Program, name: string) => boolean;
-  /** Is a class worth making, where one is asked for? */
+  /** True if an injected dependency is worth creating. */
   shouldInstantiate: (owner: Class) => boolean;
-  /** Where a condition can't be known: does the way through `node` lead to what is being watched, and what comes after it not? */
+  /** True if this side of a branch leads to a lock operation and the code after it does not. */
   prefersBranch: (node: Node, scope: Scope) => boolean;
 }
 
 /**
- * What others can see of a program, in order: this list is what two runs are compared by.
- * - `call`: somebody else's function is called, with what
- * - `log`: the same, where nobody acts on it
- * - `command`: something is sent to the watched server
- * - `write`: something changes that outlives the request
- * - `return`, `throw`: how the request ended
+ * An observable effect. Two runs are compared by their lists of events.
+ * - `call`: an external function is called
+ * - `log`: an external call that only logs or counts
+ * - `command`: a command is sent to Redis
+ * - `write`: state that outlives the request changes
+ * - `return`, `throw`: a step ends
  */
 export interface TraceEvent {
   readonly kind: 'call' | 'log' | 'command' | 'write' | 'return' | 'throw';
   readonly site: Node;
   /** The name of what was called or written. */
   readonly name: string;
-  /** Equal in two runs that show the same here. */
+  /** Equal for the same effect in two runs. */
   readonly id: string;
   readonly scope: Scope;
-  /** What was handed over, written or brought. */
+  /** The arguments, or the value that was written, returned or thrown. */
   readonly values: readonly Value[];
-  /** The object whose method was called. */
+  /** The receiver of a method call. */
   readonly self: Value | null;
 }
 
-/** A condition that could not be known, and the way that was taken. */
+/** An unknown condition and the side that was taken. */
 export interface Branch {
   readonly id: string;
   readonly condition: Value;
   readonly value: boolean;
-  /** How much had been seen by then. */
+  /** The number of events before it. */
   readonly eventIndex: number;
-  /** The expression or statement that asked. */
+  /** The branching statement or its condition. */
   readonly site: Node | null;
-  /** Was it settled when a module was loaded, and not by a request? */
+  /** True if it was decided at load time rather than in a request. */
   readonly loading: boolean;
 }
 
 const MAX_STEPS = 4_000;
-/** For what still runs when the work has been cut short: the `catch` and `finally` around it. */
-const STEPS_TO_LEAVE = 500;
+/** Extra steps for the `catch` and `finally` blocks around work that was cut short. */
+const STEPS_TO_UNWIND = 500;
 const TOO_LONG = 'too many steps';
 export const TOO_DEEP = 'nested too deeply';
 const CUT_SHORT = unknown('error of long work', 'member', { name: 'Error' });
@@ -93,35 +93,35 @@ export class Run extends PathCondition {
   readonly scheduler = new Scheduler();
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
-  /** Properties that the program gave to things from outside. */
+  /** Properties that the program assigned to external values. */
   readonly expandos = new Map<string, Value>();
-  /** The one object of a class that serves all requests. */
+  /** The singleton instance of each class. */
   readonly services = new Map<string, Value>();
   /** The files that were loaded, by their paths. */
   readonly modules = new Map<string, Module>();
-  /** Is a module being loaded, or a service being made? What is made now is made once. */
+  /** True while a module or singleton initialises. Values created meanwhile are shared by all requests. */
   loading = false;
-  /** Is something being loaded that other runs may have from this one? */
+  /** True inside `untraced`. */
   hidden = false;
-  /** Is the constructor of a service running? */
+  /** True while a singleton's constructor runs. */
   starting = false;
-  /** In the last round of a loop whose end isn't known: what makes each of its changes unknown. */
+  /** Inside a loop: for each mutation, an action that makes its target unknown if the loop is cut short. */
   widenings: (() => void)[] | null = null;
-  /** Replies that clients spell differently, and what they were compared with. */
+  /** The operands of each equality test that involves a reply. */
   readonly comparisons: (readonly [Value, Value])[] = [];
   /** The operands of equality tests against something other than null, with the number of events before each. */
   readonly equalityTests: { readonly operands: readonly Value[]; readonly eventIndex: number }[] = [];
   /** The call expressions that were evaluated. */
   readonly reachedCalls: Set<Node> = new Set<Node>();
-  /** The places that started timers which nobody stopped. */
+  /** The `setInterval` calls whose timers have not been cleared. */
   readonly activeIntervals: Set<Node> = new Set<Node>();
-  /** The functions that have nothing to do with Redis. */
+  /** The cost of each function that is unrelated to Redis. */
   readonly callCosts: Map<Node, CallCost> = new Map<Node, CallCost>();
-  /** Why it did not end by itself. */
+  /** Why the run ended early; null if it finished. */
   stopped: string | null = null;
   /** How many nodes were evaluated. */
   steps = 0;
-  /** Those of loading other files are counted apart, so that the first run gets as far as the others. */
+  /** Steps inside `untraced`. They count separately, so the first run gets as far as runs that reuse its imports. */
   hiddenSteps = 0;
 
   readonly externals: Externals;
@@ -134,16 +134,16 @@ export class Run extends PathCondition {
     this.steering = steering;
   }
 
-  /** To be asked once for each call of somebody else's function. */
+  /** Counts an external call, and returns true if the plan makes it fail. */
   callFails(): boolean {
     return ++this.calls === this.steering.failingCall;
   }
 
-  /** Work that takes too long ends as if it had failed, which any work may do: what gives a lock back then still runs. */
+  /** At the step limit the running code throws, as any work may, so that the release in a `finally` still runs. */
   step(): void {
     if (this.hiddenSteps > MAX_STEPS) throw new Stopped(TOO_LONG);
     if (++this.steps <= MAX_STEPS) return;
-    if (this.steps > MAX_STEPS + STEPS_TO_LEAVE) throw new Stopped(TOO_LONG);
+    if (this.steps > MAX_STEPS + STEPS_TO_UNWIND) throw new Stopped(TOO_LONG);
     if (this.stopped) return;
     this.stopped = TOO_LONG;
     raise(CUT_SHORT);
@@ -168,11 +168,11 @@ export class Run extends PathCondition {
     this.events.push(event);
   }
 
-  /** Which way does a condition go? Where that can't be known, the run takes the planned way, else the `usual` one, and remembers. */
-  decide(value: Value, usual: boolean, site: Node | null = null): boolean {
+  /** Decides a condition. Every branch of the JavaScript and Lua interpreters goes through here. */
+  decide(value: Value, byDefault: boolean, site: Node | null = null): boolean {
     const settled = this.truthOf(value);
     if (settled !== null) return settled;
-    const taken = this.steering.branchOverrides?.get(value.id) ?? truthFromCompetitor(value) ?? usual;
+    const taken = this.steering.branchOverrides?.get(value.id) ?? truthFromCompetitor(value) ?? byDefault;
     const { loading, events } = this;
     this.branches.push({
       id: value.id,
@@ -186,33 +186,31 @@ export class Run extends PathCondition {
     return taken;
   }
 
-  /** Runs `make` as part of loading: what it makes is there once for all requests. */
-  whileLoading<T>(make: () => T): T {
+  whileLoading<T>(action: () => T): T {
     const before = this.loading;
     this.loading = true;
     try {
-      return make();
+      return action();
     } finally {
       this.loading = before;
     }
   }
 
-  /** Runs `make` as a part of making a service, or not. */
-  whileStarting<T>(starting: boolean, make: () => T): T {
+  whileStarting<T>(starting: boolean, action: () => T): T {
     const before = this.starting;
     this.starting = starting;
     try {
-      return make();
+      return action();
     } finally {
       this.starting = before;
     }
   }
 
-  /** Loads something that other runs may have from this one: nobody sees what happens meanwhile. */
+  /** Runs lazy initialisation without recording events or branches, because runs differ in whether and when it happens. */
   untraced<T>(load: () => T): T {
     const { calls, steps, events, branches, hidden } = this;
     this.hidden = true;
-    const [sights, guesses] = [events.length, branches.length];
+    const [eventCount, branchCount] = [events.length, branches.length];
     try {
       return this.whileLoading(load);
     } finally {
@@ -220,8 +218,8 @@ export class Run extends PathCondition {
       this.calls = calls;
       this.hiddenSteps += this.steps - steps;
       this.steps = steps;
-      events.length = sights;
-      branches.length = guesses;
+      events.length = eventCount;
+      branches.length = branchCount;
     }
   }
 }

@@ -1,24 +1,23 @@
 /**
- * Time without waiting: a queue of what happens next, under a clock that jumps.
- *
- * Somebody else's work takes long, so while it goes on, the timers fire that matter to the question at hand. Other timers wait
- * until no work is left: a time-out that always fired first would hide all that comes after it.
+ * A simulated event loop with a virtual clock.
+ * External work is slow, and timers that lead to a lock fire during it. Other timers wait until no work is left, because
+ * a timeout that always won would hide the code after it.
  */
 import { Thrown } from './flow.js';
 
-/** How long somebody else's work takes, in milliseconds of this clock: longer than a lease, shorter than a night. */
+/** The virtual duration of external work, chosen to exceed a typical lease. */
 const WORK_MS = 60_000;
-/** An interval fires this often, whatever its length: the second time shows what the first one changed. */
+/** Ticks per interval. The second one sees the effects of the first. */
 const MAX_TICKS = 2;
 
 interface Task {
   readonly at: number;
   readonly kind: 'timer' | 'work';
-  /** Fires while work goes on. */
-  readonly matters: boolean;
-  /** Has it anything to do yet? */
+  /** True if it may fire during external work. */
+  readonly interruptsWork: boolean;
+  /** The task is postponed while this returns false. */
   readonly isDue: () => boolean;
-  readonly happen: () => void;
+  readonly action: () => void;
 }
 
 const always = (): boolean => true;
@@ -28,94 +27,94 @@ export interface Timer {
 }
 
 export class Scheduler {
-  /** How often an answer came that nobody here gives. */
+  /** How many promises were settled by assumption, through `whenIdle`. */
   assumedWakeups = 0;
   private now = 0;
-  private readonly soon: (() => void)[] = [];
-  /** In the order in which they were made. */
-  private readonly later = new Set<Task>();
-  private readonly last: (() => void)[] = [];
+  private readonly microtasks: (() => void)[] = [];
+  /** Timers and external work, in order of creation. */
+  private readonly tasks = new Set<Task>();
+  private readonly idleTasks: (() => void)[] = [];
 
-  /** Runs as soon as the running code waits or ends. */
-  enqueue(happen: () => void): void {
-    this.soon.push(happen);
+  /** Queues a microtask. */
+  enqueue(action: () => void): void {
+    this.microtasks.push(action);
   }
 
-  /** Runs when somebody else's work is done. */
-  afterWork(happen: () => void): void {
-    this.schedule({ at: this.now + WORK_MS, kind: 'work', matters: true, isDue: always, happen });
+  /** Schedules the completion of external work. */
+  afterWork(action: () => void): void {
+    this.schedule({ at: this.now + WORK_MS, kind: 'work', interruptsWork: true, isDue: always, action });
   }
 
-  /** Runs when somebody still waits and nothing else is left to happen: then an answer comes that nobody here gives. */
-  whenIdle(happen: () => void): void {
-    this.last.push(() => {
+  /** Schedules an assumed external wake-up, which runs only if the request would otherwise wait forever. */
+  whenIdle(action: () => void): void {
+    this.idleTasks.push(() => {
       this.assumedWakeups++;
-      happen();
+      action();
     });
   }
 
-  /** Something repeats without end, so the moment when nothing is left to happen does not come. */
+  /** Cancels the assumed wake-ups, because a retry timer repeats forever. */
   preventIdle(): void {
-    this.last.length = 0;
+    this.idleTasks.length = 0;
   }
 
-  /** @param ms null where the length is unknown: some time, within that of a piece of work */
+  /** @param ms null for an unknown delay, which is assumed to be shorter than external work */
   timer(
     ms: number | null,
-    every: boolean,
-    matters: boolean,
-    happen: () => void,
+    repeats: boolean,
+    interruptsWork: boolean,
+    action: () => void,
     isDue: () => boolean = always,
   ): Timer {
-    let beats = 0;
-    let appointment: Task | null = null;
-    const delay = Math.min(ms ?? WORK_MS / 4, matters ? WORK_MS / 4 : Infinity);
-    const beat = (): void => {
+    let ticks = 0;
+    let task: Task | null = null;
+    const delay = Math.min(ms ?? WORK_MS / 4, interruptsWork ? WORK_MS / 4 : Infinity);
+    const arm = (): void => {
       const fire = (): void => {
-        if (every && ++beats < MAX_TICKS) beat();
-        happen();
+        if (repeats && ++ticks < MAX_TICKS) arm();
+        action();
       };
-      appointment = this.schedule({ at: this.now + delay, kind: 'timer', matters, isDue, happen: fire });
+      task = this.schedule({ at: this.now + delay, kind: 'timer', interruptsWork, isDue, action: fire });
     };
-    beat();
+    arm();
     return {
       cancel: () => {
-        beats = MAX_TICKS;
-        if (appointment) this.later.delete(appointment);
+        ticks = MAX_TICKS;
+        if (task) this.tasks.delete(task);
       },
     };
   }
 
-  /** Lets things happen until `done` holds, if somebody waits for that, or nothing is left to happen. */
+  /** Runs tasks until `done` holds or none is left. Assumed wake-ups run only if `done` is given. */
   runUntil(done?: () => boolean): void {
     while (!done?.()) {
-      const happen = this.soon.shift() ?? this.takeNext() ?? (done && this.last.shift());
-      if (!happen) return;
+      const action = this.microtasks.shift() ?? this.takeNext() ?? (done && this.idleTasks.shift());
+      if (!action) return;
       try {
-        happen();
+        action();
       } catch (error) {
-        // Nobody in the program can catch what a timer throws, and the usual request has none that does.
+        // The program cannot catch an error that a timer throws.
         if (!(error instanceof Thrown)) throw error;
       }
     }
   }
 
-  private schedule(appointment: Task): Task {
-    this.later.add(appointment);
-    return appointment;
+  private schedule(task: Task): Task {
+    this.tasks.add(task);
+    return task;
   }
 
   private takeNext(): (() => void) | undefined {
     let working = false;
-    for (const { kind } of this.later) working ||= kind === 'work';
+    for (const { kind } of this.tasks) working ||= kind === 'work';
     let first: Task | undefined;
-    for (const each of this.later) {
-      const can = each.isDue() && (each.matters || !working);
+    for (const each of this.tasks) {
+      const can = each.isDue() && (each.interruptsWork || !working);
       if (can && (!first || each.at < first.at)) first = each;
     }
     if (!first) return undefined;
-    this.later.delete(first);
+    this.tasks.delete(first);
     this.now = Math.max(this.now, first.at);
-    return first.happen;
+    return first.action;
   }
 }

@@ -1,4 +1,4 @@
-/** Where names live, and the call that they live in. */
+/** Lexical scopes and call frames. */
 import type { FunctionNode, Node } from '../syntax.js';
 import type { Module } from './module.js';
 import type { Run } from './run.js';
@@ -6,20 +6,19 @@ import { UNDEFINED, type Value } from './values.js';
 
 /** One call of a function, or the body of a module. */
 export class Activation {
-  /** The way here: the places of the calls that led to this one. The same in two runs that came the same way. */
+  /** The call sites that led here. It is stable across runs of the same path. */
   readonly callPath: string;
   readonly depth: number;
-  /** Most calls make nothing that needs a name. */
+  /** Allocated lazily, since many calls create no value. */
   private visits: Map<Node, number> | null = null;
-  /** What it was handed. */
   args: readonly Value[] = [];
-  /** What it brought; undefined while it runs. */
+  /** Undefined until the call returns. */
   result: Value | undefined;
-  /** The last `return` or `throw` that ran in it; null where it went on to its end. */
+  /** The last `return` or `throw` that ran; null if the body ran to its end. */
   exit: Node | null = null;
-  /** In the last round of a loop that may never end: conditions that lead out are taken. */
+  /** True in the last iteration of an unbounded loop, where branches default to the exit. */
   prefersExit = false;
-  /** How many conditions had been guessed when it began. */
+  /** The number of branches that the run had taken at the call. */
   readonly branchCount: number;
 
   readonly run: Run;
@@ -28,7 +27,7 @@ export class Activation {
   readonly fn: FunctionNode | null;
   readonly caller: Activation | null;
   readonly site: Node | null;
-  /** Runs because a timer fired or an event came. */
+  /** True inside a timer or an event handler. */
   readonly background: boolean;
 
   constructor(
@@ -52,12 +51,12 @@ export class Activation {
     this.depth = caller ? caller.depth + 1 : 0;
   }
 
-  /** A place for what happens between two steps: where this was called. */
+  /** The site for implicit calls, such as getters. */
   get here(): Node {
     return this.site ?? this.module.program;
   }
 
-  /** A name for what is made at this node now. The second time in the same call it is another name. */
+  /** Identifies this evaluation of a node within the call. */
   visitId(node: Node): string {
     this.visits ??= new Map();
     const visit = (this.visits.get(node) ?? 0) + 1;
@@ -65,7 +64,7 @@ export class Activation {
     return visit === 1 ? String(node.range[0]) : `${node.range[0]}.${visit}`;
   }
 
-  /** The same with the way here, for values that other calls of this function don't share. */
+  /** Identifies this evaluation of a node within the run. */
   idAt(node: Node): string {
     return `${this.callPath}@${this.visitId(node)}`;
   }
@@ -92,7 +91,6 @@ export class Scope {
     return this.activation.module.declares(name) ? this : null;
   }
 
-  /** A scope within this one. */
   inner(): Scope {
     return new Scope(this, this.activation);
   }

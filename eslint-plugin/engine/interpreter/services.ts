@@ -9,13 +9,13 @@ import { readVariable } from './patterns.js';
 import type { Activation, Scope } from './scope.js';
 import { plainObject, unknown, type Class, type Function, type Instance, type Value } from './values.js';
 
-/** What is there for all requests was made long ago: its fields may have changed by now, and so may its maps and sets. */
-export function widenFields(made: Instance, module: Module): void {
-  widenAll(made.properties, made.id, module, '.', [made]);
-  for (const value of made.properties.values()) if (value.kind === 'function') widenClosure(value);
+/** Makes the mutable fields and collections of a long-lived object unknown, since earlier requests may have changed them. */
+export function widenFields(target: Instance, module: Module): void {
+  widenAll(target.properties, target.id, module, '.', [target]);
+  for (const value of target.properties.values()) if (value.kind === 'function') widenClosure(value);
 }
 
-/** The same for the names around a function that somebody got long ago: `const { acquire, release } = createLock()`. */
+/** Widens the variables that a long-lived closure captures: `const { acquire, release } = createLock()`. */
 export function widenClosure({ scope }: Function): void {
   const { module } = scope.activation;
   for (let at: Scope | null = scope; at && at !== module.scope; at = at.parent)
@@ -40,26 +40,24 @@ function widenAll(
   }
 }
 
-/** `const state = {}` gets `state.client` from a function that ran before this request. */
-export function addAssignedProperties(made: Instance, name: string, module: Module): void {
+/** Adds the properties that the file assigns elsewhere, such as `state.client` after `const state = {}`. */
+export function addAssignedProperties(target: Instance, name: string, module: Module): void {
   for (const property of propertiesIn(module.program).get(name) ?? []) {
-    if (property === '*') made.open = true;
-    else if (!made.properties.has(property))
-      made.properties.set(
+    if (property === '*') target.open = true;
+    else if (!target.properties.has(property))
+      target.properties.set(
         property,
-        unknown(`${made.id}.${property}`, 'state', {
+        unknown(`${target.id}.${property}`, 'state', {
           name: property,
-          from: [...module.factoryResultsFor(`.${property}`), made],
+          from: [...module.factoryResultsFor(`.${property}`), target],
         }),
       );
   }
 }
 
 /**
- * What a framework hands in where a class is asked for, or an interface that one class of the file implements:
- * `constructor(private readonly locks: LockService)`.
- *
- * @returns null where the type is no class that this program defines, or one that isn't worth running
+ * Resolves an injected dependency from its type: a class, or an interface with one implementation in the file.
+ * @returns null if the class is not in the project, or is not worth instantiating
  */
 export function dependencyOf(declared: Node, scope: Scope): Value | null {
   const owner = typeOf(declared, scope);
@@ -84,28 +82,28 @@ function typeOf(declared: Node, scope: Scope): Value | null {
   return implementer && scope.declaringScope(implementer) ? readVariable(implementer, scope) : null;
 }
 
-/** The one object of a class, or of a function with a prototype, that serves all requests. */
+/** The singleton instance of a class or constructor function. */
 export function serviceOf(owner: Class | Function, caller: Activation): Value {
   const { run } = caller;
   const id = SERVICE + owner.id;
   const known = run.services.get(id);
   if (known) return known;
-  // Two services may need each other.
+  // The placeholder breaks circular dependencies.
   run.services.set(id, unknown(id, 'field', { name: 'id' in owner.node ? (owner.node.id?.name ?? '') : '' }));
-  const made = run.whileLoading(() =>
+  const target = run.whileLoading(() =>
     owner.kind === 'class' ? instantiate(owner, [], owner.node, caller, id) : setUp(owner, caller, id),
   );
-  run.services.set(id, made);
-  return made;
+  run.services.set(id, target);
+  return target;
 }
 
 /** `function Lock(name) { this.name = name; }` */
 function setUp(owner: Function, caller: Activation, id: string): Instance {
-  const made = plainObject(id, [], propertyOf(owner, 'prototype', owner.scope));
-  made.open = true;
-  callFunction(owner, made, [], owner.node, caller, { fromOutside: true });
-  widenFields(made, owner.scope.activation.module);
-  return made;
+  const target = plainObject(id, [], propertyOf(owner, 'prototype', owner.scope));
+  target.open = true;
+  callFunction(owner, target, [], owner.node, caller, { fromOutside: true });
+  widenFields(target, owner.scope.activation.module);
+  return target;
 }
 
 /**

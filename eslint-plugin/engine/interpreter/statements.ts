@@ -14,7 +14,7 @@ import type { Scope } from './scope.js';
 import { defaultBranch, defaultCase, failsForGoal } from './steering.js';
 import { UNDEFINED, type Function, type Value } from './values.js';
 
-/** How a statement ended the way through; null when the next one runs. */
+/** An abrupt completion; null if the next statement runs. */
 export type Completion =
   | { readonly kind: 'return'; readonly value: Value }
   | { readonly kind: 'break' | 'continue'; readonly label: string | null }
@@ -30,7 +30,7 @@ type Runners = {
 
 const NO_LABELS: readonly string[] = [];
 
-/** @param labels those that stand before this statement */
+/** @param labels the labels of this statement */
 export function executeStatement(node: Node, scope: Scope, labels = NO_LABELS): Flow<Completion> {
   scope.run.step();
   if (node === scope.run.steering.until) throw new Stopped('past the goal');
@@ -39,7 +39,7 @@ export function executeStatement(node: Node, scope: Scope, labels = NO_LABELS): 
   return runner?.(node, scope, labels) ?? finished(null);
 }
 
-/** A statement that stands by itself: nobody waits for what it returns. */
+/** Runs a statement and discards its completion. */
 export function* runStatement(node: Node, scope: Scope): Flow {
   yield* executeStatement(node, scope);
   return UNDEFINED;
@@ -184,14 +184,14 @@ function* handle({ param, body }: TSESTree.CatchClause, error: Value, scope: Sco
   return yield* executeStatement(body, scope);
 }
 
-/** Runs statements with names of their own, and closes what `using` opened. */
+/** Runs a block in the given scope, and disposes of its `using` resources. */
 export function runBlock(body: readonly Node[], scope: Scope): Flow<Completion> {
   declareAll(body, scope);
   const opened = body.some((node) => node.type === 'VariableDeclaration' && node.kind.endsWith('using'));
   return opened ? runAndClose(body, scope) : runBody(body, scope);
 }
 
-/** Whatever happens inside, what was opened is closed: the last one first. */
+/** Disposes of resources in reverse order, however the block ends. */
 function* runAndClose(body: readonly Node[], scope: Scope): Flow<Completion> {
   const opened: (() => Flow)[] = [];
   let end: Completion = null;
@@ -222,7 +222,7 @@ function* close(value: Value, name: string, site: Node, scope: Scope): Flow {
   return name === ASYNC_DISPOSE ? yield closed : closed;
 }
 
-/** Functions are there before the first statement runs. */
+/** Hoists function declarations. */
 function declareAll(body: readonly Node[], scope: Scope): void {
   for (const statement of body) {
     const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;

@@ -18,19 +18,19 @@ import { identifiersIn } from './facts.js';
 import type { Scope } from './scope.js';
 import { isNullish, leavesOf, type Value } from './values.js';
 
-/** What is settled before a run begins. */
+/** The part of a plan that selects the path. */
 export interface Steering {
-  /** The ways to take at conditions that can't be known, by their ids; elsewhere the usual one. */
+  /** The side to take at an unknown condition, by the condition's id. */
   readonly branchOverrides?: ReadonlyMap<string, boolean>;
-  /** A call to get to: the function that holds it goes straight there. */
+  /** A call to reach. Branches in its function default to the side that leads there. */
   readonly goal?: Node;
-  /** A statement before which the run is given up. */
+  /** The run stops before this statement. */
   readonly until?: Node | undefined;
-  /** The number of the call of somebody else's function that throws, from 1. */
+  /** The ordinal, from 1, of the external call that fails. */
   readonly failingCall?: number;
 }
 
-/** What a function makes of something that B stored is there, as that is; null for what says nothing of it. */
+/** A value parsed or computed from the competitor's token is truthy, as the token is. Null for any other value. */
 export function truthFromCompetitor(value: Value): boolean | null {
   if (value.kind !== 'unknown') return null;
   const { predicate, origin, name, from } = value;
@@ -40,12 +40,12 @@ export function truthFromCompetitor(value: Value): boolean | null {
     return inner === null ? null : !inner;
   }
   if (origin !== 'result' && !isParsed) return null;
-  const isTheirs = (part: Value): boolean =>
+  const isFromCompetitor = (part: Value): boolean =>
     leavesOf(part).some((leaf) => leaf.kind === 'fresh' && leaf.by === 'B');
-  return from.some(isTheirs) || null;
+  return from.some(isFromCompetitor) || null;
 }
 
-/** Guards let the usual request pass; in the last round of a loop they are the way out. */
+/** A typical request passes guard clauses, except in the last iteration of a loop, where they are the exit. */
 export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean {
   const { consequent, alternate } = node;
   const { externals, steering } = scope.run;
@@ -69,7 +69,7 @@ const returnsFalsy = (statement: Node | undefined): boolean =>
     (statement.argument.type === 'Literal' && !statement.argument.value) ||
     (statement.argument.type === 'Identifier' && statement.argument.name === 'undefined'));
 
-/** `if (found) return found;` before `return null` or a last `throw`: who asks for something usually gets it. */
+/** Matches `if (found) return found` before `return null` or a final `throw`. Lookups are assumed to succeed. */
 function returnsResult(node: TSESTree.IfStatement): boolean {
   const { parent, consequent } = node;
   const [last] = consequent.type === 'BlockStatement' ? consequent.body.slice(-1) : [consequent];
@@ -80,7 +80,7 @@ function returnsResult(node: TSESTree.IfStatement): boolean {
   );
 }
 
-/** `if (fits(desk)) { found = desk; break; }` in a loop through all desks: who looks for one usually finds it. */
+/** Matches `if (fits(desk)) { found = desk; break; }` in a loop. Searches are assumed to succeed. */
 function isFound({ consequent }: TSESTree.IfStatement): boolean {
   if (consequent.type !== 'BlockStatement' || consequent.body.at(-1)?.type !== 'BreakStatement') return false;
   const loop = ancestorsOf(consequent).find(
@@ -96,7 +96,7 @@ function isFound({ consequent }: TSESTree.IfStatement): boolean {
   );
 }
 
-/** `if (offline) console.warn('Redis is away')`: what somebody is warned of is not the usual way. */
+/** A branch that only logs a warning handles an unusual case. */
 function onlyWarns(consequent: Node): boolean {
   const statements = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
   return statements.every(
@@ -107,13 +107,13 @@ function onlyWarns(consequent: Node): boolean {
   );
 }
 
-/** Is it still to come, in the function that asks? */
+/** True if the goal comes later in the running function. */
 function isAhead(goal: Node, { range }: Node, { activation: { fn, module } }: Scope): boolean {
   const [, end] = fn?.range ?? module.program.range;
   return module.tag === '' && range[0] < goal.range[0] && goal.range[1] <= end;
 }
 
-/** The branch that holds the goal, and else past all that is not on the way. */
+/** Takes the side that contains the goal, or else one that does not exit. */
 function leadsTo(
   { range: [start, end] }: Node,
   { range, consequent, alternate }: TSESTree.IfStatement,
@@ -123,7 +123,7 @@ function leadsTo(
   return !exitsBlock(consequent) && exitsBlock(alternate);
 }
 
-/** `try { JSON.parse(stored) … } catch { if (stored === token) … }`: the way to a goal there is a text that does not parse. */
+/** A goal in the handler of `try { JSON.parse(stored) … } catch { if (stored === token) … }` needs the parse to fail. */
 export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }: Scope): boolean {
   const { goal } = run.steering;
   const [first] = block.body;
@@ -134,7 +134,6 @@ export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }:
   );
 }
 
-/** Does it end in `continue`? */
 const endsWithContinue = (consequent: Node): boolean =>
   (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
 
@@ -163,7 +162,7 @@ function isNullishLiteral(node: Node): boolean {
   );
 }
 
-/** `''`, `null`, `{}`, `() => null`: what stands in for something that is missing. */
+/** A fallback for a missing value: `''`, `null`, `{}`, `() => null`. */
 export const isEmptyFallback = (node: Node): boolean =>
   (node.type === 'ArrowFunctionExpression' && isEmptyFallback(node.body)) ||
   (node.type === 'BlockStatement' && node.body.length === 0) ||

@@ -78,10 +78,10 @@ export function importedName(specifier: TSESTree.ImportClause): string {
   return specifier.type === 'ImportDefaultSpecifier' ? 'default' : '*';
 }
 
-/** Calls that change what they are given first. */
+/** Functions that mutate their first argument. */
 const CHANGES_FIRST = new Set(['assign', 'defineProperties', 'defineProperty', 'inherits', 'setPrototypeOf']);
 
-/** Calls that change what they are a method of. */
+/** Methods that mutate their receiver. */
 const CHANGES_ITSELF = new Set(['add', 'push', 'set', 'unshift']);
 
 /** The names whose values a statement at the top of a file changes: `Lock.prototype.free = …`, `exports.lock = …`. */
@@ -92,7 +92,7 @@ function addedTo(statement: Node): readonly string[] {
       if (expression.type === 'AssignmentExpression') return rootsOf(expression);
       if (expression.type !== 'CallExpression') return [];
       const callee = unwrapExpression(expression.callee);
-      // A function that is called where it is written is how files kept their names to themselves: `(function () { … }).call(this)`.
+      // A module wrapped in an IIFE: `(function () { … }).call(this)`.
       const called = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : callee;
       if (isFunction(called))
         return ['module', 'exports'].filter((word) => identifiersIn(expression).has(word));
@@ -111,7 +111,7 @@ function addedTo(statement: Node): readonly string[] {
   }
 }
 
-/** The first name of `a.b.c`; of `a.b = c.d = …`, each. */
+/** The root identifier of `a.b.c`, and each root of `a.b = c.d = …`. */
 function rootsOf(node: Node): string[] {
   const target = unwrapExpression(node);
   if (target.type === 'AssignmentExpression')

@@ -1,15 +1,14 @@
 /**
- * What an expression can be while code runs without its surroundings: known, made on the spot, or a name for something unknown.
- *
- * Two values are the same exactly when their `id` is. Ids are built from places in the source, so a value of one run can be
- * compared with a value of another. They have a longest length: a value that grows without end becomes an unknown one.
+ * Symbolic values: concrete, freshly generated, or unknown.
+ * Values with the same `id` are the same. Ids derive from source positions, so values can be compared across runs. Sizes
+ * are bounded: a value that keeps growing becomes unknown.
  */
 import type { ClassNode, FunctionNode, Node } from '../syntax.js';
 import type { Scope } from './scope.js';
 
 export type Primitive = string | number | bigint | boolean | null | undefined;
 
-/** Whose value it is: that of the request that we follow, or of the second one. */
+/** A is the analysed request, and B its competitor. */
 export type Request = 'A' | 'B';
 
 export interface Constant {
@@ -18,20 +17,20 @@ export interface Constant {
   readonly value: Primitive;
 }
 
-/** Something from outside: a parameter, an import, what a call of somebody else's function brings. Equal to itself. */
+/** A symbol for a parameter, an import or the result of an external call. */
 export interface Unknown {
   readonly kind: 'unknown';
   readonly id: string;
-  /** The last word of its name in the source; `''` where it has none. */
+  /** Its unqualified name in the source, or `''`. */
   readonly name: string;
   /** The names that lead to it from a global or an import: `['crypto', 'randomUUID']`. */
   readonly path: readonly string[];
   /** The module that it was imported from. */
   readonly module: string | null;
   readonly origin: 'parameter' | 'import' | 'global' | 'field' | 'member' | 'result' | 'computed' | 'state';
-  /** What it was made from. */
+  /** The values that it derives from. */
   readonly from: readonly Value[];
-  /** What holds when it is true, for the result of a comparison. */
+  /** For a comparison, the fact that holds when it is true. */
   readonly predicate?: Predicate | undefined;
 }
 
@@ -40,31 +39,31 @@ type Predicate =
   | { readonly kind: 'same'; readonly left: Value; readonly right: Value }
   | { readonly kind: 'not'; readonly of: Value };
 
-/** What kind of thing was made on the spot. Only `unique` is like no other in any process. */
+/** The generator of a fresh value. Only `unique` never collides across processes. */
 export type FreshSource = 'unique' | 'random' | 'clock' | 'counter' | 'pid' | 'host';
 
 export interface Fresh {
   readonly kind: 'fresh';
   readonly id: string;
   readonly source: FreshSource;
-  /** Once, when the module was loaded or its object made, or anew in each request. */
+  /** `once` means at load time, so all requests share it. */
   readonly created: 'once' | 'perRequest';
   readonly by: Request;
 }
 
-/** A text of which some parts are unknown. */
+/** A string with symbolic parts. */
 interface Template {
   readonly kind: 'template';
   readonly id: string;
   readonly parts: readonly Value[];
 }
 
-/** An answer that clients spell differently: one of a few constants, all of which mean the same. */
+/** A Redis reply that clients represent differently, such as 1 or true. */
 export interface Reply {
   readonly kind: 'reply';
   readonly id: string;
   readonly variants: readonly Primitive[];
-  /** Did what was asked for happen? */
+  /** True if the command succeeded. */
   readonly success: boolean;
 }
 
@@ -72,15 +71,14 @@ export interface Instance {
   readonly kind: 'object';
   readonly id: string;
   readonly properties: Map<string, Value>;
-  /** What it inherits from: the `prototype` of a class or function. */
   proto: Value | null;
-  /** Properties that were not seen may exist: they came from something unknown. */
+  /** True if it may have further, unknown entries. */
   open: boolean;
-  /** That unknown, for `{ ...order }`. */
+  /** The unknown object in `{ ...order }`, which supplies missing properties. */
   spread?: Unknown;
 }
 
-/** A property that runs code when it is read or written. Only found among properties: reading one brings what `get` returns. */
+/** A getter and setter. It occurs only in property maps, never as the value of an expression. */
 export interface Accessor {
   readonly kind: 'accessor';
   readonly id: string;
@@ -94,17 +92,17 @@ export interface List {
   readonly kind: 'list';
   readonly id: string;
   readonly items: Value[];
-  /** The items stand for any number of their like. */
+  /** True if the length is unknown and the items are representatives. */
   open: boolean;
 }
 
-/** A Map or a Set: by the id of the key. */
+/** A Map or a Set. Entries are indexed by the id of their key. */
 export interface Collection {
   readonly kind: 'collection';
   readonly id: string;
   readonly type: 'Map' | 'Set';
   readonly entries: Map<string, readonly [key: Value, value: Value]>;
-  /** More may be in it than was seen. */
+  /** True if it may have further, unknown entries. */
   open: boolean;
 }
 
@@ -114,11 +112,11 @@ export interface Function {
   readonly node: FunctionNode;
   readonly scope: Scope;
   readonly properties: Map<string, Value>;
-  /** What `fn.bind(self, …args)` has fixed. */
+  /** The receiver and arguments from `bind`. */
   readonly bound?: { readonly self: Value; readonly args: readonly Value[] };
 }
 
-/** A function that the world brings along. */
+/** A function implemented by the interpreter or a model. */
 export interface Native {
   readonly kind: 'native';
   readonly id: string;
@@ -132,7 +130,6 @@ export interface Class {
   readonly scope: Scope;
   readonly parent: Value | null;
   readonly statics: Map<string, Value>;
-  /** Its methods, and those of the classes above as `model`. */
   readonly prototype: Instance;
 }
 
@@ -161,10 +158,10 @@ export type Value =
 
 const MAX_ID_LENGTH = 240;
 const MAX_PARTS = 64;
-/** A known text that is longer becomes an unknown one. */
+/** Longer strings become unknown. */
 export const MAX_STRING_LENGTH = 10_000;
 
-/** An id of bounded length: of a long one, its start and a number made of the rest (FNV-1a). */
+/** Shortens a long id to its start and an FNV-1a hash. */
 export function boundedId(id: string): string {
   if (id.length <= MAX_ID_LENGTH) return id;
   let hash = 0x811c9dc5;
@@ -208,12 +205,12 @@ export const unknown = (
 
 export const fresh = (
   source: FreshSource,
-  place: string,
+  siteId: string,
   created: Fresh['created'],
   by: Request = 'A',
 ): Fresh => ({
   kind: 'fresh',
-  id: `#${by}:${source}:${place}`,
+  id: `#${by}:${source}:${siteId}`,
   source,
   created,
   by,
@@ -248,16 +245,16 @@ export function boundList(list: List): List {
 export const listOf = (id: string, items: Iterable<Value>, open = false): List =>
   boundList({ kind: 'list', id, items: [...items], open });
 
-/** Joins parts to one text; constants next to each other become one. */
+/** Concatenates values, merging adjacent constants. */
 export function concat(parts: readonly Value[]): Value {
   const joined: Value[] = [];
   for (const value of parts)
     for (const part of value.kind === 'template' ? value.parts : [value]) {
       const last = joined.at(-1);
-      const spelled = spellingOf(part);
-      if (spelled === null) joined.push(part);
-      else if (last?.kind === 'constant') joined[joined.length - 1] = constant(String(last.value) + spelled);
-      else if (spelled !== '') joined.push(constant(spelled));
+      const string = literalOf(part);
+      if (string === null) joined.push(part);
+      else if (last?.kind === 'constant') joined[joined.length - 1] = constant(String(last.value) + string);
+      else if (string !== '') joined.push(constant(string));
     }
   const [only] = joined;
   if (!only) return constant('');
@@ -268,11 +265,11 @@ export function concat(parts: readonly Value[]): Value {
   return { kind: 'template', id: boundedId(`(${id})`), parts: joined };
 }
 
-/** Where all is text, as in Redis, `${token}` is `token`. */
+/** Reduces `${token}` to `token`, since Redis stores both as the same string. */
 export const unwrapTemplate = (value: Value): Value =>
   value.kind === 'template' && value.parts.length === 1 ? (value.parts[0] ?? value) : value;
 
-const spellingOf = (value: Value): string | null => (value.kind === 'constant' ? String(value.value) : null);
+const literalOf = (value: Value): string | null => (value.kind === 'constant' ? String(value.value) : null);
 
 /** Values share their parts, so a walk without this limit can take exponential time. */
 const MAX_VISITS = 2_000;
@@ -335,10 +332,10 @@ function partsOf(value: Value): Iterable<Value> | null {
   }
 }
 
-/** Is there something in it that was made on the spot? */
+/** True if the value contains a generated part, such as a UUID or a timestamp. */
 export const hasFresh = (value: Value): boolean => leavesOf(value).some(({ kind }) => kind === 'fresh');
 
-/** Is it truthy? Null where that can't be told. */
+/** The value's truthiness; null if unknown. */
 export function truth(value: Value): boolean | null {
   switch (value.kind) {
     case 'constant':
@@ -360,13 +357,13 @@ export function truth(value: Value): boolean | null {
   }
 }
 
-/** Is it null or undefined? Null where that can't be told. */
+/** Null if unknown. */
 export function isNullish(value: Value): boolean | null {
   switch (value.kind) {
     case 'constant':
       return value.value === null || value.value === undefined;
     case 'reply':
-      return value.variants.every((spelling) => spelling === null || spelling === undefined);
+      return value.variants.every((variant) => variant === null || variant === undefined);
     case 'unknown':
       return null;
     default:

@@ -46,8 +46,8 @@ export const canonicalName = memoizeByName((method) => {
 export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
 
 /**
- * A house's own function for any command is told by Redis's word in capitals, or by its name: `send('SET', key, …)`,
- * `redis('set', key, …)`.
+ * Recognises a custom raw-command function by an upper-case command or by its own name: `send('SET', …)`, `redis('set',
+ * …)`.
  */
 export const namesCommand = (word: unknown, method: string): boolean =>
   typeof word === 'string' &&

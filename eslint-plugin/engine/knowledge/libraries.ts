@@ -1,17 +1,16 @@
-/** Lock libraries: what their methods do. Data, not code. */
+/** The lock libraries that are modelled, and the behaviour of their methods. */
 
 /** What a refused or lost lock looks like to the caller. */
 export type Failure = 'throws' | 'null' | 'false' | 'nothing' | 'waits';
 
-/** Where something is said: in an argument of the call or of the one that made its object, by position; or in an option of either. */
+/** The position of an argument of the call or of its receiver's constructor, or the name of an option of either. */
 export type ArgumentLocation =
   { readonly argument: number } | { readonly made: number } | { readonly option: string };
 
-/** What a call that takes a lock brings: an object that releases it, or the end of the work that ran under it. */
 export interface AcquireMethod {
   readonly returns: 'handle' | 'callbackResult' | 'success';
   readonly refused: Failure;
-  /** Is the lock renewed while it is held, if nobody says otherwise? */
+  /** True if the lease is renewed by default. */
   readonly renews: boolean;
 }
 
@@ -19,54 +18,49 @@ export interface LockLibrary {
   readonly name: string;
   /** The packages that it is imported from. */
   readonly packages: RegExp;
-  /** Names that fields and parameters holding it usually have; null where they say nothing. */
+  /** Typical names of fields and parameters that hold it; null if none is distinctive. */
   readonly receiverNames: RegExp | null;
-  /** Constructors and factories whose objects take locks. */
+  /** Constructors and factories of the objects that acquire locks. */
   readonly factories: RegExp;
-  /** Functions and methods that take a lock. */
   readonly acquires: Readonly<Record<string, AcquireMethod>>;
   readonly key: ArgumentLocation;
-  /** What it puts before the key that it is given. */
+  /** Prepended to the caller's key. */
   readonly prefix: string;
   /** The time to live in milliseconds. */
   readonly ttl: ArgumentLocation;
-  /** Does a lock run out, where nobody says when? */
+  /** True if the library has a default TTL. */
   readonly expires: boolean;
   /** The option that turns renewing on or off. */
   readonly renewOption: string | null;
-  /** Does the client stand before all else in the arguments of its functions? */
+  /** True if its standalone functions take the client as their first argument. */
   readonly clientFirst: boolean;
   readonly releases: readonly string[];
   readonly extends: readonly string[];
-  /** Methods that delete the lock of whoever has it. */
+  /** Methods that delete the lock regardless of its owner. */
   readonly forces: readonly string[];
-  /** Methods that tell whether the lock is held: by whoever asks, or by anybody. */
+  /** Methods that return whether the caller, or any client, holds the lock. */
   readonly queries: Readonly<Record<string, 'own' | 'any'>>;
-  /**
-   * Does a lock belong to the thread that took it, whichever object stands for it? That may take it once more, and gives it back as
-   * often.
-   */
+  /** True if the lock is re-entrant and belongs to the thread, not to a handle. */
   readonly isThreadOwned: boolean;
   /** Methods that the locks of a major version don't have. */
   readonly missing: Readonly<Record<number, readonly string[]>>;
-  /** Major versions in which an extension brings a new lock, and the one before can't be extended any more. */
+  /** Major versions in which extending returns a new handle and invalidates the old one. */
   readonly replaces: readonly number[];
   /** The property of a lock that holds its token; null where it has none. */
   readonly token: string | null;
   /** What a release or extension of a lost lock looks like. */
   readonly lost: Failure;
-  /** Where a release brings an object that tells how it went, and never rejects: the property that says whether it did. */
+  /** If a release returns a result object instead of rejecting, the property that indicates success. */
   readonly outcome: string | null;
-  /** The option with which a release rejects all the same when nobody answers. */
+  /** The option that makes such a release reject when Redis is unreachable. */
   readonly throwOption: string | null;
-  /** Does it tell of a lost lock by itself, so that nobody has to look at what a release brings? */
+  /** True if the library reports a lost lock itself, so callers may ignore the result of a release. */
   readonly reportsLoss: boolean;
 }
 
 const handle = (refused: Failure, renews = false): AcquireMethod => ({ returns: 'handle', refused, renews });
 const SECTION: AcquireMethod = { returns: 'callbackResult', refused: 'throws', renews: true };
 
-/** What holds for a library unless its row says otherwise. */
 const DEFAULTS = {
   receiverNames: null,
   prefix: '',
@@ -103,7 +97,7 @@ const REDLOCK: LockLibrary = {
 
 export const LIBRARIES: readonly LockLibrary[] = [
   REDLOCK,
-  // It went its own way after version 5 of the other.
+  // A fork of redlock 5.
   {
     ...REDLOCK,
     name: '@sesamecare-oss/redlock',
@@ -153,7 +147,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     extends: ['extend'],
     lost: 'throws',
   },
-  // Both are of Go. Its reader writes their methods in these words, and errors as null.
+  // Go libraries. The frontend lowers their methods to these names, and their errors to null.
   {
     ...DEFAULTS,
     name: 'redsync',
@@ -178,9 +172,9 @@ export const LIBRARIES: readonly LockLibrary[] = [
     releases: ['release'],
     extends: ['extend'],
     lost: 'null',
-    // Its own pages defer the release without a look at what it brings.
+    // `reportsLoss` stays on, because its documentation defers the release and ignores the result.
   },
-  // That of redis-py. Its reader writes `acquire(blocking=False)` in these words.
+  // The Python frontend lowers `acquire(blocking=False)` to `tryAcquire`.
   {
     ...DEFAULTS,
     name: 'redis-py',
@@ -198,7 +192,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     queries: { owned: 'own', locked: 'any' },
     lost: 'throws',
   },
-  // Of Java. Its reader writes a lease as an option; without one the lock is renewed.
+  // The Java frontend lowers the lease time to an option. Without one, the watchdog renews the lock.
   {
     ...DEFAULTS,
     name: 'redisson',
@@ -243,13 +237,13 @@ export const LIBRARIES: readonly LockLibrary[] = [
   },
 ];
 
-/** Their code need not be read: this table says what it does. */
+/** True for a modelled package, whose source is never read. */
 export const isLibrary = (source: string): boolean => LIBRARIES.some(({ packages }) => packages.test(source));
 
-/** Is a lock of this library told its key when it is made, so that the calls that take it name none? */
+/** True if the key is passed to the constructor rather than to the acquire. */
 export const isConstructedWithKey = (library: string | null): boolean =>
   LIBRARIES.some(({ name, key }) => name === library && 'made' in key);
 
-/** What the installed version calls a method that it lacks: `release` for `unlock`. */
+/** The installed version's name for a missing method, such as `release` for `unlock`. */
 export const replacementMethod = (library: string, missing: string): string | null =>
   LIBRARIES.find(({ name }) => name === library)?.releases.find((name) => name !== missing) ?? null;

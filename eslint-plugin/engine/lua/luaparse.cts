@@ -1,6 +1,6 @@
 /**
- * The door to luaparse, opened at the first script. CommonJS on purpose: an ESM import of that file costs every
- * user about 14 ms (Node scans its 80 kB for export names), a `require` about 4 ms, and only where Lua is met.
+ * Loads luaparse on first use. This file is CommonJS because an ESM import would cost every user about 14 ms, while Node
+ * scans the package for export names.
  */
 type Luaparse = typeof import('luaparse');
 

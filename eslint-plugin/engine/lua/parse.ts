@@ -35,5 +35,5 @@ function parse(text: string): LuaParse {
   }
 }
 
-/** Stands in a script for what JavaScript fills in at run time: `__js_0__`, `__js_1__` … */
+/** The placeholder for a value that JavaScript interpolates: `__js_0__`, `__js_1__` … */
 export const HOLE = /__js_\d+__/;

@@ -2,7 +2,7 @@
 import { raise, type Thrown } from '../interpreter/flow.js';
 import { constant, plainObject, type Value } from '../interpreter/values.js';
 
-/** Throws what clients throw for it. */
+/** Throws the error that clients raise for an error reply. */
 export const raiseReplyError = (message: Value): never =>
   raise(
     plainObject(`error:${message.id}`, [

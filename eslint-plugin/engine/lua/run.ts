@@ -7,7 +7,7 @@ import { callValue } from './interpreter/calls.js';
 import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';
 import { GLOBALS } from './interpreter/library/index.js';
-import { refuseWith, toReply } from './interpreter/library/redis.js';
+import { raiseScriptError, toReply } from './interpreter/library/redis.js';
 import { Scope } from './interpreter/scope.js';
 import { Script, type ScriptHost } from './interpreter/script.js';
 import { at, sequence, type Lua } from './interpreter/values.js';
@@ -15,10 +15,8 @@ import { parseLua } from './parse.js';
 
 /**
  * Runs a script as EVAL does.
- *
- * @param script a constant, or a text of which JavaScript fills in parts
- * @returns what the client gets; null where the text can't be known or is no Lua
- * @throws Thrown where the script ends with an error
+ * @returns the reply; null if the script's text is unknown or does not parse
+ * @throws Thrown if the script ends with an error
  */
 export function runScript(
   script: Value,
@@ -54,7 +52,7 @@ export function runScript(
  * @throws Thrown if the script ends with an error
  */
 export function runChunk(chunk: lua.Chunk, script: Script, keys: Lua, args: Lua): Value | null {
-  const scope = new Scope(null, { script, rest: [], end: rangeOf(chunk)[1], hurries: false });
+  const scope = new Scope(null, { script, rest: [], end: rangeOf(chunk)[1], prefersExit: false });
   for (const [name, value] of GLOBALS) scope.declare(name, value);
   scope.declare('KEYS', keys);
   scope.declare('ARGV', args);
@@ -72,7 +70,7 @@ export function runChunk(chunk: lua.Chunk, script: Script, keys: Lua, args: Lua)
         detail: String(error.value.value),
         range: rangeOf(script.statement),
       });
-    if (error instanceof LuaError) return refuseWith(error.value);
+    if (error instanceof LuaError) return raiseScriptError(error.value);
     // A table that contains itself overflows the stack.
     if (error instanceof TooLong || error instanceof NotConcrete || error instanceof RangeError) return null;
     throw error;
@@ -81,7 +79,7 @@ export function runChunk(chunk: lua.Chunk, script: Script, keys: Lua, args: Lua)
 
 interface Source {
   readonly text: string;
-  /** What JavaScript fills in, by the name that stands for it. */
+  /** The values that JavaScript interpolates, by placeholder. */
   readonly holes: ReadonlyMap<string, Value>;
 }
 
@@ -98,7 +96,7 @@ function sourceOf(script: Value): Source | null {
   return { text: parts.join(''), holes };
 }
 
-/** Clients send texts. */
+/** Clients send all arguments as strings. */
 const asArgument = (value: Value): Value =>
   value.kind === 'constant' ? constant(String(value.value ?? '')) : unwrapTemplate(value);
 

@@ -1,11 +1,10 @@
-/** How database libraries spell an update, and where it says which rows it changes. Data, and the few words of SQL that matter. */
+/** Recognises database updates and their conditions, in ORMs and in SQL. */
 import type { Value } from '../interpreter/values.js';
 
-/** A call, as a database library gets it. */
 export interface DatabaseCall {
   readonly name: string;
   readonly args: readonly Value[];
-  /** What it is a method of: for a chain of calls, what the one before brought. */
+  /** The receiver; in a chain, the result of the previous call. */
   readonly self: Value | null;
 }
 
@@ -26,7 +25,7 @@ const conditionAfterSet = ({ args: [condition], self }: DatabaseCall): Value | u
 
 const first = ({ args }: DatabaseCall): Value | undefined => args[0];
 
-/** By the name of the method: what says which rows it changes. */
+/** For each update method, extracts its row condition. */
 const UPDATES: Readonly<Record<string, (call: DatabaseCall) => Value | undefined>> = {
   update: conditionOfUpdate,
   updateMany: conditionOfUpdate,
@@ -40,7 +39,7 @@ const UPDATES: Readonly<Record<string, (call: DatabaseCall) => Value | undefined
 
 const ID = /^_?id$|Id$|_id$/;
 
-/** Does a condition name the row, and nothing that another request could have changed? */
+/** True if a condition selects a row by id alone. */
 function namesRowAlone(condition: Value): boolean {
   if (condition.kind === 'object') {
     const [name, another] = condition.properties.keys();
@@ -50,7 +49,7 @@ function namesRowAlone(condition: Value): boolean {
   return condition.kind === 'unknown' && (condition.name === 'eq' || ID.test(condition.name));
 }
 
-/** Is it an update that changes its row whatever that holds by now? */
+/** True if an update changes its row regardless of the row's current contents. */
 export function isUnconditionalUpdate(call: DatabaseCall): boolean {
   const sql = sqlIn(call.args[0]);
   if (sql !== null && isBareSql(sql)) return true;
@@ -58,7 +57,7 @@ export function isUnconditionalUpdate(call: DatabaseCall): boolean {
   return condition !== undefined && namesRowAlone(condition);
 }
 
-/** The text of a query, with `?` for what is filled in. */
+/** The text of a query, with `?` for interpolated values. */
 function sqlIn(query: Value | undefined): string | null {
   switch (query?.kind) {
     case 'constant':
@@ -66,7 +65,7 @@ function sqlIn(query: Value | undefined): string | null {
     case 'template':
       return query.parts.map((part) => (part.kind === 'constant' ? String(part.value) : '?')).join('');
     case 'list':
-      // The texts around the values of a template.
+      // The strings of a tagged template.
       return query.items.map((item) => (item.kind === 'constant' ? String(item.value) : '?')).join('?');
     case 'object':
       return sqlIn(query.properties.get('text') ?? query.properties.get('sql'));

@@ -1,4 +1,4 @@
-/** All that is around a program in one run. */
+/** Dispatches the external calls of one run to the models. */
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Unknown, Value } from '../interpreter/values.js';
 import type { Node } from '../syntax.js';
@@ -15,19 +15,19 @@ export interface EnvironmentOptions {
   readonly preheld: PreheldKey | null;
   readonly outage: ServerFaults['outage'];
 
-  /** Scripts that were given names, by these names. */
+  /** Script definitions, by the name of the custom command. */
   readonly scripts: ReadonlyMap<string, Node>;
   /** The installed major versions of clients and lock libraries, by package. */
   readonly majors: Readonly<Record<string, number>>;
   readonly names: ProjectNames;
 }
 
-/** What a project says of its own names. */
+/** Names from the project's settings. */
 export interface ProjectNames {
-  /** Clients, where nothing else shows that they are some. */
+  /** Receivers that are declared to be Redis clients. */
   readonly clients: readonly string[];
   readonly wrappers: readonly Wrapper[];
-  /** Parts of keys that are not looked at. */
+  /** Parts of keys to ignore. */
   readonly ignoreKeys: readonly string[];
   /** Parts of keys that the user declares to be locks. */
   readonly lockKeys?: readonly string[];
@@ -64,7 +64,7 @@ export class Environment {
     );
   }
 
-  /** Does it stand for a lock that a library has taken? */
+  /** True for the handle of a library's lock. */
   isLock({ id }: Value): boolean {
     return this.libraries.leases.has(id);
   }

@@ -1,6 +1,6 @@
 /**
- * A house's own lock helper whose code can't be read: `locks.acquireLock(key, owner, ttl)`. How it refuses, releases and renews is
- * not known; what it is given as the owner is.
+ * Models a lock wrapper whose code is unavailable, by its name: `locks.acquireLock(key, owner, ttl)`. Only the key and
+ * the owner are known, not how it refuses or renews.
  */
 import { fulfilled } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
@@ -10,7 +10,7 @@ import { memoizeByName } from '../memoize.js';
 import { beginCommand } from './redis/begin.js';
 import type { Server } from './redis/server.js';
 
-/** What its locks are marked with, in place of the name of a library. */
+/** The `library` of such a wrapper's commands. */
 export const OPAQUE_WRAPPER = 'house';
 
 const ACQUIRES = /^(?:(?:try|acquire|obtain|take|claim)\w*lock|lock(?:key)?|acquire)$/i;
@@ -20,19 +20,19 @@ export const isWrapperAcquireName = (name: string): boolean => ACQUIRES.test(nam
 
 const isWrapperName = memoizeByName((name) => ACQUIRES.test(name) || RELEASES.test(name));
 
-/** Undefined for what is named otherwise, or gets no key. */
+/** Returns undefined unless the call is named as a lock operation and receives a key. */
 export function callOpaqueWrapper(server: Server, call: ExternalCall): Value | undefined {
   const { name, callee, args, scope, site } = call;
   const [key, given] = args;
   if (callee.kind !== 'unknown' || !key || !isWrapperName(name) || !isKey(key)) return undefined;
-  const takes = ACQUIRES.test(name);
+  const acquires = ACQUIRES.test(name);
   const command = beginCommand(server, { name: OPAQUE_WRAPPER }, call);
   const keyState = server.find(key);
-  if (takes) {
+  if (acquires) {
     const owner = given && isOwner(given) ? given : unknown(`owner of ${key.id}`, 'state');
     server.recordEffect(command, 'acquire', key, server.put(command, key, owner), null);
   } else {
-    // What is given the owner compares it.
+    // A release that receives an owner is assumed to compare it.
     const deletes = keyState && (keyState.holder === 'A' || !given || !isOwner(given));
     server.recordEffect(command, deletes ? 'delete' : 'miss', key, keyState, null);
     if (deletes) server.remove(keyState);
@@ -40,13 +40,13 @@ export function callOpaqueWrapper(server: Server, call: ExternalCall): Value | u
   return fulfilled(scope.activation.idAt(site), TRUE);
 }
 
-/** Other things are locked, too: a table, a screen, a connection. */
+/** Tables, screens and connections are locked too, so the argument must look like a Redis key. */
 const isKey = (value: Value): boolean =>
   (value.kind === 'unknown' && value.origin === 'result' && hasLockWord(value.name)) ||
   value.kind === 'template' ||
   (value.kind === 'constant' && /lock|[:_/-]/i.test(String(value.value)));
 
-/** A number is a length of time, an object holds options, a function is the work. */
+/** Excludes durations, option objects and callbacks. */
 const isOwner = (value: Value): boolean =>
   value.kind === 'template' ||
   value.kind === 'fresh' ||

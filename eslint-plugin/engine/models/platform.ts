@@ -1,4 +1,4 @@
-/** Everything around a program that is neither Redis nor a lock library, told by its names: logs, clocks, ids, timers, events. */
+/** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
 import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
@@ -21,15 +21,15 @@ import { memoizeByName } from '../memoize.js';
 import { isWithin, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 
-/** Calls that tell people and stop nobody. */
+/** Logging and metrics, which never affect control flow. */
 const LOG =
   /(?:^|[.#])(?:console|_?log|_?logger|logging|winston|pino|sentry|metrics?|statsd|telemetry|tracer|span|debug|newrelic|prometheus)(?:\.|$)|\.(?:log|info|warn|warning|error|debug|trace|verbose|fatal|captureException|captureMessage|inc|observe|increment|addBreadcrumb|setAttribute)$/i;
 
-/** Makers of values that nobody else has. */
+/** Generators of globally unique values. */
 const UNIQUE =
   /uuid|ulid|nano_?id|cuid|guid|ksuid|\bxid|randombytes|getrandomvalues|randomfill|objectid|createid|randomstring|random_?(?:hex|token|string|id)|(?:generate|gen|get|new|make|create|next|build)_?\w*(?:token|nonce|uid)\b|flakeid|snowflake/i;
 
-/** What else is made on the spot. */
+/** Generators of values that may collide. */
 const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
   [
     /^(?:Date\.now|new Date|performance\.now|process\.hrtime(?:\.bigint)?|Date|microtime|moment|dayjs)$/,
@@ -39,14 +39,14 @@ const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
   [/hostname$/i, 'host'],
 ];
 
-/** Functions whose answer depends on what they are given alone, and that change nothing. */
+/** Functions without side effects. */
 const PURE =
   /^(?:(?:node:)?(?:path|util|crypto|url|querystring|buffer|Buffer|lodash|_|ramda|R)\.|Buffer|Intl|Reflect|Symbol|structuredClone$)|(?:^|\.)(?:create(?:Hash|Hmac|Sign|Verify)|update)\.update$|\.(?:digest|join|resolve|format|from|stringify|parse|toString|getTime|toISOString|valueOf|replace|split|slice|hex|base64|unix)$|(?:^|\.)hash\w*$/;
 
 /** `ctx.throw(409)`, `throwBusy()`; not `signal.throwIfAborted()`, nor `throwError` of RxJS. */
 const THROWS = /^throw(?!If|On|Unless|When|Error$)(?:[A-Z]\w*)?$/;
 
-/** They throw where their first argument is falsy. */
+/** Functions that throw if their first argument is falsy. */
 const ASSERTS = /(?:^|[.:-])(?:assert(?:\.ok|\.isTrue)?|invariant)$/i;
 
 const TIMING =
@@ -54,13 +54,13 @@ const TIMING =
 
 const WAITS = /(?:^|\.)_?(?:sleep|delay|wait|pause|backoff|setTimeout)\w*$/i;
 
-/** Registering for something that happens later: `on('close', …)`, `onFinished(response, …)`. */
+/** Methods that register a handler: `on('close', …)`, `onFinished(response, …)`. */
 const EVENTS = /^(?:on|once|on[A-Z]\w*|addListener|addEventListener|prependListener|addHook|finished)$/;
 
 const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 
-/** What the names that lead to a function say of it. */
-const meaningOf = memoizeByName((path) => ({
+/** Classifies a function by its qualified name. */
+const classifyCallee = memoizeByName((path) => ({
   timing: TIMING.exec(path)?.[1] ?? null,
   isLog: LOG.test(path),
   isPure: PURE.test(path),
@@ -76,8 +76,8 @@ export class Platform {
   private readonly isRefused: () => boolean;
 
   /**
-   * @param isLocked does anybody hold a lock?
-   * @param isRefused was the last command turned away from one?
+   * @param isLocked returns true while any key is held
+   * @param isRefused returns true if the last command was a refused acquire
    */
   constructor(isLocked: () => boolean, isRefused: () => boolean) {
     this.isRefused = isRefused;
@@ -86,7 +86,7 @@ export class Platform {
 
   call(call: ExternalCall): Value | undefined {
     const { scope, site, callee, args, name, isNew, self } = call;
-    // `new Date().toISOString()` still is the time of day.
+    // `new Date().toISOString()` still derives from the clock.
     if (self && (self.kind === 'fresh' || self.kind === 'template'))
       return unknown(
         boundedId(`${self.id}.${name}(${args.map((arg) => fingerprint(arg)).join()})`),
@@ -100,7 +100,7 @@ export class Platform {
     // `timer.unref()`
     if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
     const path = (isNew ? 'new ' : '') + calleePath(callee, name);
-    const { timing, isLog, isPure, asserts, waits, source } = meaningOf(path);
+    const { timing, isLog, isPure, asserts, waits, source } = classifyCallee(path);
     const timer = timing && this.timer(call, timing);
     if (timer) return timer;
     const { run, activation } = scope;
@@ -131,7 +131,7 @@ export class Platform {
     // `new Worker('orders', async (job) => …)` runs it for each job.
     if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
       for (const fn of handlers)
-        // What another file does on an event, and that has nothing to do with locks, is no work of this one.
+        // Another file's handlers are skipped unless they lead to a lock.
         if (run.externals.shouldEnter(fn)) callLater(fn, site, scope);
       return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args });
     }
@@ -173,23 +173,23 @@ export class Platform {
     if (!fn || fn.kind === 'constant') return undefined;
     const timer = unknown(`timer:${activation.idAt(site)}`, 'member', { name: 'timer' });
     const ms = delay?.kind === 'constant' ? Number(delay.value) : delay ? null : 0;
-    const matters = fn.kind === 'function' && run.externals.reachesLock(fn);
-    // A timer that sets itself again does what an interval does; one that the request waits for comes to its end.
+    const reachesLock = fn.kind === 'function' && run.externals.reachesLock(fn);
+    // A timer that re-arms itself is bounded like an interval.
     if (activation.background) {
       const armed = this.armed.get(site) ?? 0;
       this.armed.set(site, armed + 1);
       if (armed >= MAX_ARMED) {
-        if (matters && this.isRefused()) run.scheduler.preventIdle();
+        if (reachesLock && this.isRefused()) run.scheduler.preventIdle();
         this.timers.set(timer.id, { cancel: () => undefined });
         return timer;
       }
     }
-    const happen = (): void => {
+    const action = (): void => {
       ignoreThrown(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));
     };
-    // A service keeps up the locks of its requests; whatever else it does from time to time is no part of them.
+    // A timer started at load time matters only while there is a lock to renew.
     const isDue = run.loading ? this.isLocked : undefined;
-    const { cancel } = run.scheduler.timer(ms, name === 'setInterval', matters, happen, isDue);
+    const { cancel } = run.scheduler.timer(ms, name === 'setInterval', reachesLock, action, isDue);
     if (name === 'setInterval') run.activeIntervals.add(site);
     this.timers.set(timer.id, {
       cancel: () => {
@@ -202,10 +202,8 @@ export class Platform {
 }
 
 /**
- * `client.on('ready', () => (isUp = true))` runs at once, and `client.on('error', () => (isUp = false))` never: a usual request
- * finds the connection up.
- *
- * @returns whether the handler was one of these
+ * Assumes a healthy connection: `ready` handlers run at once, and `error` and `close` handlers never.
+ * @returns true if the handler was for a connection event
  */
 function watchesConnection(
   { name, args: [event], self, site, scope }: ExternalCall,
@@ -223,7 +221,7 @@ function watchesConnection(
 /** How often one place may start a timer from within a timer. */
 const MAX_ARMED = 3;
 
-/** `crypto.randomUUID`, `this.logger.warn`: the names that lead to a callee. */
+/** The qualified name of a callee: `crypto.randomUUID`, `this.logger.warn`. */
 export function calleePath(callee: Value, name: string): string {
   if (callee.kind !== 'unknown') return name;
   if (callee.path.length > 0) return callee.path.join('.');
@@ -231,12 +229,12 @@ export function calleePath(callee: Value, name: string): string {
   return of?.kind === 'unknown' ? `${calleePath(of, of.name)}.${callee.name || name}` : callee.name || name;
 }
 
-/** Properties of the platform that are no plain names. */
+/** Models the properties of `process`. */
 export function platformMember(of: Unknown, name: string): Value | undefined {
   if (of.path[0] !== 'process') return undefined;
   const path = [...of.path, name].join('.');
   if (path === 'process.pid') return fresh('pid', 'pid', 'once');
-  // Each request has another one, but so have those of other processes.
+  // Thread ids differ between requests, but collide across processes.
   if (path === 'process.threadId') return fresh('counter', 'thread', 'perRequest');
   if (path.startsWith('process.env.')) return unknown(path, 'global', { name, path: [...of.path, name] });
   return undefined;

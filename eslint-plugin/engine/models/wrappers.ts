@@ -1,4 +1,4 @@
-/** The functions of a house's own lock helper, as the settings name them: where their code can't be read, they do what they are named for. */
+/** Models the lock wrappers that the settings declare, when their code is unavailable. */
 import { fulfilled } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { clientReply, constant, fresh, NULL, unknown, type Value } from '../interpreter/values.js';
@@ -13,11 +13,11 @@ export interface Wrapper {
   readonly name: string;
   /** The position of the key among the arguments, from 0. */
   readonly key: number;
-  /** The position of the token: what an acquire stores, what a release or renewal compares. */
+  /** The position of the token that an acquire stores, or that a release or renewal compares. */
   readonly token: number;
 }
 
-/** Undefined for what no wrapper is named like. */
+/** Returns undefined if no wrapper has the callee's name. */
 export function callWrapper(
   server: Server,
   wrappers: readonly Wrapper[],
@@ -36,7 +36,7 @@ export function callWrapper(
     server,
     command,
     range: null,
-    decide: (value, usual) => scope.run.decide(value, usual),
+    decide: (value, byDefault) => scope.run.decide(value, byDefault),
   });
   const worked = reply !== NULL && reply.id !== '0';
   command.reply = clientReply(worked, worked ? [true, 'OK'] : [false, null]);
@@ -45,14 +45,14 @@ export function callWrapper(
 
 const word = (text: string): Value => constant(text);
 
-/** The name of a command, and what stands behind its key. */
+/** The equivalent command's name, and its arguments after the key. */
 function commandOf(
   { kind }: Wrapper,
   token: Value | undefined,
-  place: string,
+  siteId: string,
 ): readonly [string, ...Value[]] {
-  const ttl = [word('PX'), unknown(`ttl:${place}`, 'result')];
-  if (kind === 'acquire') return ['set', token ?? fresh('unique', place, 'perRequest'), word('NX'), ...ttl];
+  const ttl = [word('PX'), unknown(`ttl:${siteId}`, 'result')];
+  if (kind === 'acquire') return ['set', token ?? fresh('unique', siteId, 'perRequest'), word('NX'), ...ttl];
   if (kind === 'release') return token ? ['delifeq', token] : ['del'];
   return token ? ['eval', token, word('IFEQ'), token, ...ttl] : ['expire', ...ttl.slice(1)];
 }

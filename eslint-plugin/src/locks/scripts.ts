@@ -15,9 +15,9 @@ export interface ScriptFinding {
   loc: TSESTree.SourceLocation;
   effect: ScriptEffect;
   command: RedisCommand;
-  /** The lock that the script acts on, where this file takes it. */
+  /** The lock that the script acts on, if this file acquires it. */
   lock: Lock | null;
-  /** Does the script do nothing else to keys? */
+  /** True if this is the script's only effect. */
   isAlone: boolean;
 }
 
@@ -52,7 +52,7 @@ export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Loc
   });
 }
 
-/** The place of a range of the script in the JavaScript text, where the text stands there as it is; else the whole string. */
+/** Maps a range of the script to the file. If escapes or interpolations shift it, returns the whole string. */
 function placeInText(
   sourceCode: SourceCode,
   { node, text }: ScriptSource,

@@ -1,4 +1,4 @@
-/** What a `.lua` file does to locks without asking who holds them. */
+/** Finds the commands of a `.lua` file that change a lock without checking its owner. */
 import { findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
 import {
   hasLockWord,
@@ -8,7 +8,7 @@ import {
   isRenewName,
 } from 'lockproof-engine/vocabulary';
 
-/** The name of the file and of its folder (`locks/release.lua`) tell what the script is for. */
+/** Takes the script's purpose from the names of its file and folder, as in `locks/release.lua`. */
 export function findingsInFile(text: string, filename: string): ScriptEffect[] {
   const [folder = '', file = ''] = `/${filename}`.split(/[/\\]/).slice(-2);
   const name = file.replace(/\.lua$/i, '');

@@ -1,4 +1,4 @@
-/** The door to ESLint's kit for languages, opened at the first `.lua` file: ESLint 8 and oxlint never load it. */
+/** Loads ESLint's plugin kit at the first `.lua` file, so ESLint 8 and oxlint never load it. */
 type PluginKit = typeof import('@eslint/plugin-kit');
 
 const load = (): PluginKit => require('@eslint/plugin-kit') as PluginKit;

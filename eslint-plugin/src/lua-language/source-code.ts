@@ -5,9 +5,9 @@ import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.js';
 type Kit = ReturnType<typeof pluginKit.load>;
 type DisableDirective = InstanceType<Kit['Directive']>;
 
-/** What rules use. */
+/** The part of the source code object that rules use. */
 export interface LuaSourceCode {
-  /** Tells rules which language they are in. */
+  /** Distinguishes it from JavaScript source code. */
   readonly isLua: true;
   readonly text: string;
   readonly ast: LuaChunk;
@@ -31,7 +31,7 @@ export function createLuaSourceCode(text: string, ast: LuaChunk): LuaSourceCode 
   return new known(text, ast);
 }
 
-/** The kit comes late, so that its base class is not known before the first `.lua` file. */
+/** The class is defined lazily, because its base class is loaded at the first `.lua` file. */
 function defineClass({
   ConfigCommentParser,
   Directive,

@@ -21,7 +21,7 @@ export interface LuaComment {
   loc: Loc;
 }
 
-/** The whole file: rules ask for the verdict on its text, so that nothing below it is visited. */
+/** The only node. Rules analyse the file's text, so there are no children to visit. */
 export interface LuaChunk {
   type: 'Chunk';
   range: [number, number];

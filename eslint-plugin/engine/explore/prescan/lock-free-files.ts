@@ -1,4 +1,4 @@
-/** Files that send commands to Redis, and of which the text alone shows that they hold no lock. */
+/** Rules out files that use Redis but plainly contain no lock. */
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
@@ -18,30 +18,27 @@ import { createLinker } from './imports.js';
 import { prescan, type Prescan } from './index.js';
 import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES } from './roles.js';
 
-/**
- * Is it a client in other clothes, whose every method sends the command that it is named after, or the one that it is given? What
- * its keys are for is decided by whoever calls it.
- */
+/** True if every method only forwards a Redis command. Such adapters are analysed through their callers. */
 const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
-  scripts.size === 0 && acquireCalls.length > 0 && [...acquireCalls, ...releaseCalls].every(isPassedOn);
+  scripts.size === 0 && acquireCalls.length > 0 && [...acquireCalls, ...releaseCalls].every(isForwarded);
 
-function isPassedOn(call: Node): boolean {
+function isForwarded(call: Node): boolean {
   if (call.type !== 'CallExpression') return false;
   const name = calledName(call);
   const word = firstWord(call);
   const isNamed = word !== null && namesCommand(word, name);
   const sent = canonicalName(isNamed ? word : name);
-  const around = nameAround(call);
+  const ownName = enclosingName(call);
   if ((isRawMethod(name) && !isNamed) || sent.startsWith('eval'))
-    return /command|eval|exec|script/i.test(around);
+    return /command|eval|exec|script/i.test(ownName);
   const isLocking = LIBRARY_ACQUIRES.has(name) || LIBRARY_RELEASES.has(name) || isWrapperAcquireName(name);
-  return isBareRelease(name, call) || (!isLocking && canonicalName(around) === sent);
+  return isBareRelease(name, call) || (!isLocking && canonicalName(ownName) === sent);
 }
 
-const nameAround = (call: Node): string =>
+const enclosingName = (call: Node): string =>
   ancestorsOf(call).filter(isFunction).map(functionName).find(Boolean) ?? '';
 
-/** Does it only write keys and delete them, where nobody asks whether a key is free and nothing is called a lock? */
+/** True if the file only writes and deletes keys, never testing one and never mentioning a lock. */
 const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Prescan): boolean =>
   scripts.size + keyedCalls.length === 0 &&
   acquireCalls.length > 0 &&
@@ -54,22 +51,22 @@ const isPlainWrite = (call: Node): boolean =>
   sends(call, ({ kind, reply }) => kind === 'write' && reply === 'status') &&
   call.parent?.parent?.type === 'ExpressionStatement';
 
-/** Is it one of some commands, in a function that reads no key and has no word of locking? */
+/** True if a call sends a matching command from a function that reads no key and has no lock word. */
 function sends(call: Node, matches: (spec: CommandSpec) => boolean): boolean {
   const fn = ancestorsOf(call).findLast(isFunction);
   const spec = call.type === 'CallExpression' && commandSpec(canonicalName(calledName(call)));
   if (!fn || !spec || !matches(spec)) return false;
-  return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !mayAskForLock(fn);
+  return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !mayTestLock(fn);
 }
 
-function mayAskForLock(node: Node): boolean {
+function mayTestLock(node: Node): boolean {
   const word =
     node.type === 'TemplateElement' ? node.value.raw : propertyName({ key: node, computed: false });
   return (
     /^(?:nx|get|exists|has)$/i.test(word) ||
     hasLockWord(word) ||
     isBusyWord(word) ||
-    childrenOf(node).some(mayAskForLock)
+    childrenOf(node).some(mayTestLock)
   );
 }
 

@@ -1,10 +1,10 @@
-/** Calls that are handed the key of a lock. Whatever they are called, a house's own client may stand behind them. */
+/** A name heuristic for lock keys. Any call that receives one may be a wrapper around Redis. */
 import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.js';
 import { propertyName, unwrapExpression, type Node, type TSESTree } from '../../syntax.js';
 
 const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
 
-/** `lock:order:`; not a sentence, and not a word by itself. */
+/** Matches `lock:order:`, but neither a sentence nor a single word. */
 const isKeyText = (text: string): boolean => /^\S*[:_-]\S*$/.test(text) && suggestsLock(text);
 
 /** @param known the variables that hold such a key */

@@ -1,4 +1,4 @@
-/** What a call could do to a lock, told from its text alone. */
+/** Guesses the role of a call from its name and the shape of its arguments. */
 import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
@@ -46,11 +46,11 @@ export type CallRoles = ReadonlyMap<string, CallRole>;
 export const isBareRelease = (name: string, call: Node): boolean =>
   LIBRARY_RELEASES.has(name) && call.type === 'CallExpression' && call.arguments.length < 2;
 
-/** What a call could do, by its name and the shape of its arguments. */
+/** `release` includes renewals and existence tests. */
 export type CallRole = 'acquire' | 'release' | 'receivesKey' | null;
 
-/** What a file has named so far: its own commands, and the variables that hold the key of a lock. */
-interface Named {
+/** The bindings seen so far: aliases of commands and helpers, and variables that hold a lock key. */
+interface Bindings {
   readonly program: Program;
   readonly own: CallRoles;
   readonly keys: ReadonlySet<string>;
@@ -59,7 +59,7 @@ interface Named {
 export function roleOfCall(
   call: TSESTree.CallExpression,
   name: string,
-  { program, own, keys }: Named,
+  { program, own, keys }: Bindings,
 ): CallRole {
   if (name === 'fetch') return roleOfFetch(call, program);
   return (
@@ -72,8 +72,8 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (named) return named;
   // `promisify(client.del)`, `client.del.bind(client)`
   if (name === 'promisify' || name === 'bind') return roleOfMethod(call);
-  const handed = delegatedMethod(call);
-  if (handed !== null) return roleOfName(handed);
+  const delegated = delegatedMethod(call);
+  if (delegated !== null) return roleOfName(delegated);
   if (sendsDataCommand(call)) return null;
   const { length } = call.arguments;
   if (LIBRARY_ACQUIRES.has(name) || isWrapperAcquireName(name)) return 'acquire';
@@ -98,7 +98,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
 
   switch (plain) {
     case 'set':
-      // `map.set(key, value)` is everywhere; an option makes it a command.
+      // Two arguments suggest a Map; a further option suggests Redis.
       return length > 2 || first?.type === 'ArrayExpression' || first?.type === 'SpreadElement'
         ? 'acquire'
         : null;
@@ -109,7 +109,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   }
 }
 
-/** A Redis that speaks HTTP gets its commands in the address or in the body. */
+/** Redis REST APIs take the command in the URL or in the body. */
 function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, program: Program): CallRole {
   const path = url?.type === 'TemplateLiteral' ? url.quasis.map(({ value }) => value.raw).join('') : '';
   if (/^\/(?:set|setnx)\//i.test(path) || (path === '/' && url?.type === 'TemplateLiteral')) return 'acquire';
@@ -120,15 +120,15 @@ function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, pro
           (property) => property.type === 'Property' && propertyName(property) === 'body',
         )
       : undefined;
-  const made = body?.type === 'Property' && body.value.type === 'CallExpression' ? body.value : null;
-  // `JSON.stringify(['SET', key, value])`; what others get is an object.
-  const sent = made && calledName(made) === 'stringify' ? made.arguments[0]?.type : null;
+  const expression = body?.type === 'Property' && body.value.type === 'CallExpression' ? body.value : null;
+  // Redis takes `JSON.stringify(['SET', key, value])`, whereas other APIs take an object.
+  const sent = expression && calledName(expression) === 'stringify' ? expression.arguments[0]?.type : null;
   if (path === '' && (sent === 'ArrayExpression' || sent === 'Identifier')) return 'acquire';
-  return !body && url?.type === 'Identifier' && knowsRest(program) ? 'acquire' : null;
+  return !body && url?.type === 'Identifier' && mentionsRestApi(program) ? 'acquire' : null;
 }
 
-/** Does a file know the address of a Redis that speaks HTTP? */
-const knowsRest = (program: Program): boolean =>
+/** True if the file mentions the address of a Redis REST API. */
+const mentionsRestApi = (program: Program): boolean =>
   [...identifiersIn(program)].some((name) => /upstash|kv_rest/i.test(name));
 
 function roleOfMethod({ callee, arguments: [given] }: TSESTree.CallExpression): CallRole {
@@ -160,7 +160,7 @@ const mentionsNx = (node: Node): boolean =>
   /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName({ key: node, computed: false })) ||
   (!isFunction(node) && childrenOf(node).some(mentionsNx));
 
-/** Commands that a file calls by a name of its own. */
+/** The file's top-level aliases of commands. */
 export function renamedIn({ body }: Program): CallRoles {
   const declarators = body.flatMap((statement) => {
     const declared = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
@@ -175,24 +175,24 @@ export function renamedBy(
 ): [string, CallRole][] {
   const given = node.type === 'VariableDeclarator' ? node.init : node.right;
   const name = given && inferredName(node, given);
-  let made = given && unwrapExpression(given);
-  // What is bound may be made by another call.
+  let expression = given && unwrapExpression(given);
+  // Unwraps `promisify(…).bind(…)` to the inner call.
   while (
-    made?.type === 'CallExpression' &&
-    made.callee.type === 'MemberExpression' &&
-    unwrapExpression(made.callee.object).type === 'CallExpression'
+    expression?.type === 'CallExpression' &&
+    expression.callee.type === 'MemberExpression' &&
+    unwrapExpression(expression.callee.object).type === 'CallExpression'
   )
-    made = unwrapExpression(made.callee.object);
-  if (!name || made?.type !== 'CallExpression') return [];
-  return /^(?:promisify|bind)$/.test(calledName(made)) ? [[name, roleOfMethod(made)]] : [];
+    expression = unwrapExpression(expression.callee.object);
+  if (!name || expression?.type !== 'CallExpression') return [];
+  return /^(?:promisify|bind)$/.test(calledName(expression)) ? [[name, roleOfMethod(expression)]] : [];
 }
 
-/** Half of all objects have a `get` and a `delete`. */
+/** `get` and `delete` are common method names, so the receiver's name must support them. */
 export const isNamedLikeRedis = (call: TSESTree.CallExpression): boolean => isClientName(receiverName(call));
 
 const isLogging = (name: string): boolean => /^(?:require|log|info|warn|error|debug|emit|on)$/.test(name);
 
-/** `this.send(['HSET', key, field])`: it names a command, and none that locks are made of. */
+/** True for a raw command that locks do not use: `this.send(['HSET', key, field])`. */
 export function sendsDataCommand(call: TSESTree.CallExpression): boolean {
   const word = firstWord(call) ?? '';
   return /^[A-Z]{3,}$/.test(word) && !COMMAND_ROLES.has(word.toLowerCase());

@@ -1,15 +1,15 @@
-/** Methods of Map, Set and their weak kin. */
+/** Methods of Map, Set, WeakMap and WeakSet. */
 import { callValue } from '../calls.js';
 import { bool, fingerprint, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
 import type { Method, Methods } from './index.js';
 
-/** What changes in a loop whose end isn't known may have changed more often. */
-const changing =
+/** Wraps a mutating method. After a loop of unknown length, the receiver may hold further items. */
+const mutating =
   (change: Method<Collection>): Method<Collection> =>
   (self, args, callSite) => {
     const { scope, site } = callSite;
     scope.run.widenings?.push(() => (self.open = true));
-    // One that was there before the request is there for others, too.
+    // An open collection outlives the request, so the write is observable.
     if (self.open && !scope.run.loading)
       scope.run.record({
         kind: 'write',
@@ -23,11 +23,11 @@ const changing =
     return change(self, args, callSite);
   };
 
-/** What can't be found may have been put in when nobody looked. */
-const missing = ({ id, open }: Collection, key: Value, answer: Value): Value =>
-  open ? unknown(`${id}[${key.id}]${answer === UNDEFINED ? '' : '?'}`, 'state', { from: [key] }) : answer;
+/** The result of a failed lookup, which is unknown in an open collection. */
+const failedLookup = ({ id, open }: Collection, key: Value, absent: Value): Value =>
+  open ? unknown(`${id}[${key.id}]${absent === UNDEFINED ? '' : '?'}`, 'state', { from: [key] }) : absent;
 
-/** What going through it brings: items of a Set, pairs of a Map. */
+/** The items of a Set, or the pairs of a Map. */
 export const itemsOfCollection = (self: Collection): Value[] =>
   [...self.entries.values()].map(([key, value]) => (self.type === 'Set' ? key : pair(self, key, value)));
 
@@ -35,18 +35,19 @@ const pair = ({ id }: Collection, key: Value, value: Value): Value =>
   listOf(`${id}[${key.id}]`, [key, value]);
 
 export const COLLECTION: Methods<Collection> = {
-  get: (self, [key = UNDEFINED]) => self.entries.get(key.id)?.[1] ?? missing(self, key, UNDEFINED),
-  has: (self, [key = UNDEFINED]) => (self.entries.has(key.id) ? bool(true) : missing(self, key, bool(false))),
-  set: changing((self, [key = UNDEFINED, value = UNDEFINED]) => {
+  get: (self, [key = UNDEFINED]) => self.entries.get(key.id)?.[1] ?? failedLookup(self, key, UNDEFINED),
+  has: (self, [key = UNDEFINED]) =>
+    self.entries.has(key.id) ? bool(true) : failedLookup(self, key, bool(false)),
+  set: mutating((self, [key = UNDEFINED, value = UNDEFINED]) => {
     self.entries.set(key.id, [key, value]);
     return self;
   }),
-  add: changing((self, [item = UNDEFINED]) => {
+  add: mutating((self, [item = UNDEFINED]) => {
     self.entries.set(item.id, [item, item]);
     return self;
   }),
-  delete: changing((self, [key = UNDEFINED]) =>
-    self.entries.delete(key.id) ? bool(true) : missing(self, key, bool(false)),
+  delete: mutating((self, [key = UNDEFINED]) =>
+    self.entries.delete(key.id) ? bool(true) : failedLookup(self, key, bool(false)),
   ),
   clear: ({ entries }) => {
     entries.clear();

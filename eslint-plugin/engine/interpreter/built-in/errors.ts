@@ -1,9 +1,9 @@
-/** `Error` and its kin. */
+/** `Error` and its built-in subclasses. */
 import { propertyOf } from '../members.js';
 import type { Scope } from '../scope.js';
 import { concat, constant, plainObject, unknown, type Instance, type Value } from '../values.js';
 
-/** What each of them extends. */
+/** The superclass of each error class. */
 const PARENTS: Readonly<Record<string, string | null>> = {
   Error: null,
   AggregateError: 'Error',
@@ -26,7 +26,7 @@ export function errorPrototype(name: string, scope: Scope): Instance | undefined
   const known = expandos.get(id);
   if (known?.kind === 'object') return known;
   const parent = PARENTS[name];
-  const made = plainObject(
+  const object = plainObject(
     id,
     [
       ['constructor', constructor],
@@ -34,17 +34,17 @@ export function errorPrototype(name: string, scope: Scope): Instance | undefined
       ['message', constant('')],
       [
         'toString',
-        { kind: 'native', id: 'Error.toString', call: (_args, _site, self) => spelled(self, scope) },
+        { kind: 'native', id: 'Error.toString', call: (_args, _site, self) => errorToString(self, scope) },
       ],
     ],
     parent ? errorPrototype(parent, scope) : null,
   );
-  expandos.set(id, made);
-  return made;
+  expandos.set(id, object);
+  return object;
 }
 
 /** `Error: message` */
-function spelled(error: Value, scope: Scope): Value {
+function errorToString(error: Value, scope: Scope): Value {
   const message = propertyOf(error, 'message', scope);
   const name = propertyOf(error, 'name', scope);
   return message.id === '""' ? name : concat([name, constant(': '), message]);
@@ -56,14 +56,14 @@ export function makeError(
   id: string,
   scope: Scope,
 ): Instance {
-  const made = plainObject(`error:${id}`, [], errorPrototype(name, scope));
+  const object = plainObject(`error:${id}`, [], errorPrototype(name, scope));
   if (message && !(message.kind === 'constant' && message.value === undefined))
-    made.properties.set('message', concat([constant(''), message]));
+    object.properties.set('message', concat([constant(''), message]));
   if (options?.kind === 'object' && options.properties.has('cause'))
-    made.properties.set('cause', propertyOf(options, 'cause', scope));
-  return made;
+    object.properties.set('cause', propertyOf(options, 'cause', scope));
+  return object;
 }
 
-/** What the language itself throws. */
+/** Creates a TypeError as the JavaScript engine would. */
 export const typeError = (message: string, scope: Scope): Instance =>
   makeError('TypeError', [constant(message)], `${scope.activation.callPath}:${message}`, scope);

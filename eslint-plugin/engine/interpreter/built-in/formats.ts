@@ -1,4 +1,4 @@
-/** Texts with places for values: `util.format('lock:%s', id)`, and what other languages have for it. */
+/** Format strings: `util.format('lock:%s', id)` and its equivalents in other languages. */
 import { asString } from '../operators.js';
 import { concat, constant, type Value } from '../values.js';
 import type { CallSite } from './index.js';
@@ -9,23 +9,23 @@ const BEHIND_PERCENT = /%(?:\(\w+\))?[-+# 0]*\d*(?:\.\d+)?[a-zA-Z]/;
 const IN_BRACES = /\{[^{}]*\}/;
 
 const formatBy =
-  (place: RegExp) =>
+  (placeholder: RegExp) =>
   ([format = constant(''), ...values]: readonly Value[], { scope }: CallSite): Value => {
     const given = values.map((value) => asString(value, scope));
     const last = given.at(-1) ?? constant('');
     const whole = asString(format, scope);
     const parts = (whole.kind === 'template' ? whole.parts : [whole]).flatMap((part) => {
       if (part.kind !== 'constant') return [part];
-      const [first = '', ...others] = String(part.value).split(place);
+      const [first = '', ...others] = String(part.value).split(placeholder);
       // One value may fill several places: `'%(shop)s:%(id)s' % order`.
       const filled = others.flatMap((after) => [given.shift() ?? last, constant(after)]);
       return [constant(first), ...filled];
     });
-    // Of a format that can't be read, two texts still differ where their values do.
+    // Unused values are appended, so results of an unknown format still differ when their values do.
     return concat([...parts, ...given.flatMap((value) => [constant(':'), value])]);
   };
 
-/** By the names that the readers of other languages call them by. */
+/** Intrinsics that the frontends emit. */
 export const FORMATS = {
   'String.format': formatBy(BEHIND_PERCENT),
   'String.fill': formatBy(IN_BRACES),

@@ -27,33 +27,33 @@ import { LIST } from './lists.js';
 import { hasOwn } from './objects.js';
 import { makePromise, PROMISE_STATICS } from './promises.js';
 
-/** Undefined where the answer can't be known. */
-type Global = (args: readonly Value[], place: CallSite) => Value | undefined;
+/** Returns undefined if the result is unknown. */
+type Global = (args: readonly Value[], callSite: CallSite) => Value | undefined;
 
 const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
-/** Lists that are made by their length are no longer than this; what stands in them stands for more. */
-const MAX_GAPS = 100;
+/** The number of items that `new Array(n)` creates at most. A longer array is open. */
+const MAX_HOLES = 100;
 
-const gaps = (length: number, callSite: CallSite): List =>
+const sparseList = (length: number, callSite: CallSite): List =>
   newList(
     callSite,
-    Array.from({ length: Math.min(length, MAX_GAPS) }, () => UNDEFINED),
-    !(length <= MAX_GAPS),
+    Array.from({ length: Math.min(length, MAX_HOLES) }, () => UNDEFINED),
+    !(length <= MAX_HOLES),
   );
 
 const newArray: Global = (args, callSite) => {
   const [length] = args;
   return args.length === 1 && length?.kind === 'constant' && typeof length.value === 'number'
-    ? gaps(length.value, callSite)
+    ? sparseList(length.value, callSite)
     : newList(callSite, args);
 };
 
 const arrayFrom: Global = ([of = UNDEFINED, map], callSite) => {
   const length = of.kind === 'object' ? of.properties.get('length') : undefined;
   const listFrom = (): List => {
-    if (length?.kind === 'constant') return gaps(Number(length.value), callSite);
+    if (length?.kind === 'constant') return sparseList(Number(length.value), callSite);
     return length
       ? newList(callSite, [UNDEFINED], true)
       : newList(callSite, itemsOf(of, callSite.site, callSite.scope), of.kind === 'unknown');
@@ -63,17 +63,17 @@ const arrayFrom: Global = ([of = UNDEFINED, map], callSite) => {
 };
 
 const onEntries =
-  (take: (key: Value, value: Value, callSite: CallSite) => Value): Global =>
+  (collect: (key: Value, value: Value, callSite: CallSite) => Value): Global =>
   ([of = UNDEFINED], callSite) => {
     if (of.kind === 'list' && !of.open)
       return newList(
         callSite,
-        of.items.map((item, index) => take(constant(String(index)), item, callSite)),
+        of.items.map((item, index) => collect(constant(String(index)), item, callSite)),
       );
     if (of.kind !== 'object' || of.open) return undefined;
     return newList(
       callSite,
-      ownEntries(of, callSite.scope).map(([key, value]) => take(key, value, callSite)),
+      ownEntries(of, callSite.scope).map(([key, value]) => collect(key, value, callSite)),
     );
   };
 
@@ -133,20 +133,23 @@ function collection(
 const newMap: Global = (args, callSite) => collection('Map', args, callSite);
 const newSet: Global = (args, callSite) => collection('Set', args, callSite);
 
-/** An answer that clients spell differently stays one where its spellings differ. */
+/** Converts a reply, which becomes a constant if all its variants convert alike. */
 const convert =
   (how: (value: never) => string | number | boolean): Global =>
   ([value], { scope }) => {
     const known = value && scope.run.refine(value);
     if (known?.kind !== 'reply') return undefined;
-    const [first, ...others] = new Set(known.variants.map((spelling) => how(spelling as never)));
+    const [first, ...others] = new Set(known.variants.map((variant) => how(variant as never)));
     return others.length === 0 ? constant(first) : known;
   };
 
 const toText: Global = ([value = constant('')], { scope }) => asString(value, scope);
 const toNumber = convert(Number);
 
-/** For languages in which what is empty is false. Others may have filled it unseen. */
+/**
+ * Truthiness for languages in which empty containers are false. An empty one is unknown, since external code may have
+ * filled it.
+ */
 const truthOf: Global = ([value = UNDEFINED]) => {
   const isEmpty =
     value.kind === 'list' ? value.items.length === 0 : value.kind === 'object' && value.properties.size === 0;
@@ -174,8 +177,8 @@ const CALLS: Readonly<Record<string, Global>> = {
   Number: toNumber,
   Boolean: ([value = UNDEFINED], { scope }) => scope.run.asBoolean(value),
   'Object.assign': assign,
-  'Object.create': ([model = NULL], { site, scope }) =>
-    inherit(plainObject(`object:${scope.activation.idAt(site)}`), model),
+  'Object.create': ([proto = NULL], { site, scope }) =>
+    inherit(plainObject(`object:${scope.activation.idAt(site)}`), proto),
   'Object.defineProperty': defineProperty,
   'Object.entries': onEntries((key, value, callSite) => newList(callSite, [key, value])),
   'Object.freeze': ([of = UNDEFINED]) => of,
@@ -184,12 +187,12 @@ const CALLS: Readonly<Record<string, Global>> = {
     of.kind === 'object' ? hasOwn(of, [name], callSite) : undefined,
   'Object.keys': onEntries((key) => key),
   'Object.seal': ([of = UNDEFINED]) => of,
-  'Object.setPrototypeOf': ([of = UNDEFINED, model = NULL]) => inherit(of, model),
+  'Object.setPrototypeOf': ([of = UNDEFINED, proto = NULL]) => inherit(of, proto),
   'Object.values': onEntries((_, value) => value),
   'JSON.parse': ([of = UNDEFINED]) => {
     if (of.kind !== 'unknown') return undefined;
     if (of.name === 'JSON.stringify') return of.from[0];
-    // There is something in a text if there is a text.
+    // The parsed value is assumed to be truthy exactly when the string is.
     return unknown(boundedId(`JSON.parse(${fingerprint(of, 5)})`), 'computed', {
       name: 'JSON.parse',
       from: [of],
@@ -198,10 +201,10 @@ const CALLS: Readonly<Record<string, Global>> = {
   },
 };
 
-/** All that these hold is a constant or a function whose answer depends on its arguments alone, but for `Math.random`. */
+/** Globals whose members are all constants or pure functions, except `Math.random`. */
 const PURE_HOLDERS: Readonly<Record<string, object>> = { JSON, Math, Number, String };
 
-/** Functions whose answer depends on their arguments alone; null for those that can't be asked here. */
+/** Pure functions; null for those that are not evaluated natively. */
 const PURE: Readonly<Record<string, unknown>> = {
   BigInt,
   Number,
@@ -222,8 +225,8 @@ const PURE: Readonly<Record<string, unknown>> = {
   structuredClone: (value: unknown) => value,
 };
 
-/** The real thing behind a global name; undefined where it isn't pure. */
-function realOf(path: readonly string[]): unknown {
+/** The native value of a pure global, or undefined. */
+function nativeOf(path: readonly string[]): unknown {
   const name = path.join('.');
   if (Object.hasOwn(PURE, name)) return PURE[name];
   const [of = '', member = ''] = path;
@@ -231,15 +234,15 @@ function realOf(path: readonly string[]): unknown {
   return Object.getOwnPropertyDescriptor(PURE_HOLDERS[of], member)?.value;
 }
 
-/** `Math.PI` and the like, and what a class has without anybody putting it there. */
+/** Numeric constants such as `Math.PI`, and the prototypes of error classes. */
 export function propertyOfGlobal(of: Unknown, name: string, scope: Scope): Value | undefined {
   if (of.origin !== 'global') return undefined;
   if (name === 'prototype') return errorPrototype(of.name, scope);
-  const real = realOf([...of.path, name]);
-  return typeof real === 'number' ? constant(real) : undefined;
+  const native = nativeOf([...of.path, name]);
+  return typeof native === 'number' ? constant(native) : undefined;
 }
 
-/** Calls what the language itself brings; undefined for all else. */
+/** Calls a built-in function. Returns undefined for any other callee. */
 export function callGlobal({
   callee,
   args,
@@ -249,7 +252,7 @@ export function callGlobal({
   name: called,
 }: ExternalCall): Value | undefined {
   if (callee.kind !== 'unknown') return undefined;
-  const place = { site, scope };
+  const callSite = { site, scope };
   if (called === 'inherits' && args.length === 2) {
     const [child, parent] = args.map((arg) => propertyOf(arg, 'prototype', scope));
     if (child && parent) inherit(child, parent);
@@ -257,22 +260,22 @@ export function callGlobal({
   }
   if (called === 'createRequire') return unknown('require', 'global', { name: 'require', path: ['require'] });
   if (/^(?:node:)?util$/.test(callee.module ?? '') && called === 'format')
-    return FORMATS['String.format'](args, place);
+    return FORMATS['String.format'](args, callSite);
   if (callee.module !== null || callee.path.length === 0) return undefined;
   const path = callee.path.join('.');
   if (path === 'require' && args[0]?.kind === 'constant')
     return scope.activation.module.require(String(args[0].value), site);
   const name = isNew ? `new ${path}` : path;
   if (isError(path)) return makeError(path, args, scope.activation.idAt(site), scope);
-  if (path.startsWith('Promise.')) return PROMISE_STATICS[path.slice(8)]?.(args, place);
-  // The time is the world's.
+  if (path.startsWith('Promise.')) return PROMISE_STATICS[path.slice(8)]?.(args, callSite);
+  // The platform model provides the clock.
   if (name === 'new Date' && args.length === 0) return undefined;
-  const made = Object.hasOwn(CALLS, name) ? CALLS[name]?.(args, place) : undefined;
-  if (made) return made;
-  const real = isNew ? PURE[name] : realOf(callee.path);
-  if (real === undefined && !Object.hasOwn(CALLS, name)) return undefined;
-  const answer = typeof real === 'function' && callHost(real as () => unknown, null, args, place);
-  if (answer) return answer;
+  const result = Object.hasOwn(CALLS, name) ? CALLS[name]?.(args, callSite) : undefined;
+  if (result) return result;
+  const native = isNew ? PURE[name] : nativeOf(callee.path);
+  if (native === undefined && !Object.hasOwn(CALLS, name)) return undefined;
+  const returned = typeof native === 'function' && callHost(native as () => unknown, null, args, callSite);
+  if (returned) return returned;
   return unknown(boundedId(`${name}(${args.map((arg) => fingerprint(arg, 5)).join()})`), 'computed', {
     name,
     from: args,

@@ -1,7 +1,4 @@
-/**
- * Known values as those of the JavaScript that runs this interpreter, and back: what depends on its arguments alone is worked
- * out by the real function.
- */
+/** Evaluates pure built-ins natively, converting concrete values to real JavaScript values and back. */
 import { callValue } from '../calls.js';
 import { raise, Stopped } from '../flow.js';
 import { ownEntries } from '../members.js';
@@ -20,10 +17,10 @@ import { errorPrototype } from './errors.js';
 import type { CallSite } from './index.js';
 import { compileRegExp, NotConcrete } from './regexp.js';
 
-/** Answered for what can't be known. */
+/** Marks a value that is not concrete. */
 const UNKNOWN = Symbol('unknown');
 
-/** Stands for a regular expression of the program. */
+/** The prototype that identifies a regular expression. */
 export const REGEXP_PROTOTYPE = plainObject('RegExp.prototype');
 
 const MAX_DEPTH = 6;
@@ -51,13 +48,13 @@ function toHost(value: Value, callSite: CallSite, depth = 0): unknown {
     case 'object': {
       if (value.proto === REGEXP_PROTOTYPE) return toRegExp(value) ?? UNKNOWN;
       if (value.proto || value.open) return UNKNOWN;
-      const made: Record<string, unknown> = {};
+      const result: Record<string, unknown> = {};
       for (const [key, item] of ownEntries(value, callSite.scope)) {
         const known = toHost(item, callSite, depth + 1);
         if (known === UNKNOWN || key.kind !== 'constant') return UNKNOWN;
-        made[String(key.value)] = known;
+        result[String(key.value)] = known;
       }
-      return made;
+      return result;
     }
     case 'function':
       return (...args: unknown[]) => callBack(value, args, callSite);
@@ -66,14 +63,14 @@ function toHost(value: Value, callSite: CallSite, depth = 0): unknown {
   }
 }
 
-/** A function of the program that a real one calls. */
+/** Calls an interpreted function from a native one. */
 function callBack(fn: Function, args: readonly unknown[], callSite: CallSite): unknown {
   const id = callSite.scope.activation.idAt(callSite.site);
   const given = args.map((arg, index) => fromHost(arg, `${id}.${index}`, callSite));
   if (!given.every((arg) => arg !== undefined)) throw new NotConcrete();
-  const answer = toHost(callValue(fn, null, given, callSite.site, callSite.scope), callSite);
-  if (answer === UNKNOWN) throw new NotConcrete();
-  return answer;
+  const result = toHost(callValue(fn, null, given, callSite.site, callSite.scope), callSite);
+  if (result === UNKNOWN) throw new NotConcrete();
+  return result;
 }
 
 const textOf = (value: Value, name: string): string => {
@@ -85,13 +82,13 @@ function fromHost(value: unknown, id: string, callSite: CallSite): Value | undef
   if (Array.isArray(value)) {
     const items = (value as unknown[]).map((item, index) => fromHost(item, `${id}.${index}`, callSite));
     if (!items.every((item) => item !== undefined)) return undefined;
-    const made = listOf(`list:${id}`, items);
-    // What `match` brings has a few properties, too.
+    const result = listOf(`list:${id}`, items);
+    // The result of `match` also has named properties.
     for (const [name, item] of Object.entries(value).slice(items.length)) {
       const known = fromHost(item, `${id}.${name}`, callSite);
-      if (known) callSite.scope.run.expandos.set(`${made.id}.${name}`, known);
+      if (known) callSite.scope.run.expandos.set(`${result.id}.${name}`, known);
     }
-    return made;
+    return result;
   }
   if (typeof value === 'string' && value.length > MAX_STRING_LENGTH) return undefined;
   if (
@@ -100,16 +97,16 @@ function fromHost(value: unknown, id: string, callSite: CallSite): Value | undef
   )
     return constant(value as Primitive);
   if (![null, Object.prototype].includes(Object.getPrototypeOf(value) as null)) return undefined;
-  const made = plainObject(`object:${id}`);
+  const result = plainObject(`object:${id}`);
   for (const [name, item] of Object.entries(value)) {
     const known = fromHost(item, `${id}.${name}`, callSite);
     if (!known) return undefined;
-    made.properties.set(name, known);
+    result.properties.set(name, known);
   }
-  return made;
+  return result;
 }
 
-/** Calls a real function with known values; undefined where one of them is unknown. What it throws, the program throws. */
+/** Calls a native function and rethrows its errors in the program. Returns undefined if a value is not concrete. */
 export function callHost(
   fn: (...args: never[]) => unknown,
   self: Value | null,
@@ -127,11 +124,11 @@ export function callHost(
     if (error instanceof NotConcrete) return undefined;
     if (!(error instanceof Error) || error instanceof Stopped) throw error;
     const id = activation.idAt(callSite.site);
-    const made = plainObject(
+    const result = plainObject(
       `error:${id}`,
       [['message', constant(error.message)]],
       errorPrototype(error.name, callSite.scope) ?? null,
     );
-    return raise(made);
+    return raise(result);
   }
 }

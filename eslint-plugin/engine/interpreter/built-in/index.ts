@@ -1,4 +1,4 @@
-/** What JavaScript brings along for the values that the program makes: methods by the kind of value. */
+/** Looks up built-in methods and properties by the kind of value. */
 import type { Node } from '../../syntax.js';
 import { isUnknownKey } from '../keys.js';
 import type { Scope } from '../scope.js';
@@ -15,16 +15,16 @@ export interface CallSite {
   readonly scope: Scope;
 }
 
-/** Undefined where the answer can't be known; the call then is like one of somebody else's function. */
+/** Returns undefined if the result is unknown. The call is then treated as external. */
 export type Method<Self extends Value = Value> = (
   self: Self,
   args: readonly Value[],
-  place: CallSite,
+  callSite: CallSite,
 ) => Value | undefined;
 
 export type Methods<Self extends Value> = Readonly<Record<string, Method<Self>>>;
 
-/** What has these names is a list, or a promise, whoever brought it. */
+/** An unknown receiver of one of these methods is assumed to be an array or a promise. */
 const ANYTHING: Methods<Value> = { ...LIST_OF_ANYTHING, ...PROMISE };
 
 function methodsOf(self: Value): Methods<never> | undefined {
@@ -53,7 +53,7 @@ export function builtInMethod(self: Value, name: string): Method | undefined {
   return own && Object.hasOwn(own, name) ? own[name] : stringMethod(self, name);
 }
 
-/** Many helpers bring an answer in a pair: `[error, reply]`, `{ error, data }`. */
+/** Unknown helpers often wrap a reply as `[error, reply]` or `{ error, data }`. */
 const ERROR_OF_PAIR = /^(?:0|err|error|reason)$/;
 
 export function builtInProperty(self: Value, name: string, scope: Scope): Value | undefined {

@@ -21,12 +21,12 @@ import type { CallSite, Method, Methods } from './index.js';
 const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
-/** Calls a function for each item, until `stop` says so. */
+/** Calls a function for each item until `stop` returns true. */
 function visit(
   self: List,
   fn: Value,
   { site, scope }: CallSite,
-  stop: (answer: Value, item: Value, index: number) => boolean = () => false,
+  stop: (returned: Value, item: Value, index: number) => boolean = () => false,
   fromEnd = false,
 ): void {
   const indexes = [...self.items.keys()];
@@ -37,43 +37,44 @@ function visit(
   }
 }
 
-const holds = (answer: Value, { scope, site }: CallSite): boolean => scope.run.decide(answer, true, site);
+const isTruthy = (returned: Value, { scope, site }: CallSite): boolean =>
+  scope.run.decide(returned, true, site);
 
 const find =
   (found: (item: Value, index: number) => Value, none: Value, fromEnd = false): Method<List> =>
   (self, [fn = UNDEFINED], callSite) => {
     let result = none;
-    const look = (answer: Value, item: Value, index: number): boolean => {
-      const stops = holds(answer, callSite);
+    const test = (returned: Value, item: Value, index: number): boolean => {
+      const stops = isTruthy(returned, callSite);
       if (stops) result = found(item, index);
       return stops;
     };
-    visit(self, fn, callSite, look, fromEnd);
+    visit(self, fn, callSite, test, fromEnd);
     return result;
   };
 
-/** `some` ends at an item that holds, `every` at one that does not. Else all hangs on the first answer that isn't known. */
+/** Implements `some` and `every`. Without a deciding item, the result is the first unknown one. */
 const quantifier =
   (end: boolean): Method<List> =>
   (self, [fn = UNDEFINED], callSite) => {
     let result: Value = bool(!end);
-    visit(self, fn, callSite, (answer) => {
-      const known = callSite.scope.run.truthOf(answer);
+    visit(self, fn, callSite, (returned) => {
+      const known = callSite.scope.run.truthOf(returned);
       if (known === end) result = bool(end);
-      else if (known === null && result.kind === 'constant') result = answer;
+      else if (known === null && result.kind === 'constant') result = returned;
       return known === end;
     });
     return result;
   };
 
-/** The numbers among arguments; null where one is unknown. */
+/** Converts arguments to numbers; null if one is unknown. */
 function numbersIn(args: readonly Value[]): (number | undefined)[] | null {
   const known = args.every((arg) => arg.kind === 'constant');
   return known ? args.map((arg) => (isUndefined(arg) ? undefined : Number(arg.value))) : null;
 }
 
-/** Changes the list itself; after a loop whose end isn't known, nobody can say how often. */
-const changing =
+/** Wraps a mutating method. After a loop of unknown length, the receiver may hold further items. */
+const mutating =
   (change: Method<List>): Method<List> =>
   (self, args, callSite) => {
     callSite.scope.run.widenings?.push(() => (self.open = true));
@@ -86,12 +87,12 @@ function flat(items: readonly Value[], depth: number): Value[] {
   return items.flatMap((item) => (item.kind === 'list' && depth > 0 ? flat(item.items, depth - 1) : [item]));
 }
 
-/** As JavaScript sorts: by a function, else as texts, with undefined at the end. */
+/** Sorts by the comparator or as strings, with undefined last. */
 function sorted({ items }: List, by: Value | undefined, { site, scope }: CallSite): Value[] {
   const order = (a: Value, b: Value): number => {
     if (by && !isUndefined(by)) {
-      const answer = callValue(by, null, [a, b], site, scope);
-      return answer.kind === 'constant' ? Number(answer.value) || 0 : 0;
+      const returned = callValue(by, null, [a, b], site, scope);
+      return returned.kind === 'constant' ? Number(returned.value) || 0 : 0;
     }
     const [x, y] = [asString(a, scope), asString(b, scope)];
     if (x.kind !== 'constant' || y.kind !== 'constant') return 0;
@@ -115,9 +116,9 @@ const reduce =
 const search =
   (fromEnd: boolean): Method<List> =>
   ({ items, open }, [wanted = UNDEFINED]) => {
-    const answers = items.map((item) => equal(item, wanted));
-    if (open || answers.includes(null)) return undefined;
-    return constant(fromEnd ? answers.lastIndexOf(true) : answers.indexOf(true));
+    const results = items.map((item) => equal(item, wanted));
+    if (open || results.includes(null)) return undefined;
+    return constant(fromEnd ? results.lastIndexOf(true) : results.indexOf(true));
   };
 
 const take =
@@ -137,7 +138,7 @@ const replaceAll = (self: List, items: readonly Value[]): List => {
   return self;
 };
 
-const spell: Method<List> = (self, _, { scope }) => asString(self, scope);
+const stringify: Method<List> = (self, _, { scope }) => asString(self, scope);
 
 export const LIST: Methods<List> = {
   at: ({ items, open }, [index]) =>
@@ -155,7 +156,7 @@ export const LIST: Methods<List> = {
       self.open,
     ),
   every: quantifier(false),
-  fill: changing((self, [value = UNDEFINED, ...range]) => {
+  fill: mutating((self, [value = UNDEFINED, ...range]) => {
     const [start, end] = numbersIn(range) ?? [];
     const filled = self.items.slice(start, end).map(() => value);
     self.items.splice(start ?? 0, filled.length, ...filled);
@@ -163,11 +164,11 @@ export const LIST: Methods<List> = {
   }),
   filter: (self, [fn = UNDEFINED], callSite) => {
     const kept: Value[] = [];
-    visit(self, fn, callSite, (answer, item) => {
-      if (holds(answer, callSite)) kept.push(item);
+    visit(self, fn, callSite, (returned, item) => {
+      if (isTruthy(returned, callSite)) kept.push(item);
       return false;
     });
-    // Where none of the known ones is kept, none of their like is.
+    // If every representative item is rejected, the result is empty.
     return newList(callSite, kept, self.open && (kept.length > 0 || self.items.length === 0));
   },
   find: find((item) => item, UNDEFINED),
@@ -180,8 +181,8 @@ export const LIST: Methods<List> = {
       : newList(callSite, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
   flatMap: (self, [fn = UNDEFINED], callSite) => {
     const made: Value[] = [];
-    visit(self, fn, callSite, (answer) => {
-      made.push(...flat([answer], 1));
+    visit(self, fn, callSite, (returned) => {
+      made.push(...flat([returned], 1));
       return false;
     });
     return newList(callSite, made, self.open);
@@ -191,9 +192,9 @@ export const LIST: Methods<List> = {
     return UNDEFINED;
   },
   includes: (self, [wanted = UNDEFINED]) => {
-    const answers = self.items.map((item) => item.id === wanted.id || equal(item, wanted));
-    if (answers.includes(true)) return TRUE;
-    return answers.includes(null) || self.open ? undefined : FALSE;
+    const results = self.items.map((item) => item.id === wanted.id || equal(item, wanted));
+    if (results.includes(true)) return TRUE;
+    return results.includes(null) || self.open ? undefined : FALSE;
   },
   indexOf: search(false),
   join: ({ items, open }, [separator = constant(',')], { scope }) =>
@@ -201,8 +202,8 @@ export const LIST: Methods<List> = {
       ? undefined
       : concat(
           items.flatMap((item, index) => {
-            const spelled = scope.run.isMissing(item) === true ? constant('') : asString(item, scope);
-            return index > 0 ? [separator, spelled] : [spelled];
+            const string = scope.run.isMissing(item) === true ? constant('') : asString(item, scope);
+            return index > 0 ? [separator, string] : [string];
           }),
         ),
   keys: (self, _, callSite) =>
@@ -214,35 +215,35 @@ export const LIST: Methods<List> = {
   lastIndexOf: search(true),
   map: (self, [fn = UNDEFINED], callSite) => {
     const made: Value[] = [];
-    visit(self, fn, callSite, (answer) => {
-      made.push(answer);
+    visit(self, fn, callSite, (returned) => {
+      made.push(returned);
       return false;
     });
     return newList(callSite, made, self.open);
   },
-  pop: changing(take('pop')),
-  push: changing(({ items, open }, args) => {
+  pop: mutating(take('pop')),
+  push: mutating(({ items, open }, args) => {
     const length = constant(items.push(...args));
     return open ? undefined : length;
   }),
   reduce: reduce(false),
   reduceRight: reduce(true),
-  reverse: changing((self) => {
+  reverse: mutating((self) => {
     self.items.reverse();
     return self;
   }),
-  shift: changing(take('shift')),
+  shift: mutating(take('shift')),
   slice: (self, args, callSite) => {
     const numbers = numbersIn(args);
     return self.open || !numbers ? self : newList(callSite, self.items.slice(...numbers));
   },
   some: quantifier(true),
   sort: (self, [by], callSite) => replaceAll(self, sorted(self, by, callSite)),
-  splice: changing(splice),
+  splice: mutating(splice),
   toReversed: (self, _, callSite) => newList(callSite, [...self.items].reverse(), self.open),
   toSorted: (self, [by], callSite) => newList(callSite, sorted(self, by, callSite), self.open),
-  toString: spell,
-  unshift: changing(({ items }, args) => constant(items.unshift(...args))),
+  toString: stringify,
+  unshift: mutating(({ items }, args) => constant(items.unshift(...args))),
   values: (self) => self,
   with: (self, [index = UNDEFINED, value = UNDEFINED], callSite) => {
     if (self.open || index.kind !== 'constant' || !self.items.at(Number(index.value))) return undefined;
@@ -250,7 +251,7 @@ export const LIST: Methods<List> = {
   },
 };
 
-/** `rows.map(…)` on something unknown: one row stands for all. */
+/** Applies an array method to representative items of an unknown value. */
 const onAny =
   (name: string): Method =>
   (self, args, callSite) =>

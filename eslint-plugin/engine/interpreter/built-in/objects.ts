@@ -4,7 +4,7 @@ import { bool, constant, UNDEFINED, type Instance } from '../values.js';
 import { callHost, toRegExp } from './host.js';
 import type { Method, Methods } from './index.js';
 
-/** A pattern with the flag `g` goes on where it stopped the last time. */
+/** Implements `exec` and `test`, keeping `lastIndex` between calls. */
 const search =
   (name: 'exec' | 'test'): Method<Instance> =>
   (self, [text = UNDEFINED], callSite) => {
@@ -22,13 +22,13 @@ export const hasOwn: Method<Instance> = (self, [name]) => {
   return self.properties.has(String(name.value)) ? bool(true) : self.open ? undefined : bool(false);
 };
 
-const spell: Method<Instance> = (self, _, { scope }) => asString(self, scope);
+const stringify: Method<Instance> = (self, _, { scope }) => asString(self, scope);
 const same: Method<Instance> = (self) => self;
 
 export const OBJECT: Methods<Instance> = {
   exec: search('exec'),
   hasOwnProperty: hasOwn,
   test: search('test'),
-  toString: spell,
+  toString: stringify,
   valueOf: same,
 };

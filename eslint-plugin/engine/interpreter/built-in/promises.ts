@@ -6,7 +6,7 @@ import { constant, plainObject, UNDEFINED, unknown, type Promised, type Value } 
 import { makeError } from './errors.js';
 import type { CallSite, Method, Methods } from './index.js';
 
-/** Goes on after a value is there: with `then`, with `otherwise` after an error. What neither handles is passed on. */
+/** Implements `then`. An outcome without a handler is passed on. */
 function chain(
   value: Value,
   then: Value | undefined,
@@ -56,11 +56,11 @@ export const PROMISE: Methods<Value> = {
   finally: after,
 };
 
-/** Collects what several promises bring; `take` decides when that is enough. */
+/** Waits for a list of promises. The callback receives each outcome and settles the result. */
 function gather(
   args: readonly Value[],
   callSite: CallSite,
-  take: (
+  collect: (
     results: Map<number, Value>,
     all: number,
     next: Promised,
@@ -76,7 +76,7 @@ function gather(
   if (list.items.length === 0) resolve(callSite.scope.run, next, list);
   for (const [index, item] of list.items.entries())
     whenReady(callSite.scope.run, item, (state, value) => {
-      take(results, list.items.length, next, state, index, value);
+      collect(results, list.items.length, next, state, index, value);
     });
   return next;
 }
@@ -88,7 +88,6 @@ const inOrder = (results: ReadonlyMap<number, Value>, { site, scope }: CallSite)
   open: false,
 });
 
-/** By the name of the static method. */
 /** `Promise.all(list)` */
 export const gatherAll = (list: Value, callSite: CallSite): Value =>
   gather([list], callSite, (results, all, next, state, index, value) => {
@@ -97,17 +96,19 @@ export const gatherAll = (list: Value, callSite: CallSite): Value =>
       resolve(callSite.scope.run, next, inOrder(results, callSite));
   });
 
-export const PROMISE_STATICS: Readonly<Record<string, (args: readonly Value[], place: CallSite) => Value>> = {
+export const PROMISE_STATICS: Readonly<
+  Record<string, (args: readonly Value[], callSite: CallSite) => Value>
+> = {
   resolve: ([value = UNDEFINED], { site, scope }) => fulfilled(scope.activation.idAt(site), value),
   reject: ([reason = UNDEFINED], { site, scope }) => rejected(scope.activation.idAt(site), reason),
   all: ([list = UNDEFINED], callSite) => gatherAll(list, callSite),
   allSettled: (args, callSite) =>
     gather(args, callSite, (results, all, next, state, index, value) => {
-      const told = plainObject(`settled:${callSite.scope.activation.idAt(callSite.site)}`, [
+      const outcome = plainObject(`settled:${callSite.scope.activation.idAt(callSite.site)}`, [
         ['status', constant(state)],
         [state === 'rejected' ? 'reason' : 'value', value],
       ]);
-      if (results.set(index, told).size === all)
+      if (results.set(index, outcome).size === all)
         resolve(callSite.scope.run, next, inOrder(results, callSite));
     }),
   race: (args, callSite) =>
@@ -145,7 +146,7 @@ export function makePromise([executor = UNDEFINED]: readonly Value[], { site, sc
     if (!(error instanceof Thrown)) throw error;
     reject(run, promise, error.value);
   }
-  // Somebody whom we don't see may have got `resolve`: `waiting.set(id, resolve)`.
+  // External code may hold `resolve`, as after `waiting.set(id, resolve)`, so assume that it is called eventually.
   if (executor.kind === 'function' && executor.node.params.length > 0)
     run.scheduler.whenIdle(() => {
       if (promise.waiting.length > 0) resolve(run, promise, unknown(`answer:${promise.id}`, 'result'));

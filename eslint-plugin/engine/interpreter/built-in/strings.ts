@@ -1,4 +1,4 @@
-/** Methods of texts and numbers. Known ones are worked out; what is made of unknown ones is named by what it was made from. */
+/** String and number methods. Concrete calls are evaluated; other results are identified by their inputs. */
 import {
   boundedId,
   clientReply,
@@ -13,7 +13,6 @@ import { callHost } from './host.js';
 import type { CallSite, Method } from './index.js';
 import { compileRegExp } from './regexp.js';
 
-/** Their answer depends on the text and the arguments alone. */
 const PURE = new Set(
   (
     'at charAt charCodeAt codePointAt concat endsWith includes indexOf lastIndexOf localeCompare match normalize padEnd padStart ' +
@@ -22,8 +21,8 @@ const PURE = new Set(
   ).split(' '),
 );
 
-/** They change how a text looks and not whose it is. */
-const SAME = new Set([
+/** Methods that change only the format, so a token keeps its identity. */
+const IDENTITY_PRESERVING = new Set([
   'toISOString',
   'toJSON',
   'getTime',
@@ -45,9 +44,9 @@ export function stringMethod(self: Value, name: string): Method | undefined {
   if (self.kind === 'constant' && typeof self.value === 'number' && !(name in Number.prototype))
     return undefined;
   return (of, args, callSite) => {
-    const made = args.some(isLong) ? null : workOut(of, name, args, callSite);
-    if (made) return made;
-    if (SAME.has(name)) return of;
+    const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
+    if (result) return result;
+    if (IDENTITY_PRESERVING.has(name)) return of;
     const given = args.map((arg) => callSite.scope.run.refine(arg));
     if (name === 'concat') return concat([of, ...given]);
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
@@ -57,14 +56,14 @@ export function stringMethod(self: Value, name: string): Method | undefined {
   };
 }
 
-/** The real method does the work: the program can't have changed it. */
-function workOut(of: Value, name: string, args: readonly Value[], callSite: CallSite): Value | null {
+/** Evaluates a method natively; null if a value is not concrete. */
+function evaluateNatively(of: Value, name: string, args: readonly Value[], callSite: CallSite): Value | null {
   if (of.kind === 'reply') {
-    const made = of.variants
-      .filter((spelling) => typeof spelling === 'string')
-      .map((spelling) => workOut(constant(spelling), name, args, callSite));
-    const known = made.flatMap((value) => (value?.kind === 'constant' ? [value.value] : []));
-    return known.length > 0 && known.length === made.length ? clientReply(of.success, known) : null;
+    const result = of.variants
+      .filter((variant) => typeof variant === 'string')
+      .map((variant) => evaluateNatively(constant(variant), name, args, callSite));
+    const known = result.flatMap((value) => (value?.kind === 'constant' ? [value.value] : []));
+    return known.length > 0 && known.length === result.length ? clientReply(of.success, known) : null;
   }
   // These methods compile a string argument as a pattern.
   const [pattern] = args;
@@ -72,6 +71,8 @@ function workOut(of: Value, name: string, args: readonly Value[], callSite: Call
     const regExp = compileRegExp(String(pattern.value ?? ''));
     return regExp && (callHost((subject: string) => subject[name](regExp), null, [of], callSite) ?? null);
   }
-  const real = of.kind === 'constant' && (Object(of.value) as Record<string, unknown>)[name];
-  return typeof real === 'function' ? (callHost(real as () => unknown, of, args, callSite) ?? null) : null;
+  const native = of.kind === 'constant' && (Object(of.value) as Record<string, unknown>)[name];
+  return typeof native === 'function'
+    ? (callHost(native as () => unknown, of, args, callSite) ?? null)
+    : null;
 }

@@ -13,7 +13,7 @@ export function callValue(callee: Lua, args: readonly Lua[], site: Site): readon
   return [unknown(`${callee.id}()@${site.script.name(site.node)}`, 'result', { name: callee.name })];
 }
 
-export function makeRoutine(node: lua.FunctionDeclaration, home: Scope): Routine {
+export function makeRoutine(node: lua.FunctionDeclaration, owner: Scope): Routine {
   const names = node.parameters.flatMap((parameter) =>
     parameter.type === 'Identifier' ? [parameter.name] : [],
   );
@@ -22,9 +22,9 @@ export function makeRoutine(node: lua.FunctionDeclaration, home: Scope): Routine
   if (node.identifier?.type === 'MemberExpression' && node.identifier.indexer === ':') names.unshift('self');
   return {
     kind: 'routine',
-    id: `function:${home.script.name(node)}`,
+    id: `function:${owner.script.name(node)}`,
     call(args, { script }) {
-      const scope = new Scope(home, { script, rest: args.slice(names.length), end, hurries: false });
+      const scope = new Scope(owner, { script, rest: args.slice(names.length), end, prefersExit: false });
       for (const [index, name] of names.entries()) scope.declare(name, at(args, index));
       const ended = runBody(node.body, scope);
       return ended === null || ended === 'break' ? [] : ended;

@@ -17,7 +17,7 @@ export function raise(message: string): never {
   throw new RuntimeError(constant(message));
 }
 
-/** The script does more than we look at. */
+/** The script exceeded the step or depth limit. */
 export class TooLong extends Error {}
 
 /** A mistake that makes a script fail, or makes a comparison always false. */

@@ -14,7 +14,7 @@ type Evaluators = {
   ) => Lua;
 };
 
-/** The one value of an expression. */
+/** Evaluates an expression to its first value. */
 export function evaluate(node: lua.Expression, scope: Scope): Lua {
   const { script } = scope;
   script.step();
@@ -28,9 +28,10 @@ const EVALUATORS: Evaluators = {
   NilLiteral: () => NIL,
   BooleanLiteral: ({ value }) => bool(value),
   NumericLiteral: ({ value }) => constant(value),
-  StringLiteral: (node, scope) => filledIn(stringValue(node), scope),
+  StringLiteral: (node, scope) => interpolate(stringValue(node), scope),
   VarargLiteral: (_, { frame }) => at(frame.rest, 0),
-  Identifier: (node, scope) => scope.read(node.name) ?? whole(node.name, scope) ?? readUndefined(node, scope),
+  Identifier: (node, scope) =>
+    scope.read(node.name) ?? readHole(node.name, scope) ?? readUndefined(node, scope),
   FunctionDeclaration: makeRoutine,
   MemberExpression: ({ base, identifier }, scope) => read(evaluate(base, scope), constant(identifier.name)),
   IndexExpression(node, scope) {
@@ -59,20 +60,20 @@ const EVALUATORS: Evaluators = {
   },
 
   TableConstructorExpression(node, scope) {
-    const made = table(scope.script.name(node));
+    const result = table(scope.script.name(node));
     const items: Lua[] = [];
     for (const [index, field] of node.fields.entries()) {
       if (field.type === 'TableKeyString')
-        write(made, constant(field.key.name), evaluate(field.value, scope));
+        write(result, constant(field.key.name), evaluate(field.value, scope));
       else if (field.type === 'TableKey')
-        write(made, evaluate(field.key, scope), evaluate(field.value, scope));
+        write(result, evaluate(field.key, scope), evaluate(field.value, scope));
       else {
         const isLast = index === node.fields.length - 1;
         items.push(...(isLast ? evaluateAll([field.value], scope) : [evaluate(field.value, scope)]));
       }
     }
-    for (const [index, item] of items.entries()) write(made, constant(index + 1), item);
-    return made;
+    for (const [index, item] of items.entries()) write(result, constant(index + 1), item);
+    return result;
   },
 };
 
@@ -88,17 +89,17 @@ function readUndefined(node: lua.Identifier, { script }: Scope): Lua {
 
 const HOLES = new RegExp(`(${HOLE.source})`);
 
-/** A text with what JavaScript fills in. */
-const filledIn = (written: string, { script }: Scope): Lua =>
+/** Substitutes the values that JavaScript interpolates into a string literal. */
+const interpolate = (written: string, { script }: Scope): Lua =>
   HOLES.test(written)
     ? unwrapTemplate(concat(written.split(HOLES).map((part) => script.holes.get(part) ?? constant(part))))
     : constant(written);
 
-/** What JavaScript fills in as code: a name that is made of nothing else. */
-const whole = (name: string, scope: Scope): Lua | null =>
-  /^(?:__js_\d+__)+$/.test(name) ? filledIn(name, scope) : null;
+/** Resolves an identifier that consists only of interpolations. */
+const readHole = (name: string, scope: Scope): Lua | null =>
+  /^(?:__js_\d+__)+$/.test(name) ? interpolate(name, scope) : null;
 
-/** An expression list: the last one may bring several values. */
+/** Evaluates an expression list. The last expression may yield several values. */
 export function evaluateAll(nodes: readonly lua.Expression[], scope: Scope): Lua[] {
   const last = nodes.at(-1);
   if (!last) return [];
@@ -118,8 +119,8 @@ export function call(node: Call, scope: Scope): readonly Lua[] {
   return callValue(callee, args, { script, node });
 }
 
-/** Texts have the functions of `string` as methods. */
+/** Strings have the functions of `string` as methods. */
 function method(self: Lua, name: string, scope: Scope): Lua {
-  const home = self.kind === 'table' ? self : (scope.read('string') ?? NIL);
-  return read(home, constant(name));
+  const owner = self.kind === 'table' ? self : (scope.read('string') ?? NIL);
+  return read(owner, constant(name));
 }

@@ -7,28 +7,29 @@ import { call, evaluate, evaluateAll } from './evaluate.js';
 import type { Scope } from './scope.js';
 import { asNumber, at, isNil, write, type Lua } from './values.js';
 
-/** How a statement ended the way through: with what it returns; null when the next one runs. */
-export type End = readonly Lua[] | 'break' | null;
+/** An abrupt completion; null if the next statement runs. */
+export type Completion = readonly Lua[] | 'break' | null;
 
 type Runners = {
   readonly [Type in lua.Statement['type']]?: (
     node: Extract<lua.Statement, { type: Type }>,
     scope: Scope,
-  ) => End;
+  ) => Completion;
 };
 
-/** Rounds of a loop whose end can't be known, and of any other. */
+/** Iteration limits, with and without an unknown condition. */
 const MAX_OPEN_ROUNDS = 3;
 const MAX_ROUNDS = 100;
-/** Items that stand for all of an unknown list: the second one shows what the first one changed. */
+/** The number of items that represent an unknown list. The second one sees the effects of the first. */
 export const ITEMS_OF_MANY = 2;
 
-export function runBody(body: readonly lua.Statement[], scope: Scope): End {
+export function runBody(body: readonly lua.Statement[], scope: Scope): Completion {
   return scope.script.nested(() => {
     for (const statement of body) {
       scope.script.step();
       scope.script.statement = statement;
-      const runner = RUNNERS[statement.type] as ((node: lua.Statement, scope: Scope) => End) | undefined;
+      const runner = RUNNERS[statement.type] as
+        ((node: lua.Statement, scope: Scope) => Completion) | undefined;
       const end = runner?.(statement, scope) ?? null;
       if (end) return end;
     }
@@ -68,7 +69,7 @@ const RUNNERS: Runners = {
 
   IfStatement(node, scope) {
     for (const clause of node.clauses) {
-      if (clause.type === 'ElseClause' || holds(clause.condition, scope, isUsual(clause, node, scope)))
+      if (clause.type === 'ElseClause' || holds(clause.condition, scope, defaultBranch(clause, node, scope)))
         return runBody(clause.body, scope.inner());
     }
     return null;
@@ -145,57 +146,61 @@ function assign(
   write(evaluate(target.base, scope), key, value);
 }
 
-/** Does a condition hold? Where that can't be known, its parts go the way that makes the whole as `usual`. */
-function holds(node: lua.Expression, scope: Scope, usual: boolean): boolean {
-  if (node.type === 'UnaryExpression' && node.operator === 'not') return !holds(node.argument, scope, !usual);
+/** Decides a condition. Unknown operands default so that the whole has the given default. */
+function holds(node: lua.Expression, scope: Scope, byDefault: boolean): boolean {
+  if (node.type === 'UnaryExpression' && node.operator === 'not')
+    return !holds(node.argument, scope, !byDefault);
   if (node.type === 'LogicalExpression')
-    return holds(node.left, scope, usual) === (node.operator === 'and')
-      ? holds(node.right, scope, usual)
+    return holds(node.left, scope, byDefault) === (node.operator === 'and')
+      ? holds(node.right, scope, byDefault)
       : node.operator === 'or';
-  return scope.script.decide(evaluate(node, scope), usual);
+  return scope.script.decide(evaluate(node, scope), byDefault);
 }
 
 /**
- * Which way does a request usually go? Past a guard that leaves, unless there is less to come than the guard holds:
- * `if owner == token then return redis.call('DEL', key) end return 0`.
+ * By default a guard clause is passed, unless it contains more of the script than follows it: `if owner == token then
+ * return redis.call('DEL', key) end return 0`.
  */
-function isUsual(clause: lua.IfClause | lua.ElseifClause, node: lua.IfStatement, { frame }: Scope): boolean {
+function defaultBranch(
+  clause: lua.IfClause | lua.ElseifClause,
+  node: lua.IfStatement,
+  { frame }: Scope,
+): boolean {
   const last = clause.body.at(-1);
   const leaves = last?.type === 'ReturnStatement' || last?.type === 'BreakStatement';
-  if (!leaves || frame.hurries) return true;
+  if (!leaves || frame.prefersExit) return true;
   const [start, end] = rangeOf(clause);
   const callsIn = (from: number, to: number): number =>
-    frame.script.calls.filter((place) => place >= from && place < to).length;
+    frame.script.calls.filter((position) => position >= from && position < to).length;
   const condition = rangeOf(clause.condition)[1];
   const [inside, after] = [callsIn(condition, end), callsIn(end, frame.end)];
   return inside === after ? end - start > frame.end - rangeOf(node)[1] : inside > after;
 }
 
 /**
- * Runs the rounds of a loop up to a bound. Then what it assigns could be anything.
- *
- * @param round gets the number of the round, from 1
- * @param ends does the loop end by itself, whatever can't be known in it?
+ * Unrolls a loop. At the bound, the variables that it assigns become unknown.
+ * @param round runs one iteration, numbered from 1
+ * @param ends true if the loop terminates regardless of unknown conditions
  */
 function loop(
   node: lua.Statement & { body: lua.Statement[] },
   scope: Scope,
-  round: (count: number) => End,
+  round: (count: number) => Completion,
   ends = false,
-): End {
+): Completion {
   const { frame, script } = scope;
-  const { hurries } = frame;
-  const { guesses } = script;
+  const { prefersExit } = frame;
+  const { branchCount } = script;
   try {
     for (let count = 1; ; count++) {
-      const open = !ends && script.guesses > guesses;
+      const open = !ends && script.branchCount > branchCount;
       if (count > (open ? MAX_OPEN_ROUNDS : MAX_ROUNDS)) break;
-      frame.hurries = open && count === MAX_OPEN_ROUNDS;
+      frame.prefersExit = open && count === MAX_OPEN_ROUNDS;
       const end = round(count);
       if (end) return end === 'break' ? null : end;
     }
   } finally {
-    frame.hurries = hurries;
+    frame.prefersExit = prefersExit;
   }
   for (const name of assignedNames(node.body))
     if (scope.read(name))

@@ -3,7 +3,7 @@ import { equal, not } from '../../interpreter/operators.js';
 import { bool, concat, constant, type Value } from '../../interpreter/values.js';
 import { raise } from './errors.js';
 import { condition, isMissing, truthOf, type Script } from './script.js';
-import { asNumber, asText, derived, isNil, itemsOf, typeName, type Lua } from './values.js';
+import { asNumber, asString, derived, isNil, itemsOf, typeName, type Lua } from './values.js';
 
 const ARITHMETIC: Readonly<Record<string, (a: number, b: number) => number>> = {
   '+': (a, b) => a + b,
@@ -48,7 +48,7 @@ function compared(left: Lua, right: Lua, script: Script): Value {
   return condition(`${left.id}===${right.id}`, [left, right], { kind: 'same', left, right });
 }
 
-/** What Redis answers for nothing is `false`; scripts ask for `nil` as often. */
+/** A nil reply is `false` in Lua, but scripts often compare it with `nil`. */
 const isNothing = (value: Lua): boolean =>
   isNil(value) || (value.kind === 'constant' && value.value === false);
 
@@ -61,7 +61,7 @@ function negated(value: Lua, script: Script): Value {
 }
 
 function concatenated(left: Lua, right: Lua): Value {
-  const [a, b] = [asText(left), asText(right)];
+  const [a, b] = [asString(left), asString(right)];
   if (!a || !b) raise(`attempt to concatenate a ${typeName(a ? right : left) ?? ''} value`);
   return concat([a, b]);
 }
@@ -95,12 +95,12 @@ export function unary(operator: string, value: Lua, script: Script): Value {
   if (operator === 'not') return negated(value, script);
   if (operator === '-') return computed('*', value, constant(-1));
   if (value.kind === 'table') return value.open ? derived('#', [value]) : constant(itemsOf(value).length);
-  if (value.kind === 'constant' && typeof value.value === 'string' && isPlain(value.value))
+  if (value.kind === 'constant' && typeof value.value === 'string' && isAscii(value.value))
     return constant(value.value.length);
   if (value.kind === 'constant' && typeof value.value !== 'string')
     raise(`attempt to get length of a ${typeName(value) ?? ''} value`);
   return derived('#', [value]);
 }
 
-/** Lua counts bytes, JavaScript does not: they agree on plain text alone. */
-export const isPlain = (value: string): boolean => !/[^\0-\x7f]/.test(value);
+/** True for ASCII, where Lua's byte offsets equal JavaScript's. */
+export const isAscii = (value: string): boolean => !/[^\0-\x7f]/.test(value);

@@ -1,4 +1,4 @@
-/** Where names live, and the function call that they live in. */
+/** Lexical scopes and call frames. */
 import type { Script } from './script.js';
 import { NIL, type Lua } from './values.js';
 
@@ -9,8 +9,8 @@ export interface Frame {
   readonly rest: readonly Lua[];
   /** Where the text of the function ends. */
   readonly end: number;
-  /** In the last round of a loop that may never end: conditions that lead out are taken. */
-  hurries: boolean;
+  /** True in the last iteration of an unbounded loop, where branches default to the exit. */
+  prefersExit: boolean;
 }
 
 export class Scope {
@@ -39,7 +39,7 @@ export class Scope {
     this.names.set(name, value);
   }
 
-  /** Writes where the name lives. Redis forbids new globals, but a script that needs one shows what it means to do. */
+  /** Redis forbids new globals. They are allowed here, to show what the script was meant to do. */
   assign(name: string, value: Lua): void {
     if (this.names.has(name) || !this.parent) this.names.set(name, value);
     else this.parent.assign(name, value);

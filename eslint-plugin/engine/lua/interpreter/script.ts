@@ -1,4 +1,4 @@
-/** One run of a script: its host, the names that it uses up, and how much it has done. */
+/** The state of one run of a script. */
 import { not } from '../../interpreter/operators.js';
 import { unknown, type Unknown, type Value } from '../../interpreter/values.js';
 import { rangeOf, type Call, type Range } from '../ast.js';
@@ -7,19 +7,15 @@ import { NIL, type Lua } from './values.js';
 
 export interface ScriptHost {
   /**
-   * Sends a command to the simulated server.
-   *
-   * @param command upper case
-   * @param args as texts
-   * @param range the place in the script
-   * @returns what the server answers: 'OK', numbers, texts, null, lists
-   * @throws Thrown where the server answers with an error
+   * Sends a command to the server model and returns the raw reply.
+   * @param command in upper case
+   * @throws Thrown for an error reply
    */
   readonly send: (command: string, args: readonly Value[], range: Range, call: Call) => Value;
   /** Receives the script's mistakes. After an undefined variable the run continues, to show what the script was meant to do. */
   readonly onError?: (error: ScriptError) => void;
-  /** Which way does a condition go that can't be known? */
-  readonly decide: (value: Value, usual: boolean) => boolean;
+  /** Decides an unknown condition. */
+  readonly decide: (value: Value, byDefault: boolean) => boolean;
 }
 
 /** Where a function is called. */
@@ -29,7 +25,7 @@ export interface Site {
 }
 
 const MAX_STEPS = 40_000;
-const DEEPEST = 200;
+const MAX_DEPTH = 200;
 const CONDITION = 'condition';
 
 /** An undecided comparison: true or false, never any other value. */
@@ -38,12 +34,12 @@ export const condition = (id: string, from: readonly Value[], predicate?: Unknow
 
 export class Script {
   readonly host: ScriptHost;
-  /** Where the text calls functions. */
+  /** The offsets of the script's calls. */
   readonly calls: readonly number[];
-  /** What JavaScript fills in, by the name that stands for it. */
+  /** The values that JavaScript interpolates, by placeholder. */
   readonly holes: ReadonlyMap<string, Value>;
-  /** How many conditions could not be known. */
-  guesses = 0;
+  /** The number of unknown conditions so far. */
+  branchCount = 0;
   /** The callbacks given to `redis.register_function`. */
   readonly registered: Lua[] = [];
   /** The nils that were read from KEYS and ARGV. Each is a mistake only if the script then relies on it. */
@@ -53,7 +49,7 @@ export class Script {
   steps = 0;
   private depth = 0;
   private readonly visits = new Map<number, number>();
-  /** Ids of texts that the caller gave: they are never missing. */
+  /** The ids of the caller's keys and arguments, which are never nil. */
   private readonly given: ReadonlySet<string>;
 
   constructor(options: Pick<Script, 'host' | 'calls' | 'holes'> & { given: ReadonlySet<string> }) {
@@ -70,9 +66,9 @@ export class Script {
     if (++this.steps > MAX_STEPS) throw new TooLong();
   }
 
-  /** Runs what may contain more of its kind: a block, an expression, a call. */
+  /** Runs a nested block, expression or call within the depth limit. */
   nested<T>(run: () => T): T {
-    if (++this.depth > DEEPEST) throw new TooLong();
+    if (++this.depth > MAX_DEPTH) throw new TooLong();
     try {
       return run();
     } finally {
@@ -80,7 +76,7 @@ export class Script {
     }
   }
 
-  /** A name for what is made at this node now. The second time it is another name. */
+  /** Identifies this evaluation of a node. */
   name(node: object): string {
     const [start] = rangeOf(node);
     const visit = (this.visits.get(start) ?? 0) + 1;
@@ -88,25 +84,25 @@ export class Script {
     return visit === 1 ? `lua:${start}` : `lua:${start}.${visit}`;
   }
 
-  /** Only nil and false are false. Null where it can't be told. */
+  /** Lua's truthiness: only nil and false are false. Null if unknown. */
   truth(value: Lua): boolean | null {
     if (this.given.has(value.id)) return true;
     if (value.kind === 'unknown') return null;
     if (value.kind === 'constant') return value.value !== null && value.value !== false;
     if (value.kind !== 'reply') return true;
-    const [first, ...others] = value.variants.map((spelling) => spelling !== null && spelling !== false);
+    const [first, ...others] = value.variants.map((variant) => variant !== null && variant !== false);
     return first !== undefined && others.every((other) => other === first) ? first : null;
   }
 
-  decide(value: Lua, usual: boolean): boolean {
+  decide(value: Lua, byDefault: boolean): boolean {
     const truth = this.truth(value);
     if (truth !== null) return truth;
-    this.guesses++;
-    return this.host.decide(truthOf(value as Value), usual);
+    this.branchCount++;
+    return this.host.decide(truthOf(value as Value), byDefault);
   }
 }
 
-/** The condition that a value counts as true: the text '' and the number 0 do. */
+/** The condition that a value is truthy in Lua, where '' and 0 are. */
 export function truthOf(value: Value): Value {
   if (value.kind === 'unknown' && (value.predicate ?? value.name === CONDITION)) return value;
   return not(isMissing(value));

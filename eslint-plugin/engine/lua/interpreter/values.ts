@@ -1,4 +1,4 @@
-/** What Lua expressions bring: the engine's values, and the two kinds that only Lua has. */
+/** Lua values: the engine's symbolic values, plus tables and functions. */
 import { constant, NULL, unknown, type Value } from '../../interpreter/values.js';
 import { raise } from './errors.js';
 import type { Site } from './script.js';
@@ -10,9 +10,9 @@ export interface Table {
   readonly id: string;
   /** By the id of the key. */
   readonly entries: Map<string, readonly [key: Lua, value: Lua]>;
-  /** Entries that were not seen may exist. */
+  /** True if it may have further, unknown entries. */
   open: boolean;
-  /** Belongs to Redis: a script can't write to it. */
+  /** True for Redis's read-only library tables. */
   readonly fixed: boolean;
 }
 
@@ -86,7 +86,7 @@ export function write(of: Lua, key: Lua, value: Lua): void {
   else of.entries.set(key.id, [key, value]);
 }
 
-/** Null where it can't be told. */
+/** Null if unknown. */
 export function typeName(value: Lua): string | null {
   switch (value.kind) {
     case 'table':
@@ -103,7 +103,7 @@ export function typeName(value: Lua): string | null {
 }
 
 /** A number as C prints it with `%.{digits}g`. */
-export function spell(value: number, digits = 14): string {
+export function formatNumber(value: number, digits = 14): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   const [mantissa = '', power = '0'] = value.toExponential(digits - 1).split('e');
   const exponent = Number(power);
@@ -112,30 +112,29 @@ export function spell(value: number, digits = 14): string {
   return `${bare(mantissa)}e${exponent < 0 ? '-' : '+'}${String(Math.abs(exponent)).padStart(2, '0')}`;
 }
 
-/** What a number or text is as text, for `..` and `tostring`; null for what is neither. */
-export function asText(value: Lua, digits = 14): Value | null {
+/** Converts a number or string to a string; null for other types. */
+export function asString(value: Lua, digits = 14): Value | null {
   if (value.kind === 'table' || value.kind === 'routine') return null;
   if (value.kind !== 'constant' || typeof value.value === 'string') return value;
-  return typeof value.value === 'number' ? constant(spell(value.value, digits)) : null;
+  return typeof value.value === 'number' ? constant(formatNumber(value.value, digits)) : null;
 }
 
 const NUMBER = /^\s*[-+]?(?:0x[\da-f]+|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*$/i;
 
-/** What `tonumber` makes of a text; null for what is no number. */
+/** Parses a number as `tonumber` does; null on failure. */
 export function parseNumber(text: string): number | null {
   if (!NUMBER.test(text)) return null;
   const [, sign, digits = ''] = /^\s*([-+]?)(.*?)\s*$/.exec(text) ?? [];
   return sign === '-' ? -Number(digits) : Number(digits);
 }
 
-/** A known number, also as text; null for anything else. */
+/** A concrete number or numeric string; otherwise null. */
 export function asNumber(value: Lua): number | null {
   if (value.kind !== 'constant') return null;
   if (typeof value.value === 'string') return parseNumber(value.value);
   return typeof value.value === 'number' ? value.value : null;
 }
 
-/** Names what depends on these values alone. */
 const idsOf = (values: readonly Lua[]): string => values.map(({ id }) => id).join();
 
 /** The result of something that can't be computed, but is the same for the same arguments. */

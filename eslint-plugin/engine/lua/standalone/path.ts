@@ -49,16 +49,16 @@ export class ScriptPath implements ScriptHost {
     this.prefix = prefix;
   }
 
-  decide(value: Value, usual: boolean): boolean {
+  decide(value: Value, byDefault: boolean): boolean {
     const known = this.condition.truthOf(value);
-    if (known !== null || value.kind !== 'unknown') return known ?? usual;
-    if (value.predicate?.kind === 'not') return !this.decide(value.predicate.of, !usual);
-    const outcome = this.decideComparison(value, usual);
+    if (known !== null || value.kind !== 'unknown') return known ?? byDefault;
+    if (value.predicate?.kind === 'not') return !this.decide(value.predicate.of, !byDefault);
+    const outcome = this.decideComparison(value, byDefault);
     this.condition.learn(value, outcome);
     return outcome;
   }
 
-  private decideComparison(value: Unknown, usual: boolean): boolean {
+  private decideComparison(value: Unknown, byDefault: boolean): boolean {
     if (value.predicate?.kind === 'same') {
       const { left, right } = value.predicate;
       const [key] = left.kind === 'unknown' && left.origin === 'state' ? left.from : [];
@@ -69,11 +69,11 @@ export class ScriptPath implements ScriptHost {
     const isTally =
       this.hasTestedOwner &&
       value.from.some((operand) => operand.kind === 'constant' && typeof operand.value === 'number');
-    return this.fork(provenanceOf(value) === 'caller' && !isTally ? 'input' : 'opaque', usual);
+    return this.fork(provenanceOf(value) === 'caller' && !isTally ? 'input' : 'opaque', byDefault);
   }
 
-  private fork(kind: Decision['kind'], usual: boolean): boolean {
-    const outcome = this.prefix[this.decisions.length] ?? usual;
+  private fork(kind: Decision['kind'], byDefault: boolean): boolean {
+    const outcome = this.prefix[this.decisions.length] ?? byDefault;
     this.decisions.push({ kind, outcome });
     return outcome;
   }

@@ -1,4 +1,4 @@
-/** Calls of lock libraries, on the same made-up Redis. */
+/** Models the calls of lock libraries on the Redis model. */
 import { callValue } from '../../interpreter/calls.js';
 import { Thrown } from '../../interpreter/flow.js';
 import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../interpreter/promises.js';
@@ -46,9 +46,9 @@ const METHODS: ReadonlySet<string> = new Set(
 );
 
 export class Libraries {
-  /** By the id of what stands for the lock: the object that came with it, or the one that took it. */
+  /** Indexed by the id of the handle, or of the object that acquired the lock. */
   readonly leases = new Map<string, Lease>();
-  /** The keys that objects asked for in vain, by the ids of these. */
+  /** The key of each object whose acquire was refused, by the object's id. */
   private readonly refused = new Map<string, Value>();
   private readonly server: Server;
   private readonly majors: Readonly<Record<string, number>>;
@@ -59,7 +59,7 @@ export class Libraries {
     this.majors = majors;
   }
 
-  /** Undefined for what is no call of a lock library. */
+  /** Returns undefined if the call does not belong to a lock library. */
   call(call: ExternalCall): Value | undefined {
     const { callee, name, isNew, self, scope, site, args } = call;
     if (callee.kind !== 'unknown' || (self && !METHODS.has(name))) return undefined;
@@ -79,8 +79,8 @@ export class Libraries {
         call,
       );
     if (method) return this.acquire(library, method, call);
-    const asked = library.queries[name];
-    if (asked) return bool(this.isHeld(library, asked, call));
+    const query = library.queries[name];
+    if (query) return bool(this.isHeld(library, query, call));
     if (library.forces.includes(name)) return this.force(library, call);
     const operation = library.releases.includes(name)
       ? 'delete'
@@ -100,7 +100,7 @@ export class Libraries {
     return library.clientFirst && args.length > 2 ? this.byToken(library, operation, call) : undefined;
   }
 
-  /** A property of the signal that tells of a lost lock; undefined for anything else. */
+  /** Reads a property of a lease's abort signal; undefined for any other value. */
   member(of: Unknown, name: string): Value | undefined {
     for (const lease of this.leases.values()) if (lease.signal.id === of.id) return lease.readSignal(name);
     return undefined;
@@ -133,13 +133,13 @@ export class Libraries {
       ? this.majors[library.name]
       : undefined;
     const lease = new Lease(server, library, keyState, call, major);
-    const stands = method.returns === 'success' && self ? self : lease.handle;
-    this.leases.set(stands.id, lease);
+    const handle = method.returns === 'success' && self ? self : lease.handle;
+    this.leases.set(handle.id, lease);
     if (method.returns === 'callbackResult') return this.section(lease, call);
     return fulfilled(scope.activation.idAt(site), method.returns === 'success' ? TRUE : lease.handle);
   }
 
-  /** The lease that A has. */
+  /** A's lease on a key. */
   private leaseAt(held: KeyState | null): Lease | undefined {
     return [...this.leases.values()].find((lease) => lease.isOf(held));
   }
@@ -149,10 +149,10 @@ export class Libraries {
     return held !== null && (by === 'any' || held.holder === 'A');
   }
 
-  /** Deletes the lock, whoever has it. */
+  /** Deletes the lock regardless of its owner. */
   private force(library: LockLibrary, call: ExternalCall): Value {
     const key = keyOf(library, call);
-    // No library compares for it.
+    // It is recorded as a plain command, because no token is compared.
     const command = beginCommand(this.server, null, { ...call, args: [key] });
     const held = this.server.find(key);
     this.server.recordEffect(command, held ? 'delete' : 'miss', key, held, null);
@@ -160,14 +160,14 @@ export class Libraries {
     return fulfilled(call.scope.activation.idAt(call.site), (command.reply = bool(held !== null)));
   }
 
-  /** A release by whoever was refused. */
+  /** A release after a refused acquire. */
   private releaseNothing(library: LockLibrary, key: Value, call: ExternalCall): Value {
     const command = beginCommand(this.server, library, { ...call, args: [key] });
     this.server.recordEffect(command, 'miss', key, this.server.find(key), null);
     return operationResult(library, 'delete', false, call);
   }
 
-  /** Runs the work, and gives the lock back when that has ended. */
+  /** Runs the callback under the lock, then releases it. */
   private section(lease: Lease, call: ExternalCall): Value {
     const { scope, site, args } = call;
     const { run } = scope;
@@ -198,16 +198,16 @@ export class Libraries {
     const command = beginCommand(this.server, library, { ...call, args: [key, token] });
     if (this.server.isDown(command)) return outageResult(library, kind, call);
     const { run } = call.scope;
-    const sending = {
+    const context = {
       server: this.server,
       command,
       range: null,
-      decide: (value: Value, usual: boolean) => run.decide(value, usual),
+      decide: (value: Value, byDefault: boolean) => run.decide(value, byDefault),
     };
     const done =
       kind === 'delete'
-        ? executeCommand('delifeq', [key, token], sending).id !== '0'
-        : executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), ttl], sending).id ===
+        ? executeCommand('delifeq', [key, token], context).id !== '0'
+        : executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), ttl], context).id ===
           '"OK"';
     if (!done) {
       if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
@@ -223,15 +223,16 @@ function libraryOf(callee: Unknown, self: Value | null): LockLibrary | undefined
   return LIBRARIES.find(({ receiverNames }) => receiverNames?.test(calleePath(self, self.name)));
 }
 
-/** What a call says, or the one that made its object. */
+/** Reads an argument or option of the call, or of its receiver's constructor. */
 function read(
   where: ArgumentLocation,
   { clientFirst }: LockLibrary,
   { args, self }: ExternalCall,
 ): Value | undefined {
-  const made = self?.kind === 'unknown' ? self.from : [];
-  if ('option' in where) return optionOf(where.option, [...args, ...made]);
-  const found = 'made' in where ? made[where.made] : args[where.argument + (clientFirst && !self ? 1 : 0)];
+  const constructorArgs = self?.kind === 'unknown' ? self.from : [];
+  if ('option' in where) return optionOf(where.option, [...args, ...constructorArgs]);
+  const found =
+    'made' in where ? constructorArgs[where.made] : args[where.argument + (clientFirst && !self ? 1 : 0)];
   return found?.kind === 'list' ? found.items[0] : found;
 }
 
@@ -240,9 +241,9 @@ function keyOf(library: LockLibrary, call: ExternalCall): Value {
   return library.prefix === '' ? given : concat([constant(library.prefix), given]);
 }
 
-/** Options that can't be read may ask for it. */
+/** Unknown options are assumed to enable renewal. */
 function isRenewed({ renewOption }: LockLibrary, { renews }: AcquireMethod, { args }: ExternalCall): boolean {
-  const told = renewOption === null ? undefined : optionOf(renewOption, args);
-  if (told) return !(told.kind === 'constant' && !told.value);
+  const option = renewOption === null ? undefined : optionOf(renewOption, args);
+  if (option) return !(option.kind === 'constant' && !option.value);
   return renews || args.slice(1).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
 }

@@ -1,4 +1,4 @@
-/** A lock that was taken by a library, and the objects that stand for it. */
+/** A lock that a library has acquired, with its handle and abort signal. */
 import { callValue } from '../../interpreter/calls.js';
 import { raise } from '../../interpreter/flow.js';
 import { ASYNC_DISPOSE } from '../../interpreter/keys.js';
@@ -27,9 +27,8 @@ export type LeaseOperation = 'delete' | 'extend';
 const ZERO = constant(0);
 
 export class Lease {
-  /** What the caller gets. */
   readonly handle: Instance;
-  /** Tells the work when the lock is lost. */
+  /** Aborted when the lock is lost. */
   readonly signal: Unknown;
 
   private readonly server: Server;
@@ -38,7 +37,7 @@ export class Lease {
   private readonly acquireCall: ExternalCall;
   private readonly major: number | undefined;
   private wasRefused = false;
-  /** How often it was taken once more by whoever had it. */
+  /** The number of re-entrant acquires that have not been released. */
   private reentries = 0;
 
   /** @param major the installed version of the library, where that is known */
@@ -46,31 +45,31 @@ export class Lease {
     server: Server,
     library: LockLibrary,
     keyState: KeyState,
-    taking: ExternalCall,
+    acquireCall: ExternalCall,
     major: number | undefined,
   ) {
     this.server = server;
     this.library = library;
     this.keyState = keyState;
-    this.acquireCall = taking;
+    this.acquireCall = acquireCall;
     this.major = major;
-    this.signal = unknown(`signal:${this.place}`, 'member', { name: 'signal' });
+    this.signal = unknown(`signal:${this.siteId}`, 'member', { name: 'signal' });
     this.handle = this.makeHandle();
     keyState.onLost = () => {
       this.abort();
     };
   }
 
-  private get place(): string {
+  private get siteId(): string {
     const { scope, site } = this.acquireCall;
     return scope.activation.idAt(site);
   }
 
   private makeHandle(): Instance {
-    return { ...plainObject(`lock:${this.place}`, this.properties()), open: true };
+    return { ...plainObject(`lock:${this.siteId}`, this.properties()), open: true };
   }
 
-  /** Did B take it, or was the library told so? */
+  /** True if B holds the key, or a release or renewal was refused. */
   get isLost(): boolean {
     return this.wasRefused || this.keyState.holder === 'B';
   }
@@ -79,7 +78,7 @@ export class Lease {
     return this.keyState === held && held.holder === 'A';
   }
 
-  /** What the work under the lock is handed. */
+  /** The argument of the callback that runs under the lock. */
   get forWork(): Value {
     return this.library.name === 'lockproof' ? this.handle : this.signal;
   }
@@ -88,11 +87,11 @@ export class Lease {
     this.reentries += 1;
   }
 
-  /** Gives the lock back, or extends it. */
+  /** Releases or renews the lease. */
   perform(kind: LeaseOperation, call: ExternalCall): Value {
     const callback = call.args.at(-1);
-    const brought = this.send(kind, call);
-    return callback?.kind === 'function' ? invokeCallback(callback, brought, call) : brought;
+    const result = this.send(kind, call);
+    return callback?.kind === 'function' ? invokeCallback(callback, result, call) : result;
   }
 
   private send(kind: LeaseOperation, call: ExternalCall): Value {
@@ -120,7 +119,10 @@ export class Lease {
       : operationResult(library, kind, true, call);
   }
 
-  /** The lock that an extension brings. Where it should have failed, the run goes on, and shows what else is wrong. */
+  /**
+   * The handle that a renewal returns. Using a stale handle is recorded but does not throw, so later defects are still
+   * found.
+   */
   private extended(command: Command, { self, args }: ExternalCall): Instance {
     const { server, library, keyState, handle, major } = this;
     if (major === undefined || !library.replaces.includes(major)) return handle;
@@ -132,7 +134,7 @@ export class Lease {
     return this.makeHandle();
   }
 
-  /** Somebody looks at the signal. */
+  /** Any read of the signal counts as checking for loss. */
   readSignal(name: string): Value | undefined {
     this.keyState.lossChecked = true;
     if (name === 'aborted') return bool(this.isLost);
@@ -140,17 +142,17 @@ export class Lease {
     return undefined;
   }
 
-  /** Whoever hands the signal on leaves the asking to others. */
+  /** Passing the signal to external code counts as checking for loss. */
   noteListeners(): void {
     this.keyState.lossChecked ||= this.hasListeners();
   }
 
-  /** Whoever was handed the signal hears of the loss. */
+  /** Notifies the external code that received the signal. */
   private abort(): void {
     if (this.hasListeners()) notifyLoss(this.acquireCall, 'call');
   }
 
-  /** Was the signal handed on, by itself or within the lock? */
+  /** True if an external call received the signal, alone or inside the handle. */
   private hasListeners(): boolean {
     return this.acquireCall.scope.run.events.some(
       ({ kind, values }) =>
@@ -222,16 +224,16 @@ export class Lease {
   }
 }
 
-/** A library tells of a lost lock: in a log, or to whoever can act on it. */
+/** Records that the library reported a lost lock, to a log or to a listener. */
 export function notifyLoss({ scope, site }: ExternalCall, kind: 'call' | 'log'): void {
   scope.run.record({ kind, site, name: 'lost', id: `lost@${site.range[0]}`, scope, values: [], self: null });
 }
 
-/** What a library throws at a place. */
+/** The error that a library throws at a call. */
 export const errorAt = (site: Node): Value =>
   unknown(`LockError@${site.range[0]}`, 'member', { name: 'LockError' });
 
-/** What a release or an extension brings. */
+/** The result of a release or renewal. */
 export function operationResult(
   library: LockLibrary,
   kind: LeaseOperation,
@@ -244,7 +246,7 @@ export function operationResult(
   return success ? fulfilled(id, clientReply(true, [true])) : fail(library.lost, call);
 }
 
-/** What it brings when nobody answers. */
+/** The result when Redis is unreachable. */
 export const outageResult = (library: LockLibrary, kind: LeaseOperation, call: ExternalCall): Value =>
   kind === 'delete' && library.outcome && !throws(library, call)
     ? operationResult(library, kind, false, call)
@@ -253,7 +255,7 @@ export const outageResult = (library: LockLibrary, kind: LeaseOperation, call: E
 const throws = ({ throwOption }: LockLibrary, { args }: ExternalCall): boolean =>
   throwOption !== null && optionOf(throwOption, args) !== undefined;
 
-/** What an option says, in the first object that has it. */
+/** Reads an option from the first argument that has it. */
 export const optionOf = (name: string, args: readonly Value[]): Value | undefined =>
   args
     .map((arg) => (arg.kind === 'object' ? arg.properties.get(name) : undefined))
@@ -276,8 +278,8 @@ export function fail(how: Failure, call: ExternalCall): Value {
 }
 
 /** `redlock.lock(key, ttl, (error, lock) => …)` */
-export function invokeCallback(callback: Value, brought: Value, { scope, site }: ExternalCall): Value {
-  whenReady(scope.run, brought, (state, value) => {
+export function invokeCallback(callback: Value, result: Value, { scope, site }: ExternalCall): Value {
+  whenReady(scope.run, result, (state, value) => {
     callValue(callback, null, state === 'rejected' ? [value, UNDEFINED] : [NULL, value], site, scope);
   });
   return UNDEFINED;

@@ -1,7 +1,4 @@
-/**
- * How the clients spell commands. The receiver's name proves little (`cache`, `kv` and `client` may all be Redis), so a call is
- * told by its method and the shape of its arguments.
- */
+/** Normalises the argument styles of Redis clients to the arguments that the server receives. */
 import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { commandSpec, isModelledCommand } from '../../knowledge/commands.js';
@@ -16,7 +13,7 @@ export interface RawCommand {
 /** `call('SET', key, …)`, `sendCommand(['SET', key, …])`, `send('SET', [key, …])`; null where no command is named. */
 export function readRaw(args: readonly Value[]): RawCommand | null {
   const words = args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg]));
-  // A cluster is told the key and whether it only reads before the command.
+  // A cluster client takes the key and a read-only flag before the command.
   const start = words.findIndex(
     (word) => word.kind === 'constant' && typeof word.value === 'string' && /^[A-Z_]+$/i.test(word.value),
   );
@@ -25,19 +22,19 @@ export function readRaw(args: readonly Value[]): RawCommand | null {
   return { name: String(name.value).toLowerCase(), args: words.slice(start + 1) };
 }
 
-/** Arguments as the server gets them: lists are spread, objects of options become words. */
+/** Spreads lists, and converts option objects to keywords. */
 const flatten = (args: readonly Value[]): Value[] =>
   args.flatMap((arg) =>
     arg.kind === 'list' ? flatten(arg.items) : arg.kind === 'object' ? optionWords(arg) : [arg],
   );
 
-/** The same for one command. Some clients store an object as it is: that one holds no options. */
+/** Flattens a command's arguments. An object in the value position is stored, not read as options. */
 export const wireArguments = (name: string, args: readonly Value[]): Value[] =>
   args.flatMap((arg, index) =>
     index === commandSpec(name)?.valueAt && arg.kind === 'object' ? [arg] : flatten([arg]),
   );
 
-/** `set(key, value, { ifNotExists: true })`: no library spells it so, and a house's own client may answer in any way. */
+/** Matches a wrapper's own option for NX, as in `set(key, value, { ifNotExists: true })`. Its reply may have any form. */
 export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
   options?.kind === 'object' &&
   [...options.properties].some(([name, value]) =>
@@ -51,7 +48,7 @@ const word = (text: string): Value => constant(text);
 
 const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
 
-/** What an object of options says, in Redis's own words, whichever client it was written for. */
+/** Converts any client's option object to Redis keywords. */
 function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
   const isOpen =
     options.open || [...options.properties.keys()].some((name) => keyOfName(name).kind !== 'constant');

@@ -1,11 +1,11 @@
-/** A command sets out: the server hears of it, and so does whoever watches the run. */
+/** Registers a command with the server model and records it in the trace. */
 import type { ExternalCall } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Value } from '../../interpreter/values.js';
 import { isClientPackage } from './packages.js';
 import type { Command, Server } from './server.js';
 
-/** The package that a client, or what it was made from, was imported from. */
+/** The client package that a value derives from. */
 export function packageOf(client: Value | null | undefined, depth = 5): string | null {
   // `class Store extends Redis`
   if (client?.kind === 'object') return packageOf(client.proto, depth - 1);
@@ -49,5 +49,5 @@ export function beginCommand(
   return command;
 }
 
-/** What clients reject with when nobody answers. */
+/** The error that clients reject with during an outage. */
 export const UNREACHABLE = unknown('unreachable', 'member', { name: 'Error' });

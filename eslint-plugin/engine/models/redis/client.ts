@@ -1,4 +1,4 @@
-/** Calls of a Redis client: what they send, and what they bring. */
+/** Recognises the calls of Redis clients, and executes them on the server model. */
 import { callValue } from '../../interpreter/calls.js';
 import { raise, Thrown } from '../../interpreter/flow.js';
 import { fulfilled, rejected } from '../../interpreter/promises.js';
@@ -36,36 +36,36 @@ import { readRest, responseWith, REST_CLIENT } from './rest.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
 
-/** Sends one command, and brings its reply. */
+/** Sends one command and returns its reply. */
 type Send = () => Value;
 
 /** Commands that wait for `exec()`. */
 interface Batch {
-  readonly sendings: Send[];
+  readonly queued: Send[];
   readonly atomic: boolean;
-  /** Python's pipeline sends at once what stands between its WATCH and its MULTI. */
+  /** A redis-py pipeline sends the commands between WATCH and MULTI immediately. */
   isWatching: boolean;
 }
 
-const SOME_TIME = unknown('time to live', 'parameter');
+const UNKNOWN_TTL = unknown('time to live', 'parameter');
 
 const BATCHES = new Set(['multi', 'pipeline', 'batch']);
 const EXECS = new Set(['exec', 'execaspipeline', 'execatomic', 'exectransaction']);
 
-/** Things with `get`, `set` or `delete` that are no Redis. */
+/** Receivers that have `get`, `set` or `delete` and are not Redis. */
 const NOT_REDIS =
   /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
 
-/** Methods that other things have as well: for them the receiver must not be known as something else. */
+/** Method names that other objects have too, so the receiver is checked. */
 const COMMON = new Set(['get', 'keys', 'scan', 'set', 'del', 'exists', 'expire', 'persist', 'watch', 'incr']);
 
 export class Clients {
   private readonly batches = new Map<string, Batch>();
-  /** What has sent a command that only Redis has is a client, whatever it is called. */
+  /** Receivers that have sent SET NX, and so are clients whatever their name. */
   private readonly proven = new Set<string>();
   private readonly server: Server;
   private readonly scripts: Scripts;
-  /** Surely clients, by the names that lead to them. */
+  /** The qualified names of the configured clients. */
   private readonly named: readonly string[];
 
   private readonly majors: Readonly<Record<string, number>>;
@@ -83,7 +83,7 @@ export class Clients {
     this.scripts = scripts;
   }
 
-  /** Undefined for what is no call of a Redis client. */
+  /** Returns undefined if the call is not a Redis command. */
   call(outer: ExternalCall): Value | undefined {
     const call = withoutSignal(withoutHelper(outer));
     const words = readRest(call);
@@ -103,34 +103,34 @@ export class Clients {
       return UNDEFINED;
     }
     if (BATCHES.has(name.toLowerCase()) && self && !callback) return this.open(call, args);
-    const sending =
-      this.twinOf(self, call) ??
+    const sender =
+      this.quorumReply(self, call) ??
       this.prepare(name, self, args, call) ??
       (batch && !batch.isWatching && args.length > 0 ? otherCommand(call) : undefined);
-    if (!sending) return undefined;
+    if (!sender) return undefined;
     if (batch && canonicalName(name) === 'watch') batch.isWatching = true;
     if (!self || !batch || batch.isWatching) {
       const isPlain = call.self !== null && /^set(?:nx)?$/i.test(name);
       if (!callback && isPlain && returnsSynchronously(this.kindOf(call.self)))
-        return this.sendAtOnce(sending);
-      return deliverReply(sending, callback, call);
+        return this.sendAtOnce(sender);
+      return deliverReply(sender, callback, call);
     }
-    batch.sendings.push(() => {
-      const reply = sending();
-      // Go asks each command of a pipeline for its own reply afterwards.
+    batch.queued.push(() => {
+      const reply = sender();
+      // go-redis reads each command's reply after the pipeline has run.
       call.scope.run.expandos.set(`${self.id}.reply@${call.site.range[0]}`, reply);
       return reply;
     });
     return self;
   }
 
-  /** The second client of a list is another server, where the same happens as on the first. */
-  private twinOf(self: Value | null, { site }: ExternalCall): Send | undefined {
+  /** Further clients in a list are assumed to be quorum members that reply like the first. */
+  private quorumReply(self: Value | null, { site }: ExternalCall): Send | undefined {
     const first = this.server.commands.findLast((command) => command.site === site);
     return first && self && /\[[1-9]\d*\]›$/.test(self.id) ? () => first.reply ?? UNDEFINED : undefined;
   }
 
-  private isSure(self: Value | null): boolean {
+  private isKnownClient(self: Value | null): boolean {
     return (
       self?.kind === 'unknown' &&
       (this.proven.has(self.id) || this.named.includes(calleePath(self, self.name)))
@@ -155,7 +155,7 @@ export class Clients {
       name,
       from: self ? [self] : [],
     });
-    const batch: Batch = { sendings: [], atomic: name.toLowerCase() === 'multi', isWatching: false };
+    const batch: Batch = { queued: [], atomic: name.toLowerCase() === 'multi', isWatching: false };
     this.batches.set(opened.id, batch);
     // `multi([['del', key], …])`
     for (const item of args[0]?.kind === 'list' ? args[0].items : []) {
@@ -170,36 +170,36 @@ export class Clients {
         isNew: false,
       };
       if (command?.kind === 'constant')
-        batch.sendings.push(this.prepare(String(command.value), opened, rest, call) ?? (() => NULL));
+        batch.queued.push(this.prepare(String(command.value), opened, rest, call) ?? (() => NULL));
     }
     return opened;
   }
 
-  private exec({ sendings, atomic }: Batch, callback: Value | undefined, call: ExternalCall): Value {
-    // In a project with one client, a transaction is that client's.
+  private exec({ queued, atomic }: Batch, callback: Value | undefined, call: ExternalCall): Value {
+    // If ioredis is the only installed client, the transaction has its reply format.
     const isOnly = 'ioredis' in this.majors && !('redis' in this.majors || '@upstash/redis' in this.majors);
     const library = packageOf(call.self) ?? (isOnly ? 'ioredis' : null);
     const sendAll = (): Value =>
-      atomic && !this.server.startTransaction(sendings.length)
+      atomic && !this.server.startTransaction(queued.length)
         ? NULL
         : listOf(
             `replies:${call.scope.activation.idAt(call.site)}`,
-            sendings.splice(0).map((send) => batchReply(send(), library, call.scope.run)),
+            queued.splice(0).map((send) => batchReply(send(), library, call.scope.run)),
           );
     return deliverReply(sendAll, callback, call);
   }
 
-  /** Undefined for what is no command. */
+  /** Returns undefined if the call is not a Redis command. */
   private prepare(
     method: string,
     self: Value | null,
     args: readonly Value[],
     call: ExternalCall,
   ): Send | undefined {
-    // `cache.has(key)`; in the text alone, any `Set` looks like that.
+    // `has` is no general alias, because the prescan could not tell `cache.has(key)` from a Set.
     const name = method === 'has' ? 'exists' : canonicalName(method);
     if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);
-    // Only the first run loads a file, and all runs must number their commands alike.
+    // Untraced initialisation sends nothing, so that all runs number their commands alike.
     if (call.scope.run.hidden) return undefined;
     const script = this.scripts.named(method, call.scope);
     if (script) {
@@ -222,11 +222,11 @@ export class Clients {
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
     if (
       (args.length === 0 && name !== 'unwatch') ||
-      (COMMON.has(name) && !this.isSure(self) && isSomethingElse(self, method, args, call.site))
+      (COMMON.has(name) && !this.isKnownClient(self) && isOtherReceiver(self, method, args, call.site))
     )
       return undefined;
     if (name === 'set' && hasCustomNxOption(args))
-      return () => this.dispatch('setnx', [...args.slice(0, 2), SOME_TIME], call);
+      return () => this.dispatch('setnx', [...args.slice(0, 2), UNKNOWN_TTL], call);
     return () => this.dispatch(name, args, call);
   }
 
@@ -241,12 +241,12 @@ export class Clients {
       server: this.server,
       command,
       range: null,
-      decide: (value, usual) => run.decide(value, usual),
+      decide: (value, byDefault) => run.decide(value, byDefault),
     });
     const [, stored] = command.args;
-    // A token that a function has made is never empty.
+    // A generated token is never empty.
     if (stored?.kind === 'unknown' && stored.origin === 'result') run.assume(stored);
-    // What somebody holds is no empty key.
+    // The value of a held key is never empty.
     if (command.effects.some(({ kind, keyState }) => kind === 'read' && keyState)) run.assume(raw);
     return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
   }
@@ -264,13 +264,13 @@ export class Clients {
     const { run } = call.scope;
     const raw = runOnServer(
       { script, keys, args },
-      { server: this.server, command, decide: (value, usual) => run.decide(value, usual) },
+      { server: this.server, command, decide: (value, byDefault) => run.decide(value, byDefault) },
     );
     return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
   }
 }
 
-/** `multi().del(key).srem(set, key).exec()`: what says nothing of locks is work, and has its place among the replies. */
+/** An unmodelled command in a batch counts as external work and keeps its position among the replies. */
 function otherCommand({ scope, site, name, args, self }: ExternalCall): Send {
   const id = `${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`;
   scope.run.record({ kind: 'call', site, name, id, scope, values: args, self });
@@ -280,7 +280,7 @@ function otherCommand({ scope, site, name, args, self }: ExternalCall): Send {
   return () => (fails ? raise(UNREACHABLE) : reply);
 }
 
-/** `const send = (...words) => client.call(...words)` passes on any command: it is sent by whoever names it. */
+/** Attributes a raw command to the caller that names it, not to `const send = (...words) => client.call(...words)`. */
 function sentBy(name: string, call: ExternalCall): ExternalCall {
   let sender = call;
   const isName = (value: Value): boolean =>
@@ -297,17 +297,17 @@ function sentBy(name: string, call: ExternalCall): ExternalCall {
 const receiverOf = (callee: Value): Value | null =>
   callee.kind === 'unknown' && callee.origin === 'member' ? (callee.from[0] ?? null) : null;
 
-function isSomethingElse(self: Value | null, method: string, args: readonly Value[], site: Node): boolean {
+function isOtherReceiver(self: Value | null, method: string, args: readonly Value[], site: Node): boolean {
   const [key] = args;
   if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
   // `api.get('/orders', handler)`
   if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
-  // `app.redis.get('orders')` of Egg brings one of several clients.
+  // In Egg, `app.redis.get('orders')` selects one of several clients.
   if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
   if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
   if (self.module === 'config' || self.module === 'nconf') return true;
   if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
-  // `c.get('user')` of Hono; others call their client so.
+  // `c.get('user')` is Hono's context, but `c` may also name a client.
   if (self.name === 'c' && key.kind === 'constant') return true;
   // `env.CACHE.delete(key)`: a binding of Cloudflare
   if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
@@ -336,7 +336,7 @@ const isCallback = (value: Value | undefined): boolean =>
   (value?.kind === 'unknown' &&
     (/^(?:cb|callback|done|next|noop|print)$/i.test(value.name) || value.path[0] === 'debug'));
 
-/** A promise, or a call of Node's kind: `(error, reply) => …`. */
+/** Delivers a reply through a promise, or through a Node-style callback. */
 function deliverReply(send: Send, callback: Value | undefined, { scope, site }: ExternalCall): Value {
   let reply: Value | null = null;
   let error: Value = NULL;

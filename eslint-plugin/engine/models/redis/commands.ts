@@ -1,4 +1,4 @@
-/** What each Redis command does and answers, by its name. Answers are those of the server; see `replies.ts` for those of clients. */
+/** Executes commands on the server model. Replies are raw; `replies.ts` converts them for each client. */
 import { equal } from '../../interpreter/operators.js';
 import {
   concat,
@@ -26,27 +26,26 @@ export interface CommandContext {
   readonly server: Server;
   readonly command: Command;
   readonly range: Effect['range'];
-  readonly decide: (value: Value, usual: boolean) => boolean;
+  readonly decide: (value: Value, byDefault: boolean) => boolean;
 }
 
-type Handler = (args: readonly Value[], sending: CommandContext) => Value;
+type Handler = (args: readonly Value[], context: CommandContext) => Value;
 
 const OK = constant('OK');
 const ONE = constant(1);
 const ZERO = constant(0);
 
-/** Redis stores texts. */
+/** Redis stores strings. */
 const stored = (value: Value = NULL): Value =>
   value.kind === 'constant' && typeof value.value !== 'string'
     ? concat([value, constant('')])
     : unwrapTemplate(value);
 
-/** What SET is told besides key and value. */
 export interface SetOptions {
   condition: 'nx' | 'xx' | null;
   /** IFEQ: only if this is stored. */
   expected: Value | null;
-  /** The old value is the answer. */
+  /** GET: return the old value. */
   get: boolean;
   /** EX, PX …; null for none. */
   expiry: Ttl | null;
@@ -55,7 +54,7 @@ export interface SetOptions {
 function readOptions(words: readonly Value[]): SetOptions {
   const options: SetOptions = { condition: null, expected: null, get: false, expiry: null };
   const [only] = words;
-  // `cache.set(key, value, 30)`: a house's own client has a unit that it alone knows.
+  // A wrapper's `cache.set(key, value, 30)` has a TTL of unknown unit.
   if (words.length === 1 && only?.kind === 'constant' && typeof only.value === 'number')
     return { ...options, expiry: { unit: '', value: only } };
   for (let index = 0; index < words.length; index++) {
@@ -72,10 +71,10 @@ function readOptions(words: readonly Value[]): SetOptions {
   return options;
 }
 
-/** Is it this value that the key holds? */
+/** True if the key holds the expected value. */
 const holds = (keyState: KeyState, expected: Value, { server, command, decide }: CommandContext): boolean => {
   const same = equal(server.valueSeenBy(command, keyState), stored(expected));
-  // A token that the caller kept is the one that it was given.
+  // An unknown token from the caller is assumed to be the one that the acquire stored.
   return (
     same ??
     (keyState.holder === 'A' && decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
@@ -98,10 +97,10 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
   }
   if (keyState && isReleaseByOverwrite(keyState, value, options.expiry)) remove(key, context);
   else if (keyState) {
-    // Whoever stores the same again keeps the key.
-    const isHandedBack = value.kind === 'unknown' && isTokenName(value.name) && hasFresh(keyState.value);
+    // Storing the same value again is a renewal.
+    const isCallersToken = value.kind === 'unknown' && isTokenName(value.name) && hasFresh(keyState.value);
     const isSame =
-      keyState.holder === 'A' && (isHandedBack || patternOf(keyState.value) === patternOf(value));
+      keyState.holder === 'A' && (isCallersToken || patternOf(keyState.value) === patternOf(value));
     server.recordEffect(
       command,
       options.expected || options.condition === 'xx' || isSame ? 'extend' : 'write',
@@ -115,13 +114,13 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
     if (options.expiry?.unit !== 'KEEPTTL') keyState.expires = false;
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(keyState, command, options.expiry);
   } else {
-    const made = server.put(command, key, stored(value));
-    if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(made, command, options.expiry);
+    const created = server.put(command, key, stored(value));
+    if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(created, command, options.expiry);
     server.recordEffect(
       command,
       options.condition === 'nx' ? 'acquire' : 'write',
       key,
-      made,
+      created,
       range,
       options.expiry,
     );
@@ -164,7 +163,6 @@ const removeAll: Handler = (keys, context) =>
 const wordOf = (value: Value | undefined): string =>
   value?.kind === 'constant' ? String(value.value).toUpperCase() : '';
 
-/** @param unit of the time to live that the command is given */
 const extend =
   (unit: string): Handler =>
   ([key = NULL, length = NULL, condition], context) => {
@@ -192,7 +190,7 @@ const persist: Handler = ([key = NULL], { server, command, range }) => {
   return ONE;
 };
 
-/** A key that nobody took in this run may still hold something. */
+/** The contents of a key that this run has not written. */
 const found = (key: Value, { command }: CommandContext): Value =>
   unknown(`stored(${key.id})#${command.number}`, 'result', { name: 'get', from: [key] });
 
@@ -201,7 +199,7 @@ const get: Handler = ([key = NULL], context) => {
   const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState) return server.valueSeenBy(command, keyState);
-  // On the way to a call that was missed, no lock stands in the way.
+  // While seeking a goal, lock keys are assumed to be free.
   const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
   return isFree || wasDeleted(key, server) ? NULL : found(key, context);
 };
@@ -211,7 +209,7 @@ const wasDeleted = (key: Value, { commands }: Server): boolean =>
     effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
   );
 
-/** One key that stands for all that a pattern finds. */
+/** A list with one key that represents all matches of a pattern. */
 const keysLike = (pattern: Value, { number }: Command): Value => {
   const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
   const filled = (part: Value): Value[] =>
@@ -268,7 +266,7 @@ const timeLeft: Handler = ([key = NULL], context) => {
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState && !keyState.expires) return constant(-1);
   if (!keyState && wasDeleted(key, server)) return constant(-2);
-  // Some time, as a clock tells it: neither of the two answers above.
+  // A clock value is unknown but positive.
   return keyState
     ? fresh('clock', `ttl(${key.id})#${command.number}`, 'perRequest')
     : unknown(`ttl(${key.id})#${command.number}`, 'result', { name: 'ttl', from: [key] });
@@ -289,7 +287,7 @@ function exists(key: Value, context: CommandContext): Value {
 
 const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   set: ([key = NULL, value = NULL, ...words], context) => set(key, value, readOptions(words), context),
-  // A house's own client may take a time to live as well, in a unit that it alone knows. node-redis drops it.
+  // A wrapper may take a TTL of unknown unit as a third argument. node-redis ignores it.
   setnx: ([key = NULL, value = NULL, ttl], context) => {
     const expiry =
       ttl && ttl !== NULL && context.command.client !== 'redis' ? { unit: '', value: ttl } : null;
@@ -320,16 +318,16 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
     return value;
   },
   exists: (keys, context) => {
-    const answers = keys.map((key) => exists(key, context));
-    const numbers = answers.map((each) => (each.kind === 'constant' ? Number(each.value) : null));
-    if (numbers.includes(null)) return answers.find(({ kind }) => kind !== 'constant') ?? ZERO;
+    const replies = keys.map((key) => exists(key, context));
+    const numbers = replies.map((each) => (each.kind === 'constant' ? Number(each.value) : null));
+    if (numbers.includes(null)) return replies.find(({ kind }) => kind !== 'constant') ?? ZERO;
     return constant(numbers.reduce<number>((sum, number) => sum + Number(number), 0));
   },
   keys: ([pattern = NULL], { command }) => keysLike(pattern, command),
   scan: ([, ...words], { command }) => {
     const at = words.findIndex((word) => word.kind === 'constant' && /^match$/i.test(String(word.value)));
     const found = keysLike(words[at + 1] ?? constant('*'), command);
-    // Some clients answer a pair, others an object.
+    // Some clients return a pair, others an object.
     return plainObject(`scan#${command.number}`, [
       ['0', constant('0')],
       ['1', found],
@@ -364,7 +362,7 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
 
 export const isCommand = (name: string): boolean => isModelledCommand(name);
 
-/** Runs a command. One that says nothing about locks answers something unknown. */
+/** Executes a command. An unmodelled one returns an unknown value. */
 export function executeCommand(name: string, args: readonly Value[], context: CommandContext): Value {
   if (isModelledCommand(name)) {
     const reply = HANDLERS[name](args, context);

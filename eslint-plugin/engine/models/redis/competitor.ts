@@ -1,19 +1,18 @@
-/** The second request, B: it runs the same code for the same thing, on somebody else's behalf. */
+/** Derives the values of request B, which runs the same code for the same resource. */
 import { concat, fresh, leavesOf, type Unknown, type Value } from '../../interpreter/values.js';
 
 /**
- * The value that B stores: like that of A, but what A made on the spot or was handed in is another. It always differs: a fixed
- * value is a defect of its own, and the other questions are asked as if it were mended.
- *
- * @param key what both want; its parts are the same for both
+ * A's value with B's own generated and caller-supplied parts. It always differs from A's: a fixed value is a separate
+ * defect, and the other checks assume that it is fixed.
+ * @param key its parts are the same for both requests
  */
 export function competitorToken(value: Value, key: Value): Value {
   const shared = new Set(leavesOf(key).map(({ id }) => id));
-  const theirs = forCompetitor(value, shared, 5);
-  return theirs.id === value.id ? fresh('unique', `instead of ${value.id}`, 'perRequest', 'B') : theirs;
+  const competing = forCompetitor(value, shared, 5);
+  return competing.id === value.id ? fresh('unique', `instead of ${value.id}`, 'perRequest', 'B') : competing;
 }
 
-/** What A finds when it asks whether B is at work: `running` is the same for both. */
+/** The value that A reads while B holds the key. A constant flag is the same for both. */
 export const competitorValue = (value: Value, key: Value): Value =>
   leavesOf(value).every(({ kind }) => kind === 'constant') ? value : competitorToken(value, key);
 
@@ -35,8 +34,8 @@ function forCompetitor(value: Value, shared: ReadonlySet<string>, depth: number)
       if (value.origin !== 'computed') return fresh('unique', `instead of ${value.id}`, 'perRequest', 'B');
       const from = value.from.map(next);
       if (from.every((part, index) => part.id === value.from[index]?.id)) return value;
-      const theirs: Unknown = { ...value, id: `${value.id} of B`, from };
-      return theirs;
+      const competing: Unknown = { ...value, id: `${value.id} of B`, from };
+      return competing;
     }
     default:
       return value;

@@ -1,11 +1,8 @@
-/** Do two keys name the same thing? */
+/** Key identity, patterns and aliasing. */
 import { concat as joined, leavesOf, type Value } from '../../interpreter/values.js';
 import { memoizeByName } from '../../memoize.js';
 
-/**
- * What a key is made of, whoever made it: `lockKey(id)` is the same key each time it is worked out, though each call could bring
- * something new.
- */
+/** Identifies a key by its structure, so that two calls of an unknown `lockKey(id)` name the same key. */
 export function symbolicKeyOf(value: Value, depth = 5): string {
   if (depth === 0) return '…';
   switch (value.kind) {
@@ -24,7 +21,7 @@ export function symbolicKeyOf(value: Value, depth = 5): string {
   }
 }
 
-/** Is a part of it, or of the names that it is made of, among those that nobody wants to hear of? */
+/** True if a literal or a variable name in the key contains one of the given strings. */
 export const isIgnored = (key: Value, parts: readonly string[]): boolean =>
   parts.length > 0 &&
   leavesOf(key).some((leaf) => {
@@ -32,10 +29,10 @@ export const isIgnored = (key: Value, parts: readonly string[]): boolean =>
     return parts.some((part) => text.includes(part));
   });
 
-/** A part that any caller may fill in. */
+/** The wildcard for a caller-supplied part. */
 const ANY = '*';
 
-/** A key with `*` for what callers hand in: two functions may call the same thing by different names. */
+/** The key with `*` for caller-supplied parts, which two functions may name differently. */
 export function patternOf(value: Value, depth = 5): string {
   if (depth === 0) return ANY;
   const inside = (part: Value): string => patternOf(part, depth - 1);
@@ -47,7 +44,7 @@ export function patternOf(value: Value, depth = 5): string {
     case 'unknown':
       if (value.name === '+') return patternOf(joined(value.from), depth);
       if (value.name === 'JSON.stringify') return value.from.map(inside).join();
-      // What somebody else's function makes of a key is named by that function: `lockKey(id)` is not `resultKey(id)`.
+      // An external function's name is part of the pattern: `lockKey(id)` is not `resultKey(id)`.
       if (value.origin === 'result' && value.from.length > 0 && value.name !== 'get')
         return `⟨${value.name}(${value.from.map(inside).join()})⟩`;
       return dependsOnInput(value) ? ANY : `⟨${symbolicKeyOf(value)}⟩`;
@@ -63,7 +60,7 @@ export function patternOf(value: Value, depth = 5): string {
   }
 }
 
-/** Does it come from the request, so that each one may name another? */
+/** True if the value derives from a parameter, and so may differ between requests. */
 export function dependsOnInput(value: Value, depth = 5): boolean {
   if (depth === 0) return false;
   if (value.kind === 'template') return value.parts.some((part) => dependsOnInput(part, depth - 1));
@@ -83,18 +80,21 @@ const matcherOf = memoizeByName(
 const covers = (pattern: string, other: string): boolean =>
   pattern.includes(ANY) && matcherOf(pattern).test(other.replaceAll(ANY, 'x'));
 
-/** Could both name the same key? What a caller hands in may be any key; a part of one is taken for a name without more parts. */
+/**
+ * True if two patterns may name the same key. A lone `*` matches any key; two different patterns with wildcards never
+ * match.
+ */
 export function mayAlias(a: string, b: string): boolean {
   if (a === b || a === ANY || b === ANY) return true;
   if (a.includes(ANY) && b.includes(ANY)) return false;
   return covers(a, b) || covers(b, a);
 }
 
-/** Is a key made of another one, with something around it: `${key}:lock`? */
+/** True if a key embeds another one: `${key}:lock`. */
 export const isPartOf = (part: Value, key: Value): boolean =>
   key.kind === 'template' && key.parts.some(({ id }) => id === part.id);
 
-/** Is a key this one with something before it? Services of one server put their names before the keys that they are given. */
+/** True if a key is another one with a prefix, as wrappers add for namespacing. */
 export function isSuffixOf(part: Value, key: Value): boolean {
   // `client.get(prefixed(key))`
   if (key.kind === 'unknown' && key.from.some(({ id }) => id === part.id)) return true;
@@ -103,11 +103,11 @@ export function isSuffixOf(part: Value, key: Value): boolean {
   return isMadeOf && patternOf(key).endsWith(patternOf(part));
 }
 
-/** Does a pattern tell more than that there is a key? A prefix that all keys of a service share doesn't. */
+/** False for a pattern that consists only of wildcards and unknown prefixes. */
 export const isSpecificPattern = (pattern: string): boolean =>
   pattern.includes(ANY) ? pattern.replaceAll(/\*|⟨[^⟨⟩]*⟩/g, '') !== '' : pattern !== '';
 
-/** The pattern that a key has in every file, wherever that gets its parts from; null for one that only its own file can tell. */
+/** The pattern that is comparable across files, with every unknown part as `*`; null if no literal part is left. */
 export function sharedPattern(pattern: string): string | null {
   let shared = pattern;
   for (let before = ''; before !== shared;) [before, shared] = [shared, shared.replaceAll(/⟨[^⟨⟩]*⟩/g, ANY)];

@@ -1,4 +1,4 @@
-/** The packages that bring a Redis client, and the files of a project that make one for all others. */
+/** Recognises Redis client packages, and the project modules that create a shared client. */
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import { boundNames, unwrapExpression, type Node, type Program } from '../../syntax.js';
@@ -8,16 +8,16 @@ const CLIENTS =
 
 export const isClientPackage = (source: string): boolean => CLIENTS.test(source);
 
-/** A lock library is made of clients, and asked as they are. */
+/** Instances of lock libraries are shared in the same way as clients. */
 const isClientSource = (source: string): boolean => isClientPackage(source) || isLibrary(source);
 
 const bindings = new WeakMap<Program, ClientBindings>();
 const stubs = new WeakMap<Program, ReadonlySet<string>>();
 
 interface ClientBindings {
-  /** The names of what makes clients and lock libraries in this file. */
+  /** The local names of client and library constructors. */
   readonly imported: ReadonlySet<string>;
-  /** The names of what was made. */
+  /** The variables that hold their instances. */
   readonly created: ReadonlySet<string>;
 }
 
@@ -27,7 +27,7 @@ function clientBindingsIn(program: Program): ClientBindings {
   return found;
 }
 
-/** Is an export a client or a lock library that was made in this file, `*` and `default` for all of them? */
+/** True if an export is a client or library instance. `*` and `default` match any instance. */
 export function exportsClient(program: Program, name: string): boolean {
   const { created } = clientBindingsIn(program);
   return name === 'default' || name === '*' ? created.size > 0 : created.has(name);
@@ -35,11 +35,11 @@ export function exportsClient(program: Program, name: string): boolean {
 
 export const importsClient = (program: Program): boolean => clientBindingsIn(program).imported.size > 0;
 
-/** Is a client made in this part of a program, while another part has a stand-in for it? */
+/** True if a subtree mentions a client constructor, unlike a branch that creates a stub. */
 export const createsClientIn = (program: Program, part: Node): boolean =>
   [...clientBindingsIn(program).imported].some((name) => identifiersIn(part).has(name));
 
-/** Is an export an object that only answers until a client takes its place: `let redis = { get: async () => null, … }`? */
+/** True for a placeholder that a real client replaces later: `let redis = { get: async () => null, … }`. */
 export function isClientStub(program: Program, name: string): boolean {
   let names = stubs.get(program);
   if (!names) stubs.set(program, (names = new Set(program.body.flatMap(stubsIn))));
@@ -50,9 +50,9 @@ function stubsIn(statement: Node): string[] {
   const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
   if (node?.type !== 'VariableDeclaration' || node.kind === 'const') return [];
   return node.declarations.flatMap(({ id, init }) => {
-    const made = init && unwrapExpression(init);
-    if (made?.type !== 'ObjectExpression') return [];
-    const methods = made.properties.map((property) =>
+    const initializer = init && unwrapExpression(init);
+    if (initializer?.type !== 'ObjectExpression') return [];
+    const methods = initializer.properties.map((property) =>
       property.type === 'Property' && property.key.type === 'Identifier' ? property.key.name : '',
     );
     return ['get', 'set', 'del'].every((method) => methods.includes(method)) ? boundNames(id) : [];
@@ -69,9 +69,9 @@ function findClientBindings({ body }: Program): ClientBindings {
     const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
     if (node?.type !== 'VariableDeclaration') continue;
     for (const { id, init } of node.declarations) {
-      const maker = init ? rootNameOf(init) : '';
-      const names = isClientSource(maker) ? imported : created;
-      if (isClientSource(maker) || imported.has(maker)) for (const each of boundNames(id)) names.add(each);
+      const root = init ? rootNameOf(init) : '';
+      const names = isClientSource(root) ? imported : created;
+      if (isClientSource(root) || imported.has(root)) for (const each of boundNames(id)) names.add(each);
     }
   }
   return { imported, created };
@@ -92,8 +92,8 @@ function rootNameOf(node: Node): string {
     case 'CallExpression':
     case 'NewExpression': {
       const [first] = inner.arguments;
-      const maker = rootNameOf(inner.callee);
-      return maker === 'require' && first?.type === 'Literal' ? String(first.value) : maker;
+      const root = rootNameOf(inner.callee);
+      return root === 'require' && first?.type === 'Literal' ? String(first.value) : root;
     }
     default:
       return '';

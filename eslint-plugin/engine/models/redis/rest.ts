@@ -1,4 +1,4 @@
-/** Commands that are sent by `fetch` to a Redis that speaks HTTP (https://upstash.com/docs/redis/features/restapi). */
+/** Models `fetch` calls to the Upstash REST API (https://upstash.com/docs/redis/features/restapi). */
 import { fulfilled } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
@@ -11,10 +11,10 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 
-/** What such a Redis answers as. */
+/** The client whose reply format the API has. */
 export const REST_CLIENT = unknown('redis over HTTP', 'import', { module: '@upstash/redis' });
 
-/** The words of the command, as in `['SET', key, value, 'NX']`; null where no Redis is asked. */
+/** Extracts a command such as `['SET', key, value, 'NX']`; null if the call does not go to Redis. */
 export function readRest({ name, args: [url, options] }: ExternalCall): readonly Value[] | null {
   if (name !== 'fetch' || !url || !leadsToRedis(url)) return null;
   const body = options?.kind === 'object' ? options.properties.get('body') : undefined;
@@ -43,7 +43,7 @@ function wordsOf(parts: readonly Value[]): Value[] {
 const decoded = (value: Value): Value =>
   value.kind === 'unknown' && value.name === 'encodeURIComponent' ? (value.from[0] ?? value) : value;
 
-/** A response whose `json()` brings `{ result }`. */
+/** A response whose `json()` resolves to `{ result }`. */
 export function responseWith(reply: Value, { scope, site }: ExternalCall): Value {
   const id = scope.activation.idAt(site);
   const body = plainObject(`body:${id}`, [['result', reply]]);

@@ -1,4 +1,4 @@
-/** Lua scripts: where their text comes from, and what they do to the made-up Redis. */
+/** Finds the text of Lua scripts and runs them on the server model. */
 import type { Scope } from '../../interpreter/scope.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { runScript } from '../../lua/run.js';
@@ -9,22 +9,22 @@ import type { Command, Server } from './server.js';
 
 export interface NamedScript {
   readonly text: Value;
-  /** How many of the arguments are keys; null where the caller says it. */
+  /** The number of keys; null if each call passes it. */
   readonly keys: number | null;
 }
 
-/** Scripts of one run: those that got a name as a command, and those that were loaded. */
+/** The custom commands and loaded scripts of one run. */
 export class Scripts {
   private readonly loaded = new Map<string, Value>();
   private readonly defined = new Map<string, Value>();
   private readonly definitions: ReadonlyMap<string, Node>;
 
-  /** @param definitions what `defineCommand('name', …)` and its kin were given, by name */
+  /** @param definitions the script definitions that the prescan found, by name */
   constructor(definitions: ReadonlyMap<string, Node>) {
     this.definitions = definitions;
   }
 
-  /** `defineCommand(name, definition)`, where a run comes by it: then the names around it are known, too. */
+  /** Records an executed `defineCommand`. It takes precedence over the prescan, because local variables are resolved. */
   define([name, definition]: readonly Value[]): void {
     if (name?.kind === 'constant' && definition) this.defined.set(String(name.value), definition);
   }
@@ -44,7 +44,7 @@ export class Scripts {
     return { text, keys: keys?.kind === 'constant' ? Number(keys.value) : null };
   }
 
-  /** `script('LOAD', text)` answers a hash that stands for the text. */
+  /** Implements SCRIPT LOAD, returning a symbolic hash. */
   load(args: readonly Value[]): Value {
     const text = args.at(-1) ?? constant('');
     const hash = unknown(`sha(${text.id})`, 'computed', { name: 'sha', from: [text] });
@@ -52,7 +52,7 @@ export class Scripts {
     return hash;
   }
 
-  /** The text of what `eval` and `evalsha` are given: a text, its hash, or an object made of it. */
+  /** Resolves a hash or a script object to the script's text. */
   textOf(script: Value): Value {
     const loaded = this.loaded.get(script.id);
     if (loaded) return loaded;
@@ -75,23 +75,23 @@ const isLua = (value: Value): boolean =>
 interface Execution {
   readonly server: Server;
   readonly command: Command;
-  readonly decide: (value: Value, usual: boolean) => boolean;
+  readonly decide: (value: Value, byDefault: boolean) => boolean;
 }
 
 export function runOnServer(
   { script, keys, args }: ScriptCall,
   { server, command, decide }: Execution,
 ): Value {
-  const answer = runScript(script, keys, args, {
+  const result = runScript(script, keys, args, {
     onError: (error) => command.scriptErrors.push(error),
     decide,
     send: (name, given, range) =>
       executeCommand(name.toLowerCase(), given, { server, command, range, decide }),
   });
-  return answer ?? runOpaqueScript(keys, args, { server, command, decide });
+  return result ?? runOpaqueScript(keys, args, { server, command, decide });
 }
 
-/** A script that can't be read and gets one key and a token most likely compares them: with a length of time it extends, else it releases. */
+/** Heuristic: an unreadable script with one key and a token is a compare-and-delete, or with a TTL a compare-and-expire. */
 function runOpaqueScript(
   [key, another]: readonly Value[],
   [token, length, more]: readonly Value[],
@@ -99,10 +99,10 @@ function runOpaqueScript(
 ): Value {
   if (!key || !token || another || more)
     return unknown(`script#${command.number}`, 'result', { name: 'eval', from: key ? [key] : [] });
-  const sending = { server, command, range: null, decide };
-  if (!length) return executeCommand('delifeq', [key, token], sending);
+  const context = { server, command, range: null, decide };
+  if (!length) return executeCommand('delifeq', [key, token], context);
   const keyState = server.find(key);
-  return executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), length], sending).id ===
+  return executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), length], context).id ===
     '"OK"' && keyState
     ? constant(1)
     : constant(0);

@@ -1,7 +1,4 @@
-/**
- * The made-up Redis: who holds which key, and what each command did to whom. A second request, B, takes keys at the moment that
- * the plan names.
- */
+/** The server model. It tracks which request holds each key, records effects, and injects request B as the plan says. */
 import type { Activation } from '../../interpreter/scope.js';
 import { unknown, type Request, type Value } from '../../interpreter/values.js';
 import type { CommandKind } from '../../knowledge/commands.js';
@@ -10,17 +7,17 @@ import type { Node } from '../../syntax.js';
 import { competitorToken, competitorValue } from './competitor.js';
 import { isPartOf, mayAlias, patternOf, symbolicKeyOf } from './keys.js';
 
-/** When B takes the lock. */
+/** The point at which B acquires the lock. */
 export interface Interleaving {
-  /** The number of the command of A that it is about. */
+  /** The number of one of A's commands. */
   readonly at: number;
   /**
-   * - `first`: B already has the key that A wants.
-   * - `briefly`: so it does, and gives it back right after this command.
-   * - `dead`: so it does, but died before it gave the key a time to live.
-   * - `then`: just before this command, all that A held ran out and B took it.
-   * - `next`: just before this command, B took what A had given back.
-   * - `told`: nobody takes it, but this command is answered as if B had, each time it is sent.
+   * - `alreadyHeld`: B holds the key when the command arrives.
+   * - `heldBriefly`: the same, and B releases it right afterwards.
+   * - `heldWithoutTtl`: the same, and B crashed before setting a TTL.
+   * - `expiredAndTaken`: just before the command, A's keys expire and B acquires them.
+   * - `takenAfterRelease`: just before the command, B acquires the keys that A released.
+   * - `reportedLost`: no key changes, but every command from this site sees B's token.
    */
   readonly when:
     | 'alreadyHeld'
@@ -29,7 +26,7 @@ export interface Interleaving {
     | 'expiredAndTaken'
     | 'takenAfterRelease'
     | 'reportedLost';
-  /** What A stores, where the command only looks: B has run the same code. */
+  /** If the command is a read, the value that A would store. B's value derives from it. */
   readonly stores?: Value;
 }
 
@@ -39,46 +36,46 @@ export interface Ttl {
   readonly value: Value;
 }
 
-/** One key, held. */
+/** A key from its creation to its deletion. */
 export interface KeyState {
   readonly key: Value;
   readonly symbolicKey: string;
   readonly pattern: string;
   value: Value;
   holder: Request;
-  /** The command that took it. */
+  /** The command that created the key. */
   readonly acquire: Command;
-  /** What first gave it a time to live: the same command, a later one, or none. */
+  /** The command that first set a TTL. */
   expiry: Command | null;
-  /** Does it have a time to live now? A plain SET takes it away. */
+  /** True if it has a TTL now. A plain SET removes it. */
   expires: boolean;
-  /** How long that was; null where it can't be seen. */
+  /** The first TTL; null if unknown. */
   ttl: Ttl | null;
-  /** Does a lock library renew it by itself? */
+  /** True if a lock library renews it automatically. */
   renews: boolean;
-  /** Did somebody ask the library whether it is still held? */
+  /** True if the program asked the library whether the lease was lost. */
   lossChecked: boolean;
-  /** Called when B takes it. */
+  /** Called when B acquires it. */
   onLost: (() => void) | null;
 }
 
 export type EffectKind =
-  /** A new key, only because it was missing. */
+  /** A conditional write created the key. */
   | 'acquire'
-  /** The first step of a counter. */
+  /** INCR created the key. */
   | 'increment'
-  /** The key was held. */
+  /** The key already existed. */
   | 'refused'
-  /** A key is written, whether or not it was there. */
+  /** An unconditional write. */
   | 'write'
   | 'read'
   | 'delete'
   | 'extend'
-  /** Nothing was there, or a comparison failed. */
+  /** The key was absent, or a comparison failed. */
   | 'miss'
   /** The installed version of a library has no such method. */
   | 'missingMethod'
-  /** A library has replaced the object that stands for the lock, and refuses to extend it by the old one. */
+  /** A renewal used a handle that an earlier renewal had replaced. */
   | 'staleHandle';
 
 /** What a command did to a key. */
@@ -90,14 +87,14 @@ export interface Effect {
   attempted?: CommandKind | undefined;
   readonly key: Value;
   readonly keyState: KeyState | null;
-  /** Whose key it was before. */
+  /** The holder when the command arrived. */
   readonly holder: Request | null;
-  /** The place within a script. */
+  /** The offsets of the command within its script. */
   readonly range: readonly [number, number] | null;
 }
 
 export interface Command {
-  /** Commands of one run are numbered; two runs that came the same way number them alike. */
+  /** Its index in the run. It is stable across runs of the same path. */
   readonly number: number;
   /** In lower case: `set`, `eval` … */
   readonly name: string;
@@ -112,20 +109,20 @@ export interface Command {
   readonly effects: Effect[];
   /** The mistakes that its script made on this path. An unknown list of arguments counts as one argument. */
   readonly scriptErrors: ScriptError[];
-  /** How much others had seen before. */
+  /** The index of this command in the trace's events. */
   readonly eventIndex: number;
-  /** Was it sent by a lock library, which compares tokens by itself? */
+  /** The lock library that sent it. Libraries compare tokens themselves. */
   readonly library: string | null;
-  /** The package that the client comes from; null where that can't be seen. */
+  /** The client's package; null if unknown. */
   readonly client: string | null;
-  /** Is it never sent, since whoever waits for it has given up before? It still shows what was meant. */
+  /** True if an aborted signal keeps it from being sent. Its effects are still recorded, to show the intent. */
   readonly isAborted: boolean;
-  /** The number of the first command of the transaction around it; null for one by itself. */
+  /** The number of the first command of its transaction, or null. */
   readonly transaction: number | null;
   reply: Value | null;
 }
 
-/** A key that A already held when it sent a command: somebody else took it. */
+/** A key that A is assumed to hold at a command, because code outside this run acquired it. */
 export interface PreheldKey {
   readonly at: number;
   readonly key: Value;
@@ -134,7 +131,7 @@ export interface PreheldKey {
 export interface ServerFaults {
   readonly interleaving: Interleaving | null;
   readonly preheld: PreheldKey | null;
-  /** The numbers of the first command that finds no server, and of the first one after it that does; null where all of them do. */
+  /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
   readonly outage: readonly [number, number] | null;
 }
 
@@ -150,19 +147,18 @@ const familyOf = (key: Value): string => symbolicKeyOf(key).replaceAll(/\[\d+\](
 export class Server {
   readonly commands: Command[] = [];
   readonly keyStates: KeyState[] = [];
-  /** All that A took, in order, also what it no longer holds. */
+  /** Every key that A created, in order, including those that it no longer holds. */
   readonly acquired: KeyState[] = [];
-  /** What A has given back. */
   private readonly released: KeyState[] = [];
-  /** Keys under a WATCH, and those that were changed since, by their recipes. */
+  /** The symbolic keys under WATCH, and those that have changed since. */
   private readonly watched = new Set<string>();
   private readonly changed = new Set<string>();
   private hasExpired = false;
-  /** The numbers of the first command of the last transaction, and of the first one after it. */
+  /** The command numbers of the last transaction, with an exclusive end. */
   private transaction: readonly [number, number] = [0, 0];
-  /** What was held when the running step began. */
+  /** The keys that were held when the current step began. */
   private before: readonly KeyState[] = [];
-  /** What A held from the start, by the ids of its keys. */
+  /** Indexed by the id of the key. */
   private readonly preheldKeys = new Map<string, KeyState>();
 
   private readonly plan: ServerFaults;
@@ -171,7 +167,7 @@ export class Server {
     this.plan = plan;
   }
 
-  /** To be called before a command does anything: this is when B strikes. */
+  /** Registers a command before it executes, and lets B act first if the plan says so. */
   begin(command: Omit<Command, 'number' | 'effects' | 'scriptErrors' | 'reply' | 'transaction'>): Command {
     const number = this.commands.length;
     const [first, next] = this.transaction;
@@ -184,7 +180,7 @@ export class Server {
     return begun;
   }
 
-  /** B strikes if it is to do so at one of these commands: from `first`, and before `next`. */
+  /** Lets B act if its interleaving point lies in a range of command numbers. */
   private interleave(first: number, next: number): void {
     const { interleaving } = this.plan;
     if (!interleaving || interleaving.at < first || interleaving.at >= next) return;
@@ -193,7 +189,7 @@ export class Server {
       for (const keyState of this.released.splice(0)) this.takeNext(keyState);
   }
 
-  /** Is there nobody to answer this command? */
+  /** True if the command falls into the planned outage. */
   isDown({ number }: Command): boolean {
     const [first, next] = this.plan.outage ?? [0, 0];
     return number >= first && number < next;
@@ -228,7 +224,7 @@ export class Server {
     return keyState;
   }
 
-  /** Whoever holds one of `keys` holds them all. */
+  /** If one key of a list is preheld, all are. */
   private preheldSibling(key: Value): KeyState | null {
     const { preheld } = this.plan;
     const first = preheld && this.commands[preheld.at];
@@ -254,25 +250,24 @@ export class Server {
     );
   }
 
-  /** Another function begins: it may call the same keys by other names. */
+  /** Starts a step. Keys from earlier steps are then also matched by pattern, since variable names may differ. */
   nextStep(): void {
     this.before = [...this.keyStates];
   }
 
-  /** What a command sees in a key. */
   valueSeenBy({ site }: Command, { value, key, holder }: KeyState): Value {
     const { interleaving } = this.plan;
-    const told =
+    const isReportedLost =
       interleaving?.when === 'reportedLost' &&
       holder === 'A' &&
       this.commands[interleaving.at]?.site === site;
-    return told ? competitorToken(value, key) : value;
+    return isReportedLost ? competitorToken(value, key) : value;
   }
 
-  /** Is the key free for this command? B may have been first. */
+  /** Finds a key, first creating it for B if the plan says that B already holds it. */
   findContended(command: Command, key: Value, value: Value): KeyState | null {
     const found = this.find(key);
-    // `SET question:7` writes an answer beside `question:7:lock`.
+    // `SET question:7` does not alias `question:7:lock`.
     const keyState = found && isPartOf(key, found.key) ? null : found;
     const { interleaving } = this.plan;
     const isDead = interleaving?.when === 'heldWithoutTtl';
@@ -282,15 +277,15 @@ export class Server {
       !['alreadyHeld', 'heldBriefly', 'heldWithoutTtl'].includes(interleaving.when)
     )
       return keyState;
-    const theirs = this.put(
+    const competing = this.put(
       command,
       key,
       interleaving.stores ? competitorValue(interleaving.stores, key) : competitorToken(value, key),
       'B',
     );
-    theirs.expires = !isDead;
-    if (interleaving.when === 'heldBriefly') this.remove(theirs);
-    return theirs;
+    competing.expires = !isDead;
+    if (interleaving.when === 'heldBriefly') this.remove(competing);
+    return competing;
   }
 
   put(command: Command, key: Value, value: Value, holder: Request = 'A'): KeyState {
@@ -328,7 +323,7 @@ export class Server {
     if (keyState.holder === 'A') this.released.push(keyState);
   }
 
-  /** The lock that A held under this key, and has given back. */
+  /** Finds a key that A has released. */
   releasedAt(key: Value): KeyState | null {
     const symbolicKey = symbolicKeyOf(key);
     return this.released.find((keyState) => keyState.symbolicKey === symbolicKey) ?? null;
@@ -346,7 +341,7 @@ export class Server {
     command.effects.push({ kind, key, keyState, holder: keyState?.holder ?? null, range, ttl });
   }
 
-  /** The key holds something else now. */
+  /** Marks a key as changed, for WATCH. */
   touch(key: Value): void {
     this.changed.add(symbolicKeyOf(key));
   }
@@ -362,9 +357,8 @@ export class Server {
   }
 
   /**
-   * Begins a transaction of so many commands. Nobody comes between them, so B strikes before.
-   *
-   * @returns false where a watched key was changed, so that none of them runs
+   * Begins a transaction. It is atomic, so an interleaving inside it happens before it.
+   * @returns false if a watched key has changed
    */
   startTransaction(length: number): boolean {
     const first = this.commands.length;

@@ -1,8 +1,8 @@
-/** How the functions that Redis gives to scripts are written down. */
+/** Helpers for defining Lua library functions. */
 import { constant, type Primitive } from '../../../interpreter/values.js';
 import { raise } from '../errors.js';
-import { isPlain } from '../operators.js';
-import { asNumber, asText, derived, isNil, table, type Lua, type Routine, type Table } from '../values.js';
+import { isAscii } from '../operators.js';
+import { asNumber, asString, derived, isNil, table, type Lua, type Routine, type Table } from '../values.js';
 
 export const routine = (id: string, call: Routine['call']): Routine => ({ kind: 'routine', id, call });
 
@@ -17,14 +17,13 @@ export const library = (name: string, members: Readonly<Record<string, Routine['
     true,
   );
 
-/** `s`: a text, `n`: a number; in capitals, it may be missing. `B`: anything, for whether it counts as true. */
+/** Parameter types: `s` string, `n` number, upper case if optional; `B` any value, converted to a boolean. */
 type Kind = 's' | 'n' | 'S' | 'N' | 'B';
 
 /**
- * A function whose result depends on its arguments alone. It is computed where they are known, else named after them.
- *
- * @param kinds one letter for each argument; the last one stands for all further ones
- * @param compute undefined for what can't be told
+ * Defines a pure function. With unknown arguments, its result is an unknown value derived from them.
+ * @param kinds one letter per argument; the last one repeats
+ * @param compute returns undefined if the result is unknown
  */
 export const pure =
   (
@@ -45,7 +44,7 @@ export const pure =
       : [constant(result as Primitive)];
   };
 
-/** Null for what can't be known. */
+/** Converts an argument; null if it is unknown. */
 function argument(value: Lua | undefined, kind: Kind, problem: string): Primitive {
   if (kind === 'B') return Boolean(value && !isNil(value) && value.id !== 'false');
   const mayMiss = kind === 'S' || kind === 'N';
@@ -53,7 +52,7 @@ function argument(value: Lua | undefined, kind: Kind, problem: string): Primitiv
   if (value.kind === 'table' || value.kind === 'routine') return raise(problem);
   if (value.kind !== 'constant') return null;
   if (kind.toLowerCase() === 'n') return asNumber(value) ?? raise(problem);
-  const text = asText(value);
+  const text = asString(value);
   if (text?.kind !== 'constant') return raise(problem);
-  return isPlain(String(text.value)) ? String(text.value) : null;
+  return isAscii(String(text.value)) ? String(text.value) : null;
 }

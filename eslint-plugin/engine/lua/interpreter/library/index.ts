@@ -1,10 +1,10 @@
-/** Everything that a script finds when it starts. */
+/** The globals of a Redis script. */
 import { bool, constant } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { LuaError } from '../errors.js';
 import {
   asNumber,
-  asText,
+  asString,
   at,
   derived,
   isNil,
@@ -26,7 +26,7 @@ const BASIC: Readonly<Record<string, Routine['call']>> = {
   ...WALKS,
   tonumber: ([value = NIL, base]) => [numberOf(value, base ? asNumber(base) : 10)],
   tostring: ([value = NIL]) => [
-    asText(value) ??
+    asString(value) ??
       (value.kind === 'constant'
         ? constant(isNil(value) ? 'nil' : String(value.value))
         : derived('tostring', [value])),
@@ -66,7 +66,7 @@ const BASIC: Readonly<Record<string, Routine['call']>> = {
   rawequal: ([a = NIL, b = NIL]) => [bool(a.id === b.id)],
 };
 
-/** `tonumber`: what the caller gives as a number stays the same value. */
+/** Implements `tonumber`. A symbolic value keeps its identity. */
 function numberOf(value: Lua, base: number | null): Lua {
   if (value.kind === 'table' || value.kind === 'routine') return NIL;
   if (value.kind === 'template')

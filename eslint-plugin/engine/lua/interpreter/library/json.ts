@@ -1,4 +1,4 @@
-/** `cjson` and `cmsgpack`: tables as texts. What one of them wrote, it can read again, on either side. */
+/** `cjson` and `cmsgpack`. Encoded symbolic values can be decoded again, in Lua or in JavaScript. */
 import {
   constant,
   fingerprint,
@@ -16,7 +16,7 @@ import {
   isNil,
   read,
   sequence,
-  spell,
+  formatNumber,
   table,
   type Lua,
   type Table,
@@ -26,13 +26,12 @@ import { library } from './define.js';
 /** `cjson.null`: it counts as true. */
 const JSON_NULL = table('cjson.null', [], true);
 
-/** As JavaScript has it. */
 function toJavaScript(value: Lua): Value {
   if (value.kind === 'routine') raise('Cannot serialise function: type not supported');
   if (value.kind !== 'table') return value;
   if (value === JSON_NULL) return NULL;
   const entries = [...value.entries.values()];
-  if (entries.length > 0 && entries.every(([key]) => isPlace(key))) {
+  if (entries.length > 0 && entries.every(([key]) => isIndex(key))) {
     const length = Math.max(...entries.map(([key]) => asNumber(key) ?? 0));
     if (length > Math.max(10, entries.length * 2)) raise('Cannot serialise table: excessively sparse array');
     const list: List = {
@@ -49,27 +48,27 @@ function toJavaScript(value: Lua): Value {
   );
 }
 
-const isPlace = (key: Lua): boolean =>
+const isIndex = (key: Lua): boolean =>
   key.kind === 'constant' && typeof key.value === 'number' && key.value > 0 && Number.isInteger(key.value);
 
 function fromJavaScript(value: Value): Lua {
   if (isNil(value)) return JSON_NULL;
   if (value.kind === 'list') return sequence(`table:${value.id}`, value.items.map(fromJavaScript));
   if (value.kind !== 'object') return value;
-  const made = table(
+  const result = table(
     `table:${value.id}`,
     [...value.properties].map(([name, item]) => [constant(name), fromJavaScript(item)]),
   );
-  made.open = value.open;
-  return made;
+  result.open = value.open;
+  return result;
 }
 
-/** As `cjson` writes it; null where a part is unknown. */
+/** Serialises as `cjson` does; null if a part is unknown. */
 function written(value: Value): string | null {
   switch (value.kind) {
     case 'constant':
       return typeof value.value === 'number'
-        ? spell(value.value)
+        ? formatNumber(value.value)
         : JSON.stringify(value.value).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
     case 'list':
       return joined(value.items.map(written), '[]');

@@ -1,4 +1,4 @@
-/** The table `redis`: commands, and replies on their way in and out. */
+/** The `redis` table, and the conversion of replies to and from Lua. */
 import { Thrown } from '../../../interpreter/flow.js';
 import { constant, NULL, unknown, type Value } from '../../../interpreter/values.js';
 import { commandSpec } from '../../../knowledge/commands.js';
@@ -7,7 +7,7 @@ import { messageOf, raiseReplyError } from '../../reply-error.js';
 import { LuaError, raise } from '../errors.js';
 import type { Site } from '../script.js';
 import {
-  asText,
+  asString,
   at,
   derived,
   itemsOf,
@@ -27,8 +27,8 @@ const failure = (text: Lua): Lua => table(`error:${text.id}`, [[constant('err'),
 function send(args: readonly Lua[], { script, node }: Site): Lua {
   for (const arg of args) script.requireArgument(arg);
   const [name, ...texts] = args.map(
-    // Redis spells numbers out to the last digit.
-    (arg) => asText(arg, 17) ?? raise('Lua redis lib command arguments must be strings or integers'),
+    // Redis formats numeric arguments with 17 digits.
+    (arg) => asString(arg, 17) ?? raise('Lua redis lib command arguments must be strings or integers'),
   );
   if (!name) raise('Please specify at least one argument for this redis.call() call');
   if (name.kind !== 'constant') return unknown(script.name(node), 'result', { from: [name, ...texts] });
@@ -47,23 +47,22 @@ function fromReply(reply: Value, id: string): Lua {
   if (reply.kind === 'constant' && (reply.value === null || reply.value === undefined))
     return constant(false);
   if (reply.kind !== 'list') return reply;
-  const made = sequence(
+  const result = sequence(
     id,
     reply.items.map((item, index) => fromReply(item, `${id}[${index}]`)),
   );
-  made.open = reply.open;
-  return made;
+  result.open = reply.open;
+  return result;
 }
 
 /**
- * What the client gets for what a script returns.
- *
+ * Converts a script's result to its reply.
  * @throws Thrown for `{ err = … }`
  */
 export function toReply(value: Lua): Value {
   if (value.kind === 'routine') return NULL;
   if (value.kind === 'table') {
-    if (value.entries.has('"err"')) refuseWith(value);
+    if (value.entries.has('"err"')) raiseScriptError(value);
     const ok = value.entries.get('"ok"');
     if (ok) return toReply(ok[1]);
     return isJsonNull(value)
@@ -75,20 +74,20 @@ export function toReply(value: Lua): Value {
   return typeof value.value === 'number' ? constant(asInteger(value.value)) : value;
 }
 
-/** As C converts it: what doesn't fit becomes the lowest one. */
+/** As in Redis's C cast, an out-of-range number becomes the minimum integer. */
 const asInteger = (value: number): number => (Math.abs(value) < 2 ** 63 ? Math.trunc(value) : -(2 ** 63));
 
 const contentOf = (error: Lua): Lua =>
   error.kind === 'table' ? (error.entries.get('"err"')?.[1] ?? error) : error;
 
-/** What the client throws for an error that the script ended with. */
-export function refuseWith(error: Lua): never {
+/** Raises a script's error in the client. */
+export function raiseScriptError(error: Lua): never {
   const message = contentOf(error);
   const text = message.kind === 'table' || message.kind === 'routine' ? constant('ERR') : message;
   return raiseReplyError(text);
 }
 
-/** What a script gets where it catches an error: the message, where it has one. Throws on what is no error of a script. */
+/** The value that `pcall` returns for an error. Errors of the interpreter itself are rethrown. */
 export function caught(error: unknown): Lua {
   if (error instanceof LuaError) return contentOf(error.value);
   if (!(error instanceof Thrown)) throw error;

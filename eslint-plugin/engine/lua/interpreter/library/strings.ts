@@ -3,7 +3,7 @@ import { concat, constant, type Primitive, type Value } from '../../../interpret
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import type { Site } from '../script.js';
-import { asNumber, asText, at, derived, isNil, read, spell, type Lua } from '../values.js';
+import { asNumber, asString, at, derived, isNil, read, formatNumber, type Lua } from '../values.js';
 import { library, pure, routine } from './define.js';
 import { patternToRegExp } from './patterns.js';
 
@@ -13,7 +13,7 @@ const slice = (from: string, start: number, end = -1): string => {
   return from.slice(Math.max(place(start), 1) - 1, Math.max(place(end), 0));
 };
 
-/** What a match brings: its groups, or all of it. */
+/** The captures of a match, or the whole match if there are none. */
 const captures = ([whole, ...groups]: RegExpExecArray): readonly string[] =>
   groups.length > 0 ? groups : [whole];
 
@@ -70,7 +70,7 @@ function eachMatch(args: readonly Lua[]): Lua {
 }
 
 const known = (value: Lua): string | null => {
-  const written = asText(value);
+  const written = asString(value);
   return written?.kind === 'constant' ? String(written.value) : null;
 };
 
@@ -99,9 +99,9 @@ function replacement(match: RegExpExecArray, by: Lua, site: Site): Value {
   if (by.kind === 'table' || by.kind === 'routine') {
     const given = by.kind === 'table' ? read(by, at(found, 0)) : at(callValue(by, found, site), 0);
     if (isNil(given) || given.id === 'false') return constant(match[0]);
-    return asText(given) ?? raise('invalid replacement value');
+    return asString(given) ?? raise('invalid replacement value');
   }
-  const written = asText(by) ?? raise('string.gsub: bad argument #3');
+  const written = asString(by) ?? raise('string.gsub: bad argument #3');
   if (written.kind !== 'constant') return written;
   return constant(
     String(written.value).replace(/%(.)/g, (_, sign: string) =>
@@ -161,7 +161,7 @@ function formatted(value: Primitive, letter: string, precision: number | null): 
     case 'f':
       return number.toFixed(precision ?? 6);
     case 'g':
-      return spell(number, precision ?? 6);
+      return formatNumber(number, precision ?? 6);
     case 'c':
       return String.fromCharCode(number);
     default:

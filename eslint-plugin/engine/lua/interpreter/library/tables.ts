@@ -7,7 +7,7 @@ import { binary } from '../operators.js';
 import type { Site } from '../script.js';
 import {
   asNumber,
-  asText,
+  asString,
   at,
   derived,
   isNil,
@@ -21,14 +21,14 @@ import {
 } from '../values.js';
 import { library, routine } from './define.js';
 
-/** Writes a whole sequence anew. */
+/** Replaces a table's sequence. */
 function rewrite(of: Table, items: readonly Lua[]): void {
   const before = itemsOf(of).length;
   for (let index = 0; index < Math.max(before, items.length); index++)
     write(of, constant(index + 1), at(items, index));
 }
 
-/** A function over a table; what it gets instead is unknown, or an error. */
+/** Defines a function whose first argument must be a table or unknown. */
 const onTable =
   (name: string, run: (of: Table, args: readonly Lua[], site: Site) => readonly Lua[]): Routine['call'] =>
   (args, site) => {
@@ -42,17 +42,17 @@ const onTable =
 export const TABLE = library('table', {
   insert: onTable('table.insert', (of, args) => {
     const items = [...itemsOf(of)];
-    const place = args.length > 1 ? asNumber(at(args, 0)) : items.length + 1;
-    if (place === null) of.open = true;
-    else items.splice(place - 1, 0, at(args, args.length - 1));
+    const position = args.length > 1 ? asNumber(at(args, 0)) : items.length + 1;
+    if (position === null) of.open = true;
+    else items.splice(position - 1, 0, at(args, args.length - 1));
     rewrite(of, items);
     return [];
   }),
   remove: onTable('table.remove', (of, args) => {
     const items = [...itemsOf(of)];
-    const place = args[0] ? asNumber(args[0]) : items.length;
-    if (place === null) return [derived('table.remove', [of, ...args])];
-    const [removed] = items.splice(place - 1, place > 0 ? 1 : 0);
+    const position = args[0] ? asNumber(args[0]) : items.length;
+    if (position === null) return [derived('table.remove', [of, ...args])];
+    const [removed] = items.splice(position - 1, position > 0 ? 1 : 0);
     rewrite(of, items);
     return removed ? [removed] : [];
   }),
@@ -61,9 +61,13 @@ export const TABLE = library('table', {
     if (of.open || first === null || last === null) return [derived('table.concat', [of, between])];
     const parts = itemsOf(of)
       .slice(first - 1, last)
-      .map((item) => asText(item) ?? raise(`invalid value (${typeName(item) ?? ''}) in table for 'concat'`));
+      .map(
+        (item) => asString(item) ?? raise(`invalid value (${typeName(item) ?? ''}) in table for 'concat'`),
+      );
     return [
-      concat(parts.flatMap((part, index) => (index > 0 ? [asText(between) ?? constant(''), part] : [part]))),
+      concat(
+        parts.flatMap((part, index) => (index > 0 ? [asString(between) ?? constant(''), part] : [part])),
+      ),
     ];
   }),
   sort: onTable('table.sort', (of, [comes], site) => {
@@ -82,7 +86,7 @@ export const TABLE = library('table', {
   ]),
 });
 
-/** Brings one entry at each call. For something unknown, a few stand for all. */
+/** Defines an iterator. An unknown table yields representative entries. */
 function walk(name: string, take: (of: Table) => readonly (readonly [Lua, Lua])[]): Routine['call'] {
   return ([of = NIL]) => {
     const isKnown = of.kind === 'table' && !(of.open && of.entries.size === 0);
