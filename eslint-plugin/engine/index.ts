@@ -3,6 +3,7 @@ export { analyze } from './analyze.js';
 export type { AnalysisResult, Finding, LockOnPath, TimeToLive } from './checkers/findings.js';
 export { tokenOf, type Token } from './checkers/unique-token.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
+export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentNode, argumentsOf, type CommandArguments } from './explore/arguments.js';
 export { findGaps, type Gap } from './explore/gaps.js';

@@ -10,7 +10,6 @@ import {
   nodesBetween,
   nodesWithin,
   type Node,
-  type Program,
 } from '../syntax.js';
 import { mayBeLock } from './candidates.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
@@ -115,19 +114,20 @@ export function* flippedPaths(defaults: readonly Path[], context: AnalysisContex
       const branch = branches[index];
       const trace =
         branch &&
-        (path.trace.run.steps < SHORT_RUN_STEPS || mayAffectLock(branch, context.program)) &&
+        (path.trace.run.steps < SHORT_RUN_STEPS || mayAffectLock(branch, path.trace)) &&
         withEntryBudget(path, 'flips', () => execute(context, flipBranch(path.trace.plan, branch)));
       if (trace) yield { entry: path.entry, trace };
     }
 }
 
 /** False for a branch in a function that has nothing to do with Redis, and for one that only selects data. */
-function mayAffectLock({ site }: Branch, program: Program): boolean {
+function mayAffectLock({ site, condition }: Branch, { context: { program }, commands }: Trace): boolean {
   if (!site || !isWithin(program, site)) return true;
   const { lockFunctions, transitiveAcquireCalls, releaseCalls } = prescan(program);
   const ancestors = ancestorsOf(site);
   const fn = ancestors.findLast(isFunction);
-  if (fn && !lockFunctions.has(fn)) return false;
+  if (fn && !lockFunctions.has(fn))
+    return commands.some(({ reply }) => reply && derivesFrom(condition, reply));
   const user = ancestors.find(({ type }) => type !== 'LogicalExpression' && type !== 'ConditionalExpression');
   if (user?.type !== 'Property' && user?.type !== 'TemplateLiteral') return true;
   const statement = ancestors.find(({ type }) => /Statement$|Declaration$/.test(type)) ?? program;
