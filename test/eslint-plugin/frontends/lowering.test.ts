@@ -112,3 +112,18 @@ test('Python: a sibling module does not shadow the standard library', () => {
   const beside = { 'shop/__init__.py': '', 'shop/uuid.py': 'def getnode():\n    return "lock"\n' };
   expect(ids(lintPython(source, { beside }))).toEqual(['blindDelete']);
 });
+
+test.each([['won.Val()', false], ['visits.Val() > 0', true]])('Go: a pipelined acquire, followed by a test of %s', (condition, isUnchecked) => {
+  const source = go(`pipe := rdb.Pipeline()
+	visits := pipe.Incr(ctx, "visits")
+	won := pipe.SetNX(ctx, key, "1", time.Minute)
+	pipe.Exec(ctx)
+	if ${condition} {
+		work()
+		rdb.Del(ctx, key)
+	}
+	return nil`);
+  const found = ids(lintGo(source));
+  expect(found).toContain('blindDelete');
+  expect(found.includes('uncheckedAcquire')).toBe(isUnchecked);
+});

@@ -12,6 +12,7 @@ import { isOwnCall, methodOf, lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { lowerLibraryCall } from './libraries.js';
+import { lowerQueuedReply } from './transactions.js';
 import { argumentsOf, field } from '../syntax.js';
 
 /** A reply, and which part of it the code reads. */
@@ -59,9 +60,7 @@ function lowerStoredReply(name: Syntax, accessor: Accessor, file: GoFile): Reply
   const hasCommandName =
     /cmd|res|ret|reply/i.test(name.text) || definitionOf(name, file)?.type.endsWith('Cmd');
   if (!sent && !hasCommandName) return null;
-  const kept = lowerExpression(name, file);
-  const value =
-    sent && isQueued(call, file) ? file.tree.read(name, kept, `reply@${file.tree.idOf(call)}`) : kept;
+  const value = sent && isQueued(call, file) ? lowerQueuedReply(name, call, file) : lowerExpression(name, file);
   return { value, accessor, failsOnNil: sent?.failsOnNil ?? false };
 }
 

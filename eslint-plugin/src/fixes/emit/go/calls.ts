@@ -79,7 +79,8 @@ function testRelease(call: Syntax, source: Source, file: GoFile, writer: GoWrite
     source.lock.releases.every((each) => !each.isSentElsewhere)
       ? file.library
       : null;
-  if (results === 'bool,error' || library === 'redsync') return `ok, err := ${call.text}; err != nil || !ok`;
+  // Early versions of redsync return only a bool.
+  if (results === 'bool,error' || (library === 'redsync' && source.text.includes('/redsync/v'))) return `ok, err := ${call.text}; err != nil || !ok`;
   return results === 'error' || library === 'redislock' ? `err := ${call.text}; err != nil` : null;
 }
 
