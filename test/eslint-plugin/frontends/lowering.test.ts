@@ -113,7 +113,10 @@ test('Python: a sibling module does not shadow the standard library', () => {
   expect(ids(lintPython(source, { beside }))).toEqual(['blindDelete']);
 });
 
-test.each([['won.Val()', false], ['visits.Val() > 0', true]])('Go: a pipelined acquire, followed by a test of %s', (condition, isUnchecked) => {
+test.each([
+  ['won.Val()', false],
+  ['visits.Val() > 0', true],
+])('Go: a pipelined acquire, followed by a test of %s', (condition, isUnchecked) => {
   const source = go(`pipe := rdb.Pipeline()
 	visits := pipe.Incr(ctx, "visits")
 	won := pipe.SetNX(ctx, key, "1", time.Minute)

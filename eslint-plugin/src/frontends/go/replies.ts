@@ -44,8 +44,9 @@ export function lowerReply(node: Syntax, file: GoFile): Reply | null {
   const sent = lowerCommand(method.on, file);
   if (sent) return { value: sent.node, accessor, failsOnNil: sent.failsOnNil };
   // `func take(…) *redis.BoolCmd`, and then `take(…).Val()`
-  const made = field(method.on, 'function')?.text.split('.').at(-1) ?? '';
-  const command = method.on.type === 'call_expression' ? file.commands.get(made) : undefined;
+  const origin = resolveValue(method.on, file);
+  const made = field(origin, 'function')?.text.split('.').at(-1) ?? '';
+  const command = origin.type === 'call_expression' ? file.commands.get(made) : undefined;
   // A refused SETNX returns false; other commands return nil.
   if (command)
     return { value: lowerExpression(method.on, file), accessor, failsOnNil: command !== 'BoolCmd' };
@@ -60,7 +61,8 @@ function lowerStoredReply(name: Syntax, accessor: Accessor, file: GoFile): Reply
   const hasCommandName =
     /cmd|res|ret|reply/i.test(name.text) || definitionOf(name, file)?.type.endsWith('Cmd');
   if (!sent && !hasCommandName) return null;
-  const value = sent && isQueued(call, file) ? lowerQueuedReply(name, call, file) : lowerExpression(name, file);
+  const value =
+    sent && isQueued(call, file) ? lowerQueuedReply(name, call, file) : lowerExpression(name, file);
   return { value, accessor, failsOnNil: sent?.failsOnNil ?? false };
 }
 

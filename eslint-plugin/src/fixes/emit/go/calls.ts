@@ -80,7 +80,8 @@ function testRelease(call: Syntax, source: Source, file: GoFile, writer: GoWrite
       ? file.library
       : null;
   // Early versions of redsync return only a bool.
-  if (results === 'bool,error' || (library === 'redsync' && source.text.includes('/redsync/v'))) return `ok, err := ${call.text}; err != nil || !ok`;
+  if (results === 'bool,error' || (library === 'redsync' && source.text.includes('/redsync/v')))
+    return `ok, err := ${call.text}; err != nil || !ok`;
   return results === 'error' || library === 'redislock' ? `err := ${call.text}; err != nil` : null;
 }
 

@@ -84,7 +84,8 @@ function findDeclarations(node: Syntax, source: Source, { packages }: GoFile): S
       (each) =>
         !enclosingFunction(each) && each.childrenForFieldName('name').some(({ text }) => text === name),
     );
-  if (qualifier || node.type === 'identifier') return declarations.filter(({ type }) => type === 'var_spec' || type === 'function_declaration');
+  if (qualifier || node.type === 'identifier')
+    return declarations.filter(({ type }) => type === 'var_spec' || type === 'function_declaration');
   const receiver = receiverOf(scopeOf(node));
   const ownFields = declarations.filter(
     (each) => field(closest(each, ['type_spec']) ?? each, 'name')?.text === receiver.type,
