@@ -103,5 +103,5 @@ export function runLuaRule(rule: RuleDefinition, text: string, filename: string)
 }
 
 /** False for a report on a likely lock while the settings ask for confirmed ones. */
-export const meetsConfidence = ({ lock }: Report, { settings }: OpenFile): boolean =>
-  !lock || lock.confidence === 'confirmed' || lock.confidence === settings.minConfidence;
+export const meetsConfidence = ({ finding, lock }: Report, { settings }: OpenFile): boolean =>
+  settings.minConfidence === 'likely' || (finding ?? lock)?.confidence !== 'likely';

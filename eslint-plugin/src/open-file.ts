@@ -81,8 +81,10 @@ export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: S
 function createHost(model: ProjectModel, { path, traits }: ParsedFile, settings: LockproofSettings): Host {
   return {
     path,
-    resolve: (from: string, specifier: string) =>
-      settings.imports ? model.importModule(from, specifier) : null,
+    resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),
+    isUnresolved: (from, specifier) => settings.imports && model.isUnresolved(from, specifier),
+    mayProvideLock: (from, specifier) =>
+      settings.imports && model.workspace.providers.mayProvideLock(from, specifier),
     names: settings,
     throws: traits.throws,
     majors: traits.language ? {} : majorsFor(path),

@@ -1,4 +1,5 @@
 /** The map of a project's locks: an acquire in one file and its release in another are one lock. */
+/* eslint-disable @typescript-eslint/no-deprecated -- tests the released sub-path */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, extname, join } from 'node:path';
@@ -91,7 +92,7 @@ it('the half that is wrong is reported, with the file of the other', () => {
   };
   const [blind, comparing] = [finished(KEY), COMPARING];
   expect(told(started(KEY, "'locked'"), blind)).toEqual([
-    [],
+    [expect.stringMatching(/^lockproof\/require-unique-token: /)],
     [
       expect.stringMatching(
         /^lockproof\/no-blind-release: .* outlives the TTL of the lock acquired in `start.ts`/,

@@ -7,7 +7,7 @@ import type { ProjectConfig } from '../project/config.js';
 import { attempt } from '../project/errors.js';
 import { REVALIDATE_MS } from '../project/json.js';
 import { languageOfFile, needsFrontend } from '../project/languages.js';
-import { passesPrefilter, ProjectModel } from '../project/model.js';
+import { ProjectModel } from '../project/model.js';
 import { adaptParser, javascriptFrontend, registerFile, type EslintParser } from '../project/parse/index.js';
 import { parseJavaScript } from '../project/parse/javascript.js';
 import { LineMap } from '../project/parse/lines.js';
@@ -63,7 +63,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const settings = mergeSettings(config, context.settings.lockproof);
   if ('isLua' in sourceCode) return { config, settings, file: null, listeners: {}, hasFailed: false };
   // Other languages, such as JSON and CSS, have no scopes.
-  if (!passesPrefilter(sourceCode.text, settings) || !sourceCode.scopeManager) return null;
+  if (!workspace.passesPrefilter(path, sourceCode.text, settings) || !sourceCode.scopeManager) return null;
   if (!settings.tests && workspace.isTest(path)) return null;
 
   setBuffer(session, path, sourceCode.text);

@@ -1,11 +1,14 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
-import { isForcedName, isRemovalName } from 'lockproof-engine/vocabulary';
+import { isDeliberateRelease } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from '../project/pairing.js';
 import type { Range } from '../types.js';
 import type { Act, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */
-export function groupCommands({ locks, halves }: Locks, reports: readonly Range[] = []): CommandGroup[] {
+export function groupCommands(
+  { locks, halves, verdict }: Locks,
+  reports: readonly Range[] = [],
+): CommandGroup[] {
   const describe = (role: GroupedCommand['role'], act: Act, ttlMs: number | null = null): GroupedCommand => {
     const { call, key, compares, names, words } = act;
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
@@ -27,12 +30,8 @@ export function groupCommands({ locks, halves }: Locks, reports: readonly Range[
       ],
     })),
     ...halves.taken.map(({ act, ttl }) => unpaired('acquire', act, ttl?.ms)),
-    ...halves.ended.filter(isOrdinaryRelease).map((act) => unpaired('release', act)),
+    ...halves.ended
+      .filter(({ command, trace }) => !isDeliberateRelease(command, trace, verdict.traces))
+      .map(({ act }) => unpaired('release', act)),
   ];
-}
-
-/** False for a forced release, and for the removal of a record together with its lock. */
-function isOrdinaryRelease({ command, names }: Act): boolean {
-  const removesRecord = (command?.keys.length ?? 0) > 1 && names.some(isRemovalName);
-  return !names.some(isForcedName) && !removesRecord;
 }

@@ -71,13 +71,19 @@ export class Cache<T> {
     return entry.value;
   }
 
-  /** Evicts the least recently used entries. Called between requests, so that nodes keep their identity within one. */
-  trim(): void {
-    if (this.weight <= this.capacity) return;
+  /** Evicts the least recently used entries, and returns whether it did. Never called while a request holds nodes. */
+  trim(): boolean {
+    if (this.weight <= this.capacity) return false;
     for (const key of this.entries.keys()) {
-      if (this.weight <= this.capacity * 0.75) return;
+      if (this.weight <= this.capacity * 0.75) break;
       this.remove(key);
     }
+    return true;
+  }
+
+  clear(): void {
+    this.entries.clear();
+    this.weight = 0;
   }
 
   private remove(key: string): Entry<T> | undefined {

@@ -2,23 +2,22 @@
  * Execution explores only some paths, so it cannot show that a lock's uses are complete. Here every call in the repository that
  * receives the key must be explained by a command; what is left is a gap.
  */
-import { keyNamesOf } from 'lockproof-engine';
+import { commandSpec } from 'lockproof-engine/commands';
 import { isForcedName } from 'lockproof-engine/vocabulary';
-import { addTo } from '../groups.js';
+import { addTo, groupBy } from '../groups.js';
 import type { OpenFile } from '../open-file.js';
-import { unwrap } from '../syntax/ast.js';
+import { calleeName, unwrap } from '../syntax/ast.js';
 import type { RedisCommand } from '../syntax/commands.js';
 import { placeOf } from '../syntax/place.js';
 import type { Node } from '../types.js';
 import { attempt } from './errors.js';
 import { isHarmlessCall } from './escapes.js';
-import { describeUse, mergeFragments } from './fragments.js';
+import { describeUses, mergeFragments, patternOfKey } from './fragments.js';
 import { createKeyEvaluator } from './key-patterns.js';
 import { findKeyFiles, importedKeysOf, listKeyImports, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
 import { locate } from './parse/index.js';
 import { LineMap } from './parse/lines.js';
-import { isOperatorScript } from './partners.js';
 import type { Gap, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 
@@ -58,14 +57,8 @@ export function findReferences(model: ProjectModel, path: string, pattern: strin
 function listReferences(model: ProjectModel, file: OpenFile, imports: readonly string[]): References {
   const references: References = new Map();
   const locks = model.mayContainLock(file.path) ? file.locks() : null;
-  for (const traced of locks?.commands ?? []) {
-    const { command, key } = traced;
-    const { pattern } = keyNamesOf({
-      ...command,
-      effects: command.effects.filter((each) => each.key === key),
-    });
-    if (pattern !== null) for (const use of describeUse(file, traced)) addTo(references, pattern, use);
-  }
+  for (const [pattern, commands] of groupBy(locks?.commands ?? [], patternOfKey))
+    if (pattern !== null) references.set(pattern, describeUses(file, commands));
   const { sourceCode, calls, commandOf } = file.facts();
   const evaluate = createKeyEvaluator(sourceCode, importedKeysOf(model, imports));
   for (const call of calls) {
@@ -105,11 +98,13 @@ const UNTRACED_ROLES: Partial<Record<RedisCommand['op'], Role>> = {
 /** Roles that cannot break a lock by accident, so they need no checker. */
 const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
 
-function describeCall({ path, settings }: OpenFile, call: Node, command: RedisCommand | null): (Use | Gap)[] {
+function describeCall({ settings }: OpenFile, call: Node, command: RedisCommand | null): (Use | Gap)[] {
   const location = locate(call);
   if (!location) return [];
+  if (call.type === 'CallExpression' && commandSpec(calleeName(call)?.toLowerCase() ?? '')?.kind === 'ttl')
+    return [{ ...location, role: 'testExists', callStack: [location] }];
   if (!command) return [createGap('keyEscapes', location, settings.language)];
-  const isForced = command.op === 'del' && (isOperatorScript(path) || placeOf(call).names.some(isForcedName));
+  const isForced = command.op === 'del' && placeOf(call).names.some(isForcedName);
   const role = isForced
     ? 'forceRelease'
     : command.options.nx

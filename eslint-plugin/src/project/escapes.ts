@@ -1,4 +1,5 @@
 /** Finds references to a lock's key and value that no traced command explains. */
+import { argumentsOf } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
 import type { OpenFile } from '../open-file.js';
 import { calleeName, unwrap, wrapped } from '../syntax/ast.js';
@@ -15,22 +16,24 @@ const HARMLESS =
 export const isHarmlessCall = (call: Node): boolean =>
   call.type !== 'CallExpression' || HARMLESS.test(calleeName(call) ?? '');
 
-export function findEscapes(file: OpenFile, { acquire }: Lock): Gap[] {
+export function findEscapes(file: OpenFile, { acquire, commands: [first] }: Lock): Gap[] {
+  if (!acquire || !first) return [];
+  const { key, value } = argumentsOf(first.command, acquire.call);
   const { sourceCode, commandOf } = file.facts();
   const { isTraced } = file.locks();
-  const follow = (argument: Node | null | undefined, kind: 'keyEscapes' | 'valueEscapes'): Gap[] => {
+  const follow = (argument: Node | null, kind: 'keyEscapes' | 'valueEscapes'): Gap[] => {
     const node = argument && unwrap(argument);
     const references = node?.type === 'Identifier' ? variableOf(sourceCode, node)?.references : null;
     return (references ?? []).flatMap(({ identifier }) => {
       const call = findReceivingCall(identifier);
       if (!call || isTraced(call) || isHarmlessCall(call)) return [];
       // The cross-check by pattern gives such a command its role.
-      if (kind === 'keyEscapes' && acquire?.pattern && commandOf.has(call)) return [];
+      if (kind === 'keyEscapes' && acquire.pattern && commandOf.has(call)) return [];
       const location = locate(call);
       return location ? [createGap(kind, location, file.settings.language)] : [];
     });
   };
-  return [...follow(acquire?.keyNode, 'keyEscapes'), ...follow(acquire?.command?.value, 'valueEscapes')];
+  return [...follow(key, 'keyEscapes'), ...follow(value, 'valueEscapes')];
 }
 
 /** The call that receives a value as an argument, directly or inside an array or object literal. */

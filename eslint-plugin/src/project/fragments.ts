@@ -1,26 +1,50 @@
 /** Converts a file's analysis, which holds syntax nodes and traces, to plain data. */
-import { blameSite, localSite } from 'lockproof-engine';
+import {
+  blameSite,
+  comparesToken,
+  EVIDENCE_TEXTS,
+  isDeliberateRelease,
+  keyNamesOf,
+  localSite,
+  roleOf,
+} from 'lockproof-engine';
 import { distinct } from '../groups.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
+import { once } from '../once.js';
 import type { OpenFile } from '../open-file.js';
 import { findEscapes } from './escapes.js';
 import { locate } from './parse/index.js';
-import type { Confidence, Location, LockFragment, Role, Use } from './records.js';
+import type { Confidence, Location, LockFragment, Use } from './records.js';
+import { createGap } from './texts.js';
 
-const ROLES: Readonly<Record<string, Role>> = {
-  delete: 'release',
-  miss: 'release',
-  extend: 'renew',
-  read: 'readValue',
-};
+export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
+  keyNamesOf({ ...command, effects: [effect] }).pattern;
 
-export function describeUse({ path }: OpenFile, { command, key }: TracedCommand): Use[] {
-  const blamed = locate(blameSite(command, key));
-  const location = blamed?.path === path ? blamed : locate(localSite(command));
-  const callStack = [...new Set([command.site, localSite(command)])].flatMap((call) => locate(call) ?? []);
-  const role = ROLES[command.effects.at(-1)?.kind ?? ''] ?? 'acquire';
-  return location ? [{ ...location, role, callStack }] : [];
+/** Many traces repeat a command; the first one with each call stack describes it. */
+export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
+  const { traces } = file.locks().verdict;
+  const stackOf = ({ command }: TracedCommand): string =>
+    command.callStack.map(({ range }) => range[1]).join();
+  return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
+    const blamed = locate(blameSite(command, effect.key));
+    const location = blamed?.path === file.path ? blamed : locate(localSite(command));
+    const callStack = command.callStack.flatMap((call) => locate(call) ?? []);
+    const role = roleOf(command, effect);
+    const isForced =
+      role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
+    return location ? { ...location, role: isForced ? 'forceRelease' : role, callStack } : [];
+  });
 }
+
+/** The places where the engine gave up, each with the lock that it affects. */
+export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
+  locks().verdict.gaps.flatMap(({ kind, site, detail }) => {
+    const location = locate(site);
+    return location
+      ? { lock: locks().at(site), gap: createGap(kind, location, settings.language, detail) }
+      : [];
+  }),
+);
 
 const firstCall = ({ acquire, releases, renewals, reads }: Lock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];
@@ -36,9 +60,16 @@ export const describeLock = (file: OpenFile, lock: Lock): LockFragment =>
     key: firstCall(lock)?.key ?? '',
     ttlMs: lock.ttl?.ms ?? null,
     confidence: lock.confidence,
-    evidence: [],
-    uses: lock.commands.flatMap((traced) => describeUse(file, traced)),
-    gaps: findEscapes(file, lock),
+    evidence: lock.evidence.map(({ name, site }) => ({
+      name,
+      message: EVIDENCE_TEXTS[name][file.settings.language],
+      location: site && locate(site),
+    })),
+    uses: describeUses(file, lock.commands),
+    gaps: [
+      ...listEngineGaps(file).flatMap((each) => (each.lock === lock ? each.gap : [])),
+      ...findEscapes(file, lock),
+    ],
   });
 
 export const idOfLocation = ({ path, range }: Location): string => `${path}:${range[0]}:${range[1]}`;

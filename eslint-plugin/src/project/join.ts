@@ -4,8 +4,8 @@ import { once } from '../once.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import type { FileSummary, Lock, LockFragment } from './records.js';
-import { isAdvisory } from './texts.js';
+import type { FileSummary, Gap, Location, Lock, LockFragment } from './records.js';
+import { createGap, isAdvisory } from './texts.js';
 
 const indexOf = once(({ findings, locks }: FileSummary) => ({
   findings: groupBy(findings, ({ lockId }) => lockId),
@@ -19,17 +19,17 @@ const indexOf = once(({ findings, locks }: FileSummary) => ({
 /** @param summaryOf also asked for the lock's files that the caller did not select */
 export function joinLock(
   model: ProjectModel,
-  fragments: readonly LockFragment[],
+  [first, ...others]: readonly [LockFragment, ...LockFragment[]],
   summaryOf: (path: string) => FileSummary,
 ): Lock | null {
-  const [first, ...others] = fragments;
-  const selected = first && mergeFragments(first, others);
-  if (!selected?.uses[0]) return null;
-  const checked = crossCheck(model, selected, selected.uses[0].path);
-  const files = [...new Set(checked.uses.map(({ path }) => path))].map((path) => indexOf(summaryOf(path)));
+  const selected = mergeFragments(first, others);
+  if (!selected.uses[0]) return null;
+  const whole = crossCheck(model, selected, selected.uses[0].path);
+  const files = [...new Set(whole.uses.map(({ path }) => path))].map((path) => indexOf(summaryOf(path)));
+  const gaps = [...whole.gaps, ...findUncheckedUses(model, whole, summaryOf)];
   const lock = mergeFragments(
-    checked,
-    files.flatMap((file) => file.fragments.get(checked.id) ?? []),
+    { ...whole, gaps },
+    files.flatMap((file) => file.fragments.get(whole.id) ?? []),
   );
   const findings = distinct(
     [...files.flatMap((file) => file.findings.get(lock.id) ?? []), ...findHelperFindings(lock, summaryOf)],
@@ -37,6 +37,22 @@ export function joinLock(
   ).sort(compareLocations);
   const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
   return { ...lock, findings, verdict: findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided' };
+}
+
+/** The commands that change a held key but belong to no lock of their file, so that no checker has seen them. */
+function findUncheckedUses(
+  model: ProjectModel,
+  { uses, gaps }: LockFragment,
+  summaryOf: (path: string) => FileSummary,
+): Gap[] {
+  const explained = new Set(gaps.map(idOfLocation));
+  const isChecked = (call: Location): boolean =>
+    explained.has(idOfLocation(call)) || indexOf(summaryOf(call.path)).byUse.has(idOfLocation(call));
+  return uses
+    .filter(
+      (use) => /^(?:overwrite|release|renew)$/.test(use.role) && ![use, ...use.callStack].some(isChecked),
+    )
+    .map((use) => createGap('commandNotChecked', use, model.settingsFor(use.path).language));
 }
 
 /** A helper's defects are reported once, in its own file, but they affect every lock that goes through it. */

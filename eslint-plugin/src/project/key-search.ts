@@ -1,11 +1,10 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
 import { calleeName, stringValue } from '../syntax/ast.js';
 import { attempt } from './errors.js';
+import { listReExports } from './imports.js';
 import { listKeyDefinitions, type ImportedKeys } from './key-patterns.js';
 import type { ProjectModel } from './model.js';
-
-/** Maximum chain of modules between a key's definition and its use. */
-const MAX_IMPORT_DEPTH = 3;
+import type { ParsedFile } from './parse/index.js';
 
 export const literalPartsOf = (pattern: string): string[] =>
   pattern.split('*').filter((part) => /\w/.test(part));
@@ -87,20 +86,26 @@ const readDefinitions = (model: ProjectModel, path: string): ReadonlyMap<string,
     return found instanceof Error ? new Map() : found;
   });
 
-const RE_EXPORT = /\bexport\s+(?:\*|\{[^}]*\}\s*from)|(?:exports\S*\s*=|\.\.\.)\s*require\(/;
-
 /** The files that a file imports, also through modules that re-export them. */
-const listImports = (model: ProjectModel, path: string, depth = MAX_IMPORT_DEPTH): string[] =>
-  model.derive(`imports${depth}`, path, () => {
-    const parsed = model.parse(path);
-    if (parsed instanceof Error) return [];
-    const specifiers = [
-      ...parsed.sourceCode.ast.body.map((node) => ('source' in node ? node.source : null)),
-      ...parsed.calls.map((call) =>
-        call.type === 'CallExpression' && calleeName(call) === 'require' ? call.arguments[0] : null,
-      ),
-    ].flatMap((node) => stringValue(node) ?? []);
-    const direct = specifiers.flatMap((specifier) => model.workspace.resolver.resolve(path, specifier) ?? []);
-    const barrels = depth > 1 ? direct.filter((each) => RE_EXPORT.test(model.readCode(each))) : [];
-    return [...new Set([...direct, ...barrels.flatMap((each) => listImports(model, each, depth - 1))])];
+const listImports = (model: ProjectModel, path: string): string[] =>
+  model.derive('imports', path, () => {
+    const { resolver } = model.workspace;
+    const imports = new Set(
+      listSpecifiers(model.parse(path)).flatMap((each) => resolver.resolve(path, each) ?? []),
+    );
+    for (const barrel of imports)
+      for (const specifier of model.derive('reExports', barrel, () => listReExports(model.readCode(barrel))))
+        imports.add(resolver.resolve(barrel, specifier) ?? barrel);
+    return [...imports];
   });
+
+function listSpecifiers(parsed: ParsedFile | Error): string[] {
+  if (parsed instanceof Error) return [];
+  const required = parsed.calls.filter(
+    (call) => call.type === 'CallExpression' && calleeName(call) === 'require',
+  );
+  return [
+    ...parsed.sourceCode.ast.body.map((node) => ('source' in node ? node.source : null)),
+    ...required.map((call) => call.arguments[0]),
+  ].flatMap((node) => stringValue(node) ?? []);
+}

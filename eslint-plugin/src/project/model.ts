@@ -1,9 +1,7 @@
 /** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
-import { namesIn, mayContainLock } from '../prefilter.js';
 import { createOpenFile, type OpenFile } from '../open-file.js';
 import type { LockproofSettings } from '../settings.js';
 import type { Program } from '../types.js';
-import { hasAnnotation } from './annotations.js';
 import { Cache } from './cache.js';
 import { attempt } from './errors.js';
 import { isGenerated } from './generated.js';
@@ -25,7 +23,7 @@ const DERIVED_ENTRIES = 20_000;
 
 /** Heuristic for imports worth executing: they may lead to Redis, or hold the constants and re-exports that keys are made of. */
 const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|nx\b|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])/i;
+  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])/i;
 
 /** A small module is also executed if it may build a key or a token. */
 const MAX_BUILDER_CHARS = 4_000;
@@ -38,10 +36,6 @@ interface ModelOptions {
   /** Throws to abandon the running request. */
   readonly checkCancelled?: () => void;
 }
-
-/** The prefilter, widened by what the user has declared to be a lock. */
-export const passesPrefilter = (text: string, settings: LockproofSettings): boolean =>
-  mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) || hasAnnotation(text);
 
 export class ProjectModel {
   readonly workspace: Workspace;
@@ -98,10 +92,20 @@ export class ProjectModel {
     const isRelevant = this.derive('relevant', path, () => {
       const code = this.readCode(path);
       if (code.length <= MAX_BUILDER_CHARS && BUILDS_STRING.test(code)) return true;
-      return code.length <= MAX_IMPORTED_CHARS && RELEVANT_IMPORT.test(code);
+      return (
+        code.length <= MAX_IMPORTED_CHARS &&
+        (RELEVANT_IMPORT.test(code) || this.workspace.providers.mayProvideLock(from, specifier))
+      );
     });
     const parsed = isRelevant ? this.parse(path) : null;
     return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
+  }
+
+  /** True if a specifier should name a source file of the project, but that is missing or cannot be analysed. */
+  isUnresolved(from: string, specifier: string): boolean {
+    const path = this.workspace.resolver.resolve(from, specifier);
+    if (path === null) return /^(?:[.#~$]|@\/|src\/)/.test(specifier) && !/\.(?:json|lua)$/.test(specifier);
+    return this.readCode(path).length > MAX_IMPORTED_CHARS || this.parse(path) instanceof Error;
   }
 
   /** Caches plain data, which outlives the trees that it came from. Each `kind` has one type. */
@@ -116,7 +120,9 @@ export class ProjectModel {
   }
 
   mayContainLock(path: string): boolean {
-    return this.derive('prefilter', path, () => passesPrefilter(this.readCode(path), this.settingsFor(path)));
+    return this.derive('prefilter', path, () =>
+      this.workspace.passesPrefilter(path, this.readCode(path), this.settingsFor(path)),
+    );
   }
 
   /** False for tests and generated files, whose commands are no part of the application's locks. */
@@ -131,7 +137,10 @@ export class ProjectModel {
   }
 
   trim(): void {
-    for (const cache of [this.parsed, this.opened, this.derived]) cache.trim();
+    // Traces hold nodes of imported files, which must not be parsed a second time while they live.
+    if (this.parsed.trim()) this.opened.clear();
+    this.opened.trim();
+    this.derived.trim();
   }
 
   private parseText(path: string, text: string | null): ParsedFile | Error {

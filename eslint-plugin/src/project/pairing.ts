@@ -31,7 +31,7 @@ export interface FileGroup<Range = unknown> extends CommandGroup<Range> {
   readonly file: string;
 }
 
-/** By key pattern, the other file that acquires a lock, or releases it after comparing the owner. */
+/** By key pattern, the other file that acquires or releases a lock. */
 export interface Partners {
   readonly taken: Readonly<Record<string, string>>;
   readonly released: Readonly<Record<string, string>>;
@@ -51,10 +51,7 @@ export function pairGroups(
     const acquires = acts.some(isAcquire);
     if (pattern === null || (acquires && !acts.every(isAcquire))) continue;
     const partner = findPartner(group, candidatesFor(pattern, group));
-    if (!partner) continue;
-    if (!acquires) taken.set(pattern, partner.file);
-    // If the release compares nothing, the defect is there and not in the stored value.
-    else if (partner.acts.every((act) => isAcquire(act) || act.compares)) released.set(pattern, partner.file);
+    if (partner) (acquires ? released : taken).set(pattern, partner.file);
   }
   if (taken.size + released.size === 0) return null;
   return { taken: Object.fromEntries(taken), released: Object.fromEntries(released) };

@@ -11,9 +11,6 @@ import { pairGroups, type FileGroup, type Partners } from './pairing.js';
 /** Maximum files analysed per key. */
 const MAX_CANDIDATES = 12;
 
-/** Heuristic: an operator's script deletes a lock on purpose. */
-export const isOperatorScript = (path: string): boolean => /[\\/]scripts[\\/][^\\/]+$/.test(path);
-
 export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFileFacts | null {
   const { path, settings } = file;
   const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
@@ -25,23 +22,23 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
 }
 
 const findPartners = (model: ProjectModel, file: OpenFile): Partners | null =>
-  pairGroups(
-    model.derive('groups', file.path, () => listGroups(file)),
-    (pattern, { acts }) => {
-      // Most unpaired commands are cache deletes, which do not justify following a key through constants.
-      const isLockLike = acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')));
-      return (isLockLike ? findKeyFiles : findLiteralFiles)(model, pattern, file.path)
-        .filter((path) => path !== file.path && model.mayContainLock(path))
-        .sort((a, b) => sharedPrefixLength(b, file.path) - sharedPrefixLength(a, file.path))
-        .slice(0, MAX_CANDIDATES)
-        .flatMap((path) => readGroups(model, path).filter((group) => group.pattern === pattern));
-    },
-  );
+  pairGroups(ownGroups(model, file), (pattern, group) => findCandidates(model, pattern, group));
+
+function findCandidates(model: ProjectModel, pattern: string, { file, acts }: FileGroup): FileGroup[] {
+  // Most unpaired commands are cache deletes, which do not justify following a key through constants.
+  const isLockLike = acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')));
+  return (isLockLike ? findKeyFiles : findLiteralFiles)(model, pattern, file)
+    .filter((path) => path !== file && model.mayContainLock(path))
+    .sort((a, b) => sharedPrefixLength(b, file) - sharedPrefixLength(a, file))
+    .slice(0, MAX_CANDIDATES)
+    .flatMap((path) => readGroups(model, path).filter((group) => group.pattern === pattern));
+}
 
 const listGroups = ({ path, localLocks }: OpenFile): FileGroup[] =>
-  groupCommands(localLocks())
-    .filter(({ acts }) => acts[0]?.role === 'acquire' || !isOperatorScript(path))
-    .map((group) => ({ ...group, file: path }));
+  groupCommands(localLocks()).map((group) => ({ ...group, file: path }));
+
+const ownGroups = (model: ProjectModel, file: OpenFile): FileGroup[] =>
+  model.derive('groups', file.path, () => listGroups(file));
 
 const readGroups = (model: ProjectModel, path: string): FileGroup[] =>
   model.derive('groups', path, () => {

@@ -20,7 +20,7 @@ import { resolveRule, type RuleEntries } from './config.js';
 import { findReferences } from './cross-check.js';
 import { readDirectives, type Comment } from './directives.js';
 import { attempt } from './errors.js';
-import { compareLocations, describeLock, idOfLock } from './fragments.js';
+import { compareLocations, describeLock, idOfLock, listEngineGaps } from './fragments.js';
 import { isGenerated } from './generated.js';
 import { languageOfFile } from './languages.js';
 import { MAX_FILE_BYTES, type ProjectModel } from './model.js';
@@ -116,7 +116,7 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     reported.filter(({ report }) => !meetsConfidence(report, file)),
     ({ report }) => report.lock,
   );
-  const locks = file.locks().locks.map((lock) => {
+  const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
     const fragment = describeLock(file, lock);
     const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
       createGap('unconfirmed', finding, file.settings.language),
@@ -128,7 +128,16 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
   const findings = reported
     .filter(({ report }) => meetsConfidence(report, file))
     .map((each) => attachLock(file, each));
-  return { ...CLEAN, findings, locks };
+  const unfinished = listEngineGaps(file);
+  const first = unfinished[0]?.gap;
+  return {
+    outcome: first
+      ? { status: 'partial', reason: first.kind, message: first.message, line: first.line }
+      : CLEAN.outcome,
+    findings,
+    locks,
+    gaps: unfinished.flatMap(({ lock, gap }) => (lock ? [] : gap)),
+  };
 }
 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {

@@ -1,5 +1,5 @@
 /** Messages for file outcomes and gaps. */
-import type { Text, Texts } from '../text.js';
+import { fill, type Text, type Texts } from '../text.js';
 import type { FailureReason, Gap, Location, SkipReason } from './records.js';
 
 export const OUTCOMES: Texts<FailureReason | SkipReason> = {
@@ -18,6 +18,14 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
 };
 
 const GAPS = {
+  budgetExhausted: {
+    en: 'The analysis of this lock reached its step limit',
+    zh: '对这把锁的分析达到了步数上限',
+  },
+  commandNotChecked: {
+    en: 'This command changes the key, but was not checked as part of the lock',
+    zh: '这条命令会修改该键，但未作为锁的一部分接受检查',
+  },
   commandNotReached: {
     en: 'No analysed path reaches this command on the key',
     zh: '分析过的路径都没有执行到这条操作该键的命令',
@@ -32,15 +40,34 @@ const GAPS = {
     en: 'This is a defect if the key is a lock; `strict` reports it',
     zh: '如果该键是锁，这里就有缺陷；`strict` 会报告它',
   },
+  unreachedAcquire: { en: 'No analysed path reaches this acquire', zh: '分析过的路径都没有执行到这次加锁' },
+  unresolvedImport: {
+    en: 'The import `{{detail}}` could not be resolved or parsed',
+    zh: '无法解析导入 `{{detail}}`',
+  },
   valueEscapes: {
     en: 'The stored value is passed to code that was not analysed',
     zh: '锁的值被传给了未经分析的代码',
   },
 } satisfies Texts<string>;
 
-export function createGap(kind: keyof typeof GAPS, location: Location, language: keyof Text): Gap {
+export function createGap(
+  kind: keyof typeof GAPS,
+  location: Location,
+  language: keyof Text,
+  detail = '',
+): Gap {
   const { path, range, line, column, endLine, endColumn } = location;
-  return { path, range, line, column, endLine, endColumn, kind, message: GAPS[kind][language] };
+  return {
+    path,
+    range,
+    line,
+    column,
+    endLine,
+    endColumn,
+    kind,
+    message: fill(GAPS[kind][language], { detail }),
+  };
 }
 
 /** Gaps that limit what a fix may assume. The lock's own commands were still checked. */

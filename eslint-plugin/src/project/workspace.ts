@@ -1,9 +1,12 @@
 /** What is known of a project without parsing code: files, imports, configuration and the text index. */
 import { dirname, join, sep } from 'node:path';
-import { isTestFile } from '../settings.js';
+import { mayContainLock, namesIn } from '../prefilter.js';
+import { isTestFile, type LockproofSettings } from '../settings.js';
+import { hasAnnotation } from './annotations.js';
 import { Cache, Inputs } from './cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
 import { foldersAbove } from './files.js';
+import { LockProviders } from './imports.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
 import { FileStore } from './store.js';
@@ -20,6 +23,7 @@ export class Workspace {
   readonly inputs = new Inputs();
   readonly store = new FileStore(this.inputs);
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
+  readonly providers: LockProviders = new LockProviders(this);
   private index: TextIndex | undefined;
   private readonly indexed = new WeakMap<Listing, ReadonlySet<string>>();
   private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
@@ -60,6 +64,15 @@ export class Workspace {
       const file = join(folder, CONFIG_FILE);
       return this.store.isFile(file) ? readConfig(file, this.store.readText(file)) : this.configOf(folder);
     });
+  }
+
+  /** The prefilter, widened by what the user has declared to be a lock and by imported helpers. */
+  passesPrefilter(path: string, text: string, settings: LockproofSettings): boolean {
+    return (
+      mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
+      hasAnnotation(text) ||
+      (settings.imports && this.providers.releasesThroughImport(path, text))
+    );
   }
 
   /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */

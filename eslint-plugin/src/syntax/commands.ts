@@ -1,4 +1,5 @@
 /** A call expression -> the Redis command that it sends. */
+import { commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, SourceCode, TSESTree } from '../types.js';
 import {
   calleeName,
@@ -59,29 +60,27 @@ export function scriptNodeOf(command: RedisCommand | null): Node | null {
   return first && !command.keys.includes(first) && !command.args.includes(first) ? first : null;
 }
 
-const OPS: Readonly<Record<string, Op>> = {
-  set: 'set',
-  setnx: 'setnx',
-  setex: 'setex',
-  psetex: 'setex',
-  get: 'get',
-  mget: 'mget',
-  exists: 'exists',
-  del: 'del',
-  unlink: 'del',
-  delex: 'delex',
-  delifeq: 'delex',
-  expire: 'expire',
-  pexpire: 'expire',
-  expireat: 'expire',
-  pexpireat: 'expire',
-  watch: 'watch',
-  eval: 'script',
-  evalsha: 'script',
-  evalsharo: 'script',
-  fcall: 'script',
-  invokescript: 'script',
-};
+/** Null for a method that is no command, and for commands such as GETSET, which fixes must treat as unknown calls. */
+function opOf(method: string): Op | null {
+  const name = commandName(method);
+  const spec = commandSpec(/^(?:invokescript|evalsharo)$/.test(name) ? 'eval' : name);
+  switch (spec?.kind) {
+    case 'write':
+      if (spec.keys ?? spec.reply === 'value') return null;
+      return spec.condition ? 'setnx' : spec.ttl ? 'setex' : 'set';
+    case 'delete':
+      return spec.reply === 'value' ? null : spec.condition ? 'delex' : 'del';
+    case 'read':
+      return name === 'get' || name === 'mget' ? name : null;
+    case 'exists':
+    case 'expire':
+    case 'script':
+    case 'watch':
+      return spec.kind;
+    default:
+      return null;
+  }
+}
 
 /** Methods that take a whole command: `call('SET', …)`, `sendCommand(['SET', …])`. */
 const RAW =
@@ -91,7 +90,7 @@ const RAW =
 const commandName = (method: string): string => method.replace(/(?:Async|Buffer)$/, '').toLowerCase();
 
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
-  OPS[commandName(method)] !== undefined || RAW.test(method) || scripts.has(method);
+  opOf(method) !== null || RAW.test(method) || scripts.has(method);
 
 /** The settings that name clients and helpers. */
 export interface CommandSettings {
@@ -129,7 +128,7 @@ function readCommand(
   const method = raw ? raw.name : called.method;
   const rest = raw ? raw.args : args;
   const custom = customScript(scripts, called.method);
-  const op = OPS[commandName(method)] ?? (custom ? 'script' : null);
+  const op = opOf(method) ?? (custom ? 'script' : null);
   // `expire({ … })` is not the Redis command.
   if (!op || (rest[0] && unwrap(rest[0]).type === 'ObjectExpression')) return null;
   // The most expensive test comes last: few calls get here.
