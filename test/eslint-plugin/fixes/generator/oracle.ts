@@ -1,0 +1,123 @@
+/** Runs a generated project on a real Redis before and after its fixes. Expiry is forced, never waited for. */
+import { deepStrictEqual, ok } from 'node:assert';
+import * as crypto from 'node:crypto';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { compileFunction } from 'node:vm';
+import type { Redis } from 'ioredis';
+import * as lockproof from 'lockproof';
+import { LOST_CHANNEL } from 'lockproof/events';
+import type { Files, Fixed } from '../fix-project.js';
+import { toCommonJs, type Traits } from './programs.js';
+
+export interface Clients {
+  readonly ioredis: Redis;
+  readonly nodeRedis: unknown;
+}
+
+type Work = () => Promise<unknown>;
+
+const ID = '7';
+const KEY = `lock:job:${ID}`;
+
+class Program {
+  losses = 0;
+  private readonly files: Files;
+  private readonly redis: Redis;
+  private readonly modules: Record<string, unknown>;
+
+  constructor(files: Files, { ioredis, nodeRedis }: Clients) {
+    this.files = files;
+    this.redis = ioredis;
+    function SharedRedis(): Redis {
+      return ioredis;
+    }
+    this.modules = { lockproof, 'node:crypto': crypto, ioredis: { Redis: SharedRedis }, redis: { createClient: () => nodeRedis } };
+  }
+
+  readonly countLoss = (): void => void this.losses++;
+
+  private readonly load = (specifier: string): unknown => {
+    const module = { exports: {} };
+    if (specifier in this.modules) return this.modules[specifier];
+    const code = `'use strict';${toCommonJs(this.files[specifier.slice('./'.length)] ?? '')}`;
+    compileFunction(code, ['require', 'module', 'console']).call(null, this.load, module, { warn: this.countLoss });
+    return (this.modules[specifier] = module.exports);
+  };
+
+  private run(work: Work): Promise<unknown> {
+    const { run } = this.load('./main.js') as { run: (id: string, work: Work) => Promise<unknown> };
+    return run(ID, work).catch(String);
+  }
+
+  private async listKeys(): Promise<string[]> {
+    const keys = await this.redis.keys('*');
+    return Promise.all(keys.sort().map(async (key) => `${key} ${Math.ceil((await this.redis.ttl(key)) / 60)} min`));
+  }
+
+  /** What outsiders see of a request that succeeds, one that fails, and another that succeeds. */
+  async observe(): Promise<unknown[]> {
+    const { inspect } = this.load('./status.js') as { inspect?: (id: string) => Promise<unknown> };
+    const seen: unknown[] = [];
+    for (const fails of [false, true, false]) {
+      await this.redis.flushall();
+      const result = await this.run(async () => {
+        seen.push(await this.listKeys(), await inspect?.(ID));
+        // Ages the lock, so that a renewal shows.
+        await this.redis.expire(KEY, 300);
+        if (fails) throw new Error('failed');
+        return 'done';
+      });
+      seen.push(result, await this.listKeys());
+    }
+    return seen;
+  }
+
+  /** Starts a request, and returns a function that lets its work end. */
+  private async enter(): Promise<Work> {
+    let finish = (_result: string): void => undefined;
+    const finished = new Promise((resolve) => (finish = resolve));
+    let result: Promise<unknown> = finished;
+    await new Promise<void>((entered) => {
+      result = this.run(() => (entered(), finished)).finally(entered);
+    });
+    return () => (finish('done'), result);
+  }
+
+  /** A and B outlive their leases; C holds the lock while they finish. */
+  async race(): Promise<void> {
+    const late: Work[] = [];
+    for (let count = 0; count < 2; count++) {
+      await this.redis.flushall();
+      late.push(await this.enter());
+    }
+    await this.redis.flushall();
+    const finishC = await this.enter();
+    await this.redis.expire(KEY, 300);
+    deepStrictEqual(await this.run(() => Promise.resolve('entered')), 'busy');
+    for (const finish of late) {
+      this.losses = 0;
+      await finish();
+      deepStrictEqual(await this.listKeys(), [`${KEY} 5 min`], "a late request changed C's lock");
+      ok(this.losses > 0, 'a lost lease was not recorded');
+    }
+    deepStrictEqual([await finishC(), await this.listKeys()], ['done', []], 'C could not release');
+  }
+}
+
+/** Throws if the fixes change behaviour, or silence the findings while the race remains. */
+export async function checkFixes(chosen: Traits, before: Files, { files, applied, left }: Fixed, clients: Clients): Promise<void> {
+  if (applied.length === 0) return;
+  const expected = await new Program(before, clients).observe();
+  const fixed = new Program(files, clients);
+  subscribe(LOST_CHANNEL, fixed.countLoss);
+  try {
+    const seen = await fixed.observe();
+    // Overwriting the value loses the lease, at which this suggestion is meant to stop the work.
+    const isOverwritten = chosen.reader === 'progress';
+    if (!isOverwritten || !applied.some(({ id }) => id === 'stopWhenLost')) deepStrictEqual(seen, expected);
+    ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
+    if (left.length === 0) await fixed.race();
+  } finally {
+    unsubscribe(LOST_CHANNEL, fixed.countLoss);
+  }
+}
