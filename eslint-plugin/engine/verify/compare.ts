@@ -1,6 +1,7 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
 import { isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
+import type { Activation } from '../interpreter/scope.js';
 import { hasFresh, leavesOf } from '../interpreter/values.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, Ttl } from '../models/redis/server.js';
@@ -42,12 +43,23 @@ export class PathComparison {
     if (difference) return difference;
     const faults = this.listFaults(after);
     for (const [index, fault] of this.listFaults(before).entries()) {
+      // A check followed by a plain SET has no acquire to refuse.
+      if (!fault && index < FIRST_FAULT_AFTER_WORK) continue;
       const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
       if (!haveSameEffects(was, is) && !(index >= FIRST_FAULT_AFTER_WORK && isSparedRequest(was, is, alone)))
         return 'effects';
     }
     const [first, second] = [before, after].map(runThreeRequests);
     return first && second && countHeld(first) !== countHeld(second) ? 'lockState' : null;
+  }
+
+  /** True inside a helper or wrapper whose call the fix adds or replaces. */
+  private isCalledByFix({ site, caller }: Activation): boolean {
+    return (
+      !!site &&
+      !!caller &&
+      ((site.type === 'CallExpression' && this.isChanged(site)) || this.isCalledByFix(caller))
+    );
   }
 
   private isOnLock({ site, args }: Command): boolean {
@@ -84,12 +96,20 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
-    return events.flatMap(({ kind, id, name, site }, index): Step[] => {
-      // New code may log a failure, but must stay silent while all goes well.
+    return events.flatMap(({ kind, id, name, site, scope }, index): Step[] => {
+      // New code may log a failure, but must stay silent while all goes well and while the lock is merely busy.
       const isPartOfFix =
-        this.isChanged(site) &&
-        (kind === 'write' || kind === 'call' || (kind === 'log' && (!!fault || own.some(isFruitless))));
-      if (isPartOfFix || name === 'lost' || own.some(({ eventIndex }) => eventIndex === index)) return [];
+        (this.isChanged(site) || this.isCalledByFix(scope.activation)) &&
+        (kind === 'write' ||
+          kind === 'call' ||
+          (kind === 'log' && (!!fault?.outage || (!fault && own.some(isFruitless)))));
+      if (
+        isPartOfFix ||
+        (name === 'lost' && !fault?.interleaving) ||
+        own.some(({ eventIndex }) => eventIndex === index)
+      )
+        return [];
+      if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
       if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
       return [
         {

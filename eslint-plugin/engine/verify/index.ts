@@ -82,16 +82,22 @@ export class FixVerifier {
   }
 
   findDifferences(): Difference[] {
-    const { findings, traces } = this.analysis;
-    const paths = [...new Set([...findings.map(({ baselineTrace }) => baselineTrace), ...traces])];
+    const { findings, locks, traces } = this.analysis;
+    const paths = [
+      ...new Set([...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace), ...traces]),
+    ];
     return (this.differences ??= paths
-      .filter((trace) => trace.stopped === null && this.isTouched(trace) && !this.entersChangedHelper(trace))
+      .filter(
+        (trace) =>
+          trace.stopped === null &&
+          this.isTouched(trace) &&
+          !this.entersChangedHelper(trace) &&
+          !this.assumesLostLease(trace),
+      )
       .slice(0, MAX_COMPARED_PATHS)
       .flatMap((before) => {
         const after = this.replay(before);
-        return after
-          ? (new PathComparison(before, after, this.fixed.isChanged).findDifference() ?? [])
-          : 'effects';
+        return (after && new PathComparison(before, after, this.fixed.isChanged).findDifference()) ?? [];
       }));
   }
 
@@ -117,6 +123,20 @@ export class FixVerifier {
 
   private isTouched({ commands }: Trace): boolean {
     return commands.some(({ callStack }) => callStack.some(this.fixed.isBesideEdit));
+  }
+
+  /** True if the path releases or renews a key that it does not hold, or guesses that its own check fails. The fix is meant to differ there. */
+  private assumesLostLease({ commands }: Trace): boolean {
+    const { isChanged, isBesideEdit } = this.fixed;
+    const near = commands.filter(({ callStack }) => callStack.some(isBesideEdit));
+    const effects = near.flatMap((command) => command.effects);
+    const hasOwn = (...kinds: string[]): boolean =>
+      effects.some(({ kind, keyState }) => keyState && kinds.includes(kind));
+    if (hasOwn('delete', 'extend')) return false;
+    return (
+      !hasOwn('acquire', 'write', 'increment') ||
+      near.some(({ site, effects: [first] }) => isChanged(site) && first?.kind === 'read' && first.keyState)
+    );
   }
 
   private entersChangedHelper({ plan }: Trace): boolean {

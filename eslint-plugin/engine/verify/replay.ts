@@ -27,7 +27,8 @@ export function translatePlan(plan: Plan, entries: readonly Entry[]): Plan | nul
   return { ...plan, steps };
 }
 
-const isSameEntry = ({ owner, node }: Entry, other: Entry): boolean =>
+const isSameEntry = ({ owner, name, node }: Entry, other: Entry): boolean =>
   owner === other.owner &&
+  name === other.name &&
   node.type === other.node.type &&
   (node.type === 'Program' || Math.abs(node.range[0] - other.node.range[0]) < 1);

@@ -4,8 +4,6 @@ import { fill, type Text } from '../text.js';
 import type { Declined } from './result.js';
 import { REASONS, type Reason } from './texts.js';
 
-export type { Reason };
-
 const BY_HAND: Text = { en: 'Repair it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
 const BY_CLI: Text = {
   en: 'Run `npx lockproof check --fix`, because {{reason}}',

@@ -13,13 +13,13 @@ interface Offer {
   readonly reason?: Declined;
 }
 
-export function offerFix(request: FixRequest & { readonly filename?: string }, isFixable: boolean): Offer {
+export function offerFix(request: FixRequest, isFixable: boolean): Offer {
   const { fixes, language } = request.file.settings;
   if (fixes === 'none') return {};
   const planned = planFixes(request, { singleFile: true });
   const [best] = planned;
   if (best?.kind === 'declined') return { reason: best };
-  const automatic = isFixable && fixes === 'safe' && best?.kind === 'safe' ? best : null;
+  const automatic = isFixable && best?.kind === 'safe' ? best : null;
   const suggest = planned.flatMap((fix) =>
     fix === automatic || fix.kind === 'declined' ? [] : toSuggestion(fix, language),
   );

@@ -64,6 +64,7 @@ export const REASONS = {
   anyKey: { en: 'its release also deletes keys that are no locks', zh: '释放它的代码也会删除不是锁的键' },
   answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
   inPipeline: { en: 'one of its commands waits in a pipeline', zh: '有一条命令在 pipeline 里排队' },
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
@@ -142,6 +143,10 @@ export const CHANGES = {
     zh: '只有加锁的对象才能释放这把锁',
   },
   stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
+  suggestOnly: {
+    en: 'The `fixes` setting asks for a review of every fix',
+    zh: '`fixes` 设置要求人工确认每一个修复',
+  },
   testsSignature: {
     en: 'A test uses the old signature and has to pass the token',
     zh: '有测试仍使用旧的函数签名，需要传入令牌',
@@ -160,6 +165,7 @@ export const CHANGES = {
   },
   stopsWhenBusy: { en: 'The work no longer runs while the lock is busy', zh: '锁被占用时不再执行工作' },
   stopsWhenLost: { en: 'The work now fails when the lease is lost', zh: '租约丢失时工作会失败' },
+  unconfirmed: { en: 'This key is only likely to be a lock', zh: '尚不能确定这个键是锁' },
   unknownClient: {
     en: 'The client could not be identified and must support EVAL',
     zh: '无法识别客户端，它必须支持 EVAL',

@@ -1,6 +1,6 @@
 /** The thread behind the deprecated `repairOverFiles`. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { createProject, type Fix } from '../project/api.js';
+import { createProject } from '../project/api.js';
 import type { Order, Outcome } from './index.js';
 
 async function planOrder({ folder, parts: [{ file, releases }], texts }: Order): Promise<Outcome> {
@@ -15,7 +15,7 @@ async function planOrder({ folder, parts: [{ file, releases }], texts }: Order):
     ({ range, messageId }) => messageId === 'blindDelete' && releases.some(([start]) => start === range[0]),
   );
   if (!finding) return { file, line: null, what: 'the release is no longer reported' };
-  const fix = await (project as unknown as { planFix: (finding: unknown) => Promise<Fix> }).planFix(finding);
+  const fix = await project.planFix(finding);
   if (fix.kind === 'declined')
     return { file: fix.blockedAt?.path ?? file, line: fix.blockedAt?.line ?? null, what: fix.message.en };
   return {

@@ -13,7 +13,12 @@ export interface Fixed {
   readonly left: readonly { readonly messageId: string; readonly fix: Fix }[];
 }
 
-export const manifest = (hasRuntime: boolean, more: object = {}): string => JSON.stringify({ private: true, dependencies: { ioredis: '^5', redis: '^5', ...(hasRuntime && { lockproof: '*' }) }, ...more });
+export const manifest = (hasRuntime: boolean, more: object = {}): string =>
+  JSON.stringify({
+    private: true,
+    dependencies: { ioredis: '^5', redis: '^5', ...(hasRuntime && { lockproof: '*' }) },
+    ...more,
+  });
 
 const MAX_FIXES = 12;
 
@@ -31,9 +36,13 @@ export async function fixProject(given: Files, suggestions = false): Promise<Fix
     while (applied.length <= MAX_FIXES) {
       const left: Fixed['left'][number][] = [];
       let next: Rewrite | undefined;
-      const summaries = await Promise.all(Object.keys(files).map((name) => project.summarize(join(root, name))));
+      const summaries = await Promise.all(
+        Object.keys(files).map((name) => project.summarize(join(root, name))),
+      );
       for (const finding of summaries.flatMap(({ findings }) => findings)) {
-        const fix = (suggestions ? (await project.planFixes(finding)).at(-1) : null) ?? (await project.planFix(finding));
+        const fix =
+          (suggestions ? (await project.planFixes(finding)).at(-1) : null) ??
+          (await project.planFix(finding));
         if (fix.kind === 'safe' || (suggestions && fix.kind === 'unsafe')) next = fix;
         if (next) break;
         left.push({ messageId: finding.messageId, fix });

@@ -18,6 +18,8 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
   const { file } = request;
   const files = applyDraft(file, draft);
   const caveats = [...(draft.caveats ?? []), ...(verify ? verifyDraft(request, draft, files) : [])];
+  if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
+  if (request.lock && request.lock.confidence !== 'confirmed') caveats.push({ change: 'unconfirmed' });
   const changes = new Map(
     caveats.map(({ change, at }) => withLocation(CHANGES[change], file, at)).map((text) => [text.en, text]),
   );

@@ -38,8 +38,9 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;
+  if (file.settings.fixes === 'none') return [new Obstacle('disabled')];
   if (!file.language) return listCandidates(request);
-  const candidates = (lock && finding && file.language.fix?.({ file, lock, finding })) ?? [];
+  const candidates = (lock && finding && file.language.fix({ file, lock, finding })) ?? [];
   // Frontends are bundled separately, with their own copy of the class.
   return candidates.map((one) => (one && 'reason' in one ? new Obstacle(one.reason, one.at) : one));
 }

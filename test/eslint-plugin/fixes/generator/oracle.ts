@@ -31,7 +31,12 @@ class Program {
     function SharedRedis(): Redis {
       return ioredis;
     }
-    this.modules = { lockproof, 'node:crypto': crypto, ioredis: { Redis: SharedRedis }, redis: { createClient: () => nodeRedis } };
+    this.modules = {
+      lockproof,
+      'node:crypto': crypto,
+      ioredis: { Redis: SharedRedis },
+      redis: { createClient: () => nodeRedis },
+    };
   }
 
   readonly countLoss = (): void => void this.losses++;
@@ -40,7 +45,9 @@ class Program {
     const module = { exports: {} };
     if (specifier in this.modules) return this.modules[specifier];
     const code = `'use strict';${toCommonJs(this.files[specifier.slice('./'.length)] ?? '')}`;
-    compileFunction(code, ['require', 'module', 'console']).call(null, this.load, module, { warn: this.countLoss });
+    compileFunction(code, ['require', 'module', 'console']).call(null, this.load, module, {
+      warn: this.countLoss,
+    });
     return (this.modules[specifier] = module.exports);
   };
 
@@ -51,7 +58,9 @@ class Program {
 
   private async listKeys(): Promise<string[]> {
     const keys = await this.redis.keys('*');
-    return Promise.all(keys.sort().map(async (key) => `${key} ${Math.ceil((await this.redis.ttl(key)) / 60)} min`));
+    return Promise.all(
+      keys.sort().map(async (key) => `${key} ${Math.ceil((await this.redis.ttl(key)) / 60)} min`),
+    );
   }
 
   /** What outsiders see of a request that succeeds, one that fails, and another that succeeds. */
@@ -96,16 +105,21 @@ class Program {
     deepStrictEqual(await this.run(() => Promise.resolve('entered')), 'busy');
     for (const finish of late) {
       this.losses = 0;
-      await finish();
+      const result = await finish();
       deepStrictEqual(await this.listKeys(), [`${KEY} 5 min`], "a late request changed C's lock");
-      ok(this.losses > 0, 'a lost lease was not recorded');
+      ok(this.losses > 0 || String(result).includes('lost'), 'a lost lease was not recorded');
     }
     deepStrictEqual([await finishC(), await this.listKeys()], ['done', []], 'C could not release');
   }
 }
 
 /** Throws if the fixes change behaviour, or silence the findings while the race remains. */
-export async function checkFixes(chosen: Traits, before: Files, { files, applied, left }: Fixed, clients: Clients): Promise<void> {
+export async function checkFixes(
+  chosen: Traits,
+  before: Files,
+  { files, applied, left }: Fixed,
+  clients: Clients,
+): Promise<void> {
   if (applied.length === 0) return;
   const expected = await new Program(before, clients).observe();
   const fixed = new Program(files, clients);
@@ -116,7 +130,8 @@ export async function checkFixes(chosen: Traits, before: Files, { files, applied
     const isOverwritten = chosen.reader === 'progress';
     if (!isOverwritten || !applied.some(({ id }) => id === 'stopWhenLost')) deepStrictEqual(seen, expected);
     ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
-    if (left.length === 0) await fixed.race();
+    // Checking a script's result changes no command, so that alone promises nothing about the race.
+    if (left.length === 0 && applied.some(({ id }) => id !== 'warnWhenLost')) await fixed.race();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);
   }

@@ -4,19 +4,39 @@ import { manifest, type Files } from '../fix-project.js';
 import { LAYOUTS, type Parts } from './layouts.js';
 
 const CLIENTS = {
-  ioredis: { create: "import { Redis } from 'ioredis';\nconst redis = new Redis();", options: "'EX', 600, 'NX'", setex: 'setex', keepTtl: "'KEEPTTL'", script: '1, KEY, VALUE' },
-  'node-redis': { create: "import { createClient } from 'redis';\nconst redis = createClient();", options: '{ NX: true, PX: 600000 }', setex: 'setEx', keepTtl: '{ KEEPTTL: true }', script: '{ keys: [KEY], arguments: [VALUE] }' },
+  ioredis: {
+    create: "import { Redis } from 'ioredis';\nconst redis = new Redis();",
+    options: "'EX', 600, 'NX'",
+    setex: 'setex',
+    keepTtl: "'KEEPTTL'",
+    script: '1, KEY, VALUE',
+  },
+  'node-redis': {
+    create: "import { createClient } from 'redis';\nconst redis = createClient();",
+    options: '{ NX: true, PX: 600000 }',
+    setex: 'setEx',
+    keepTtl: '{ KEEPTTL: true }',
+    script: '{ keys: [KEY], arguments: [VALUE] }',
+  },
 };
 
 /** A leading `=` gives the value a variable. */
-const VALUES = { literal: "'running'", constant: 'OWNER', id: 'id', clock: '=String(Date.now())', pid: '=`${process.pid}`', uuid: '=randomUUID()' };
+const VALUES = {
+  literal: "'running'",
+  constant: 'OWNER',
+  id: 'id',
+  clock: '=String(Date.now())',
+  pid: '=`${process.pid}`',
+  uuid: '=randomUUID()',
+};
 
 const RELEASES = {
   del: 'await redis.del(KEY);',
   'del with handler': 'await redis.unlink(KEY).catch(() => {});',
   'exists, del': 'if (await redis.exists(KEY)) await redis.del(KEY);',
   'get, del': 'const holder = await redis.get(KEY);\nif (holder === VALUE) await redis.del(KEY);',
-  'get, del, else': "if ((await redis.get(KEY)) !== VALUE) {\nconsole.warn('lost');\n} else {\nawait redis.del(KEY);\n}",
+  'get, del, else':
+    "if ((await redis.get(KEY)) !== VALUE) {\nconsole.warn('lost');\n} else {\nawait redis.del(KEY);\n}",
   'unchecked script': 'await redis.eval(UNLOCK, SCRIPT);',
 };
 
@@ -37,7 +57,8 @@ const READERS = {
   progress: "await redis.set(KEY, '50%', KEEP)",
 };
 
-const oneOf = <Table extends object>(table: Table, ...more: (keyof Table)[]) => fc.constantFrom(...(Object.keys(table) as (keyof Table)[]), ...more);
+const oneOf = <Table extends object>(table: Table, ...more: (keyof Table)[]) =>
+  fc.constantFrom(...(Object.keys(table) as (keyof Table)[]), ...more);
 
 export const traits = fc.record({
   layout: oneOf(LAYOUTS),
@@ -63,7 +84,13 @@ export function writeProject(chosen: Traits): Files {
   const client = CLIENTS[chosen.client];
   const made = VALUES[chosen.value];
   const value = made.startsWith('=') ? 'value' : made;
-  const fill = (code: string, key = 'key', stored = value): string => code.replace('SCRIPT', client.script).replace('KEEP', client.keepTtl).replace('SETEX', client.setex).replaceAll(/\bKEY\b/g, () => key).replaceAll('VALUE', stored);
+  const fill = (code: string, key = 'key', stored = value): string =>
+    code
+      .replace('SCRIPT', client.script)
+      .replace('KEEP', client.keepTtl)
+      .replace('SETEX', client.setex)
+      .replaceAll(/\bKEY\b/g, () => key)
+      .replaceAll('VALUE', stored);
   const renewal = RENEWALS[chosen.renewal];
   const parts: Parts = {
     declare: made.startsWith('=') ? `const value = ${made.slice(1)};` : '',
@@ -74,28 +101,57 @@ export function writeProject(chosen: Traits): Files {
   };
   const { helpers = '', body = '' } = LAYOUTS[chosen.layout]?.(parts) ?? {};
   const run = `async function run(id, work) {\n${body}\n}`;
-  const shared = [...indent(helpers).matchAll(/^(?:async function|function|class|const) (\w+)/gm)].map(([, name = '']) => name).filter((name) => new RegExp(`\\b${name}\\b`).test(body)).join(', ');
+  const shared = [...indent(helpers).matchAll(/^(?:async function|function|class|const) (\w+)/gm)]
+    .map(([, name = '']) => name)
+    .filter((name) => new RegExp(`\\b${name}\\b`).test(body))
+    .join(', ');
   const reader = READERS[chosen.reader];
   const modules = {
     'client.js': `${client.create}\nexport { redis };\n`,
-    ...(chosen.isSplit && helpers ? { 'lock.js': writeModule(helpers, shared), 'main.js': `import { ${shared} } from './lock.js';\n${writeModule(run, 'run')}` } : { 'main.js': writeModule(`${helpers}\n${run}`, 'run') }),
-    ...(reader && { 'status.js': writeModule(`const inspect = async (id) => ${fill(reader, "'lock:job:' + id")};`, 'inspect') }),
+    ...(chosen.isSplit && helpers
+      ? {
+          'lock.js': writeModule(helpers, shared),
+          'main.js': `import { ${shared} } from './lock.js';\n${writeModule(run, 'run')}`,
+        }
+      : { 'main.js': writeModule(`${helpers}\n${run}`, 'run') }),
+    ...(reader && {
+      'status.js': writeModule(
+        `const inspect = async (id) => ${fill(reader, "'lock:job:' + id")};`,
+        'inspect',
+      ),
+    }),
   };
-  const files = Object.entries(modules).map(([name, code]) => [name, chosen.isCommonJs ? toCommonJs(code) : code] as const);
-  return { ...Object.fromEntries(files), 'package.json': manifest(chosen.hasRuntime, chosen.isCommonJs ? {} : { type: 'module' }) };
+  const files = Object.entries(modules).map(
+    ([name, code]) => [name, chosen.isCommonJs ? toCommonJs(code) : code] as const,
+  );
+  return {
+    ...Object.fromEntries(files),
+    'package.json': manifest(chosen.hasRuntime, chosen.isCommonJs ? {} : { type: 'module' }),
+  };
 }
 
 function writeModule(code: string, exported: string): string {
-  const head = Object.entries({ randomUUID: "import { randomUUID } from 'node:crypto';", 'redis.': "import { redis } from './client.js';", ...CONSTANTS });
+  const head = Object.entries({
+    randomUUID: "import { randomUUID } from 'node:crypto';",
+    'redis.': "import { redis } from './client.js';",
+    ...CONSTANTS,
+  });
   return `${head.flatMap(([name, line]) => (code.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
 }
 
 function indent(code: string): string {
   let depth = 0;
-  return code.split('\n').filter(Boolean).map((line) => {
-    if (line.startsWith('}')) depth--;
-    return '  '.repeat(line.endsWith('{') ? depth++ : depth) + line;
-  }).join('\n');
+  return code
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => {
+      if (line.startsWith('}')) depth--;
+      return '  '.repeat(line.endsWith('{') ? depth++ : depth) + line;
+    })
+    .join('\n');
 }
 
-export const toCommonJs = (code: string): string => code.replaceAll(/^import (.*) from (.*);/gm, 'const $1 = require($2);').replace(/^export /m, 'module.exports = ');
+export const toCommonJs = (code: string): string =>
+  code
+    .replaceAll(/^import (.*) from (.*);/gm, 'const $1 = require($2);')
+    .replace(/^export /m, 'module.exports = ');

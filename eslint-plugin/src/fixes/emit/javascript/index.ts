@@ -6,6 +6,7 @@ import { foreignScriptCall, mismatchOf } from '../../../syntax/dialects.js';
 import { attempt, Obstacle, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { openWorkspace } from './flow/workspace.js';
+import { mergeCheckIntoSet } from './local/check-then-set.js';
 import {
   acquireBeforeTry,
   awaitWork,
@@ -60,6 +61,7 @@ const fixExpiry = ({ act, other }: Located): Candidate =>
 
 const FROM_TRACE: Fixers<Located> = {
   cannotFail: askAboutBusy,
+  checkThenSet: ({ act, other }) => other && mergeCheckIntoSet(act, other),
   deafLoop: ({ act, finding }) => checkLeaseInLoop(act.call, finding.keyState.acquire.library),
   deleteAfterLost: ({ act }) => removeDelete(act),
   droppedRenewal: ({ act }) => throwWhenLost(act.call),
@@ -77,7 +79,7 @@ const FROM_TRACE: Fixers<Located> = {
   swallowedLoss: ({ act }) => rethrowLoss(act.call),
   throwsLocked: addFinally,
   uncheckedAcquire: ({ act }) => throwWhenBusy(act) ?? askAboutBusy(),
-  uncheckedRelease: ({ act }) => warnWhenLost(act),
+  uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
 };
 
 const FROM_SYNTAX: Fixers<FixRequest> = {

@@ -105,4 +105,10 @@ export function isErrorHandled(call: Node): boolean {
   );
 }
 
+export const isInCleanup = (node: Node): boolean =>
+  ancestorsOf(node).some(
+    (one) =>
+      one.type === 'CatchClause' || (one.parent?.type === 'TryStatement' && one.parent.finalizer === one),
+  );
+
 export const isLoop = ({ type }: Node): boolean => /^(?:For|While|DoWhile)/.test(type);

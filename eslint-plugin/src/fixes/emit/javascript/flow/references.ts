@@ -206,8 +206,19 @@ export const callersOf = memoizePerPlan<FunctionNode, Callers>(
 const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
   !!owner && (parent?.type === 'MemberExpression' || parent?.type === 'TSTypeReference');
 
+/** Packages with an `acquire` or `release` of their own. Any other one may be a container that returns the project's service. */
+const HAS_OWN_LOCKS = /lock|mutex|semaphore|pool|^(?:pg|mysql2?|typeorm)\b/;
+
+const POOLED_CONNECTION = /(?:^|\.)(?:client|conn|connection|queryRunner)\??\.release$/;
+
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
 function mayStandFor(node: Node, fn: FunctionNode): boolean {
+  if (
+    node.type === 'MemberExpression' &&
+    valuesOf(node.object).every((one) => one.kind === 'package' && HAS_OWN_LOCKS.test(one.name))
+  )
+    return false;
+  if (node.type === 'MemberExpression' && POOLED_CONNECTION.test(textOf(node))) return false;
   const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
   const signature =
     node.type === 'TSPropertySignature'

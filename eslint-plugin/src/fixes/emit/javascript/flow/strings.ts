@@ -4,6 +4,7 @@ import {
   calleeName,
   classOf,
   functionOf,
+  isFunction,
   objectProperty,
   propertyName,
   stringValue,
@@ -12,9 +13,9 @@ import {
 import { originOf } from '../../../../syntax/values.js';
 import type { CallExpression, Node } from '../../../../types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
-import { asParameter, resultsOf, type Invocation } from './functions.js';
+import { parametersOf, resultsOf, type Invocation } from './functions.js';
 import { writesToField } from './members.js';
-import { bindingOf, fileOf, sourceOf, textOf } from './workspace.js';
+import { bindingOf, fileOf, isReassigned, sourceOf, textOf } from './workspace.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
 export type Part =
@@ -91,14 +92,15 @@ function stepBack(node: Node, stack: CallStack, depth: number): Source | null {
     return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
   }
   if (node.type === 'ConditionalExpression') return onlyValue([node.consequent, node.alternate], stack);
-  if (node.type === 'MemberExpression') return stepBackFromMember(node, node.object, stack, depth);
+  if (node.type === 'MemberExpression')
+    return (
+      stepBackToProperty({ node: node.object, stack }, propertyName(node), depth) ?? constantOf(node, stack)
+    );
   if (node.type !== 'Identifier') return null;
-  const parameter = asParameter(node);
-  if (parameter) {
-    const level = stack.findIndex((call) => targetOf(call.callee) === parameter.fn);
-    const argument = stack[level]?.arguments[parameter.index];
-    if (argument) return { node: argument, stack: stack.slice(level + 1) };
-  }
+  const variable = bindingOf(node);
+  const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
+  const bound = declared && sourceOfPattern(declared, stack, depth);
+  if (bound) return isRequire(bound.node) ? constantOf(node, stack) : bound;
   const origin = originOf(sourceOf(node), node);
   if (origin.kind === 'value' && !/^For[IO]/.test(origin.node.parent?.type ?? ''))
     return { node: origin.node, stack };
@@ -107,20 +109,36 @@ function stepBack(node: Node, stack: CallStack, depth: number): Source | null {
   return constantOf(node, stack);
 }
 
-function stepBackFromMember(member: Node, object: Node, stack: CallStack, depth: number): Source | null {
-  const name = propertyName(member);
-  const owner = object.type === 'ThisExpression' ? classOf(member) : null;
+/** The argument of a parameter, or the property that a name is destructured from. */
+function sourceOfPattern(pattern: Node, stack: CallStack, depth: number): Source | null {
+  const { parent } = pattern;
+  if (parent?.type === 'AssignmentPattern') return sourceOfPattern(parent, stack, depth);
+  if (parent?.type === 'VariableDeclarator') return parent.init && { node: parent.init, stack };
+  if (parent?.type === 'Property') {
+    const object = sourceOfPattern(parent.parent, stack, depth);
+    return object && stepBackToProperty(object, propertyName(parent), depth);
+  }
+  if (!parent || !isFunction(parent)) return null;
+  const level = stack.findIndex((call) => targetOf(call.callee) === parent);
+  const argument = stack[level]?.arguments[parametersOf(parent).indexOf(pattern)];
+  return argument ? { node: argument, stack: stack.slice(level + 1) } : null;
+}
+
+function stepBackToProperty(object: Source, name: string | null, depth: number): Source | null {
+  const owner = object.node.type === 'ThisExpression' ? classOf(object.node) : null;
   if (name === null) return null;
-  if (owner) return onlyValue(writesToField(owner, name), stack) ?? constantOf(member, stack);
-  let holder: Source | null = { node: object, stack };
+  if (owner) return onlyValue(writesToField(owner, name), object.stack);
+  let holder: Source | null = object;
   for (let steps = depth; holder && steps < MAX_DEPTH; steps++) {
     const node = unwrap(holder.node);
     const property = node.type === 'ObjectExpression' && objectProperty(node, name);
     if (property) return { node: property.value, stack: holder.stack };
     holder = stepBack(node, holder.stack, steps + 1);
   }
-  return constantOf(member, stack);
+  return null;
 }
+
+const isRequire = (node: Node): boolean => textOf(node).startsWith('require(');
 
 function onlyValue(nodes: readonly Node[], stack: CallStack): Source | null {
   const [node, another] = nodes.filter((one) => !isEmptyValue(one));

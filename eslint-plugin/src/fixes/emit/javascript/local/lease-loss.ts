@@ -15,7 +15,9 @@ import {
   sourceOf,
   textOf,
 } from '../flow/workspace.js';
+import { trackHeld } from '../lock/held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from '../lock/loss.js';
+import { existingRef, TokenPlan } from '../lock/token.js';
 import {
   append,
   block,
@@ -24,6 +26,7 @@ import {
   insertAt,
   insertBefore,
   lines,
+  operandText,
   prepend,
   replaceStatement,
   statementOf,
@@ -32,7 +35,13 @@ import {
 import { Names } from '../text/names.js';
 
 /** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
-function checkReply(names: Names, call: CallExpression, flag: string, onLoss: string): DraftEdit[] {
+function checkReply(
+  names: Names,
+  call: CallExpression,
+  flag: string,
+  onLoss: string,
+  condition = '',
+): DraftEdit[] {
   const reply = replyNode(call);
   const statement = reply.parent;
   if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
@@ -40,14 +49,14 @@ function checkReply(names: Names, call: CallExpression, flag: string, onLoss: st
     return [
       append(
         call,
-        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, `!${flag}`, onLoss))})`,
+        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, `${condition}!${flag}`, onLoss))})`,
       ),
     ];
   }
   const name = names.declare(statement.parent, flag);
   const check = ifStatement(
     statement,
-    textOf(call.callee).includes('?.') ? `${name} === 0` : `!${name}`,
+    condition + (textOf(call.callee).includes('?.') ? `${name} === 0` : `!${name}`),
     onLoss,
   );
   const hasOwnLine =
@@ -57,13 +66,22 @@ function checkReply(names: Names, call: CallExpression, flag: string, onLoss: st
     : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
 }
 
-export function warnWhenLost({ call, command, keyNode }: Act): Draft {
+export function warnWhenLost({ call, command, keyNode }: Act, acquire: Act | null): Draft {
   if (command?.queued) decline('inPipeline', call);
   if (command?.callback) decline('answersCallback', call);
-  return {
-    title: 'warnWhenLost',
-    edits: checkReply(new Names(), call, 'released', writeLossWarning(call, keyNode)),
-  };
+  const plan = new TokenPlan();
+  const [token] = command?.args ?? [];
+  const held =
+    (acquire && trackHeld(plan, acquire.call, call)) ??
+    (token && existingRef(token, call).isNullable ? operandText(token) : null);
+  const check = checkReply(
+    plan.names,
+    call,
+    'released',
+    writeLossWarning(call, keyNode),
+    held ? `${held} && ` : '',
+  );
+  return { title: 'warnWhenLost', edits: [...plan.edits, ...check] };
 }
 
 const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({

@@ -38,6 +38,19 @@ export function respellOptions(
   { right }: Mismatch,
 ): Draft | null {
   if (!right || !ttl || ttl.unit === 'unix' || get || xx) return null;
+  const [, , object] = call.arguments;
+  const keys =
+    object?.type === 'ObjectExpression' && right !== 'positional'
+      ? object.properties.map((one) => (one.type === 'Property' && !one.shorthand ? one.key : one))
+      : [];
+  // Renaming in place keeps the layout and the comments.
+  if (keys.length > 0 && keys.every((key) => /^[nep]x$/i.test(textOf(key))))
+    return {
+      title: 'otherSpelling',
+      edits: keys.map((key) =>
+        replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
+      ),
+    };
   return {
     title: 'otherSpelling',
     edits: [

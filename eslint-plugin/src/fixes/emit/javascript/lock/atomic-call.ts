@@ -26,8 +26,6 @@ export interface CallOptions {
   readonly throws: boolean;
   /** True if a renewal sets the TTL that the lock was acquired with. */
   readonly keepsTtl: boolean;
-  /** A variable that is true once the lock is acquired. */
-  readonly heldFlag: string | null;
 }
 
 const ifOwner = (command: string): string[] => [
@@ -41,7 +39,7 @@ export function writeAtomicCall(
   plan: TokenPlan,
   use: Use,
   token: TokenRef,
-  { throws, keepsTtl, heldFlag }: CallOptions,
+  { throws, keepsTtl }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
   const { library, certainty } = identifyClient(command);
@@ -57,7 +55,7 @@ export function writeAtomicCall(
   const [client, key] = [clientText(use), textOf(use.key)];
   const ttl = use.role === 'renew' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
-  const conditions = [...(heldFlag ? [heldFlag] : []), ...(isOptional ? [client] : [])];
+  const conditions = isOptional ? [client] : [];
   if (mayImportRuntime(fileOf(call))) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
@@ -74,7 +72,7 @@ export function writeAtomicCall(
       write: (at, before) => formatCall(at, before, callee, args),
       outcome: ttl ? '' : '.released',
       recordsLoss: true,
-      precondition: conditions.join(' && ') || null,
+      precondition: conditions[0] ?? null,
     };
   }
   const script = ttl

@@ -1,24 +1,17 @@
 /** Identifies the Redis client behind a command, and how generated code can name it. */
 import { installedMajor } from '../../../../project/packages.js';
 import { hasOwnShape } from '../../../../syntax/annotations.js';
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  isFunction,
-  propertyName,
-  unwrap,
-} from '../../../../syntax/ast.js';
+import { calledOn, calleeName, classOf, functionOf, unwrap, variableNamed } from '../../../../syntax/ast.js';
 import { clientOf } from '../../../../syntax/clients.js';
 import type { RedisCommand } from '../../../../syntax/commands.js';
 import { libraryOfPackage, STORES, type Library } from '../../../../syntax/libraries.js';
 import { originOf, resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import { instantiate, valuesOf, type Definition } from '../flow/definitions.js';
-import { isInvocation, resultsOf } from '../flow/functions.js';
+import { isInvocation } from '../flow/functions.js';
+import { isDropped } from '../flow/replies.js';
 import { isLogCall } from '../flow/trace.js';
-import { decline, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
+import { bindingOf, decline, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { operandText } from '../text/edits.js';
 import { liftOperand, type Use } from './uses.js';
 
@@ -50,7 +43,8 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
   if (keys.length !== 1 || nodesIn(call).some(({ type }) => type === 'SpreadElement'))
     decline('severalKeys', call);
   const { path } = fileOf(call);
-  const libraries = new Set([...valuesOf(receiver).flatMap(librariesOf), clientOf(sourceOf(call), receiver)]);
+  const definitions = valuesOf(receiver);
+  const libraries = new Set([...definitions.flatMap(librariesOf), clientOf(sourceOf(call), receiver)]);
   libraries.delete(null);
   const [traced] = libraries;
   if (
@@ -112,8 +106,8 @@ function librariesOf(definition: Definition): (Library | false | null)[] {
   }
 }
 
-/** An expression for the client at the place of a use. Behind a wrapper, that is the wrapper's own field or accessor. */
-export function clientText({ call, command, wrappers }: Use): string {
+/** An expression for the client at the place of a use; null behind a wrapper that cannot be bypassed. */
+export function findClientText({ call, command, wrappers }: Use): string | null {
   const { receiver } = command;
   if (receiver && wrappers.length === 0) return operandText(receiver);
   const fn = functionOf(command.call);
@@ -122,36 +116,22 @@ export function clientText({ call, command, wrappers }: Use): string {
     !fn ||
     wrappers.length > 1 ||
     !liftOperand(command.keys[0], wrappers) ||
-    !onlyForwards(fn, command)
+    !onlyForwards(fn, command) ||
+    !isDropped(call)
   )
-    decline('sentElsewhere', call);
+    return null;
   const passed = liftOperand(receiver, wrappers);
   if (passed) return operandText(passed);
-  const wrapper = calledOn(call);
-  const field = textOf(receiver);
-  if (!wrapper || !field.startsWith('this.')) decline('sentElsewhere', call);
-  if (wrapper.type === 'ThisExpression' && classOf(call) === classOf(fn)) return field;
-  for (const member of classOf(fn)?.body.body ?? []) {
-    if (
-      !('key' in member) ||
-      member.key.type !== 'Identifier' ||
-      (member.accessibility ?? 'public') !== 'public'
-    )
-      continue;
-    const access = `${operandText(wrapper)}.${member.key.name}`;
-    if (member.key.name === propertyName(receiver)) return access;
-    if (
-      member.type !== 'MethodDefinition' ||
-      !isFunction(member.value) ||
-      member.value.async ||
-      member.value.params.length > 0
-    )
-      continue;
-    if (resultsOf(member.value).map(textOf).join() === field)
-      return member.kind === 'get' ? access : `${access}()`;
-  }
-  return decline('sentElsewhere', call);
+  const variable = bindingOf(receiver);
+  const isInScope = variable
+    ? variableNamed(sourceOf(call), call, variable.name) === variable
+    : textOf(receiver).startsWith('this.') &&
+      calledOn(call)?.type === 'ThisExpression' &&
+      classOf(call) === classOf(fn);
+  return isInScope ? textOf(receiver) : null;
 }
+
+export const clientText = (use: Use): string => findClientText(use) ?? decline('sentElsewhere', use.call);
 
 /** True if bypassing the wrapper loses nothing: it has no branch, no other call, and swallows no error. */
 export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>

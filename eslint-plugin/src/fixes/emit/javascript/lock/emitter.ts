@@ -1,34 +1,27 @@
 /** The JavaScript and TypeScript side of the lock planner. */
-
-import { functionOf } from '../../../../syntax/ast.js';
-import { replyNode } from '../../../../syntax/commands.js';
 import type { Node } from '../../../../types.js';
 import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
-import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
-import { isDropped } from '../flow/replies.js';
+import { asParameter, isErrorHandled } from '../flow/functions.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
-import { ancestorsOf, decline, projectOf, textOf } from '../flow/workspace.js';
+import { decline, projectOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
-import { quote, replace } from '../text/edits.js';
-import { ttlOf, writeAtomicCall } from './atomic-call.js';
-import { onlyForwards, repliesWithBooleans } from './client.js';
 import { carryExisting, carryInField } from './existing.js';
-import { trackHeld } from './held.js';
+import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
-import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
+import { makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
-import { mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
 import { Threading } from './threading.js';
-import type { TokenPlan, TokenRef } from './token.js';
+import type { TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
 
-export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan> {
+export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
-  private readonly all: readonly Site[];
+  readonly all: readonly Site[];
+  alwaysThrows = false;
   private readonly reported: Node;
   private readonly isUnique: boolean;
 
@@ -62,7 +55,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan> 
     const isLocal = sites.every(({ partners }) => partners.length > 0);
     if (carrier === 'local')
       return isLocal ? (this.tryLease() ?? new Threading(sites, isUnique).carry('argument')) : null;
-    if (carrier === 'field') return carryInField(sites);
+    if (carrier === 'field') return carryInField(sites) ?? carryInHandle(sites);
     if (isLocal) return null;
     const returned = attempt(() => new Threading(sites, isUnique).carry('result'));
     return returned instanceof Obstacle ? new Threading(sites, isUnique).carry('argument') : returned;
@@ -94,57 +87,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan> 
     if (!token) return [];
     const sendsOwnCommand =
       use.role === 'acquire' || use.role === 'compareOwner' || (use.isAtomic && !token.isLease);
-    if (!sendsOwnCommand) return this.makeAtomic(use, token, plan);
-    return replaceValue(use, token, plan);
-  }
-
-  makeAtomic(use: Use, token: TokenRef, plan: TokenPlan): DraftEdit[] {
-    const { call, guard, command } = use;
-    const site = this.all.find((one) => one.use === use);
-    const isRenewal = use.role === 'renew';
-    const reader = guard?.read.wrappers.length ? functionOf(guard.read.command.call) : null;
-    if (guard && reader && !onlyForwards(reader, guard.read.command))
-      decline('sentElsewhere', guard.read.call);
-    if (use.wrappers.length > 0 && !isDropped(call)) decline('sentElsewhere', call);
-    const keepsTtl =
-      this.all.every(
-        (one) =>
-          (!isAcquire(one) && one.use.role !== 'renew') || ttlOf(one.use)?.identity === ttlOf(use)?.identity,
-      ) && this.all.some(isAcquire);
-    const callers = site
-      ? connect([site], ({ helper, partners }) => (partners.length > 0 ? [] : (helper?.callers ?? [])))
-      : [];
-    const throws =
-      !isDropped(call) ||
-      callers.some((one) => isErrorHandled(one.call)) ||
-      (!!guard && guard.branch.type === 'IfStatement' && /\breturn \w|\belse\b/.test(textOf(guard.branch)));
-    const atomic = writeAtomicCall(plan, use, token, {
-      throws,
-      keepsTtl,
-      heldFlag: site && !isRenewal ? trackHeld(plan, site) : null,
-    });
-    const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
-    const handler =
-      site && isRenewal && keepsTtl && !guard && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
-    const rewriting: Rewriting = {
-      names: plan.names,
-      call,
-      atomic,
-      flag: isRenewal ? 'renewed' : 'released',
-      onLoss: handler?.statement ?? (atomic.recordsLoss ? null : warning),
-      replies: repliesOf(use),
-    };
-    plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
-    if (!guard) return [...(handler?.edits ?? []), ...rewriteCommand(rewriting)];
-    if (command.value && guard.owner && textOf(command.value) !== textOf(guard.owner))
-      decline('newValue', call);
-    return (
-      mergeGuard(rewriting, guard) ?? [
-        ...(guard.owner ? replaceValue(use, token, plan) : []),
-        ...rewriteCommand(rewriting),
-        ...recordLossInGuard(guard, warning),
-      ]
-    );
+    return sendsOwnCommand ? replaceValue(plan, use, token) : makeAtomic(plan, use, token, this);
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
@@ -227,39 +170,6 @@ function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
   const isServed = (one: Site): boolean =>
     one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
   if (isAcquire(site) || isServed(site)) return 'testExists';
-  if (use.command.value) return 'overwrite';
+
   return use.value ? 'readValue' : 'forceRelease';
-}
-
-function replaceValue({ value }: Use, token: TokenRef, plan: TokenPlan): DraftEdit[] {
-  if (!value || textOf(value) === token.text) return [];
-  plan.replaced.push(value);
-  return [replace(value, token.isNullable ? `${token.text} ?? ${quote(value, '')}` : token.text)].map(
-    (edit) =>
-      token.isNullable && value.parent?.type === 'BinaryExpression'
-        ? { ...edit, text: `(${edit.text})` }
-        : edit,
-  );
-}
-
-/** An error may stand for a lost lease only where the request itself awaits the renewal, or checks a timer's flag. */
-function mayFailWork({ call, partners }: Site): boolean {
-  const isCleanup = ancestorsOf(call).some(
-    (node) =>
-      node.type === 'CatchClause' || (node.parent?.type === 'TryStatement' && node.parent.finalizer === node),
-  );
-  const reply = replyNode(call);
-  const isAwaited = reply.type === 'AwaitExpression' && reply.parent.type === 'ExpressionStatement';
-  return (
-    !isCleanup &&
-    isDropped(call) &&
-    partners.some(
-      (acquire) => isOnTimer(call) || (isAwaited && functionOf(call) === activationOf(acquire.call)),
-    )
-  );
-}
-
-function repliesOf({ call, command }: Use): Rewriting['replies'] {
-  if (command.value) return [quote(call, 'OK'), 'null'];
-  return command.op === 'expire' && repliesWithBooleans(command) ? ['true', 'false'] : ['1', '0'];
 }

@@ -12,7 +12,7 @@ import {
 import { originOf } from '../../../../syntax/values.js';
 import type { ClassNode, Node } from '../../../../types.js';
 import { targetOf, valuesOf } from '../flow/definitions.js';
-import { activationOf, asParameter, resultsOf } from '../flow/functions.js';
+import { activationOf, asParameter, invocationOf, resultsOf } from '../flow/functions.js';
 import { writesToField } from '../flow/members.js';
 import { callersOf } from '../flow/references.js';
 import { testsPresence } from '../flow/replies.js';
@@ -127,15 +127,21 @@ function findTokenInScope(
     if (property?.type === 'Property')
       return existingRef(property.value, call, `${name.name}.${propertyName(property) ?? ''}`);
   }
+  const home = classOf(call);
   const field =
-    owner &&
-    nodesIn(owner).find(
-      (node) => node.type === 'MemberExpression' && node.object.type === 'ThisExpression' && holdsToken(node),
+    home &&
+    nodesIn(home).find(
+      (node) =>
+        node.type === 'MemberExpression' &&
+        node.object.type === 'ThisExpression' &&
+        !invocationOf(node) &&
+        (owner ?? !isSharedState(node)) &&
+        holdsToken(node),
     );
   // A release that clears the field first has nothing left to compare.
   const isCleared =
     field &&
-    writesToField(owner, propertyName(field) ?? '').some(
+    writesToField(home, propertyName(field) ?? '').some(
       (write) => functionOf(write) === functionOf(call) && write.range[0] < call.range[0],
     );
   return field && !isCleared ? existingRef(field, call) : null;

@@ -9,6 +9,7 @@ import { decline, fileOf, isReassigned } from '../flow/workspace.js';
 import { identifyClient } from './client.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
+import { makeAtomic } from './make-atomic.js';
 import { existingRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
 
@@ -31,18 +32,27 @@ export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression)
     yield emitter;
     return;
   }
-  yield* planLock(emitter);
-  if (read) yield attempt(() => makeCheckAtomic(emitter, reported, read));
+  const plans = [
+    () => planLock(emitter),
+    () => (read ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
+  ];
+  for (const plan of plans)
+    for (const alwaysThrows of [false, true]) {
+      emitter.alwaysThrows = alwaysThrows;
+      yield* plan();
+    }
 }
 
 function makeCheckAtomic(emitter: JavaScriptEmitter, reported: Node, read: CallExpression): Draft | null {
   const use = emitter.sites.find(({ call }) => call === reported)?.use;
   if (!use) return null;
+  if (use.wrappers.length > 0 && emitter.all.some((site) => site.use.role === 'acquire' && !site.use.value))
+    return null;
   const plan = new TokenPlan();
   const token = use.guard?.owner ? existingRef(use.guard.owner, use.call) : referToValueRead(use, read);
   plan.refs.set(use, token);
   return emitter.finish(
-    emitter.makeAtomic(use.guard?.owner ? use : { ...use, guard: null }, token, plan),
+    makeAtomic(plan, use.guard?.owner ? use : { ...use, guard: null }, token, emitter),
     plan,
   );
 }

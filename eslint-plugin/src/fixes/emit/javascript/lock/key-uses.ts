@@ -27,6 +27,7 @@ export function traceKey(keys: readonly Node[]): { sinks: KeySink[]; unreadable:
   const unreadable: Span[] = [];
   const needles = new Map(spellings.flatMap(rarestLiteral).map(({ text, node }) => [text, node]));
   const literals = [...needles].flatMap(([text, from]) => findLiterals(from, text, unreadable));
+  literals.push(...[...needles].flatMap(([text, from]) => findSegments(from, text)));
   const starts = [
     ...keys,
     ...spellings.flatMap(sourcesOf),
@@ -78,17 +79,43 @@ function sourcesOf(parts: readonly Part[]): Node[] {
   });
 }
 
+/** Other code may split the same key differently, as in `['lock', 'job', id].join(':')`. */
+function findSegments(from: Node, text: string): Node[] {
+  const segments = text.split(':').filter(Boolean);
+  const last = segments.at(-1);
+  if (!last || !text.includes(':')) return [];
+  const spelling = new RegExp(`['"\`}:]${escapeRegExp(last)}:?['"\`$]`);
+  return searchFiles(from, last).flatMap((path) => {
+    const code = projectOf(from).textOf(path) ?? '';
+    const isCandidate =
+      spelling.test(code) && segments.every((segment) => code.toLowerCase().includes(segment.toLowerCase()));
+    const program = isCandidate ? openProgram(from, path) : null;
+    return program
+      ? literalsWith(program, last).filter(
+          (node) =>
+            node.type === 'TemplateLiteral' ||
+            /^(?:ArrayExpression|BinaryExpression|VariableDeclarator)$/.test(node.parent?.type ?? ''),
+        )
+      : [];
+  });
+}
+
+const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
+
+const literalsWith = (program: Node, text: string): Node[] =>
+  nodesIn(program).filter((node) =>
+    node.type === 'TemplateLiteral'
+      ? node.quasis.some(({ value }) => value.raw.includes(text))
+      : node.type === 'Literal' && String(node.value).includes(text),
+  );
+
 function findLiterals(from: Node, text: string, unreadable: Span[]): Node[] {
-  const quoted = new RegExp(`['"\`}][^'"\`\\s]{0,80}${text.replaceAll(/\W/g, '\\$&')}`);
+  const quoted = new RegExp(`['"\`}][^'"\`\\s]{0,80}${escapeRegExp(text)}`);
   return searchFiles(from, text).flatMap((path) => {
     const offset = projectOf(from).textOf(path)?.search(quoted) ?? 0;
     if (offset < 0) return [];
     const program = openProgram(from, path);
     if (!program && isDistinctive(text)) unreadable.push({ path, range: [offset, offset] });
-    return (program ? nodesIn(program) : []).filter((node) =>
-      node.type === 'TemplateLiteral'
-        ? node.quasis.some(({ value }) => value.raw.includes(text))
-        : node.type === 'Literal' && String(node.value).includes(text),
-    );
+    return program ? literalsWith(program, text) : [];
   });
 }

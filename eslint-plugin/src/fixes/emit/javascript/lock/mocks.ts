@@ -1,12 +1,12 @@
 /** Finds the tests that replace the Redis client of a file by a hand-written mock. */
 import type { Node } from '../../../../types.js';
 import { moduleNameOf } from '../flow/references.js';
-import { fileOf, projectOf } from '../flow/workspace.js';
+import { fileOf, projectOf, sourceOf } from '../flow/workspace.js';
 
 export interface Mock {
   readonly path: string;
   readonly hasEval: boolean;
-  /** True if the test imports the file itself, or the mock applies to all tests. */
+  /** True if the test imports the file itself, or the mock stands in for one of the file's imports. */
   readonly isDirect: boolean;
 }
 
@@ -26,7 +26,8 @@ export function findMocks(node: Node): Mock[] {
       ([, specifier = '']) => specifier,
     );
     const isDirect =
-      path.includes('__mocks__') ||
+      (path.includes('__mocks__') &&
+        new RegExp(`[/'"]${moduleNameOf(path).replaceAll(/\W/g, '.')}['".]`).test(sourceOf(node).text)) ||
       specifiers.some(
         (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
       );

@@ -2,9 +2,10 @@
 import { calledOn, classOf, functionOf, functionsAround, isFunction } from '../../../../syntax/ast.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
-import { activationOf, asParameter, isLoop } from '../flow/functions.js';
+import { valuesOf } from '../flow/definitions.js';
+import { activationOf, asParameter, isInCleanup, isLoop } from '../flow/functions.js';
 import { callersOf } from '../flow/references.js';
-import { outcomeAt } from '../flow/replies.js';
+import { readsOfReply, outcomeAt } from '../flow/replies.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../flow/strings.js';
 import { ancestorsOf, bindingOf, isWithin, textOf } from '../flow/workspace.js';
 import type { Use } from './uses.js';
@@ -114,14 +115,7 @@ function pair(site: Site, acquires: readonly Site[]): void {
 /** A check or delete on the way to another attempt is about the current holder, not about this request. */
 function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
   const around = ancestorsOf(site.call);
-  if (
-    around.some(
-      (node) =>
-        node.type === 'CatchClause' ||
-        (node.parent?.type === 'TryStatement' && node.parent.finalizer === node),
-    )
-  )
-    return false;
+  if (isInCleanup(site.call)) return false;
   return (
     site.use.role === 'compareOwner' ||
     acquires.some(
@@ -147,6 +141,7 @@ export const evaluateAt = (site: Site, operand: Node): Part[] =>
 export function hasSameKey(acquire: Site, other: Site): boolean {
   const [first, second] = [evaluateAt(acquire, acquire.use.key), evaluateAt(other, other.use.key)];
   if (!acquire.inner || !other.inner) return identityOf(first) === identityOf(second);
+  if (receivesHandle(other, acquire) && keyPatternOf(second) === '*') return true;
   const [one, two] = [acquire, other]
     .map(({ call }) => calledOn(call))
     .map((receiver) => receiver && [identityOf(evaluateString(receiver)), textOf(receiver)].join());
@@ -160,6 +155,12 @@ export function hasSameKey(acquire: Site, other: Site): boolean {
     spell(first) === spell(second) &&
     other.call.arguments.every((argument, index) => textOf(argument) === passed[index])
   );
+}
+
+/** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */
+function receivesHandle({ call }: Site, acquire: Site): boolean {
+  const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
+  return !!operand && readsOfReply(acquire.call).includes(operand);
 }
 
 /** Keys that one loop acquires and another releases cannot be matched one by one, but may share the request's token. */
@@ -185,9 +186,14 @@ function isLoopItem({ node }: Pick<Part, 'node'>): boolean {
 /** A comparison with another value than the stored one is about some other holder. */
 function expectsStoredValue(site: Site, acquire: Site): boolean {
   const [expected, stored] = [site.use.value, acquire.use.value];
-  return (
-    !expected || !stored || identityOf(evaluateAt(site, expected)) === identityOf(evaluateAt(acquire, stored))
-  );
+  if (!expected || !stored) return true;
+  const [first, second] = [evaluateAt(site, expected), evaluateAt(acquire, stored)];
+  if (identityOf(first) === identityOf(second)) return true;
+  const spell = (value: Node): string =>
+    valuesOf(value)
+      .map(({ node }) => node && textOf(node))
+      .join();
+  return receivesHandle(site, acquire) && spell(expected) === spell(stored);
 }
 
 /** The closure of `starts` under a relation. */

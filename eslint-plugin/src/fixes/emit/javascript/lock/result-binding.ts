@@ -7,13 +7,16 @@ import { activationOf } from '../flow/functions.js';
 import { holderOf, isCondition, widenTest, type Test } from '../flow/replies.js';
 import { decline, isTypeScript, isWithin, readsOf, sourceOf } from '../flow/workspace.js';
 import {
+  append,
   firstCommonStatement,
   insertBefore,
   lines,
   prepend,
   replace,
   replaceRange,
+  statementOf,
   statementStartingWith,
+  withParentheses,
 } from '../text/edits.js';
 import type { TokenPlan } from './token.js';
 
@@ -33,13 +36,14 @@ export function bindResult(
   const test = widenTest(awaitedReply(first));
   const variable = holderOf(test.node);
   const statement = statementStartingWith(test.node);
-  const scope: Node | undefined = variable ? variable.scope.block : statement?.parent;
+  const scope: Node | undefined = variable ? variable.scope.block : (statement ?? statementOf(first))?.parent;
   if (!scope || !isWithin(scope, activationOf(first)) || (!variable && calls.length > 1))
     decline('largerEdit', first);
   // A reader outside the scope, as in `finally`, needs the variable declared further out.
-  const outer = readers.every((reader) => isWithin(reader, scope))
-    ? null
-    : firstCommonStatement([first, ...readers]);
+  const outer =
+    (variable ?? statement) && readers.every((reader) => isWithin(reader, scope))
+      ? null
+      : firstCommonStatement([first, ...readers]);
   const name =
     variable && !outer && wanted.includes(variable.name)
       ? variable.name
@@ -52,6 +56,7 @@ export function bindResult(
     plan.edits.push(redeclare(variable, name, !!outer), ...rebindVariable(variable, calls, name, readers));
   else if (statement)
     plan.edits.push(...hoist(awaitedReply(first), statement, name, outer ? name : `const ${name}`));
+  else plan.edits.push(...assignInPlace(awaitedReply(first), name));
   return name;
 }
 
@@ -73,6 +78,14 @@ function hoist(reply: Node, statement: Node, name: string, target: string): Draf
     replaceRange(statement, [statement.range[0], reply.range[0]], `${target} = `),
     replaceRange(statement, [reply.range[1], test.node.range[1]], lines(';', head + writeTest(test, name))),
   ];
+}
+
+/** For a test that cannot move, as in `while` or `else if`. */
+function assignInPlace(reply: Node, name: string): DraftEdit[] {
+  if (!isCondition(reply)) decline('largerEdit', reply);
+  return withParentheses(reply) === reply.range
+    ? [prepend(reply, `(${name} = `), append(reply, ')')]
+    : [prepend(reply, `${name} = `)];
 }
 
 function redeclare(
@@ -103,6 +116,16 @@ function rebindVariable(
   const tests = calls.map((call) => ({ reply: awaitedReply(call), ...widenTest(awaitedReply(call)) }));
   const stray = tests.find(({ node, isPositive }) => !isPositive || holderOf(node) !== variable);
   if (stray) decline('largerEdit', stray.node);
+  // `(ok = await acquire()) === true` also reads the assignment.
+  const read = tests
+    .map(({ node }) => node.parent)
+    .find(
+      (write) =>
+        write?.type === 'AssignmentExpression' &&
+        write.parent.type !== 'ExpressionStatement' &&
+        !isCondition(write),
+    );
+  if (read) decline('largerEdit', read);
   const writes = variable.references
     .filter((reference) => reference.isWrite())
     .flatMap(({ identifier, writeExpr, init }) => {

@@ -159,7 +159,8 @@ function rewritePromise({ call, atomic, onLoss, flag, replies }: Rewriting): Dra
 }
 
 /** Replaces the check by the outcome of the atomic call; null if the check has to stay. */
-export function mergeGuard(rewriting: Rewriting, { removable, branch, test }: Guard): DraftEdit[] | null {
+export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | null {
+  const { removable, branch, test } = guard;
   if (!removable) return null;
   const reply = replyNode(rewriting.call);
   const removed = removable.map((declaration) => removeStatement(declaration));
@@ -178,8 +179,15 @@ export function mergeGuard(rewriting: Rewriting, { removable, branch, test }: Gu
   const statement = statementStartingWith(test.node);
   if (!statement || branch.type === 'WhileStatement') return null;
   const { name, code } = declareOutcome(rewriting, statement);
-  const loss = handlesLoss(branch, test.isPositive) ? [] : writeLossCheck(rewriting, statement, name);
-  const head = prepend(statement, lines(code, ...loss, ''));
+  const inBranch =
+    rewriting.onLoss && !test.isPositive && !rewriting.atomic.precondition
+      ? recordLossInGuard(guard, rewriting.onLoss)
+      : [];
+  const loss =
+    inBranch.length > 0 || handlesLoss(branch, test.isPositive)
+      ? []
+      : writeLossCheck(rewriting, statement, name);
+  const head = [...removed, prepend(statement, lines(code, ...loss, '')), ...inBranch];
   const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
   if (
     own &&
@@ -190,22 +198,17 @@ export function mergeGuard(rewriting: Rewriting, { removable, branch, test }: Gu
     const emptied = test.isPositive
       ? replaceRange(branch, [branch.consequent.range[0], branch.alternate.range[0]], '')
       : replaceRange(branch, [branch.consequent.range[1], branch.range[1]], '');
-    return [...removed, head, replace(test.node, `!${name}`), emptied];
+    return [...head, replace(test.node, `!${name}`), emptied];
   }
   const tested = replaceRange(test.node, withParentheses(test.node), test.isPositive ? name : `!${name}`);
-  return [
-    ...removed,
-    head,
-    tested,
-    ...(own ? [removeStatement(own)] : assumeSuccess(reply, rewriting.replies[0])),
-  ];
+  return [...head, tested, ...(own ? [removeStatement(own)] : assumeSuccess(reply, rewriting.replies[0]))];
 }
 
 const onlyStatementOf = (node: Node): Node | undefined =>
   node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;
 
 /** The statements of a check that does nothing but send the command. */
-function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
+export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
   if (branch.type === 'LogicalExpression')
     return branch.parent.type === 'ExpressionStatement' ? [branch.parent] : null;
   const statement = parentOf(reply);

@@ -26,7 +26,7 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
   if (
     fn.generator ||
     hasOtherDeclaration(fn) ||
-    nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments')
+    sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length
   )
     decline('callersToken', fn);
   plan.signatures.push(spanOf(fn));
@@ -36,7 +36,7 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
   const project = projectOf(fn);
   const name = functionName(fn) ?? '';
   const usage = new RegExp(
-    `\\b${name.replaceAll(/\W/g, '\\$&')}(?:\\((?!\\))|\\(\\)\\)|\\)+\\s*\\.toHaveBeen\\w+With)`,
+    `\\b${name.replaceAll(/\W/g, '\\$&')}(?:\\((?!\\))|\\(\\)\\)|\\)+\\s*\\.toHaveBeen\\w+With|['")]*\\.mockResolvedValue\\w*\\((?:true|false))`,
   );
   for (const path of project
     .filesContaining(name)
@@ -110,7 +110,7 @@ export function addArgument(call: CallExpression, fn: FunctionNode, text: string
     : insertAt(call, call.range[1] - 1, text);
 }
 
-function insertIntoList(items: readonly Node[], position: number, text: string): DraftEdit {
+export function insertIntoList(items: readonly Node[], position: number, text: string): DraftEdit {
   const item = items[position] ?? items.at(-1);
   if (!item) throw new Obstacle('callersToken');
   const source = sourceOf(item);

@@ -5,11 +5,12 @@ import type { FunctionNode, Node } from '../../../../types.js';
 import { Obstacle } from '../../../plan/draft.js';
 import { isEmptyValue } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled, resultsOf } from '../flow/functions.js';
-import { holderOf, isCondition, outcomeAt, testsOf } from '../flow/replies.js';
+import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../flow/replies.js';
 import {
   bindingOf,
   decline,
   isReassigned,
+  isTypeScript,
   isWithin,
   nodesIn,
   readsOf,
@@ -231,10 +232,18 @@ export class Threading {
 
 /** `orderLockAcquired` becomes `orderLockToken`. */
 function namesFor(flag = ''): [string, ...string[]] {
-  const subject = /^(?!(?:is|has|got|was)(?:[A-Z]|$))(\w+?)(?:Acquired|Locked|Obtained|Held)$/.exec(
-    flag,
-  )?.[1];
-  return subject ? [`${subject}Token`, ...NAMES] : NAMES;
+  const words = flag.split(/(?=[A-Z])|_/);
+  const subject = words
+    .filter(
+      (word) =>
+        !/^(?:is|has|have|was|can|did|ok|on|for|got(?:lock)?|acquired?|locked|obtained|held|success|res(?:ult)?|proceed|token)$/i.test(
+          word,
+        ),
+    )
+    .join('');
+  return subject && words.length > 1
+    ? [`${subject.replace(/^./, (letter) => letter.toLowerCase())}Token`, ...NAMES]
+    : NAMES;
 }
 
 /** The expression at a site that becomes the stored or expected value. */
@@ -284,5 +293,8 @@ function returnsStoredValue(site: Site | null): boolean {
 
 function onlyTestsTruthiness({ call }: Site): boolean {
   const reply = replyNode(call);
-  return reply.parent?.type === 'ExpressionStatement' || isCondition(reply);
+  const variable = holderOf(reply);
+  if (variable && isTypeScript(call) && (isReassigned(variable) || variable.identifiers[0]?.typeAnnotation))
+    return false;
+  return reply.parent?.type === 'ExpressionStatement' || readsOfReply(call).every(isCondition);
 }

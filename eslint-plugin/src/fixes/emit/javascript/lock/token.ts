@@ -32,6 +32,8 @@ export class TokenPlan {
   readonly signatures: Span[] = [];
   /** By acquire call, the flag that says whether it succeeded. */
   readonly heldFlags = new Map<object, string>();
+  /** Wrapper methods that have got an atomic copy. */
+  readonly twins = new Set<object>();
   changesValue = false;
 }
 

@@ -48,6 +48,7 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
     keyNode && !(isWrapper(functionOf(call), keyNode) && call !== lock.acquire?.call) ? keyNode : [],
   );
   keys.push(...(fileOf(reported).facts().commandOf.get(reported)?.keys.slice(0, 1) ?? []));
+  if (lock.acquire?.isSentElsewhere) keys.push(...findKeysInHelper(lock.acquire.call));
   const { sinks, unreadable } = traceKey([...keys, ...keys.flatMap(findNamesakes)]);
   const uses = new Map<Node, Use>();
   const gaps = [...unreadable];
@@ -74,6 +75,17 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
   return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), gaps };
 }
 
+/** The caller of an acquire helper may pass only a part of the key. */
+function findKeysInHelper({ callee }: CallExpression): Node[] {
+  const fn = targetOf(callee);
+  const commands = fn
+    ? fileOf(fn)
+        .facts()
+        .commands.filter(({ call, options }) => options.nx && isWithin(call, fn))
+    : [];
+  return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
+}
+
 /** Heuristic: `lockOwner(key)` beside `lock(key)` is about the same keys, even if no caller shows it. */
 function findNamesakes(key: Node): Node[] {
   if (keyPatternOf(evaluateString(key)) !== '*') return [];
@@ -90,9 +102,12 @@ function findNamesakes(key: Node): Node[] {
 
 const namesAround = (node: Node): string[] => functionsAround(node).flatMap((fn) => functionName(fn) ?? []);
 
+/** Ends the name of a wrapper method's atomic copy. */
+export const OWNER_SUFFIX = 'IfOwner';
+
 /** True for a function such as `cache.del(key)`, which serves any key. */
 function isWrapper(fn: FunctionNode | null, key: Node): boolean {
-  const name = (fn && functionName(fn)) ?? '';
+  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
   const isGeneric =
     isGenericName(name) ||
     /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
@@ -114,8 +129,8 @@ export function liftOperand(operand: Node | null | undefined, wrappers: CallStac
   );
 }
 
-const HARMLESS_COMMANDS =
-  /^(?:p?ttl|type|watch|publish|(?:un)?subscribe|keys|scan|scanStream|scanIterator)$/i;
+const HARMLESS_COMMANDS = /^(?:p?ttl|type|watch|publish|(?:un)?subscribe)$/i;
+const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 function readSink(
   { node, stack, isDistinctive }: KeySink,
@@ -126,6 +141,12 @@ function readSink(
   if (sender?.type !== 'CallExpression')
     return isDistinctive && /^(?:Assignment|New)Expression$/.test(sender?.type ?? '') ? 'gap' : null;
   if (isLocalCollection(calledOn(sender)) || HARMLESS_COMMANDS.test(calleeName(sender) ?? '')) return null;
+  if (LISTS_KEYS.test(calleeName(sender) ?? ''))
+    return fileOf(sender)
+      .facts()
+      .commands.some(({ op, call }) => op.endsWith('get') && isWithin(call, activationOf(sender)))
+      ? 'gap'
+      : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
   let key = command?.keys.find((one) => isWithin(one, node)) ?? null;
   if (!command || !key) return isDistinctive && command?.value !== node ? 'gap' : null;

@@ -92,13 +92,15 @@ export class Names {
     const constants = [...this.constants.values()].map(({ name, value, firstUse }) =>
       insertBefore(firstStatementWithCode(firstUse), lines(`const ${name} = ${value};`, '')),
     );
+    const importEdits = imports.flatMap((request) =>
+      resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),
+    );
+    const separate = (edit: DraftEdit): DraftEdit =>
+      constants.some(({ path, range }) => path === edit.path && range[0] === edit.range[0])
+        ? { ...edit, text: edit.text.replace(/(\r?\n)+$/, '$1$1') }
+        : edit;
     return {
-      edits: [
-        ...imports.flatMap((request) =>
-          resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),
-        ),
-        ...constants,
-      ],
+      edits: [...importEdits.map(separate), ...constants],
       importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
     };
   }
