@@ -98,6 +98,37 @@ test.each<[string, string, Record<string, string>]>([
       ),
     },
   ],
+  [
+    'the work overwrites the value',
+    'valueOverwritten',
+    { 'job.py': pythonJob(`${pythonAcquire()}\n    load()\n    r.set(key, "loaded", ex=60)${PYTHON_END}`) },
+  ],
+  [
+    'a loop deletes other keys too',
+    'severalKeys',
+    {
+      'job.py': PYTHON_LOCK.replace(
+        'r.delete(key)',
+        'for each in (key, "progress"):\n        r.delete(each)',
+      ),
+    },
+  ],
+  [
+    'a function tests the value of any key',
+    'ownerRead',
+    {
+      'job.py': `${PYTHON_LOCK.replace('f"lock:{id}"', 'id')}\ndef is_locked(r, name):\n    return r.get(name) == "1"\n`,
+    },
+  ],
+  [
+    'the check accepts a second value',
+    'largerEdit',
+    {
+      'job.py': pythonJob(
+        `mine = uuid4().hex\n    ${pythonAcquire('mine')}\n    work()\n    if r.get(key) in (mine, "legacy"):\n        r.delete(key)`,
+      ),
+    },
+  ],
 ])('applies nothing when %s: %s', async (_, reason, files) => {
   expect(await applySafeFixes(files)).toEqual({ text: Object.values(files)[0], left: [reason] });
 });

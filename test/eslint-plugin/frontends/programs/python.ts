@@ -49,6 +49,15 @@ export const PYTHON_PROGRAMS: readonly Program[] = [
     hasNarrowRace: true,
   },
   {
+    name: 'a second attempt',
+    source: pythonJob(`if not r.set(key, "1", nx=True, ex=60):
+        if not r.set(key, "1", nx=True, ex=60):
+            return
+    work()
+    r.delete(key)`),
+    fixed: '        if not r.set(key, token, nx=True, ex=60):',
+  },
+  {
     name: 'SETNX and EXPIRE',
     source: pythonJob(`won = r.setnx(key, 1)
     if won == 0:

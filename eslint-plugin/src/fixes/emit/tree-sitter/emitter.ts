@@ -118,6 +118,12 @@ function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dial
     return [replace(argument, token.at(action))];
   }
   const guarded = token.writer.guard(command, token.at(action));
+  // A comparison that was not recognised may accept more values than the token.
+  const comparesInClient = source.file
+    .locks()
+    .told('compareInClient', 'compareThenRenew')
+    .some(({ act }) => act.call.range[0] === call.startIndex);
+  if (!check && comparesInClient) throw obstacleAt(source, 'largerEdit', call);
   if (!check) return [replace(call, guarded)];
   if (!keepsValue && !(value && isSameValue(check.owner, value)))
     throw obstacleAt(source, 'ownerRead', check.owner);

@@ -1,11 +1,15 @@
 /** Matches the uses in a lock's record with the syntax of the file. */
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
-import { callAt, CALLS, contains } from '../../../frontends/syntax.js';
+import { callAt, CALLS, contains, field } from '../../../frontends/syntax.js';
+import { distinct } from '../../../groups.js';
 import type { Act, Lock } from '../../../locks/index.js';
-import { Obstacle, type Span } from '../../plan/draft.js';
+import { Obstacle } from '../../plan/draft.js';
 import type { LockUse } from '../../plan/lock.js';
+import { binderOf, findDefinitions, listVariables } from './bindings.js';
 import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.js';
-import { scopeOf } from './nodes.js';
+import { scopeOf, statementOf } from './nodes.js';
+import { listOtherUses, overlaps } from './other-uses.js';
 import { findOwnerCheck, isGuardedBy, type OwnerCheck } from './owner-check.js';
 
 export interface Acquire extends Command {
@@ -42,13 +46,17 @@ export function readLock(dialect: Dialect): LockSyntax {
     .locks()
     .locks.filter((lock) => lock === source.lock || actionsOf(lock).some((act) => own.includes(act)));
   const collect = (select: (lock: Lock) => readonly Act[]): Act[] => [...new Set(locks.flatMap(select))];
-  const acquires = collect(({ acquire }) => (acquire ? [acquire] : [])).map((act) =>
-    readAcquire(act, dialect),
+  const traced = collect(({ acquire }) => (acquire ? [acquire] : [])).map((act) =>
+    readAcquire(findCall(act, source), dialect),
   );
-  const reads = findReads(
-    collect((lock) => lock.reads),
-    acquires,
-    dialect,
+  const nearby = findNearbyCommands(traced, dialect);
+  // A retry repeats the acquire on a path that only a refused request takes.
+  const acquires = nearby
+    .filter((call) => traced.some((each) => each.call.text === call.text))
+    .map((call) => readAcquire(call, dialect));
+  const tracedReads = collect((lock) => lock.reads).flatMap(({ call }) => callAt(source.root, call) ?? []);
+  const reads = inSourceOrder([...tracedReads, ...nearby]).filter(
+    (call) => dialect.commandOf(call)?.name === 'get',
   );
   const checks = reads.map(findOwnerCheck);
   const actions = [
@@ -63,10 +71,14 @@ export function readLock(dialect: Dialect): LockSyntax {
       role: actions.some(({ check }) => check && check === checks[index]) ? 'compareOwner' : 'readValue',
     })),
   ];
+  for (const action of actions) assertSameKey(action, acquires, source);
+  const unexplained = nearby
+    .map((call): Use => ({ ...spanOf(source, call), role: 'unknown' }))
+    .filter((use) => !uses.some((each) => overlaps(each, use)));
   return {
     acquires,
     actions,
-    uses: [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source))],
+    uses: [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source)), ...unexplained],
   };
 }
 
@@ -76,8 +88,7 @@ function findCall({ call, isSentElsewhere }: Act, { root, path }: Source): Synta
   return found;
 }
 
-function readAcquire(act: Act, { source, commandOf }: Dialect): Acquire {
-  const call = findCall(act, source);
+function readAcquire(call: Syntax, { source, commandOf }: Dialect): Acquire {
   const command = commandOf(call);
   const value = command?.args[0];
   if (command?.name !== 'set' || !value) throw obstacleAt(source, 'otherCommand', call);
@@ -105,54 +116,45 @@ function readAction(
   };
 }
 
-/** The traced GETs, and those beside an acquire that run only when the lock is busy. */
-function findReads(
-  traced: readonly Act[],
-  acquires: readonly Acquire[],
-  { source, commandOf }: Dialect,
-): Syntax[] {
-  const nearby = acquires.flatMap(({ call, key }) =>
-    scopeOf(call)
-      .descendantsOfType(CALLS)
-      .filter((each) => commandOf(each)?.key.text === key.text),
-  );
-  const calls = [...traced.flatMap(({ call }) => callAt(source.root, call) ?? []), ...nearby];
-  return [...new Map(calls.map((call) => [call.id, call])).values()]
-    .filter((call) => commandOf(call)?.name === 'get')
-    .sort((a, b) => a.startIndex - b.startIndex);
-}
+const inSourceOrder = (nodes: readonly Syntax[]): Syntax[] =>
+  distinct(nodes, ({ id }) => String(id)).sort((a, b) => a.startIndex - b.startIndex);
 
-const overlaps = (a: Span, b: Span): boolean =>
-  a.path === b.path && a.range[0] < b.range[1] && b.range[0] < a.range[1];
-
-/** The uses and gaps that the fix does not rewrite. */
-function listOtherUses(lock: Lock, known: readonly Use[], source: Source): Use[] {
-  const { uses, gaps } = source.file.recordOf(lock);
-  const others = uses.filter((use) => !known.some((each) => overlaps(each, use.callStack[0] ?? use)));
-  // Another critical section on the same key releases its own acquisition, whatever this one stores.
-  const hasOwnAcquire = ({ path }: Span): boolean =>
-    others.some((use) => use.role === 'acquire' && use.path === path);
-  return [
-    ...others.flatMap(({ role, path, range }): Use[] => {
-      const span = { path, range };
-      if (role === 'compareOwner')
-        return hasOwnAcquire(span) && guardsOwnRelease(span, source) ? [] : [{ ...span, role: 'readValue' }];
-      if (role === 'acquire' || role === 'release' || role === 'renew')
-        return hasOwnAcquire(span) ? [] : [{ ...span, role: 'unknown' }];
-      return [{ ...span, role }];
-    }),
-    ...gaps.map(({ path, range }): Use => ({ path, range, role: 'unknown' })),
-  ];
-}
-
-/** True for a GET that guards a release in the function that also acquires. */
-function guardsOwnRelease(span: Span, { root, path, file }: Source): boolean {
-  const get = span.path === path ? callAt(root, { range: [...span.range] }) : null;
-  const check = get && findOwnerCheck(get);
-  if (!check?.isExclusive) return false;
-  return file.locks().locks.some(({ acquire, releases }) => {
-    const set = acquire && callAt(root, acquire.call);
-    const deletes = releases.flatMap(({ call }) => callAt(root, call) ?? []);
-    return !!set && contains(scopeOf(set), check.branch) && deletes.some((call) => isGuardedBy(check, call));
+/**
+ * The commands beside an acquire that name its key, traced or not. A key without a literal part cannot be searched for,
+ * so as a heuristic the GETs of functions such as `isLocked(key)` count too.
+ */
+function findNearbyCommands(acquires: readonly Acquire[], { source, commandOf }: Dialect): Syntax[] {
+  const mayReadLock = ({ name, call, client }: Command, acquire: Acquire): boolean =>
+    name === 'get' &&
+    source.lock.acquire?.pattern === null &&
+    client.text === acquire.client.text &&
+    (hasLockWord(field(scopeOf(call), 'name')?.text) || statementOf(call).text.includes(acquire.value.text));
+  const isBeside = ({ call, client, key }: Command, acquire: Acquire): boolean =>
+    key.text === acquire.key.text &&
+    client.text === acquire.client.text &&
+    scopeOf(call).id === scopeOf(acquire.call).id;
+  return source.root.descendantsOfType(CALLS).filter((call) => {
+    const command = commandOf(call);
+    return (
+      !!command && acquires.some((acquire) => isBeside(command, acquire) || mayReadLock(command, acquire))
+    );
   });
+}
+
+/** A command that also serves other keys would skip them once it compares the token. */
+function assertSameKey({ command, check }: OwnerAction, acquires: readonly Acquire[], source: Source): void {
+  if (!command || check) return;
+  const scope = scopeOf(command.call);
+  const beside = acquires.filter(({ call }) => contains(scope, call));
+  const varies = listVariables(command.key).some(({ text }) => {
+    const definitions = findDefinitions(text, scope);
+    return beside.length > 0
+      ? definitions.some(
+          ({ startIndex }) =>
+            startIndex < command.call.startIndex && beside.every(({ call }) => call.startIndex < startIndex),
+        )
+      : definitions.length > 1 || definitions.some((each) => /for_|range_/.test(binderOf(each)?.type ?? ''));
+  });
+  if (varies || !beside.every(({ key }) => key.text === command.key.text))
+    throw obstacleAt(source, 'severalKeys', command.call);
 }
