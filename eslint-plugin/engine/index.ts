@@ -6,11 +6,11 @@ export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewh
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentNode, argumentsOf, type CommandArguments } from './explore/arguments.js';
-export { findGaps, type Gap } from './explore/gaps.js';
+export type { Gap } from './explore/gaps.js';
 export { roleOf, type Role } from './explore/roles.js';
 export { comparesToken } from './explore/key-context.js';
 export type { ReplyComparison } from './explore/reply-flow.js';
-export { blameSite, keyPositionAt, localSite } from './explore/sites.js';
+export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts, Host } from './explore/trace.js';
 export type { Defect } from './knowledge/defects.js';
 export { isConstructedWithKey, replacementMethod } from './knowledge/libraries.js';

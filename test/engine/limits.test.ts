@@ -1,6 +1,6 @@
 /** The analysis ends on any input, and says where it gave up. */
 import { describe, expect, test } from 'vitest';
-import { findGaps, type Host } from '../../eslint-plugin/engine/dist/index.js';
+import type { Host } from '../../eslint-plugin/engine/dist/index.js';
 import { analyzeFiles, textOf } from './project.js';
 
 const lock = (work: string, name = 'ship'): string => `export async function ${name}(id) {
@@ -11,12 +11,10 @@ const lock = (work: string, name = 'ship'): string => `export async function ${n
 const blindDeletes = (main: string): number =>
   analyzeFiles({ main }).findings.filter(({ defect }) => defect === 'blindDelete').length;
 
-function gapsIn(main: string, host: Partial<Host> = {}): string[] {
-  const [trace] = analyzeFiles({ main }, host).traces;
-  return (trace ? findGaps(trace.context) : []).map(
+const gapsIn = (main: string, host: Partial<Host> = {}): string[] =>
+  analyzeFiles({ main }, host).gaps.map(
     ({ kind, site }) => `${kind} ${textOf(main, site).split('(')[0] ?? ''}`,
   );
-}
 
 const SUBJECT = `'${'a'.repeat(60)}!'`;
 const repeated = (start: string, step: string): string =>

@@ -94,3 +94,25 @@ test.each([
   );
   expect(commands[1]?.scriptErrors.map(({ kind, detail }) => `${kind} ${detail}`)).toEqual(expected);
 });
+
+describe('a plain write is analysed if the user declares it to be a lock', () => {
+  const [set, del] = ["await redis.set('desk:' + key, 1);", "await redis.del('desk:' + key);"];
+  const names = { clients: [], wrappers: [], ignoreKeys: [], lockKeys: ['desk:'] };
+
+  test.each([
+    inFunction(`${set} await pack(); ${del}`),
+    `${inFunction(set)} export async function stand(key) { ${del} }`,
+  ])('%s', (main) => {
+    const hosts = [{}, { names }, { annotationAt: () => 'lock' as const }];
+    const found = hosts.map((host) =>
+      analyzeFiles({ main }, host).findings.some(({ defect }) => defect === 'blindDelete'),
+    );
+    expect(found).toEqual([false, true, true]);
+  });
+});
+
+test('a template of one part equals the value that it stored', () => {
+  const body =
+    'const v = `${process.pid}`; await redis.setnx(key, v); if ((await redis.get(key)) === v) await redis.del(key);';
+  expect(commandsOf(inFunction(body)).map(({ name }) => name)).toEqual(['setnx', 'get', 'del']);
+});

@@ -4,7 +4,6 @@ import { localSite } from './sites.js';
 import type { AnalysisContext } from './trace.js';
 
 export class Budget {
-  steps = 0;
   /** The locks whose budget ran out. */
   readonly exhausted: KeyState[] = [];
   private total = 0;

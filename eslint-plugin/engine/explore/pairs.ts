@@ -11,11 +11,11 @@ import { isSpecificPattern, mayAlias, patternOf } from '../models/redis/keys.js'
 import type { Effect, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
-import { isToken, mayBeLock } from './candidates.js';
+import { isDeclaredLock, isToken, mayBeLock } from './candidates.js';
 import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { isCalledLockKey } from './names.js';
-import { forwardsCommand, lastSegment, unreachedBy, type Path } from './path.js';
+import { forwardsCommand, isLockCandidate, lastSegment, unreachedBy, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
 import { localSite } from './sites.js';
 import { execute, type AnalysisContext, type Plan, type Step, type Trace } from './trace.js';
@@ -82,7 +82,10 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
     if (heldKeys.length === 0 || trace.stopped !== null || forwardsCommand(path, acquireCalls)) continue;
     const name = nameOf(path);
     const held = heldKeys.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
-    const lock = heldKeys.find(({ acquire }) => acquire.effects.some(({ kind }) => kind === 'acquire'));
+    const lock = heldKeys.find(
+      ({ acquire, key }) =>
+        isDeclaredLock(acquire, key, trace) || acquire.effects.some(({ kind }) => kind === 'acquire'),
+    );
     const writesState = trace.events.some(({ kind }) => kind === 'write');
     for (const partner of partnersOf(path, candidatesFor(heldKeys))) {
       const id = `${name} ${partner.id} ${held}`;
@@ -102,6 +105,14 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       const deletesKey = effects.some(
         ({ kind, key }) => kind === 'miss' && heldKeys.some(({ pattern }) => pattern === patternOf(key)),
       );
+      // Rewriting or reading a cache entry shows nothing.
+      if (
+        !lock &&
+        !follows &&
+        !heldKeys.some(isLockCandidate) &&
+        !effects.some(({ kind }) => kind === 'miss')
+      )
+        continue;
       pairs.set(id, { trace, partner, lock, score: [lock, follows, deletesKey].filter(Boolean).length });
     }
   }
@@ -202,6 +213,12 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
       if (kind === 'acquire' && acquirerName !== name) return false;
       const pattern = patternOf(key);
       if (!mayAlias(keyState.pattern, pattern)) return false;
+      if (
+        kind === 'miss' &&
+        pattern === keyState.pattern &&
+        isDeclaredLock(keyState.acquire, keyState.key, trace)
+      )
+        return true;
       const [a, b] = [lastSegment(acquirerName), lastSegment(name)];
       // A key parameter is paired with a literal key only if that key, or both functions, are named as a lock.
       const hasLockName = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));

@@ -38,8 +38,6 @@ export function unreachedBy(paths: readonly Pick<Path, 'trace'>[], calls: readon
   return calls.filter((call) => !reached.has(call));
 }
 
-export const callSitesOf = ({ callStack }: Command): readonly Node[] => callStack;
-
 const STEPS_PER_ENTRY = 12_000;
 const STEPS_FOR_OTHER_ENTRIES = 4_000;
 

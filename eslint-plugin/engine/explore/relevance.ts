@@ -3,6 +3,7 @@ import { identifiersIn } from '../interpreter/facts.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
+import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
 import { Environment, type EnvironmentOptions } from '../models/index.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
@@ -122,7 +123,10 @@ function isShort({ body }: FunctionNode): boolean {
 
 /** `buildLockKey(order)`, `generateLockValue(user)` */
 const buildsKeyOrToken = (fn: FunctionNode): boolean =>
-  !fn.async && /lock_?(?:key|name|value|token|id|owner)$/i.test(functionName(fn) ?? '');
+  !fn.async &&
+  hasLockWord(functionName(fn)) &&
+  [isLockKeyPart, isOwnerName].some((test) => test(functionName(fn))) &&
+  !isLockName(functionName(fn));
 
 const aliasesThis = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&

@@ -13,7 +13,6 @@ import {
 import { isSuffixOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
-import type { Trace } from './trace.js';
 
 /**
  * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such
@@ -64,22 +63,4 @@ export function localSite({ site, activation }: Pick<Command, 'site' | 'activati
   let local = site;
   for (let at = activation; at.module.tag !== '' && at.site && at.caller; at = at.caller) local = at.site;
   return local;
-}
-
-/** The position of the argument that becomes the key, as in `setnx(client, key)`; 0 if no trace shows it. */
-export function keyPositionAt(call: Node, traces: readonly Trace[]): number {
-  let holder = -1;
-  for (const { activation, effects } of traces.flatMap(({ commands }) => commands))
-    for (let at: Activation | null = activation; at; at = at.caller) {
-      if (at.site !== call) continue;
-      const isKey = ({ id }: Value): boolean => effects.some(({ key }) => key.id === id);
-      const position = at.args.findIndex(isKey);
-      if (position >= 0) return position;
-      // `release(client, lease)`
-      if (holder < 0)
-        holder = at.args.findIndex(
-          (arg) => arg.kind === 'object' && [...arg.properties.values()].some(isKey),
-        );
-    }
-  return Math.max(holder, 0);
 }

@@ -17,6 +17,7 @@ import {
   TRUE,
   UNDEFINED,
   unknown,
+  unwrapTemplate,
   type Constant,
   type Fresh,
   type Primitive,
@@ -208,7 +209,8 @@ export function equal(a: Value, b: Value, loose = false): boolean | null {
   if (a.kind === 'constant' && b.kind === 'constant') return sameConstant(a.value, b.value, loose);
   if (a.kind === 'reply') return matches(a, b, loose);
   if (b.kind === 'reply') return matches(b, a, loose);
-  if (a.id === b.id) return true;
+  // The Redis model stores `${token}` as `token`.
+  if (unwrapTemplate(a).id === unwrapTemplate(b).id) return true;
   if (isFromCompetitor(a) !== isFromCompetitor(b)) return false;
   // Unique values, and values of different requests, are never equal.
   if (a.kind === 'fresh' && b.kind === 'fresh') return sameFresh(a, b);

@@ -3,8 +3,3 @@ export { rangeOf, type lua } from './ast.js';
 export { parseLua } from './parse.js';
 export { analyzeScript, type ScriptEffect } from './standalone/analyze.js';
 export { effectName, findUnguardedLockEffects, isBuilt, keyName } from './standalone/findings.js';
-export {
-  analyzeScript as judgeScript,
-  type ScriptAnalysis as ScriptVerdict,
-  type ScriptEffect as Effect,
-} from './standalone/analyze.js';

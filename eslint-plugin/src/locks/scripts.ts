@@ -6,13 +6,13 @@ import type { FileFacts } from '../syntax/file.js';
 import { placeOf } from '../syntax/place.js';
 import type { ScriptSource } from '../syntax/scripts.js';
 import { resolve } from '../syntax/values.js';
-import type { Node, SourceCode, TSESTree } from '../types.js';
+import type { Node, SourceCode } from '../types.js';
 import type { Lock, Locks } from './index.js';
 
 export interface ScriptFinding {
   node: Node;
   range: readonly [number, number];
-  loc: TSESTree.SourceLocation;
+
   effect: ScriptEffect;
   command: RedisCommand;
   /** The lock that the script acts on, if this file acquires it. */
@@ -57,16 +57,8 @@ function placeInText(
   sourceCode: SourceCode,
   { node, text }: ScriptSource,
   range: readonly [number, number],
-): Pick<ScriptFinding, 'node' | 'range' | 'loc'> {
+): Pick<ScriptFinding, 'node' | 'range'> {
   const start = node.range[0] + 1;
   const verbatim = sourceCode.text.slice(start, start + text.length) === text;
-  if (!verbatim) return { node, range: node.range, loc: node.loc };
-  return {
-    node,
-    range: [start + range[0], start + range[1]],
-    loc: {
-      start: sourceCode.getLocFromIndex(start + range[0]),
-      end: sourceCode.getLocFromIndex(start + range[1]),
-    },
-  };
+  return { node, range: verbatim ? [start + range[0], start + range[1]] : node.range };
 }

@@ -12,18 +12,20 @@ import {
 } from '../../syntax.js';
 import { isNamedKey } from './named-keys.js';
 import {
+  mayBeDeclaredLock,
   renamedBy,
   renamedIn,
   roleOfCall,
   sendsDataCommand,
   type CallRole,
-  type CallRoles,
+  type Declarations,
 } from './roles.js';
 
 export interface ScannedCall {
   readonly node: TSESTree.CallExpression;
   readonly name: string;
   readonly role: CallRole;
+  readonly isDeclared: boolean;
   /** Outermost first. */
   readonly enclosing: readonly Region[];
 }
@@ -43,9 +45,13 @@ export interface CallGraph {
   readonly scripts: Map<string, Node>;
 }
 
-export function buildCallGraph(program: Program, helpers: CallRoles): CallGraph {
+export function buildCallGraph(program: Program, declarations: Declarations): CallGraph {
   const graph: CallGraph = { calls: [], regions: [], callsByName: new Map(), scripts: new Map() };
-  const names = { program, own: new Map([...renamedIn(program), ...helpers]), keys: new Set<string>() };
+  const names = {
+    program,
+    own: new Map([...renamedIn(program), ...declarations.roles]),
+    keys: new Set<string>(),
+  };
   const visit = (node: Node, parent: Node, outer: readonly Region[]): void => {
     let enclosing = outer;
     if (isFunction(node) || node.type === 'CatchClause') {
@@ -58,7 +64,15 @@ export function buildCallGraph(program: Program, helpers: CallRoles): CallGraph 
       enclosing = [...outer, region];
     } else if (node.type === 'CallExpression') {
       const name = calledName(node);
-      if (name) addCall(graph, { node, name, role: roleOfCall(node, name, names), enclosing });
+      const isDeclared = mayBeDeclaredLock(node, name, declarations);
+      if (name)
+        addCall(graph, {
+          node,
+          name,
+          isDeclared,
+          role: isDeclared ? 'acquire' : roleOfCall(node, name, names),
+          enclosing,
+        });
     } else if (node.type === 'Property' && propertyName(node) === 'scripts')
       addScriptOptions(graph, node.value);
     else if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {

@@ -5,14 +5,19 @@ import { importedName } from '../../interpreter/top-level.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import { calledName, lastName, propertyName, type Program, type TSESTree } from '../../syntax.js';
 import type { Host } from '../trace.js';
-import { declareRoles, prescan } from './index.js';
+import { prescan, prescanWith } from './index.js';
 import { rolesOf, type CallRole, type CallRoles } from './roles.js';
 
 /** How many modules may lie between a caller and the command, counting re-exports. */
 const MAX_DEPTH = 4;
 
-/** Returns a function that makes a file's imported helpers known to its prescan. One linker serves one analysis. */
-export function createLinker({ resolve, mayProvideLock, names }: Host): (file: SourceFile) => void {
+/** Returns a function that prescans a file with the roles of its imported helpers. One linker serves one analysis. */
+export function createLinker({
+  resolve,
+  mayProvideLock,
+  annotationAt,
+  names,
+}: Host): (file: SourceFile) => void {
   const configured = rolesOf(names.wrappers);
   const linked = new Map<string, CallRoles>();
   const link = ({ path, program }: SourceFile, depth = 0): CallRoles => {
@@ -27,7 +32,11 @@ export function createLinker({ resolve, mayProvideLock, names }: Host): (file: S
       for (const [name, role] of [...link(file, depth + 1), ...prescan(file.program).helpers])
         (isReexport ? reexported : imported).set(aliases.get(name) ?? name, role);
     }
-    declareRoles(program, new Map([...imported, ...configured]));
+    prescanWith(program, {
+      roles: new Map([...imported, ...configured]),
+      hasLockKeys: !!names.lockKeys?.length,
+      annotationAt,
+    });
     return reexported;
   };
   return link;

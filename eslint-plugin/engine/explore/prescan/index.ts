@@ -2,7 +2,6 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
-import type { Wrapper } from '../../models/wrappers.js';
 import { boundNames, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
   buildCallGraph,
@@ -18,9 +17,9 @@ import {
   isBareRelease,
   isNamedLikeRedis,
   isVisibleAcquire,
-  rolesOf,
   type CallRole,
   type CallRoles,
+  type Declarations,
 } from './roles.js';
 
 export interface Prescan {
@@ -34,6 +33,7 @@ export interface Prescan {
   readonly lockCalls: ReadonlySet<Node>;
   /** Functions that lead to one of `lockCalls`, to a script or to a lock-like key. The others most likely serve a cache. */
   readonly suspectFunctions: ReadonlySet<Node>;
+  readonly mayHaveDeclaredLock: boolean;
   readonly acquiresAtTopLevel: boolean;
   /** `acquireCalls` and the calls of functions that contain them. */
   readonly transitiveAcquireCalls: readonly Node[];
@@ -49,22 +49,23 @@ export interface Prescan {
   readonly helpers: CallRoles;
 }
 
-const scans = new WeakMap<Program, { readonly roles: CallRoles; scan?: Prescan }>();
+const scans = new WeakMap<Program, { readonly signature: string; readonly scan: Prescan }>();
 
-/** Sets the roles of a file's imported and configured helpers. The file is scanned again only if they changed. */
-export function declareRoles(program: Program, roles: CallRoles): void {
-  const before = scans.get(program)?.roles;
-  if (!before || [...before].join() !== [...roles].join()) scans.set(program, { roles });
+/** Scans a file, unless it has been scanned with equal declarations. */
+export function prescanWith(program: Program, declarations: Declarations): Prescan {
+  const signature = [declarations.hasLockKeys, ...declarations.roles].join();
+  const cached = scans.get(program);
+  const scan = cached?.signature === signature ? cached.scan : scanProgram(program, declarations);
+  scans.set(program, { signature, scan });
+  return scan;
 }
 
-export function prescan(program: Program, wrappers: readonly Wrapper[] = []): Prescan {
-  let entry = scans.get(program);
-  if (!entry) scans.set(program, (entry = { roles: rolesOf(wrappers) }));
-  return (entry.scan ??= scanProgram(program, entry.roles));
-}
+/** The latest scan of a file. */
+export const prescan = (program: Program): Prescan =>
+  scans.get(program)?.scan ?? prescanWith(program, { roles: new Map(), hasLockKeys: false });
 
-function scanProgram(program: Program, helpers: CallRoles): Prescan {
-  const graph = buildCallGraph(program, helpers);
+function scanProgram(program: Program, declarations: Declarations): Prescan {
+  const graph = buildCallGraph(program, declarations);
   const { scripts } = graph;
   // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock.
   const isRelevant =
@@ -82,7 +83,8 @@ function scanProgram(program: Program, helpers: CallRoles): Prescan {
   );
   const lockCalls = new Set(
     callsWhere(
-      ({ node, name, role }) => role === 'acquire' && (helpers.has(name) || isVisibleAcquire(node, name)),
+      ({ node, name, role }) =>
+        role === 'acquire' && (declarations.roles.has(name) || isVisibleAcquire(node, name)),
     ),
   );
   return {
@@ -97,6 +99,7 @@ function scanProgram(program: Program, helpers: CallRoles): Prescan {
         ({ node }) => node,
       ),
     ),
+    mayHaveDeclaredLock: calls.some(({ isDeclared }) => isDeclared),
     acquiresAtTopLevel: calls.some(({ role, enclosing }) => role === 'acquire' && enclosing.length === 0),
     transitiveAcquireCalls: callsWhere(
       (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),

@@ -74,5 +74,6 @@ function mayTestLock(node: Node): boolean {
 export function isLockFree(program: Program, host: Host): boolean {
   createLinker(host)({ path: host.path, program });
   const scan = prescan(program);
+  if (scan.mayHaveDeclaredLock) return false;
   return (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel) || isAdapter(scan) || isPlainStore(scan);
 }

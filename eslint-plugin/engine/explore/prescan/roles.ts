@@ -20,6 +20,7 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
+import type { Host } from '../trace.js';
 import { receivesLockKey } from './named-keys.js';
 
 /** The role that a command can play in a lock. */
@@ -203,3 +204,20 @@ export function firstWord({ arguments: [first] }: TSESTree.CallExpression): stri
   const word = first?.type === 'ArrayExpression' ? first.elements[0] : first;
   return word?.type === 'Literal' && typeof word.value === 'string' ? word.value : null;
 }
+
+/** What the project adds to the syntax of a file. */
+export interface Declarations {
+  readonly annotationAt?: Host['annotationAt'];
+  /** Imported and configured lock helpers. */
+  readonly roles: CallRoles;
+  readonly hasLockKeys: boolean;
+}
+
+/** True for a write that the user's comment or `lockKeys` setting may declare to be an acquire. */
+export const mayBeDeclaredLock = (
+  call: TSESTree.CallExpression,
+  name: string,
+  { annotationAt, hasLockKeys }: Declarations,
+): boolean =>
+  roleOfName(name) === 'acquire' &&
+  ((hasLockKeys && isNamedLikeRedis(call)) || annotationAt?.(call) === 'lock');

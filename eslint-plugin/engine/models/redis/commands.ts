@@ -360,8 +360,6 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   },
 };
 
-export const isCommand = (name: string): boolean => isModelledCommand(name);
-
 /** Executes a command. An unmodelled one returns an unknown value. */
 export function executeCommand(name: string, args: readonly Value[], context: CommandContext): Value {
   if (isModelledCommand(name)) {
