@@ -1,7 +1,7 @@
 /** Replays the founding timeline on one version of the service, with a third request after A has left. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { LOST_CHANNEL, type Lost } from 'lockproof/events';
-import { foundingTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
+import { lateReleaseTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
 import * as after from '../after/place-order.js';
 import * as afterStock from '../after/stock.js';
 import * as before from '../before/place-order.js';
@@ -88,7 +88,7 @@ async function replay(request: Request, redis: DemoRedis, ttlMs: number): Promis
       return section.release(entered, who);
     },
   };
-  const report = await runTimeline(foundingTimeline, { observer: redis.observer, key: KEY, ttlMs, lock });
+  const report = await runTimeline(lateReleaseTimeline, { observer: redis.observer, key: KEY, ttlMs, lock });
   await third;
   return report;
 }
