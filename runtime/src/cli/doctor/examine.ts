@@ -37,8 +37,9 @@ export async function examine(
 
 /** Before Redis 7, CONFIG GET takes one name. */
 async function readConfig(connection: RedisConnection): Promise<Fields> {
-  const replies = await Promise.all(SETTINGS.map((name) => connection.trySend('CONFIG', 'GET', name)));
-  return new Map(replies.flatMap((reply) => [...parseFields(reply)]));
+  const fields: [string, string][] = [];
+  for (const name of SETTINGS) fields.push(...parseFields(await connection.probe('CONFIG', 'GET', name)));
+  return new Map(fields);
 }
 
 /** A denied PING takes a round trip as well. */
@@ -55,7 +56,7 @@ async function measureRoundTrips(connection: RedisConnection): Promise<number[]>
 /** Assumes that the server read its clock halfway through the round trip. */
 async function measureClockOffset(connection: RedisConnection): Promise<number | null> {
   const sentAt = Date.now();
-  const reply = await connection.trySend('TIME');
+  const reply = await connection.probe('TIME');
   if (!Array.isArray(reply)) return null;
   return Number(reply[0]) * 1_000 + Number(reply[1]) / 1_000 - (sentAt + Date.now()) / 2;
 }

@@ -133,8 +133,8 @@ export const catalog = {
     zh: (names) => `未能检查：${names.join('、')}。`,
   }),
   scriptsWork: {
-    en: 'The lock scripts run. To check the hidden settings, run again as a user with +info and +time.',
-    zh: '锁脚本可以执行。要检查其余配置，请换用具有 +info 和 +time 权限的用户。',
+    en: 'The lock scripts run. To check the hidden settings, run again as a user with +info and +time, and not through a proxy.',
+    zh: '锁脚本可以执行。要检查其余配置，请换用具有 +info 和 +time 权限的用户，并直连服务器而非代理。',
   },
   fine: { en: 'Locks work here.', zh: '检查通过，可以正常加锁。' },
   problems: message({

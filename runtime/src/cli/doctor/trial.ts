@@ -81,7 +81,7 @@ async function tryWakeUp(connection: RedisConnection, key: string): Promise<stri
     ['SUBSCRIBE', CHANNEL],
   ];
   for (const command of commands) {
-    const reply = await connection.trySend(...command);
+    const reply = await connection.probe(...command);
     if (reply instanceof ReplyError) return reply.message;
   }
   return null;

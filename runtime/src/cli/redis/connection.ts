@@ -25,15 +25,23 @@ interface PendingCommand {
 
 export class RedisConnection {
   readonly address: Address;
-  readonly #socket: Socket;
+  #socket: Socket;
   #reader: ReplyParser = new ReplyReader();
   #pending: PendingCommand[] = [];
   #ended: Error | null = null;
   #onEnd: ((error: Error) => void) | null = null;
 
-  private constructor(address: Address, socket: Socket) {
+  private constructor(address: Address) {
     this.address = address;
-    this.#socket = socket;
+    this.#socket = this.#connect();
+  }
+
+  #connect(): Socket {
+    const { host, port, socket: path, tls } = this.address;
+    const target = path === null ? { host, port } : { path };
+    const socket = tls
+      ? connectTls({ ...target, ...(!isIP(host) && { servername: host }) })
+      : connectTcp(target);
     cliSockets.add(socket);
     socket.setTimeout(TIMEOUT_MS).on('timeout', () => {
       if (this.#pending.length === 0) return;
@@ -52,32 +60,33 @@ export class RedisConnection {
     socket.on('data', (chunk) => {
       this.#receive(chunk);
     });
+    return socket;
   }
 
   /** @throws NoConnectionError, or ReplyError when the server refuses user, password or database */
   static async open(address: Address): Promise<RedisConnection> {
-    const { host, port, socket: path, tls, user, password, db } = address;
-    const target = path === null ? { host, port } : { path };
-    const socket = tls
-      ? connectTls({ ...target, ...(!isIP(host) && { servername: host }) })
-      : connectTcp(target);
-    const connection = new RedisConnection(address, socket);
+    const connection = new RedisConnection(address);
+    await connection.#handshake();
+    return connection;
+  }
+
+  async #handshake(): Promise<void> {
+    const { user, password, db } = this.address;
     try {
       // A Sentinel often has no password although its primary does, and it has no databases.
       if (password)
-        await connection.#sendIgnoring(
+        await this.#sendIgnoring(
           /without any password|no password is set/,
           'AUTH',
           ...(user ? [user] : []),
           password,
         );
-      if (db) await connection.#sendIgnoring(/unknown command/, 'SELECT', String(db));
-      await connection.#sendIgnoring(/^NOPERM/, 'PING');
+      if (db) await this.#sendIgnoring(/unknown command/, 'SELECT', String(db));
+      await this.#sendIgnoring(/^NOPERM/, 'PING');
     } catch (error) {
-      connection.close();
+      this.close();
       throw error;
     }
-    return connection;
   }
 
   /** @throws ReplyError for an error reply, NoConnectionError if no reply arrives */
@@ -94,6 +103,21 @@ export class RedisConnection {
       this.#pending.push({ resolve, reject });
       this.#socket.write(encode(args));
     });
+  }
+
+  /** Like `trySend`, for an optional command. Proxies such as twemproxy refuse a command by closing the connection, so it is reopened. */
+  async probe(...args: string[]): Promise<Reply> {
+    try {
+      return await this.trySend(...args);
+    } catch (error) {
+      const isClosedByPeer = this.#socket.readableEnded;
+      if (!isClosedByPeer) throw error;
+      this.#ended = null;
+      this.#reader = new ReplyReader();
+      this.#socket = this.#connect();
+      await this.#handshake();
+      return new ReplyError(`ERR the server closes the connection on ${args[0] ?? ''}`);
+    }
   }
 
   /** Sends MONITOR and passes all further input to `parser`, which must return the replies to this connection's own commands. */

@@ -24,9 +24,9 @@ export function parseFields(reply: Reply): Fields {
 
 /** Returns the fields of INFO. If that is denied, HELLO, which no ACL can deny, still has version, mode and role. */
 export async function readServerInfo(connection: RedisConnection): Promise<Fields> {
-  const info = parseFields(await connection.trySend('INFO'));
+  const info = parseFields(await connection.probe('INFO'));
   if (info.size > 0) return info;
-  const hello = parseFields(await connection.trySend('HELLO', '2'));
+  const hello = parseFields(await connection.probe('HELLO', '2'));
   const infoNames: Readonly<Record<string, string>> = {
     version: `${hello.get('server') ?? 'redis'}_version`,
     mode: 'redis_mode',
