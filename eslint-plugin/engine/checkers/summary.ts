@@ -29,7 +29,12 @@ export function describeOtherKeys(
   keys: readonly ClassifiedKey[],
 ): Pick<AnalysisResult, 'undecided' | 'rejected'> {
   const lockSites = sitesOf(keys.filter(isLock), localSite);
-  const others = uniqueBySite(keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire))));
+  const unlisted = keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire)));
+  // A forced delete says nothing about the key's acquire, so any other verdict goes first.
+  const others = uniqueBySite([
+    ...unlisted.filter(({ evidence }) => evidence[0]?.name !== 'deliberateRelease'),
+    ...unlisted,
+  ]);
   return {
     undecided: describeLocks(others.filter(({ verdict }) => verdict === 'undecided')),
     rejected: others

@@ -127,12 +127,15 @@ export function checkUniqueToken(lock: KeyContext): void {
     defect === 'businessValue' &&
     !inOneRequest &&
     !isProcessProperty(keyState.value) &&
-    (isOwnerRead || !repeatsOtherArguments(keyState))
+    ((isOwnerRead && !returnsHandle(baselineTrace)) || !repeatsOtherArguments(keyState))
   )
     return;
   for (const acquire of [keyState.acquire, ...findRetries(lock)])
     report({ defect, ...findValueOrigin({ ...keyState, acquire }) });
 }
+
+/** True if the path ends in a closure or method that an earlier call returned, which could carry a token. */
+const returnsHandle = ({ plan }: Trace): boolean => plan.steps.some((step) => 'returned' in step);
 
 /** `JSON.stringify({ ...lock, expiresAt })` keeps the token that was there. */
 const isCopied = (value: Value): boolean =>

@@ -14,11 +14,12 @@ import {
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
-import { hasFresh } from '../interpreter/values.js';
+import { derivesFrom, hasFresh } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
 import { keyOnPath, type KeyOnPath } from './key-on-path.js';
+import { storesFlag } from './stored-value.js';
 
 /** Two event handlers serve two requests, even if one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
@@ -125,3 +126,9 @@ export const isRespectedElsewhere = ({ keyState: { acquire, pattern }, contended
 /** True if a request that finds the key set backs off without writing it. */
 export const backsOff = ({ contended }: Facts): boolean =>
   !contended.overwrites && rejectsCompetitor(contended);
+
+/** A non-atomic SET NX: the key carries no data, is tested before any work, and makes a second request back off. */
+export const isCheckedFlag = (facts: Facts): boolean =>
+  (storesFlag(facts.keyState) || derivesFrom(facts.keyState.key, facts.keyState.value)) &&
+  isCheckedBeforeWork(facts) &&
+  backsOff(facts);

@@ -62,8 +62,9 @@ function workUnder(keyState: KeyState, { events, commands }: Trace, release?: Co
     .filter((event) => event.kind === 'call' || (event.kind === 'command' && !own.includes(event)));
 }
 
+/** Counts call sites, so that the retries of a failing call are not more work. */
 const countAwaited = (work: readonly TraceEvent[]): number =>
-  work.filter(({ site }) => site.parent?.type === 'AwaitExpression').length;
+  new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))).size;
 
 /** For each successful path that leaves the key set, the work that it does. */
 const workOnKeepingPaths = ({ keyState: { acquire }, traces }: Facts): TraceEvent[][] =>

@@ -14,6 +14,7 @@ import {
   hasGuardedMutation,
   hasSeparateExpiry,
   isCheckedBeforeWork,
+  isCheckedFlag,
   isHeartbeat,
   isRespectedElsewhere,
   noticesContention,
@@ -234,6 +235,7 @@ const WITHOUT_NX: Section = {
       'nonAtomicAcquire',
       (f) => f.names.lockKey && f.contended.skipsWork && f.keyState.value.kind !== 'constant',
     ],
+    ['undecided', 'unclearDelete', (f) => f.deletes && isCheckedFlag(f)],
   ],
   otherwise: ['notALock', 'storesData'],
 };
@@ -252,6 +254,12 @@ const ACQUIRE_ONLY: Section = {
             !storesCallResult(f.keyState) &&
             !storesHeartbeat(f.keyState))) &&
         isCheckedBeforeWork(f),
+    ],
+    [
+      'undecided',
+      'noReleaseFound',
+      (f) =>
+        f.creation === 'write' && !f.names.marker && (f.names.busyKey || f.names.lock) && isCheckedFlag(f),
     ],
     ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
     ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f.keyState)],

@@ -40,6 +40,12 @@ test.each([
   ['likely lockName', request('try { await pack(id); } finally { await redis.del(key); }', 'lock')],
   ['undecided unclearDelete', pair('board', 'alight')],
   ['undecided noReleaseFound', request(`${ACQUIRE} await pack(id);`, 'lock')],
+  ['undecided noReleaseFound', pair('acquireLock', 'del')],
+  [
+    'undecided unclearDelete',
+    `${request("if (await redis.get(key)) throw new Error('wait'); await redis.set(key, '1', 'EX', 9);")}
+  export const arrive = (id) => redis.del('crate:' + id);`,
+  ],
   ['undecided noAcquireFound', request('await pack(id); await redis.del(key);', 'lock')],
   ['notALock leftToExpire', request(`${ACQUIRE} await pack(id);`)],
   ['notALock releasedOnlyOnFailure', request(UNDONE_ON_FAILURE)],
@@ -55,6 +61,12 @@ test.each([
   [
     'notALock privateKey',
     request(`${ACQUIRE} await pack(id); await redis.del(key);`).replace('+ id', '+ randomUUID()'),
+  ],
+  [
+    'notALock releasedOnlyOnFailure',
+    request(
+      `${ACQUIRE} for (let n = 0; n < 3; n++) if ((await pack(id)) === 'done') return; await redis.del(key);`,
+    ),
   ],
   ['notALock markerName', pair('mark', 'unmark', 'seen')],
   [
@@ -149,4 +161,12 @@ expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew', 'uncheckedAc
       return redis.expire('lock:' + id, 9); // ! compareThenRenew
     }
     export const unlock = (id, token) => redis.eval(UNLOCK, 1, 'lock:' + id, token);`,
+});
+
+expectMarked(['businessValue'], {
+  'a part of the key identifies no holder, even if a returned closure compares it': `${START}
+    export async function lock(id) {
+      if (!(await redis.set('crate:' + id, id, 'EX', 9, 'NX'))) return null; // ! businessValue
+      return () => redis.eval(UNLOCK, 1, 'crate:' + id, id);
+    }`,
 });
