@@ -7,52 +7,52 @@ export const ACCIDENTS = [
     name: 'fixed-value',
     issue: 'twentyhq/twenty/issues/25661',
     en: [
-      'Everybody has the same key',
-      'Each request stores the word `lock`, so a late release deletes whoever holds the lock.',
+      'Every request stores the same value',
+      'Each request stores the word `lock`, so a late release deletes the lock of the next holder.',
     ],
-    zh: ['人人用同一把钥匙', '每个请求存的都是 `lock` 这个词，所以迟到的释放会删掉别人的锁。'],
+    zh: ['所有请求写入相同的值', '每个请求存的都是 `lock` 这个词，所以迟到的释放会删掉别人的锁。'],
   },
   {
     name: 'token-never-read',
     issue: 'nexspence/nexspence/issues/223',
     en: [
-      'A token that nobody reads',
+      'The token is never compared',
       'The lock stores a random token, but the release deletes the key without comparing it.',
     ],
-    zh: ['没有人读的令牌', '加锁时存了随机令牌，释放时却不比较就删除键。'],
+    zh: ['令牌从未被比较', '加锁时存了随机令牌，释放时却不比较就删除键。'],
   },
   {
     name: 'two-steps',
     issue: 'SuperteamDAO/earn/pull/1478',
     en: [
-      'Two steps are one too many',
+      'GET, then DEL',
       'The release compares the token, then deletes the key. The lock can expire in between.',
     ],
-    zh: ['多出来的一步', '释放时先比较令牌，再删除键。锁可能正好在两步之间过期。'],
+    zh: ['先 GET 再 DEL', '释放时先比较令牌，再删除键。锁可能正好在两步之间过期。'],
   },
   {
     name: 'late-ttl',
     issue: 'actionhero/node-resque/issues/281',
     en: [
-      'The TTL that never came',
+      'SETNX, then EXPIRE',
       'The scheduler sets the TTL in a second command. If it crashes before that, no scheduler ever runs again.',
     ],
-    zh: ['没有等到的 TTL', '调度器用第二条命令设置 TTL。如果它在那之前崩溃，就再也没有调度器能运行。'],
+    zh: ['先 SETNX 再 EXPIRE', '调度器用第二条命令设置 TTL。如果它在那之前崩溃，就再也没有调度器能运行。'],
   },
   {
     name: 'no-ttl',
     issue: 'kongluoxing/celerybeatredis/issues/11',
-    en: ['Locked by the dead', 'The lock has no TTL. After a crash, somebody has to delete the key by hand.'],
-    zh: ['被已经崩溃的进程锁住', '锁没有 TTL。进程崩溃之后，只能手动删除键。'],
+    en: ['No TTL', 'The lock has no TTL. After a crash, the key must be deleted manually.'],
+    zh: ['没有 TTL', '锁没有 TTL。进程崩溃之后，只能手动删除键。'],
   },
   {
     name: 'ignored-reply',
     issue: 'actionhero/actionhero/pull/1031',
     en: [
-      'Nobody checks who got in',
+      'The acquire is not checked',
       'The result of the acquire is ignored, so several servers hold the lock at once.',
     ],
-    zh: ['没有人看谁拿到了锁', '加锁的结果被忽略，所以几台服务器会同时持有这把锁。'],
+    zh: ['未检查加锁结果', '加锁的结果被忽略，所以几台服务器会同时持有这把锁。'],
   },
   {
     name: 'zero-is-an-answer',
@@ -68,7 +68,7 @@ export const ACCIDENTS = [
     issue: 'redis/redis-py/issues/1221',
     en: [
       'Deleted anyway',
-      'The release says that the lock belongs to somebody else. The code deletes it all the same.',
+      'The release says that the lock has another owner. The code deletes it all the same.',
     ],
     zh: ['还是删掉了', '释放的结果说明锁已经不是自己的，代码照样把它删掉。'],
   },
@@ -79,15 +79,15 @@ export const ACCIDENTS = [
       'Working on without the lock',
       'The renewal fails after a pause, but the migration goes on beside the next one.',
     ],
-    zh: ['没有锁还在工作', '停顿之后续期失败，迁移却继续进行，和下一个迁移同时工作。'],
+    zh: ['丢锁后继续执行', '停顿之后续期失败，迁移却继续进行，和下一个迁移同时工作。'],
   },
   {
     name: 'wrong-unit',
     issue: 'KanishJebaMathewM/Truxify/pull/6023',
     en: [
-      'Thirty what?',
+      'Seconds passed as milliseconds',
       'The caller means 30 seconds, the lock takes 30 milliseconds, and a payment runs without protection.',
     ],
-    zh: ['三十什么？', '调用者想的是 30 秒，锁收到的是 30 毫秒，支付因此失去保护。'],
+    zh: ['把秒当成毫秒', '调用者想的是 30 秒，锁收到的是 30 毫秒，支付因此失去保护。'],
   },
 ];
