@@ -83,6 +83,8 @@ export interface Host {
   readonly throws?: boolean;
   /** Returns the `lockproof:` comment that applies to a call, in any file. */
   readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
+  /** True if a caller in another file uses this acquire as a lock. */
+  readonly isConfirmedByCaller?: (acquireSite: Node) => boolean;
   /** Called before each run. It cancels the analysis by throwing. */
   readonly checkCancelled?: () => void;
 }
