@@ -1,10 +1,12 @@
 /** The kinds of lock defect that the checkers report. */
+import type { Node } from '../syntax.js';
 
 /** Named as the messages of the rules are. */
 export type Defect =
   | 'blindDelete'
   | 'blindRenew'
   | 'businessValue'
+  | 'cancellableRelease'
   | 'cannotFail'
   | 'checkThenSet'
   | 'compareInClient'
@@ -13,26 +15,47 @@ export type Defect =
   | 'deleteAfterLost'
   | 'droppedRenewal'
   | 'endlessRenewal'
+  | 'exitsLocked'
   | 'fixedValue'
+  | 'floatingRelease'
   | 'handWritten'
   | 'invertedReply'
   | 'leavesLocked'
+  | 'lockOrder'
   | 'loggedToken'
   | 'missingExpiry'
   | 'missingMethod'
+  | 'nestedAcquire'
   | 'neverSent'
   | 'nonAtomicExpiry'
   | 'outdatedLock'
+  | 'privateKey'
+  | 'releaseBeforeCommit'
+  | 'releaseByNonHolder'
   | 'releaseOfNothing'
   | 'releaseWithoutAcquire'
   | 'setWithoutNx'
   | 'sharedToken'
   | 'sharedWatch'
+  | 'staleRead'
   | 'swallowedLoss'
   | 'throwsLocked'
+  | 'unawaitedWork'
   | 'uncheckedAcquire'
   | 'uncheckedRelease'
   | 'unguardedScript'
   | 'unguardedWrite'
+  | 'waitExceedsTtl'
   | 'weakToken'
   | 'wrongUnit';
+
+/** What an ordering defect's message and race refer to. All nodes are in the analysed file. */
+export interface DefectDetails {
+  /** The calls through which this request acquires and releases the lock. */
+  readonly acquire: Node;
+  readonly release: Node | null;
+  /** The other event in the wrong order, such as the write, the commit or the opposite acquire. */
+  readonly counterpart?: Node;
+  /** The duration of a wait. */
+  readonly ms?: number;
+}
