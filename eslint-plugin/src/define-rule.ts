@@ -2,6 +2,7 @@
 import type { Finding } from 'lockproof-engine';
 import type { Lock, Locks } from './locks/index.js';
 import type { OpenFile } from './open-file.js';
+import type { LockRace } from './race.js';
 import type { FileFacts } from './syntax/file.js';
 import type { Text, TextData, Texts } from './text.js';
 import type { Node, Range, SourceCode } from './types.js';
@@ -48,6 +49,8 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   lock?: Lock | undefined;
   /** The engine's finding, against which fixes are verified. */
   finding?: Finding;
+  /** For a report without a finding of the engine. */
+  race?: LockRace;
 }
 
 export type Report = Problem<string> & Message;

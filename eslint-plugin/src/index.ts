@@ -71,7 +71,11 @@ const plugin: Plugin = {
       name: 'lockproof/lua',
       files: ['**/*.lua'],
       language: 'lockproof/lua',
-      rules: { 'lockproof/no-unguarded-script': 'error' },
+      rules: Object.fromEntries(
+        RULE_DEFINITIONS.filter(({ checkLua }) => checkLua).map(
+          ({ name, level }) => [RULE_PREFIX + name, level ?? 'error'] as const,
+        ),
+      ),
     },
   },
   // ESLint's own type of a language is wider than what is needed of one.

@@ -4,7 +4,9 @@ import type { Language } from './frontends/traits.js';
 import { findLocks, type Lock, type Locks } from './locks/index.js';
 import { lazy } from './once.js';
 import { findAnnotation } from './project/annotations.js';
+import { findConfirmedByCallers } from './project/callers.js';
 import { crossCheck } from './project/cross-check.js';
+import { foldersAbove, join } from './project/files.js';
 import { describeLock } from './project/fragments.js';
 import { majorsFor } from './project/packages.js';
 import type { ProjectModel } from './project/model.js';
@@ -59,7 +61,13 @@ export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: S
   const localLocks = tracked(() => findLocks(facts(), localHost()));
   const host = tracked((): Host => {
     const crossFile = findCrossFileFacts(model, file);
-    return crossFile ? { ...localHost(), crossFile } : localHost();
+    const confirmed = findConfirmedByCallers(model, file);
+    if (!crossFile && confirmed.size === 0) return localHost();
+    return {
+      ...localHost(),
+      ...(crossFile && { crossFile }),
+      isConfirmedByCaller: (site) => confirmed.has(site),
+    };
   });
   const locks = tracked(() => (host() === localHost() ? localLocks() : findLocks(facts(), host())));
   const parse = (text: string): Program | null => model.parseEdited(path, text);
@@ -79,6 +87,8 @@ export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: S
 }
 
 function createHost(model: ProjectModel, { path, traits }: ParsedFile, settings: LockproofSettings): Host {
+  // Client versions come from the manifests, so a change to one must invalidate the analysis.
+  for (const folder of foldersAbove(path)) model.workspace.store.exists(join(folder, 'package.json'));
   return {
     path,
     resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),

@@ -39,7 +39,8 @@ export function lockBehind(sourceCode: object, message: Message): LockOutline | 
 
 export function raceBehind(sourceCode: object, message: Message): LockRace | null {
   const report = findReport(sourceCode, message);
-  return report?.finding ? raceOf(report.finding, report.lock) : null;
+  const given = reportsOf(sourceCode).get(idOf(message))?.race;
+  return given ?? (report?.finding ? raceOf(report.finding, report.lock) : null);
 }
 
 export function partsBehind(sourceCode: object, message: Message, filename: string): LockParts | null {

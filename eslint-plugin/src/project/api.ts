@@ -29,8 +29,8 @@ export const parse = (path: string, text: string): Program =>
 
 /** By name, without the prefix. */
 export const RULES = Object.fromEntries(
-  RULE_DEFINITIONS.map(({ name, description, preset, level = 'error', fix }) => [
+  RULE_DEFINITIONS.map(({ name, description, preset, level, fix }) => [
     name,
-    { description, preset, level, fix, url: pageOf(name, 'en') },
+    { description, preset, level: level ?? ('error' as const), fix, url: pageOf(name, 'en') },
   ]),
 );

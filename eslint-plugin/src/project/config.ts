@@ -82,7 +82,9 @@ const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
 export const resolveRule = ({ name }: RuleDefinition, layers: readonly RuleEntries[]): RuleSetting =>
   layers.reduce<RuleSetting>(
     (setting, entries) => {
-      const [level, options] = [entries[RULE_PREFIX + name] ?? entries[name]].flat();
+      const entry = entries[RULE_PREFIX + name] ?? entries[name];
+      if (entry === undefined) return setting;
+      const [level, options] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
       return {
         severity: SEVERITIES[String(level)] ?? setting.severity,
         options: isObject(options) ? { ...setting.options, ...(options as RuleOptions) } : setting.options,

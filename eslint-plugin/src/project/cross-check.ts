@@ -7,16 +7,15 @@ import { isForcedName } from 'lockproof-engine/vocabulary';
 import { addTo, groupBy } from '../groups.js';
 import type { OpenFile } from '../open-file.js';
 import { calleeName, unwrap } from '../syntax/ast.js';
-import type { RedisCommand } from '../syntax/commands.js';
+import { commandName, type RedisCommand } from '../syntax/commands.js';
 import { placeOf } from '../syntax/place.js';
-import type { Node } from '../types.js';
+import type { CallExpression, Node } from '../types.js';
 import { attempt } from './errors.js';
 import { isHarmlessCall } from './escapes.js';
-import { describeUses, mergeFragments, patternOfKey } from './fragments.js';
+import { createUse, describeUses, mergeFragments, patternOfKey } from './fragments.js';
 import { createKeyEvaluator } from './key-patterns.js';
 import { findKeyFiles, importedKeysOf, listKeyImports, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
-import { locate } from './parse/index.js';
 import { LineMap } from './parse/lines.js';
 import type { Gap, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
@@ -25,7 +24,12 @@ import { createGap } from './texts.js';
 type References = Map<string, (Use | Gap)[]>;
 
 /** @param from a file of the lock */
-export function crossCheck(model: ProjectModel, lock: LockFragment, from: string): LockFragment {
+export function crossCheck(
+  model: ProjectModel,
+  lock: LockFragment,
+  from: string,
+  knownIn?: (path: string) => readonly (Use | Gap)[] | undefined,
+): LockFragment {
   const {
     keyPattern,
     uses: [firstUse],
@@ -33,7 +37,7 @@ export function crossCheck(model: ProjectModel, lock: LockFragment, from: string
   if (keyPattern === null || !firstUse) return lock;
   const { imports, language } = model.settingsFor(from);
   const files = imports ? findKeyFiles(model, keyPattern, from) : [from];
-  const found = files.flatMap((path) => findReferences(model, path, keyPattern));
+  const found = files.flatMap((path) => knownIn?.(path) ?? findReferences(model, path, keyPattern));
   if (imports && !model.workspace.list(from).isComplete)
     found.push(createGap('indexIncomplete', firstUse, language));
   return mergeFragments(lock, [
@@ -98,18 +102,21 @@ const UNTRACED_ROLES: Partial<Record<RedisCommand['op'], Role>> = {
 /** Roles that cannot break a lock by accident, so they need no checker. */
 const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
 
-function describeCall({ settings }: OpenFile, call: Node, command: RedisCommand | null): (Use | Gap)[] {
-  const location = locate(call);
-  if (!location) return [];
-  if (call.type === 'CallExpression' && commandSpec(calleeName(call)?.toLowerCase() ?? '')?.kind === 'ttl')
-    return [{ ...location, role: 'testExists', callStack: [location] }];
-  if (!command) return [createGap('keyEscapes', location, settings.language)];
-  const isForced = command.op === 'del' && placeOf(call).names.some(isForcedName);
-  const role = isForced
-    ? 'forceRelease'
-    : command.options.nx
-      ? 'acquire'
-      : (UNTRACED_ROLES[command.op] ?? 'unknown');
-  const use = { ...location, role, callStack: [location] };
-  return SAFE_ROLES.has(role) ? [use] : [use, createGap('commandNotReached', location, settings.language)];
+function describeCall(
+  { settings }: OpenFile,
+  call: CallExpression,
+  command: RedisCommand | null,
+): (Use | Gap)[] {
+  const role = roleFromSyntax(call, command);
+  const use = createUse(call, role ?? 'unknown');
+  if (!use) return [];
+  if (role === null) return [createGap('keyEscapes', use, settings.language)];
+  return SAFE_ROLES.has(role) ? [use] : [use, createGap('commandNotReached', use, settings.language)];
+}
+
+/** Null if the call is not a known command. */
+function roleFromSyntax(call: CallExpression, command: RedisCommand | null): Role | null {
+  if (!command) return commandSpec(commandName(calleeName(call) ?? ''))?.kind === 'ttl' ? 'testExists' : null;
+  if (command.op === 'del' && placeOf(call).names.some(isForcedName)) return 'forceRelease';
+  return command.options.nx ? 'acquire' : (UNTRACED_ROLES[command.op] ?? 'unknown');
 }

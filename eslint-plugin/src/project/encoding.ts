@@ -26,6 +26,10 @@ export function decode(bytes: Buffer): FileContent | null {
 }
 
 export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8Array {
+  if (encoding === 'latin1' && /[\u0100-\uFFFF]/.test(text))
+    throw new RangeError(
+      "The text has characters that the file's encoding cannot store; convert the file to UTF-8",
+    );
   const whole = hasBom ? BOM + text : text;
   return encoding === 'utf16be' ? Buffer.from(whole, 'utf16le').swap16() : Buffer.from(whole, encoding);
 }

@@ -12,13 +12,21 @@ import { distinct } from '../groups.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
 import { once } from '../once.js';
 import type { OpenFile } from '../open-file.js';
+import { placeOf } from '../syntax/place.js';
+import type { Node } from '../types.js';
 import { findEscapes } from './escapes.js';
-import { locate } from './parse/index.js';
-import type { Confidence, Location, LockFragment, Use } from './records.js';
+import { fileOf, locate } from './parse/index.js';
+import type { Confidence, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
   keyNamesOf({ ...command, effects: [effect] }).pattern;
+
+export function createUse(site: Node, role: Role, calls: readonly Node[] = [site]): Use | null {
+  const location = locate(site);
+  const callStack = calls.flatMap((call) => locate(call) ?? []);
+  return location && { ...location, role, within: placeOf(site).names[0] ?? null, callStack };
+}
 
 /** Many traces repeat a command; the first one with each call stack describes it. */
 export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
@@ -26,13 +34,12 @@ export function describeUses(file: OpenFile, commands: readonly TracedCommand[])
   const stackOf = ({ command }: TracedCommand): string =>
     command.callStack.map(({ range }) => range[1]).join();
   return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
-    const blamed = locate(blameSite(command, effect.key));
-    const location = blamed?.path === file.path ? blamed : locate(localSite(command));
-    const callStack = command.callStack.flatMap((call) => locate(call) ?? []);
+    const blamed = blameSite(command, effect.key);
+    const site = fileOf(blamed)?.path === file.path ? blamed : localSite(command);
     const role = roleOf(command, effect);
     const isForced =
       role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
-    return location ? { ...location, role: isForced ? 'forceRelease' : role, callStack } : [];
+    return createUse(site, isForced ? 'forceRelease' : role, command.callStack) ?? [];
   });
 }
 

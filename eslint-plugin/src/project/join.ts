@@ -4,10 +4,13 @@ import { once } from '../once.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import type { FileSummary, Gap, Location, Lock, LockFragment } from './records.js';
+import type { FileSummary, Gap, Lock, LockFragment, Role, Use } from './records.js';
 import { createGap, isAdvisory } from './texts.js';
 
-const indexOf = once(({ findings, locks }: FileSummary) => ({
+type SummaryOf = (path: string) => FileSummary;
+
+const indexOf = once(({ findings, locks, references }: FileSummary) => ({
+  references: new Map(references),
   findings: groupBy(findings, ({ lockId }) => lockId),
   fragments: groupBy(locks, ({ id }) => id),
   byUse: groupBy(
@@ -20,53 +23,59 @@ const indexOf = once(({ findings, locks }: FileSummary) => ({
 export function joinLock(
   model: ProjectModel,
   [first, ...others]: readonly [LockFragment, ...LockFragment[]],
-  summaryOf: (path: string) => FileSummary,
+  summaryOf: SummaryOf,
 ): Lock | null {
   const selected = mergeFragments(first, others);
   if (!selected.uses[0]) return null;
-  const whole = crossCheck(model, selected, selected.uses[0].path);
+  const whole = crossCheck(model, selected, selected.uses[0].path, (path) =>
+    indexOf(summaryOf(path)).references.get(selected.id),
+  );
   const files = [...new Set(whole.uses.map(({ path }) => path))].map((path) => indexOf(summaryOf(path)));
-  const gaps = [...whole.gaps, ...findUncheckedUses(model, whole, summaryOf)];
-  const lock = mergeFragments(
-    { ...whole, gaps },
+  const merged = mergeFragments(
+    whole,
     files.flatMap((file) => file.fragments.get(whole.id) ?? []),
   );
-  const findings = distinct(
-    [...files.flatMap((file) => file.findings.get(lock.id) ?? []), ...findHelperFindings(lock, summaryOf)],
-    (finding) => finding,
-  ).sort(compareLocations);
+  const inherited = inheritFromHelpers(merged, summaryOf);
+  const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, summaryOf)];
+  const lock = mergeFragments({ ...merged, gaps });
+  const own = files.flatMap((file) => file.findings.get(lock.id) ?? []);
+  const findings = [...new Set([...own, ...inherited.findings])].sort(compareLocations);
   const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
   return { ...lock, findings, verdict: findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided' };
 }
 
-/** The commands that change a held key but belong to no lock of their file, so that no checker has seen them. */
-function findUncheckedUses(
-  model: ProjectModel,
-  { uses, gaps }: LockFragment,
-  summaryOf: (path: string) => FileSummary,
-): Gap[] {
-  const explained = new Set(gaps.map(idOfLocation));
-  const isChecked = (call: Location): boolean =>
-    explained.has(idOfLocation(call)) || indexOf(summaryOf(call.path)).byUse.has(idOfLocation(call));
-  return uses
-    .filter(
-      (use) => /^(?:overwrite|release|renew)$/.test(use.role) && ![use, ...use.callStack].some(isChecked),
-    )
+const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
+
+/** The commands that change the key but that no checker has seen, because their own file does not treat them as a lock. */
+function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
+  if (lock.confidence === 'undecided') return [];
+  const explained = new Set(lock.gaps.map(idOfLocation));
+  const isChecked = (use: Use): boolean => {
+    const innermost = [...use.callStack, use]
+      .map((call) => indexOf(summaryOf(call.path)).byUse.get(idOfLocation(call)))
+      .find((owners) => owners !== undefined);
+    return innermost?.some((owner) => owner.lock.confidence !== 'undecided') ?? false;
+  };
+  return lock.uses
+    .filter((use) => MUTATIONS.has(use.role) && !explained.has(idOfLocation(use)) && !isChecked(use))
     .map((use) => createGap('commandNotChecked', use, model.settingsFor(use.path).language));
 }
 
-/** A helper's defects are reported once, in its own file, but they affect every lock that goes through it. */
-const findHelperFindings = (
-  { uses }: LockFragment,
-  summaryOf: (path: string) => FileSummary,
-): Lock['findings'] =>
-  uses.flatMap((use) =>
-    use.callStack.flatMap((call) => {
-      if (call.path === use.path) return [];
-      const { byUse, findings } = indexOf(summaryOf(call.path));
-      return (byUse.get(idOfLocation(call)) ?? []).flatMap(({ lock }) => findings.get(lock.id) ?? []);
-    }),
-  );
+/** A helper's findings and gaps are recorded in its own file, but they affect every lock that goes through it. */
+function inheritFromHelpers({ uses }: LockFragment, summaryOf: SummaryOf): Pick<Lock, 'findings' | 'gaps'> {
+  const calls = uses.flatMap(({ path, callStack }) => callStack.filter((call) => call.path !== path));
+  const helpers = distinct(calls, idOfLocation).flatMap((call) => {
+    const { byUse, findings } = indexOf(summaryOf(call.path));
+    return (byUse.get(idOfLocation(call)) ?? []).map(({ lock }) => ({
+      ...lock,
+      findings: findings.get(lock.id) ?? [],
+    }));
+  });
+  return {
+    findings: helpers.flatMap(({ findings }) => findings),
+    gaps: helpers.flatMap(({ gaps }) => gaps.filter(({ kind }) => !isAdvisory(kind))),
+  };
+}
 
 /** A helper that receives its key is no lock of its own if its callers' locks cover it and it has nothing to report. */
 export function omitHelpers(locks: readonly Lock[]): Lock[] {

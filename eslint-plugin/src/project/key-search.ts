@@ -5,6 +5,7 @@ import { listReExports } from './imports.js';
 import { listKeyDefinitions, type ImportedKeys } from './key-patterns.js';
 import type { ProjectModel } from './model.js';
 import type { ParsedFile } from './parse/index.js';
+import type { TextFilter } from './text-index.js';
 
 export const literalPartsOf = (pattern: string): string[] =>
   pattern.split('*').filter((part) => /\w/.test(part));
@@ -12,7 +13,12 @@ export const literalPartsOf = (pattern: string): string[] =>
 const escape = (text: string): string => text.replaceAll(/[^\w\s]/g, String.raw`\$&`);
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
-export function findLiteralFiles(model: ProjectModel, pattern: string, from: string): string[] {
+export function findLiteralFiles(
+  model: ProjectModel,
+  pattern: string,
+  from: string,
+  filter?: TextFilter,
+): string[] {
   const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
   const parts = literalPartsOf(pattern).map((part) => {
     const text = part.replaceAll(/^:|:$/g, '').split(':').map(escape).join(`(?::|['"], ?['"])`);
@@ -20,17 +26,20 @@ export function findLiteralFiles(model: ProjectModel, pattern: string, from: str
     const end = /^\w+:$/.test(part) ? `(?::|['"][^\\n]*['"]:['"])` : ':?';
     return new RegExp(`(?:['"\`}]|%[sdv]):?${text}${end}['"\`$%{*]?(?![\\w :-])`);
   });
-  return model.derive('literal', `${model.workspace.repositoryOf(from) ?? ''} ${pattern}`, () =>
-    model.workspace
-      .search(from, segments)
-      .filter(
-        (path) => parts.every((part) => part.test(model.readCode(path))) && model.isApplicationCode(path),
-      ),
-  );
+  return model.workspace.search(from, segments, {
+    id: `${pattern} ${filter?.id ?? ''}`,
+    test: (text) => parts.every((part) => part.test(text)) && (filter?.test(text) ?? true),
+  });
 }
 
-export function findKeyFiles(model: ProjectModel, pattern: string, from: string): string[] {
-  const files = new Set([from, ...findLiteralFiles(model, pattern, from)]);
+/** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
+export function findKeyFiles(
+  model: ProjectModel,
+  pattern: string,
+  from: string,
+  literalFiles = findLiteralFiles(model, pattern, from),
+): string[] {
+  const files = new Set([from, ...literalFiles.filter((path) => model.isApplicationCode(path))]);
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
   for (const definer of definers)
     for (const name of findNamesOfKey(model, definer, pattern))

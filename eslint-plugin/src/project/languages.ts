@@ -1,4 +1,4 @@
-/** The supported languages. */
+/** The supported languages. The VS Code client bundles this file, so it imports nothing. */
 export const LANGUAGES = {
   javascript: {
     name: 'JavaScript',

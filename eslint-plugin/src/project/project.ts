@@ -80,6 +80,7 @@ export class Project {
   private readonly workspace: Workspace;
   private readonly model: ProjectModel;
   private readonly frontends = new Map<FrontendId, Frontend>();
+  private lastPath: string | undefined;
   private request: RequestOptions = {};
 
   constructor(options: ProjectOptions) {
@@ -99,7 +100,7 @@ export class Project {
     path: string,
     options: RequestOptions & { readonly explicit?: boolean } = {},
   ): Promise<FileSummary> {
-    return this.run(options, () => summarizeFile(this.requestFor(path, options.explicit)));
+    return this.run(path, options, () => summarizeFile(this.requestFor(path, options.explicit)));
   }
 
   /** The locks that the summarized files take part in, with their uses and findings in all other files. */
@@ -109,7 +110,9 @@ export class Project {
     const fragments = [...byPath.keys()].sort().flatMap((path) => summaryOf(path).locks);
     const locks: Lock[] = [];
     for (const group of groupBy(fragments, ({ id }) => id).values()) {
-      const lock = await this.run(options, () => joinLock(this.model, group, summaryOf));
+      const lock = await this.run(group[0].uses[0]?.path, options, () =>
+        joinLock(this.model, group, summaryOf),
+      );
       if (lock) locks.push(lock);
     }
     return omitHelpers(locks);
@@ -157,7 +160,7 @@ export class Project {
     options: RequestOptions,
     compute: (request: FixRequest) => T,
   ): Promise<T | Error | undefined> {
-    return this.run(options, () =>
+    return this.run(path, options, () =>
       attempt(() => {
         const file = this.model.open(path);
         if (!file) return undefined;
@@ -170,12 +173,14 @@ export class Project {
   }
 
   /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */
-  private async run<T>(options: RequestOptions, compute: () => T): Promise<T> {
+  private async run<T>(path: string | undefined, options: RequestOptions, compute: () => T): Promise<T> {
     for (;;) {
       try {
         this.request = options;
         this.workspace.poll(this.options.revalidateMs ?? Infinity);
-        this.model.trim();
+        // Consecutive requests on one file share its analysis, even if that alone fills the caches.
+        if (path !== this.lastPath) this.model.trim();
+        this.lastPath = path;
         this.model.checkCancelled();
         return compute();
       } catch (error) {

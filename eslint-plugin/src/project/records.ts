@@ -60,6 +60,8 @@ export type Role =
 /** A command on a lock's key, located in the file that names the key. */
 export interface Use extends Location {
   readonly role: Role;
+  /** The name of the enclosing function. */
+  readonly within: string | null;
   /** The call that sends the command, then its callers. */
   readonly callStack: readonly Location[];
 }
@@ -108,6 +110,8 @@ export interface FileSummary {
   readonly locks: readonly LockFragment[];
   /** Gaps that belong to no lock. */
   readonly gaps: readonly Gap[];
+  /** By lock id, every place in this file that names the lock's key. With these, the join need not analyse the file again. */
+  readonly references: readonly (readonly [id: string, found: readonly (Use | Gap)[]])[];
   /** The other source files that the result depends on. */
   readonly dependencies: readonly string[];
 }

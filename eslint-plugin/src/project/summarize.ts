@@ -38,7 +38,7 @@ export interface SummaryRequest {
 
 type Result = Omit<FileSummary, 'dependencies' | 'path'>;
 
-const CLEAN: Result = { outcome: { status: 'analysed' }, findings: [], locks: [], gaps: [] };
+const CLEAN: Result = { outcome: { status: 'analysed' }, findings: [], locks: [], gaps: [], references: [] };
 const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
 export function summarizeFile(request: SummaryRequest): FileSummary {
@@ -121,8 +121,6 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
       createGap('unconfirmed', finding, file.settings.language),
     );
-    // Cached now, while the file is open; the join would otherwise have to analyse it again.
-    if (fragment.keyPattern !== null) findReferences(request.model, file.path, fragment.keyPattern);
     return { ...fragment, gaps: [...fragment.gaps, ...doubts] };
   });
   const findings = reported
@@ -136,14 +134,18 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
       : CLEAN.outcome,
     findings,
     locks,
+    references: [...new Set(locks.flatMap(({ keyPattern }) => keyPattern ?? []))].map((pattern) => [
+      pattern,
+      findReferences(request.model, file.path, pattern),
+    ]),
     gaps: unfinished.flatMap(({ lock, gap }) => (lock ? [] : gap)),
   };
 }
 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);
-  if (!lock) return finding;
-  const race = report.finding ? raceOf(report.finding, lock) : null;
+  if (!lock) return { ...finding, race: report.race ?? null };
+  const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   return { ...finding, lockId: idOfLock(file, lock), outline: outlineOf(lock), race };
 }
 

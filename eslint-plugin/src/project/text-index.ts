@@ -9,6 +9,12 @@ const MAX_SCANS = 12;
 const MAX_SCANNED_FILES = 4_000;
 const MAX_SEARCHES = 20_000;
 
+/** A further condition of a search. Equal ids must mean equal tests. */
+export interface TextFilter {
+  readonly id: string;
+  readonly test: (text: string) => boolean;
+}
+
 export class TextIndex {
   private readonly store: FileStore;
   private readonly inputs: Inputs;
@@ -16,7 +22,7 @@ export class TextIndex {
   private readonly buckets = new Array<string[] | undefined>(BUCKETS);
   private readonly files = new Set<string>();
   /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
-  private readonly searches = new Map<string, { needles: readonly string[]; paths: Set<string> }>();
+  private readonly searches = new Map<string, { matches: (text: string) => boolean; paths: Set<string> }>();
   /** New or changed files, which every search scans. */
   private readonly pending = new Set<string>();
 
@@ -42,20 +48,20 @@ export class TextIndex {
   }
 
   /** The files that contain every needle, and not merely as part of a longer word. */
-  search(needles: readonly string[]): string[] {
-    const id = `<search> ${needles.join('\n')}`;
+  search(needles: readonly string[], filter?: TextFilter): string[] {
+    const id = `<search> ${filter?.id ?? ''}\n${needles.join('\n')}`;
     this.inputs.markRead(id);
     let paths = this.searches.get(id)?.paths;
     if (!paths) {
       if (++this.scans > MAX_SCANS || this.pending.size > MAX_SCANNED_FILES) this.indexPending();
       const longestFirst = needles.toSorted((a, b) => b.length - a.length);
+      const matches = (text: string): boolean =>
+        longestFirst.every((needle) => containsWords(text, needle)) && (filter?.test(text) ?? true);
       const [rarest = this.files] = hashWords(needles.join(' '))
         .map((hash) => this.buckets[hash] ?? [])
         .sort((a, b) => a.length - b.length);
-      paths = new Set(
-        [...rarest, ...this.pending].filter((path) => containsAll(this.read(path), longestFirst)),
-      );
-      this.searches.set(id, { needles, paths });
+      paths = new Set([...rarest, ...this.pending].filter((path) => matches(this.read(path))));
+      this.searches.set(id, { matches, paths });
     }
     return [...paths].sort();
   }
@@ -76,8 +82,8 @@ export class TextIndex {
   }
 
   private updateSearches(path: string): void {
-    for (const [id, { needles, paths }] of this.searches) {
-      if (containsAll(this.read(path), needles) === paths.has(path)) continue;
+    for (const [id, { matches, paths }] of this.searches) {
+      if (matches(this.read(path)) === paths.has(path)) continue;
       if (!paths.delete(path)) paths.add(path);
       this.inputs.markChanged(id);
     }
@@ -115,9 +121,6 @@ function hashWords(text: string): number[] {
   for (const each of hashes) isSeen[each] = 0;
   return hashes;
 }
-
-const containsAll = (text: string, needles: readonly string[]): boolean =>
-  needles.every((needle) => containsWords(text, needle));
 
 function containsWords(text: string, needle: string): boolean {
   const splitsWord = (at: number): boolean =>

@@ -10,7 +10,7 @@ import { LockProviders } from './imports.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
 import { FileStore } from './store.js';
-import { TextIndex } from './text-index.js';
+import { TextIndex, type TextFilter } from './text-index.js';
 import { findRepository, listRepository, type Listing } from './walk.js';
 
 const NO_FILES: Listing = { sources: [], packages: [], isComplete: true };
@@ -44,7 +44,7 @@ export class Workspace {
   }
 
   /** The source files in the repository of `from` that contain every needle. The first search builds the index. */
-  search(from: string, needles: readonly string[]): string[] {
+  search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
     const listing = this.list(from);
     if (listing.sources.length === 0) return [];
     this.index ??= new TextIndex(this.store, this.inputs);
@@ -53,7 +53,7 @@ export class Workspace {
       this.index.add(listing.sources);
       this.indexed.set(listing, (members = new Set(listing.sources)));
     }
-    return this.index.search(needles).filter((path) => members.has(path));
+    return this.index.search(needles, filter).filter((path) => members.has(path));
   }
 
   /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
@@ -95,7 +95,7 @@ export class Workspace {
     this.pollDuration = this.polledAt - now;
   }
 
-  repositoryOf(path: string): string | null {
+  private repositoryOf(path: string): string | null {
     return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.root));
   }
 }

@@ -87,7 +87,7 @@ const RAW =
   /^(?:call|callbuffer|sendcommand|send_command|customcommand|command|send|redis|rediscommand|upstash|cmd)$/i;
 
 /** `setAsync`, `SET`, `getBuffer` -> the command's own name in lower case. */
-const commandName = (method: string): string => method.replace(/(?:Async|Buffer)$/, '').toLowerCase();
+export const commandName = (method: string): string => method.replace(/(?:Async|Buffer)$/, '').toLowerCase();
 
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
   opOf(method) !== null || RAW.test(method) || scripts.has(method);

@@ -60,6 +60,10 @@ test.each<[string, string | Buffer, object]>([
   expect(await setUp({ [name]: content }).summarize(name)).toMatchObject({ outcome, findings: [] });
 });
 
+test('text that a legacy encoding cannot store is refused', () => {
+  expect(() => encode('锁', { encoding: 'latin1', hasBom: false })).toThrow('convert the file to UTF-8');
+});
+
 test('a generated file is analysed on request', async () => {
   const { project, at } = setUp({ 'a.min.js': WRONG });
   expect((await project.summarize(at('a.min.js'), { explicit: true })).findings).toHaveLength(1);
