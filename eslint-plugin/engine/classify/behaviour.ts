@@ -20,6 +20,7 @@ import { routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
 import { keyOnPath, type KeyOnPath } from './key-on-path.js';
 import { storesFlag } from './stored-value.js';
+import { tracesWithKey } from './trace-index.js';
 
 /** Two event handlers serve two requests, even if one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
@@ -114,7 +115,7 @@ export const hasCall = (events: readonly TraceEvent[]): boolean => events.some((
 /** True if this caller ignores a refusal, while another caller of the same acquire skips its work. */
 export const isRespectedElsewhere = ({ keyState: { acquire, pattern }, contended, traces }: Facts): boolean =>
   !contended.changesBehaviour &&
-  traces.some((trace) =>
+  tracesWithKey(traces, pattern).some((trace) =>
     trace.server.acquired.some(
       (other) =>
         other.acquire.site === acquire.site &&

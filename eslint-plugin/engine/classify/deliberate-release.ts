@@ -30,6 +30,7 @@ import { hasCall } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
 import { releaserName } from './names.js';
+import { tracesWithKey } from './trace-index.js';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
@@ -76,7 +77,7 @@ export const isUnrelatedToLibraryLock = ({ keyState, mutations, inOneRequest, na
 
 /** For a key acquired elsewhere, also counts removing its entity, and a reset at start-up. */
 export function isClearedByNonHolder({ mutations, keyState, baselineTrace, traces, names }: Facts): boolean {
-  const isSetHere = traces.some(({ server }) =>
+  const isSetHere = tracesWithKey(traces, keyState.pattern).some(({ server }) =>
     server.acquired.some(({ pattern }) => pattern === keyState.pattern),
   );
   const isReset = ({ number, eventIndex }: Command): boolean =>

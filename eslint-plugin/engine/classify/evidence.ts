@@ -32,6 +32,10 @@ export const EVIDENCE_TEXTS = {
   ignoredKey: { en: 'The key matches the `ignoreKeys` setting.', zh: '该键与 `ignoreKeys` 配置匹配。' },
   lockLibrary: { en: 'A lock library or lock helper manages the key.', zh: '该键由锁库或加锁函数管理。' },
   sameKeyAsLock: { en: 'The same key is used as a lock elsewhere.', zh: '同一个键在别处被用作锁。' },
+  confirmedByCaller: {
+    en: 'A caller in another file uses it as a lock.',
+    zh: '另一个文件中的调用方把它用作锁。',
+  },
   conditionalAcquire: { en: 'The key is set only if it does not exist.', zh: '仅在键不存在时才写入。' },
   releasedAfterWork: {
     en: 'One request sets the key, works, and deletes it on success.',

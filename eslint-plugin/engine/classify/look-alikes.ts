@@ -26,6 +26,7 @@ import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { hasLockingCaller } from './names.js';
 import { containsFreshRandom, storesFlag, storesOwner } from './stored-value.js';
+import { tracesWithKey } from './trace-index.js';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {
@@ -91,7 +92,7 @@ const firstCommandOfStep = (command: Command, baselineTrace: Trace): number =>
 /** True if some path overwrites the key with a lasting value, without an owner check. */
 export const isReplacedByResult = ({ keyState, traces }: Facts): boolean =>
   isSpecificPattern(keyState.pattern) &&
-  traces.some((trace) =>
+  tracesWithKey(traces, keyState.pattern).some((trace) =>
     trace.commands.some((command) => {
       const { effects, activation } = command;
       // A write from a timer is a renewal.
@@ -120,7 +121,7 @@ export const isReplacedByResult = ({ keyState, traces }: Facts): boolean =>
 
 /** An INCR acts as a lock only if the second request backs off. */
 export function isCounter(facts: Facts): boolean {
-  if (isUsedAsNumber(facts.keyState, facts.traces)) return true;
+  if (isUsedAsNumber(facts.keyState, tracesWithKey(facts.traces, facts.keyState.pattern))) return true;
   if (facts.creation === 'acquire')
     return facts.contended.trace.commands.some(
       ({ name, args: [key] }) => name === 'incr' && key?.id === facts.keyState.key.id,

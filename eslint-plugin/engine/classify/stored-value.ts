@@ -7,6 +7,7 @@ import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { Facts } from './facts.js';
+import { tracesWithKey } from './trace-index.js';
 
 /** True if the value contains a random part that this request generated. */
 export const containsFreshRandom = (value: Value): boolean =>
@@ -36,7 +37,7 @@ export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: Fact
 
 /** True if some path reads the value of a key with this pattern. */
 export const isRead = (pattern: string, traces: readonly Trace[]): boolean =>
-  traces.some(({ commands }) =>
+  tracesWithKey(traces, pattern).some(({ commands }) =>
     commands.some(
       (command) => readsValue(command) && command.effects.some(({ key }) => patternOf(key) === pattern),
     ),

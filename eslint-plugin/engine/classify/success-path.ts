@@ -7,6 +7,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, isWithin, protectedBlockOf, type Node } from '../syntax.js';
 import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
+import { tracesWithKey } from './trace-index.js';
 
 const isInFinally = (site: Node): boolean =>
   ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
@@ -67,8 +68,8 @@ const countAwaited = (work: readonly TraceEvent[]): number =>
   new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))).size;
 
 /** For each successful path that leaves the key set, the work that it does. */
-const workOnKeepingPaths = ({ keyState: { acquire }, traces }: Facts): TraceEvent[][] =>
-  traces
+const workOnKeepingPaths = ({ keyState: { acquire, pattern }, traces }: Facts): TraceEvent[][] =>
+  tracesWithKey(traces, pattern)
     .filter((trace) => !endsWithError(trace))
     .flatMap((trace) =>
       trace.server.keyStates

@@ -2,21 +2,16 @@
  * The evidence table, for every language. SET NX also deduplicates, throttles and initialises, so each key is classified before it is
  * checked. The first matching row decides: the user's declarations, then behaviour, then names.
  */
-import { annotationOf, isToken, matchesSetting, mayBeLock, storesCallResult } from '../explore/candidates.js';
-import { initialValue } from '../explore/key-context.js';
+import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.js';
 import { localSite } from '../explore/sites.js';
-import { namesLockKey } from '../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.js';
 import {
   backsOff,
-  hasCall,
   hasGuardedMutation,
   hasSeparateExpiry,
-  isCheckedBeforeWork,
   isCheckedFlag,
   isHeartbeat,
-  isRespectedElsewhere,
   noticesContention,
   rejectsCompetitor,
   releasesWithToken,
@@ -29,11 +24,31 @@ import {
 import type { Classification, EvidenceName, Verdict } from './evidence.js';
 import type { Facts } from './facts.js';
 import {
+  hasAnySignOfLock,
+  ignoresContention,
+  isBusyFlag,
+  isCacheFill,
+  isCheckThenSetFlag,
+  isCheckThenSetLock,
+  isConfirmedByCaller,
+  isCriticalSection,
+  isFaultyWithoutRelease,
+  isFlagAroundWork,
+  isLockout,
+  isNamedAndReleased,
+  isNamedAsAcquire,
+  isNamedAsMarker,
+  isOwnedByRequest,
+  isRefusableLockFunction,
+  isUndoneInCatch,
+  recordsHolder,
+  resemblesCriticalSection,
+} from './idioms.js';
+import {
   isCounter,
   isDocument,
   isForAnotherKey,
   isInitialValue,
-  isKeyPassedOn,
   isOneTimeCode,
   isPlainOverwrite,
   isReplacedByResult,
@@ -42,18 +57,11 @@ import {
   isWrittenAfterWork,
   isWrittenUnderLock,
 } from './look-alikes.js';
-import { hasLockingCaller, isSetByLockFunction, isSetNxWrapper } from './names.js';
-import {
-  containsFreshRandom,
-  storesFlag,
-  storesHeartbeat,
-  storesOwner,
-  storesUnreadToken,
-} from './stored-value.js';
+import { hasLockingCaller, isSetNxWrapper } from './names.js';
+import { containsFreshRandom, storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
   isDeletedInFinally,
-  isDeletedOnlyInCatch,
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';
@@ -81,55 +89,20 @@ const PAIRED: readonly Row[] = [
   ['notALock', 'deliberateRelease', isUnrelatedToLibraryLock],
   ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
   ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
+  ['confirmed', 'confirmedByCaller', isConfirmedByCaller],
   ['notALock', 'unconditionalWrite', (f) => !mayBeLock(f.baselineTrace, f.keyState)],
   ['notALock', 'privateKey', (f) => containsFreshRandom(f.keyState.key)],
   ['notALock', 'counter', isCounter],
   ['notALock', 'storesData', isInitialValue],
-  [
-    'confirmed',
-    'ownerCompared',
-    (f) =>
-      f.creation === 'acquire' &&
-      f.inOneRequest &&
-      containsFreshRandom(initialValue(f.keyState)) &&
-      f.comparesOwner,
-  ],
+  ['confirmed', 'ownerCompared', isOwnedByRequest],
   ['notALock', 'replacedByResult', isReplacedByResult],
-  [
-    'confirmed',
-    'releasedAfterWork',
-    (f) => f.creation === 'acquire' && f.contended.changesBehaviour && isReleasedAfterWork(f),
-  ],
+  ['confirmed', 'releasedAfterWork', isCriticalSection],
   ['notALock', 'writtenUnderLock', isWrittenUnderLock],
-  [
-    'confirmed',
-    'releasedAfterWork',
-    (f) =>
-      storesFlag(f.keyState) &&
-      (f.creation === 'acquire' || (f.contended.skipsWork && !f.contended.overwrites)) &&
-      isReleasedAfterWork(f),
-  ],
-  [
-    'notALock',
-    'excludesNoRequest',
-    (f) => !noticesContention(f) && !(f.comparesOwner && storesOwner(f.keyState)) && !f.names.lock,
-  ],
-  [
-    'notALock',
-    'storesData',
-    (f) => !f.contended.changesBehaviour && !f.names.lock && storesCallResult(f.keyState),
-  ],
+  ['confirmed', 'releasedAfterWork', isFlagAroundWork],
+  ['notALock', 'excludesNoRequest', ignoresContention],
+  ['notALock', 'storesData', isCacheFill],
   ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
-  [
-    'notALock',
-    'releasedOnlyOnFailure',
-    (f) =>
-      f.inOneRequest &&
-      !f.comparesOwner &&
-      isDeletedOnlyInCatch(f) &&
-      isKeptAfterWork(f) &&
-      !isKeyPassedOn(f),
-  ],
+  ['notALock', 'releasedOnlyOnFailure', isUndoneInCatch],
 ];
 
 /** A conditional acquire that the same request deletes or renews, though not plainly after successful work. */
@@ -140,11 +113,7 @@ const ONE_REQUEST: Section = {
     ['confirmed', 'renewedDuringWork', (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey],
     ['notALock', 'markerName', (f) => f.names.markerKey && (!f.names.lock || isKeptAfterWork(f))],
     ['confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
-    [
-      'confirmed',
-      'releasedByHolder',
-      (f) => f.names.lock && (!isKeptAfterWork(f) || !f.deletes || isKeyPassedOn(f)),
-    ],
+    ['confirmed', 'releasedByHolder', isNamedAndReleased],
     ['likely', 'keptOnSuccess', (f) => f.names.lock],
     ['notALock', 'releasedOnlyOnFailure', (f) => isKeptAfterWork(f) && !f.contended.replyEscapes],
     ['confirmed', 'releasedByHolder', (f) => noticesContention(f) && !hasOnlyFailingPaths(f)],
@@ -157,24 +126,9 @@ const TWO_FUNCTIONS: Section = {
   rows: [
     ...PAIRED,
     ['confirmed', 'ownerCompared', (f) => releasesWithToken(f) && !isOneTimeCode(f)],
-    [
-      'notALock',
-      'markerName',
-      (f) =>
-        (f.names.marker && !f.names.lock) ||
-        (f.names.markerKey && !f.names.acquire && !namesLockKey(f.keyState.pattern)),
-    ],
+    ['notALock', 'markerName', isNamedAsMarker],
     ['notALock', 'deliberateRelease', hasOnlyDeliberateDeletes],
-    // An account lockout ignores the reply and does no work under the key.
-    [
-      'notALock',
-      'excludesNoRequest',
-      (f) =>
-        !f.names.acquire &&
-        !f.comparesOwner &&
-        !f.contended.changesBehaviour &&
-        !hasCall(f.contended.eventsIfAcquired),
-    ],
+    ['notALock', 'excludesNoRequest', isLockout],
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner && (f.names.acquire || f.names.lock)],
     ['confirmed', 'pairedRelease', (f) => f.names.release && (f.names.acquire || f.names.lock)],
     ['notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
@@ -185,14 +139,7 @@ const TWO_FUNCTIONS: Section = {
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
     ['notALock', 'releasedOnlyOnFailure', (f) => f.names.failure],
     ['notALock', 'counter', (f) => f.creation === 'increment'],
-    [
-      'confirmed',
-      'pairedRelease',
-      (f) =>
-        !!f.keyState.expiry &&
-        storesFlag(f.keyState) &&
-        (f.names.busyKey || f.names.startAndEnd || storesUnreadToken(f)),
-    ],
+    ['confirmed', 'pairedRelease', isBusyFlag],
   ],
   otherwise: ['undecided', 'unclearDelete'],
 };
@@ -204,37 +151,20 @@ const WITHOUT_NX: Section = {
     ['notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
     ['notALock', 'storesData', (f) => !f.comparesOwner && isValueUsed(f) && !f.contended.changesBehaviour],
     ['notALock', 'storesData', (f) => !f.names.acquire && isWrittenAfterWork(f)],
+    [
+      'confirmed',
+      'brokenAcquire',
+      (f) => f.names.lockKey && storesFlag(f.keyState) && isReleasedAfterWork(f),
+    ],
     ['notALock', 'unconditionalWrite', isPlainOverwrite],
     ['confirmed', 'ownerCompared', (f) => f.inOneRequest && isToken(f.keyState.value) && f.comparesOwner],
     ['confirmed', 'renewedDuringWork', (f) => backsOff(f) && f.mutations.some(isHeartbeat)],
     ['confirmed', 'brokenAcquire', (f) => f.names.lock && isReleasedAfterWork(f)],
-    [
-      'likely',
-      'nonAtomicAcquire',
-      (f) =>
-        f.inOneRequest &&
-        (f.names.lock ||
-          (f.contended.skipsWork && f.deletes && storesFlag(f.keyState) && isCheckedBeforeWork(f))),
-    ],
+    ['likely', 'nonAtomicAcquire', resemblesCriticalSection],
     ['notALock', 'deliberateRelease', (f) => hasOnlyDeliberateDeletes(f) || isForAnotherKey(f)],
-    [
-      'confirmed',
-      'brokenAcquire',
-      (f) =>
-        f.names.lock &&
-        f.names.acquire &&
-        (f.checksReply || f.comparesOwner || (f.names.release && backsOff(f))),
-    ],
-    [
-      'likely',
-      'nonAtomicAcquire',
-      (f) => f.names.acquire && (f.names.lock || (f.names.release && f.contended.skipsWork)),
-    ],
-    [
-      'likely',
-      'nonAtomicAcquire',
-      (f) => f.names.lockKey && f.contended.skipsWork && f.keyState.value.kind !== 'constant',
-    ],
+    ['confirmed', 'brokenAcquire', isRefusableLockFunction],
+    ['likely', 'nonAtomicAcquire', isNamedAsAcquire],
+    ['likely', 'nonAtomicAcquire', recordsHolder],
     ['undecided', 'unclearDelete', (f) => f.deletes && isCheckedFlag(f)],
   ],
   otherwise: ['notALock', 'storesData'],
@@ -243,44 +173,16 @@ const WITHOUT_NX: Section = {
 /** A key that this file sets, and neither deletes nor renews. */
 const ACQUIRE_ONLY: Section = {
   rows: [
-    [
-      'likely',
-      'nonAtomicAcquire',
-      (f) =>
-        f.creation === 'write' &&
-        !f.names.marker &&
-        ((f.names.lockKey && storesFlag(f.keyState)) ||
-          (isSetByLockFunction(f.keyState) &&
-            !storesCallResult(f.keyState) &&
-            !storesHeartbeat(f.keyState))) &&
-        isCheckedBeforeWork(f),
-    ],
-    [
-      'undecided',
-      'noReleaseFound',
-      (f) =>
-        f.creation === 'write' && !f.names.marker && (f.names.busyKey || f.names.lock) && isCheckedFlag(f),
-    ],
+    ['likely', 'nonAtomicAcquire', isCheckThenSetLock],
+    ['undecided', 'noReleaseFound', isCheckThenSetFlag],
     ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
     ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f.keyState)],
     ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
     ['confirmed', 'lockLibrary', (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library)],
-    [
-      'confirmed',
-      'excludesCompetitor',
-      (f) =>
-        (f.names.lockKey || hasLockingCaller(f.keyState)) &&
-        (isRespectedElsewhere(f) ||
-          (f.checksReply && !f.contended.changesBehaviour) ||
-          hasSeparateExpiry(f.keyState)),
-    ],
+    ['confirmed', 'excludesCompetitor', isFaultyWithoutRelease],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    [
-      'undecided',
-      'noReleaseFound',
-      (f) => f.names.lock || f.names.acquire || f.names.busyKey || storesUnreadToken(f),
-    ],
+    ['undecided', 'noReleaseFound', hasAnySignOfLock],
   ],
   otherwise: ['notALock', 'leftToExpire'],
 };

@@ -118,6 +118,30 @@ export const isUnlockName: NameTest = words('^(?:unlock|release (?:redis |distri
 /** A function that runs a callback under a lock. */
 export const isWithLockName: NameTest = words('^(?:(?:run )?with (?:.* )?lock|using)$');
 
+/** Names that are taken for an acquire or a release when the function's code cannot be read. */
+export const isWrapperAcquireName: NameTest = words(
+  '^(?:(?:try|acquire|obtain|take|claim) (?:.* )?lock|lock(?: key)?|acquire)$',
+);
+export const isWrapperReleaseName: NameTest = words(
+  '^(?:(?:release|free|drop) (?:.* )?lock|release)$|^unlock',
+);
+
+/** The roles within a module that is known to implement a lock. There, a prefix is enough, and an exact name is preferred. */
+export const LOCK_API_NAMES: Readonly<
+  Record<'acquire' | 'release' | 'renew' | 'section', { exact: RegExp; like: RegExp }>
+> = {
+  acquire: {
+    exact: /^(?:acquire|tryAcquire|lock|tryLock)$/,
+    like: /^(?:try)?(?:acquire|lock|take|obtain|grab|claim)|^get\w*lock/i,
+  },
+  release: { exact: /^(?:release|unlock)$/, like: /^(?:release|unlock|free|drop)|^(?:del|remove)\w*lock/i },
+  renew: { exact: /^(?:renew|extend)$/, like: /^(?:renew|extend|refresh|prolong)/i },
+  section: {
+    exact: /^(?:withLock|section|using)$/,
+    like: /^(?:with\w*(?:lock|lease)|run\w*(?:exclusive|lock)|using|synchronized)/i,
+  },
+};
+
 const isStartName = words('^(?:try )?(?:start|begin|enter)');
 const isEndName = words('^(?:finish|end|exit)');
 

@@ -23,14 +23,15 @@ test.each([
     'confirmed renewedDuringWork',
     request(`${ACQUIRE} setInterval(() => redis.expire(key, 9), 3000); await pack(id);`),
   ],
+  [
+    'confirmed releasedAfterWork',
+    request(`${ACQUIRE.replace(", 'NX'", '')} await pack(id); await redis.del(key);`),
+  ],
   ['confirmed pairedRelease', pair('acquire', 'release')],
   ['confirmed pairedRelease', pair('acquire', 'dispose')],
   [
     'confirmed brokenAcquire',
-    request(
-      "const won = await redis.set(key, '1', 'EX', 9); if (!won) return; await pack(id); await redis.del(key);",
-      'lock',
-    ),
+    request("await redis.set(key, '1', 'EX', 9); await pack(id); await redis.del(key);", 'lock'),
   ],
   [
     'likely nonAtomicAcquire',

@@ -1,4 +1,5 @@
 /** Finds the exports that acquire, release and renew a lock, by their names. */
+import { LOCK_API_NAMES } from 'lockproof-engine/vocabulary';
 import { Problem } from '../command.js';
 import type { Texts } from '../texts/index.js';
 import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.js';
@@ -38,19 +39,6 @@ export interface FoundSection {
 }
 
 export type Found = FoundFunctions | FoundSection;
-
-const NAMES: Readonly<Record<Exclude<FunctionRole, 'constructor'>, { exact: RegExp; like: RegExp }>> = {
-  acquire: {
-    exact: /^(?:acquire|tryAcquire|lock|tryLock)$/,
-    like: /^(?:try)?(?:acquire|lock|take|obtain|grab|claim)|^get\w*lock/i,
-  },
-  release: { exact: /^(?:release|unlock)$/, like: /^(?:release|unlock|free|drop)|^(?:del|remove)\w*lock/i },
-  renew: { exact: /^(?:renew|extend)$/, like: /^(?:renew|extend|refresh|prolong)/i },
-  section: {
-    exact: /^(?:withLock|section|using)$/,
-    like: /^(?:with\w*(?:lock|lease)|run\w*(?:exclusive|lock)|using|synchronized)/i,
-  },
-};
 
 /**
  * @param given names of parameters that the user has values for
@@ -142,7 +130,7 @@ function pickCall(
   act: Exclude<FunctionRole, 'constructor'>,
   texts: Texts,
 ): { name: string; fn: AnyFunction } | null {
-  const { exact, like } = NAMES[act];
+  const { exact, like } = LOCK_API_NAMES[act];
   const names = namesIn(object);
   const fitting = names.filter((name) => like.test(nameOf(object, name)));
   const name = names.find((each) => exact.test(nameOf(object, each))) ?? fitting[0];

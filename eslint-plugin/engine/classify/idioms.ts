@@ -1,0 +1,128 @@
+/** The compound conditions of the evidence table, each named after the idiom that it recognises. */
+import { readsReply, storesCallResult } from '../explore/candidates.js';
+import { initialValue } from '../explore/key-context.js';
+import { namesLockKey } from '../knowledge/vocabulary.js';
+import {
+  backsOff,
+  hasCall,
+  hasSeparateExpiry,
+  isCheckedBeforeWork,
+  isCheckedFlag,
+  isRespectedElsewhere,
+  noticesContention,
+} from './behaviour.js';
+import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
+import type { Facts } from './facts.js';
+import { isKeyPassedOn } from './look-alikes.js';
+import { hasLockingCaller, isSetByLockFunction } from './names.js';
+import {
+  containsFreshRandom,
+  storesFlag,
+  storesHeartbeat,
+  storesOwner,
+  storesUnreadToken,
+} from './stored-value.js';
+import { isDeletedOnlyInCatch, isKeptAfterWork, isReleasedAfterWork } from './success-path.js';
+
+/** One request stores a fresh token with NX and later compares it. */
+export const isOwnedByRequest = (facts: Facts): boolean =>
+  facts.creation === 'acquire' &&
+  facts.inOneRequest &&
+  containsFreshRandom(initialValue(facts.keyState)) &&
+  facts.comparesOwner;
+
+/** The textbook lock: a tested conditional acquire, work, and a release. */
+export const isCriticalSection = (facts: Facts): boolean =>
+  facts.creation === 'acquire' && facts.contended.changesBehaviour && isReleasedAfterWork(facts);
+
+/** The same with an ignored reply or without NX. The value must then carry no data. */
+export const isFlagAroundWork = (facts: Facts): boolean =>
+  storesFlag(facts.keyState) &&
+  (facts.creation === 'acquire' ||
+    (facts.creation === 'write' && readsReply(facts.keyState)) ||
+    (facts.contended.skipsWork && !facts.contended.overwrites)) &&
+  isReleasedAfterWork(facts);
+
+export const ignoresContention = (facts: Facts): boolean =>
+  !noticesContention(facts) && !(facts.comparesOwner && storesOwner(facts.keyState)) && !facts.names.lock;
+
+export const isCacheFill = (facts: Facts): boolean =>
+  !facts.contended.changesBehaviour && !facts.names.lock && storesCallResult(facts.keyState);
+
+/** An idempotency marker, which a `catch` deletes to allow a retry. */
+export const isUndoneInCatch = (facts: Facts): boolean =>
+  facts.inOneRequest &&
+  !facts.comparesOwner &&
+  isDeletedOnlyInCatch(facts) &&
+  isKeptAfterWork(facts) &&
+  !isKeyPassedOn(facts);
+
+/** A key named as a lock, which successful work releases, renews or passes on. */
+export const isNamedAndReleased = (facts: Facts): boolean =>
+  facts.names.lock && (!isKeptAfterWork(facts) || !facts.deletes || isKeyPassedOn(facts));
+
+export const isNamedAsMarker = (facts: Facts): boolean =>
+  (facts.names.marker && !facts.names.lock) ||
+  (facts.names.markerKey && !facts.names.acquire && !namesLockKey(facts.keyState.pattern));
+
+/** An account lockout ignores the reply and does no work under the key. */
+export const isLockout = (facts: Facts): boolean =>
+  !facts.names.acquire &&
+  !facts.comparesOwner &&
+  !facts.contended.changesBehaviour &&
+  !hasCall(facts.contended.eventsIfAcquired);
+
+/** An expiring flag such as `import:running`, or one between `startImport` and `finishImport`. */
+export const isBusyFlag = (facts: Facts): boolean =>
+  !!facts.keyState.expiry &&
+  storesFlag(facts.keyState) &&
+  (facts.names.busyKey || facts.names.startAndEnd || storesUnreadToken(facts));
+
+export const resemblesCriticalSection = (facts: Facts): boolean =>
+  facts.inOneRequest &&
+  (facts.names.lock ||
+    (facts.contended.skipsWork && facts.deletes && storesFlag(facts.keyState) && isCheckedBeforeWork(facts)));
+
+/** A `lock()` function without NX that still tries to refuse a second request or to track an owner. */
+export const isRefusableLockFunction = (facts: Facts): boolean =>
+  facts.names.lock &&
+  facts.names.acquire &&
+  (facts.checksReply || facts.comparesOwner || (facts.names.release && backsOff(facts)));
+
+export const isNamedAsAcquire = (facts: Facts): boolean =>
+  facts.names.acquire && (facts.names.lock || (facts.names.release && facts.contended.skipsWork));
+
+/** A lockout stores a constant, whereas a lock records its holder. */
+export const recordsHolder = (facts: Facts): boolean =>
+  facts.names.lockKey && facts.contended.skipsWork && facts.keyState.value.kind !== 'constant';
+
+/** A key named as a lock that is tested, set and left to expire. */
+export const isCheckThenSetLock = (facts: Facts): boolean =>
+  facts.creation === 'write' &&
+  !facts.names.marker &&
+  ((facts.names.lockKey && storesFlag(facts.keyState)) ||
+    (isSetByLockFunction(facts.keyState) &&
+      !storesCallResult(facts.keyState) &&
+      !storesHeartbeat(facts.keyState))) &&
+  isCheckedBeforeWork(facts);
+
+export const isCheckThenSetFlag = (facts: Facts): boolean =>
+  facts.creation === 'write' &&
+  !facts.names.marker &&
+  (facts.names.busyKey || facts.names.lock) &&
+  isCheckedFlag(facts);
+
+/** A named lock whose acquire is wrong however the key is released. */
+export const isFaultyWithoutRelease = (facts: Facts): boolean =>
+  (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
+  (isRespectedElsewhere(facts) ||
+    (facts.checksReply && !facts.contended.changesBehaviour) ||
+    hasSeparateExpiry(facts.keyState));
+
+export const hasAnySignOfLock = (facts: Facts): boolean =>
+  facts.names.lock || facts.names.acquire || facts.names.busyKey || storesUnreadToken(facts);
+
+/** A general-purpose `del(key)` beside the acquire is excluded: its caller is reported instead. */
+export const isConfirmedByCaller = (facts: Facts): boolean =>
+  !!facts.baselineTrace.context.isConfirmedByCaller?.(facts.keyState.acquire.site) &&
+  !hasOnlyDeliberateDeletes(facts);
