@@ -116,3 +116,44 @@ test('a template of one part equals the value that it stored', () => {
     'const v = `${process.pid}`; await redis.setnx(key, v); if ((await redis.get(key)) === v) await redis.del(key);';
   expect(commandsOf(inFunction(body)).map(({ name }) => name)).toEqual(['setnx', 'get', 'del']);
 });
+
+test('a hash that counts its holder is a lock, deleted when the count returns to 0', () => {
+  const enter =
+    "if redis.call('exists', KEYS[1]) == 0 then return redis.call('hset', KEYS[1], ARGV[1], 1) end";
+  const count = (by: number): string =>
+    `if redis.call('hincrby', KEYS[1], ARGV[1], ${by}) == 0 then redis.call('del', KEYS[1]) end`;
+  const body = [enter, count(1), count(-1), count(-1)]
+    .map((lua) => `await redis.eval("${lua}", 1, key, token);`)
+    .join('');
+  expect(commandsOf(inFunction(body)).map(({ effects }) => effects.at(-1)?.kind)).toEqual([
+    'acquire',
+    undefined,
+    undefined,
+    'delete',
+  ]);
+});
+
+test.each(['1, key, ...ms', '{ keys: [key], arguments: ms }', '[key], ms'])(
+  'no argument of eval(script, %s) counts as missing',
+  (args) => {
+    const [command] = commandsOf(
+      inFunction(`await redis.eval("return redis.call('setnx', KEYS[1], ARGV[5])", ${args})`),
+    );
+    expect(command?.scriptErrors).toEqual([]);
+  },
+);
+
+test('the file of an injected dependency is read only if the lock uses it', () => {
+  const main = `import { Mail } from './mail'; import { Stock } from './stock';
+    export class Orders {
+      constructor(private mail: Mail, private stock: Stock) {}
+      async ship(key) { if (await redis.setnx(key, 1)) await this.stock.take(); }
+    }`;
+  const resolved: string[] = [];
+  const resolve = (_: string, source: string): null => {
+    resolved.push(source);
+    return null;
+  };
+  analyzeFiles({ main }, { resolve, mayProvideLock: () => false });
+  expect(resolved).toEqual(['./stock']);
+});

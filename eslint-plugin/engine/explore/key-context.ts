@@ -2,7 +2,7 @@
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
-import type { Defect } from '../knowledge/defects.js';
+import type { Defect, DefectDetails } from '../knowledge/defects.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -46,6 +46,7 @@ export interface Report {
   readonly range?: Effect['range'];
   readonly related?: Command | null;
   readonly compared?: ReplyComparison | null;
+  readonly details?: DefectDetails;
   readonly faultTrace?: Trace | null;
 }
 

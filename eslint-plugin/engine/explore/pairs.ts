@@ -52,6 +52,7 @@ function runPair({ trace: { context, plan: first }, partner }: Pair, unreached: 
     isolated: [first, second].some(({ isolated }) => isolated),
   };
   const trace = execute(context, plan);
+  if (trace.run.isTruncated) return [trace];
   const { acquireCalls, releaseCalls } = prescan(context.program);
   const calls =
     'entry' in partner.step ? nodesWithin(partner.step.entry.node, acquireCalls, releaseCalls) : [];

@@ -1,5 +1,7 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
+import { writesOnlyLocals } from '../interpreter/call-budget.js';
 import { identifiersIn } from '../interpreter/facts.js';
+import type { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
@@ -22,6 +24,7 @@ import {
   type Node,
   type Program,
 } from '../syntax.js';
+import { callStack } from './key-context.js';
 import { prescan } from './prescan/index.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
@@ -63,8 +66,9 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
-  shouldEnter(fn: Function): boolean {
+  shouldEnter(fn: Function, caller: Scope): boolean {
     const { tag, program } = fn.scope.activation.module;
+    if (isWarmUp(fn) || isDistantSection(fn, caller)) return false;
     return (
       tag === '' ||
       this.reachesLock(fn) ||
@@ -199,3 +203,26 @@ function opaquePartOf(
     : prescan(scope.activation.module.program).lockCalls.has(site);
   return isOpaque ? callee : undefined;
 }
+
+/** True for asynchronous work that a singleton's constructor starts, such as filling a cache. It would repeat in every run. */
+const isWarmUp = (fn: Function): boolean =>
+  fn.scope.run.starting &&
+  fn.node.async &&
+  writesOnlyLocals(fn) &&
+  !prescan(fn.scope.activation.module.program).suspectFunctions.has(fn.node);
+
+const isForeignSection = (fn: Node | null, { tag, program }: Module): boolean =>
+  tag !== '' && !!fn && prescan(program).criticalSections.has(fn);
+
+/** Another file's critical section is entered to find nested acquires. Those that it calls in turn are left to that file's analysis. */
+const isDistantSection = (
+  {
+    node,
+    scope: {
+      activation: { module },
+    },
+  }: Function,
+  caller: Scope,
+): boolean =>
+  isForeignSection(node, module) &&
+  callStack(caller).some((call) => call.module !== module && isForeignSection(call.fn, call.module));

@@ -20,7 +20,7 @@ export interface CallCost {
 const NOTHING: CallCost = { steps: 0, isQuiet: true, returnsString: false };
 
 /** True if the function writes only to its own variables. */
-const writesOnlyLocals = ({ node, scope }: Function): boolean =>
+export const writesOnlyLocals = ({ node, scope }: Function): boolean =>
   [...writtenIn(node)].every((name) => !name.startsWith('.') && !scope.declaringScope(name));
 
 /**

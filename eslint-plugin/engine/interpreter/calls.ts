@@ -60,7 +60,11 @@ export function callFunction(
   // An external caller of a generator is assumed to treat `yield` as `await`, as co and Koa 1 do.
   if (node.generator && !fromOutside) return generatorObject(run, flow, activation.callPath, node.async);
   if (node.async || node.generator) return start(run, flow, activation.callPath, activation);
-  return (activation.result = finish(run, flow));
+  try {
+    return (activation.result = finish(run, flow));
+  } finally {
+    activation.endedAt = run.events.length;
+  }
 }
 
 function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside: boolean): Flow {
@@ -149,7 +153,7 @@ export function callValue(
           args,
           isNew: false,
         });
-      if (!scope.run.externals.shouldEnter(callee)) return skip();
+      if (!scope.run.externals.shouldEnter(callee, scope)) return skip();
       const call = (): Value =>
         callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
       return callWithinBudget(callee, args, { site, scope }, call, skip);

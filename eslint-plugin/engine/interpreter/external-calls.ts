@@ -1,12 +1,12 @@
 /** Calls of functions whose code is not available. */
-import { isWithin, propertyName, type FunctionNode, type Node } from '../syntax.js';
+import { isWithin, propertyName, receiverName, routeOf, type FunctionNode, type Node } from '../syntax.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
 import { callFunction, isBuiltIn } from './calls.js';
 import { raise } from './flow.js';
 import { pending, reject, rejected, resolve, whenReady } from './promises.js';
-import type { ExternalCall, Run } from './run.js';
+import type { ExternalCall, Run, TraceEvent } from './run.js';
 import {
   fingerprint,
   isUndefined,
@@ -37,7 +37,7 @@ export function callExternal(call: ExternalCall): Value {
   const name = callee.kind === 'unknown' && callee.path.length > 0 ? callee.path.join('.') : call.name;
   // A callback parameter is the same work at every call site.
   const work = callee.kind === 'unknown' && callee.origin === 'parameter' ? callee.id : site.range[0];
-  run.record({
+  const event: TraceEvent = {
     kind: 'call',
     site,
     name: isNew ? `new ${name}` : name,
@@ -45,14 +45,17 @@ export function callExternal(call: ExternalCall): Value {
     scope,
     values: args,
     self: call.self,
-  });
+    callee,
+  };
+  run.record(event);
   const fails = run.callFails();
   // Callbacks given to a constructor are left to the platform model.
-  const callbacks = isNew
-    ? []
-    : args
-        .filter(mayHoldFunctions)
-        .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
+  const callbacks =
+    isNew || isUnrelatedRoute(call)
+      ? []
+      : args
+          .filter(mayHoldFunctions)
+          .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
   const results = callbacks.map((fn) =>
     run.whileStarting(false, () =>
       callFunction(fn, UNDEFINED, [], site, scope.activation, { fromOutside: true }),
@@ -69,6 +72,7 @@ export function callExternal(call: ExternalCall): Value {
     module: callee.kind === 'unknown' ? callee.module : null,
     from: call.self ? [call.self, ...args] : args,
   });
+  event.result = result;
   if (isNew) return { ...result, origin: 'member' };
   const returned = results[0] ?? promiseIn(call);
   if (!returned || isUndefined(returned)) return result;
@@ -152,3 +156,15 @@ const getsError = ({ params: [first] }: FunctionNode): boolean =>
 export const ERROR_NAME = /^_?err(?:or)?$/i;
 
 const ERROR_HANDLER_NAME = /^(?:on)?_?(?:catch|error|fail(?:ure|ed)?|reject(?:ed)?)$/i;
+
+/** True for `app.get('/health', handler)` if no handler leads to a lock. It serves another request. */
+const isUnrelatedRoute = ({ site, args, scope }: ExternalCall): boolean =>
+  site.type === 'CallExpression' &&
+  site.parent.type === 'ExpressionStatement' &&
+  !!routeOf(site)?.startsWith('/') &&
+  /(?:route[rs]|app|server|fastify)$/i.test(receiverName(site)) &&
+  args.every((arg) =>
+    arg.kind === 'function'
+      ? !scope.run.externals.reachesLock(arg) && isWithin(site, arg.node)
+      : !mayHoldFunctions(arg),
+  );

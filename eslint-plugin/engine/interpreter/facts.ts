@@ -5,6 +5,7 @@ import {
   childrenOf,
   endsWithThrow,
   isFunction,
+  lastName,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -159,16 +160,31 @@ export const propertiesIn = memoizeByNode((inside: Node) => {
   return properties;
 });
 
-/** Maps each interface to the class that implements it in this file; null if several do. */
+/** Maps each interface to the class or object that implements it in this file; null if several do. */
 export const implementersIn = memoizeByNode((program: Node) => {
   const implementers = new Map<string, string | null>();
+  const add = (type: string, name: string | null): void => {
+    implementers.set(type, implementers.has(type) ? null : name);
+  };
   walk(program, (node) => {
+    const type =
+      node.type === 'VariableDeclarator' &&
+      node.init?.type === 'ObjectExpression' &&
+      node.init.properties.some((each) => each.type === 'Property' && isFunction(each.value)) &&
+      typeNameOf(node.id);
+    if (type) add(type, lastName(node.id));
     if (node.type !== 'ClassDeclaration') return !isFunction(node);
     // JavaScript-only parsers omit `implements`.
     for (const { expression } of (node as Partial<TSESTree.ClassDeclaration>).implements ?? [])
-      if (expression.type === 'Identifier')
-        implementers.set(expression.name, implementers.has(expression.name) ? null : (node.id?.name ?? null));
+      if (expression.type === 'Identifier') add(expression.name, node.id?.name ?? null);
     return false;
   });
   return implementers;
 });
+
+/** The name in a type annotation such as `store: Store`. */
+export function typeNameOf(declared: Node): string | null {
+  const target = declared.type === 'TSParameterProperty' ? declared.parameter : declared;
+  const type = (target as Partial<TSESTree.Identifier>).typeAnnotation?.typeAnnotation;
+  return type?.type === 'TSTypeReference' && type.typeName.type === 'Identifier' ? type.typeName.name : null;
+}

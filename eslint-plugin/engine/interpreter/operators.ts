@@ -125,6 +125,13 @@ function isInstance(value: Value, type: Value, scope: Scope): boolean | null {
   if (value.kind === 'constant' || value.kind === 'reply' || value.kind === 'template') return false;
   const own = value.kind === 'collection' ? value.type : GLOBAL_CLASS[value.kind];
   if (own) return type.kind === 'unknown' ? type.name === own || type.name === 'Object' : false;
+  if (
+    value.kind === 'unknown' &&
+    type.kind === 'unknown' &&
+    type.path.length > 0 &&
+    value.path.join() === `${type.path.join()},new`
+  )
+    return true;
   if (value.kind !== 'object') return null;
   if (type.kind === 'unknown' && type.path.join() === 'Object') return true;
   const wanted = propertyOf(type, 'prototype', scope);

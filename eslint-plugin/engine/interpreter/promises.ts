@@ -55,6 +55,7 @@ function settle(run: Run, promise: Promised, state: 'fulfilled' | 'rejected', va
   if (promise.state !== 'pending' || adopting.has(promise)) return;
   promise.state = state;
   promise.value = value;
+  if (promise.activation) promise.activation.endedAt = run.events.length;
   for (const resume of promise.waiting.splice(0)) run.scheduler.enqueue(resume);
 }
 
@@ -66,6 +67,7 @@ export function whenReady(
 ): void {
   if (value.kind !== 'promise') {
     const action = (): void => {
+      if (isExternalResult(value)) run.markSettled(value);
       resume('fulfilled', value);
     };
     // Work that a singleton's constructor started completes only if the request waits for it.
@@ -75,6 +77,7 @@ export function whenReady(
     return;
   }
   const notify = (): void => {
+    run.markSettled(value);
     // An error is never null or empty.
     if (value.state === 'rejected') run.assume(value.value);
     if (value.state !== 'pending') resume(value.state, value.value);
@@ -93,6 +96,7 @@ function awaited(run: Run, wanted: Value | Yielded): Value {
 /** Runs a flow that may wait, as the body of an async function. */
 export function start(run: Run, flow: Flow, id: string, activation?: Activation): Promised {
   const promise = pending(id);
+  promise.activation = activation;
   const resume = (send: () => IteratorResult<Value | Yielded, Value>): void => {
     let step: IteratorResult<Value | Yielded, Value>;
     try {
@@ -121,10 +125,13 @@ export function finish(run: Run, flow: Flow): Value {
     let step = flow.next(UNDEFINED);
     while (!step.done) {
       const promise = awaited(run, step.value);
-      if (promise.kind !== 'promise') step = flow.next(promise);
-      else {
+      if (promise.kind !== 'promise') {
+        run.markSettled(promise);
+        step = flow.next(promise);
+      } else {
         run.scheduler.runUntil(() => promise.state !== 'pending');
         if (promise.state === 'pending') throw new Stopped('waits for ever');
+        run.markSettled(promise);
         step =
           promise.state === 'rejected' ? flow.throw(new Thrown(promise.value)) : flow.next(promise.value);
       }

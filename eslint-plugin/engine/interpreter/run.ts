@@ -23,8 +23,6 @@ export interface ExternalCall {
   /** The arguments as the program passed them, before a model rewrote `args`. */
   written?: readonly Value[];
   readonly isNew: boolean;
-  /** True if it received an already aborted signal. */
-  readonly isAborted?: boolean;
 }
 
 /** The interpreter's interface to the models, and to the policy on what to execute. */
@@ -36,7 +34,7 @@ export interface Externals {
   /** True if the function may lead to a lock operation. Its timers then fire during external work. */
   reachesLock: (fn: Function) => boolean;
   /** If false, the function is treated as external. */
-  shouldEnter: (fn: Function) => boolean;
+  shouldEnter: (fn: Function, caller: Scope) => boolean;
   /** True if a long run may skip the function once it has proved expensive. */
   canSkip: (fn: Function) => boolean;
   /** True if a file is worth loading for this export. */
@@ -65,6 +63,9 @@ export interface TraceEvent {
   readonly scope: Scope;
   /** The arguments, or the value that was written, returned or thrown. */
   readonly values: readonly Value[];
+  /** For an external call, the function and the unknown value that it returned. */
+  readonly callee?: Value;
+  result?: Value;
   /** The receiver of a method call. */
   readonly self: Value | null;
 }
@@ -80,6 +81,20 @@ export interface Branch {
   readonly site: Node | null;
   /** True if it was decided at load time rather than in a request. */
   readonly loading: boolean;
+}
+
+/** A call that is no event, and its position among the events. */
+interface Marker {
+  readonly site: Node;
+  readonly scope: Scope;
+  readonly eventIndex: number;
+}
+
+/** A sleep or a `setTimeout`. */
+interface Delay extends Marker {
+  readonly ms: Value;
+  /** The number of events when it ended; null if it never did. */
+  readonly endedAt: number | null;
 }
 
 const MAX_STEPS = 4_000;
@@ -111,6 +126,11 @@ export class Run extends PathCondition {
   readonly comparisons: (readonly [Value, Value])[] = [];
   /** The operands of equality tests against something other than null, with the number of events before each. */
   readonly equalityTests: { readonly operands: readonly Value[]; readonly eventIndex: number }[] = [];
+  /** For the id of each awaited promise or external result, the number of events when it first resumed a waiter. */
+  readonly settledAt = new Map<string, number>();
+  readonly delays: Delay[] = [];
+  /** The first `process.exit`. */
+  exit: Marker | null = null;
   /** The call expressions that were evaluated. */
   readonly reachedCalls: Set<Node> = new Set<Node>();
   /** The `setInterval` calls whose timers have not been cleared. */
@@ -157,6 +177,10 @@ export class Run extends PathCondition {
   /** True while heading for an unreached call. Assumptions about a typical request may be what hid it, so they are dropped. */
   get seeksGoal(): boolean {
     return this.steering.goal !== undefined;
+  }
+
+  markSettled({ id }: Value): void {
+    if (!this.settledAt.has(id)) this.settledAt.set(id, this.events.length);
   }
 
   resetSteps(): void {

@@ -1,8 +1,8 @@
 /** Objects that outlive a request: singletons, their injected dependencies, and state that earlier requests may have changed. */
-import type { Node, TSESTree } from '../syntax.js';
+import type { Node } from '../syntax.js';
 import { callFunction } from './calls.js';
 import { instantiate } from './classes.js';
-import { identifiersIn, implementersIn, mayHaveChanged, propertiesIn } from './facts.js';
+import { identifiersIn, implementersIn, mayHaveChanged, propertiesIn, typeNameOf } from './facts.js';
 import { propertyOf, SERVICE } from './members.js';
 import type { Module } from './module.js';
 import { readVariable } from './patterns.js';
@@ -61,6 +61,9 @@ export function addAssignedProperties(target: Instance, name: string, module: Mo
  */
 export function dependencyOf(declared: Node, scope: Scope): Value | null {
   const owner = typeOf(declared, scope);
+  const reachesLock = (member: Value): boolean =>
+    member.kind === 'function' && scope.run.externals.reachesLock(member);
+  if (owner?.kind === 'object') return [...owner.properties.values()].some(reachesLock) ? owner : null;
   if (owner?.kind !== 'class' || !scope.run.externals.shouldInstantiate(owner)) return null;
   return serviceOf(owner, scope.activation);
 }
@@ -72,11 +75,8 @@ export function packageOfType(declared: Node, scope: Scope): string | null {
 }
 
 function typeOf(declared: Node, scope: Scope): Value | null {
-  const target = declared.type === 'TSParameterProperty' ? declared.parameter : declared;
-  const { typeAnnotation } = target as Partial<TSESTree.Identifier>;
-  const type = typeAnnotation?.typeAnnotation;
-  if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return null;
-  const { name } = type.typeName;
+  const name = typeNameOf(declared);
+  if (name === null) return null;
   if (scope.declaringScope(name)) return readVariable(name, scope);
   const implementer = implementersIn(scope.activation.module.program).get(name);
   return implementer && scope.declaringScope(implementer) ? readVariable(implementer, scope) : null;

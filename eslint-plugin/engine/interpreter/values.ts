@@ -4,7 +4,7 @@
  * are bounded: a value that keeps growing becomes unknown.
  */
 import type { ClassNode, FunctionNode, Node } from '../syntax.js';
-import type { Scope } from './scope.js';
+import type { Activation, Scope } from './scope.js';
 
 export type Primitive = string | number | bigint | boolean | null | undefined;
 
@@ -139,6 +139,8 @@ export interface Promised {
   state: 'pending' | 'fulfilled' | 'rejected';
   value: Value;
   readonly waiting: (() => void)[];
+  /** The async call that returned it. */
+  activation?: Activation | undefined;
 }
 
 export type Value =

@@ -32,6 +32,10 @@ export interface LockLibrary {
   readonly expires: boolean;
   /** The option that turns renewing on or off. */
   readonly renewOption: string | null;
+  /** The option that lets a holder acquire its lock again. */
+  readonly reentrantOption?: string;
+  /** Constructors whose locks admit several holders. */
+  readonly semaphores?: RegExp;
   /** True if its standalone functions take the client as their first argument. */
   readonly clientFirst: boolean;
   readonly releases: readonly string[];
@@ -130,6 +134,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     },
     key: { made: 1 },
     prefix: 'mutex:',
+    semaphores: /Semaphore$/,
     ttl: { option: 'lockTimeout' },
     releases: ['release'],
     extends: [],
@@ -227,6 +232,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     key: { argument: 0 },
     ttl: { option: 'ttlMs' },
     renewOption: 'renew',
+    reentrantOption: 'reentrant',
     clientFirst: true,
     releases: ['release', 'releaseLease'],
     extends: ['renew', 'renewLease'],

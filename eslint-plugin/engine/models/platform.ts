@@ -1,5 +1,6 @@
 /** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
 import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
+import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
 import { raise } from '../interpreter/flow.js';
@@ -49,6 +50,10 @@ const THROWS = /^throw(?!If|On|Unless|When|Error$)(?:[A-Z]\w*)?$/;
 /** Functions that throw if their first argument is falsy. */
 const ASSERTS = /(?:^|[.:-])(?:assert(?:\.ok|\.isTrue)?|invariant)$/i;
 
+/** ORM methods that share their name with a metric or a pure function. */
+const DATABASE =
+  /\bselect\w*\.from$|^(?!.*(?:metric|stat|counter|dog|telemetry|monitor|prom|client\.increment)).*\.increment$/i;
+
 const TIMING =
   /^(?:(?:global|globalThis|window|timers|node:timers)\.)?((?:set|clear)(?:Interval|Timeout|Immediate)|queueMicrotask|process\.nextTick)$/;
 
@@ -62,8 +67,8 @@ const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 /** Classifies a function by its qualified name. */
 const classifyCallee = memoizeByName((path) => ({
   timing: TIMING.exec(path)?.[1] ?? null,
-  isLog: LOG.test(path),
-  isPure: PURE.test(path),
+  isLog: LOG.test(path) && !DATABASE.test(path),
+  isPure: PURE.test(path) && !DATABASE.test(path),
   asserts: ASSERTS.test(path),
   waits: WAITS.test(path),
   source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null),
@@ -116,7 +121,10 @@ export class Platform {
     }
     // The process ends, and so do its timers.
     if (path === 'process.exit' || path === 'process.kill') run.activeIntervals.clear();
-    if (path === 'process.exit') raise(unknown('process.exit', 'global', { name: 'exit' }));
+    if (path === 'process.exit') {
+      run.exit ??= { site, scope, eventIndex: run.events.length };
+      raise(unknown('process.exit', 'global', { name: 'exit' }));
+    }
     const isViolated = (asserts || name === 'throwIf') && args[0] && run.truthOf(args[0]) === !asserts;
     if (isViolated || THROWS.test(name))
       raise(unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }));
@@ -132,7 +140,7 @@ export class Platform {
     if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
       for (const fn of handlers)
         // Another file's handlers are skipped unless they lead to a lock.
-        if (run.externals.shouldEnter(fn)) callLater(fn, site, scope);
+        if (run.externals.shouldEnter(fn, scope)) callLater(fn, site, scope);
       return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args });
     }
     // `process.off('SIGTERM', close)` calls nothing.
@@ -148,7 +156,7 @@ export class Platform {
         scope,
       );
     if (waits && functionsIn(args).length === 0)
-      return unknown(activation.idAt(site), 'result', { name, from: args });
+      return recordDelay(call, args[0], unknown(activation.idAt(site), 'result', { name, from: args }));
     if (isPure && functionsIn(args).length === 0) {
       const from = call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       return unknown(boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`), 'computed', {
@@ -184,7 +192,9 @@ export class Platform {
         return timer;
       }
     }
+    if (name === 'setTimeout') recordDelay({ site, scope }, delay, timer);
     const action = (): void => {
+      run.markSettled(timer);
       ignoreThrown(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));
     };
     // A timer started at load time matters only while there is a lock to renew.
@@ -213,7 +223,7 @@ function watchesConnection(
   if (!EVENTS.test(name) || event?.kind !== 'constant' || externals.reachesLock(handler)) return false;
   if (!loading && packageOf(self) === null) return false;
   const isUp = /^(?:connect|ready)$/.test(String(event.value));
-  if (isUp && externals.shouldEnter(handler))
+  if (isUp && externals.shouldEnter(handler, scope))
     ignoreThrown(() => callValue(handler, null, [], site, scope, BACKGROUND));
   return isUp || /^(?:error|end|close|reconnecting)$/.test(String(event.value));
 }
@@ -238,4 +248,20 @@ export function platformMember(of: Unknown, name: string): Value | undefined {
   if (path === 'process.threadId') return fresh('counter', 'thread', 'perRequest');
   if (path.startsWith('process.env.')) return unknown(path, 'global', { name, path: [...of.path, name] });
   return undefined;
+}
+
+/** @returns `handle`, which ends the delay when it is marked as settled */
+function recordDelay({ site, scope }: CallSite, ms: Value | undefined, handle: Value): Value {
+  const { delays, events, loading, settledAt } = scope.run;
+  if (!loading)
+    delays.push({
+      ms: ms ?? UNDEFINED,
+      site,
+      scope,
+      eventIndex: events.length,
+      get endedAt() {
+        return settledAt.get(handle.id) ?? null;
+      },
+    });
+  return handle;
 }

@@ -1,7 +1,7 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
-import { hasLockWord } from '../../knowledge/vocabulary.js';
+import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
 import { boundNames, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
   buildCallGraph,
@@ -41,12 +41,16 @@ export interface Prescan {
   readonly releaseCalls: readonly Node[];
   /** Other calls that receive a lock-like key. */
   readonly keyedCalls: readonly Node[];
+  /** All calls with a role, and the calls of `lockFunctions`. */
+  readonly relevantCalls: ReadonlySet<Node>;
   /** Catch clauses and rejection handlers that lead to Redis. They run only under an injected failure. */
   readonly catches: readonly Node[];
   /** Script definitions, by the name of the custom command. */
   readonly scripts: ReadonlyMap<string, Node>;
   /** Functions that acquire or release on behalf of their caller, by name. */
   readonly helpers: CallRoles;
+  /** Functions that acquire and release around their own work. Their callers cannot misuse the lock. */
+  readonly criticalSections: ReadonlySet<Node>;
 }
 
 const scans = new WeakMap<Program, { readonly signature: string; readonly scan: Prescan }>();
@@ -77,6 +81,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     ...regionsReaching(graph, calls.filter(test)),
   ];
   const relevant = new Set(reaching(({ role, name }) => role ?? scripts.has(name)));
+  const relevantNames = new Set([...scripts.keys(), ...[...relevant].map(({ name }) => name)]);
   const relevantNodes = regions.filter((region) => relevant.has(region)).map(({ node }) => node);
   const acquirers = new Set(
     reaching(({ role, name }) => role === 'acquire' || scripts.has(name)).map(({ name }) => name),
@@ -106,9 +111,12 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     ),
     releaseCalls: callsWhere(({ role }) => role === 'release'),
     keyedCalls: callsWhere(({ role }) => role === 'receivesKey'),
+    relevantCalls: new Set(
+      callsWhere(({ role, name }) => role ?? (relevantNames.has(name) || isReleaseName(name))),
+    ),
     catches: relevantNodes.filter((node) => protectedBlockOf(node)),
     scripts,
-    helpers: findHelpers(graph, lockCalls),
+    ...findHelpers(graph, lockCalls),
   };
 }
 
@@ -123,13 +131,18 @@ const accessesKey = ({ name, node }: ScannedCall): boolean =>
   isNamedLikeRedis(node) &&
   (canonicalName(name) === 'set' || commandSpec(canonicalName(name))?.kind === 'read');
 
-/** A function that acquires and releases around its own work is no helper: its callers cannot misuse the lock. */
-function findHelpers(graph: CallGraph, lockCalls: ReadonlySet<Node>): CallRoles {
+function findHelpers(
+  graph: CallGraph,
+  lockCalls: ReadonlySet<Node>,
+): Pick<Prescan, 'helpers' | 'criticalSections'> {
+  const criticalSections = new Set<Node>();
   const helpers = new Map<string, CallRole>();
-  if (lockCalls.size === 0) return helpers;
-  const releases = graph.calls.filter(({ name, role }) => {
+  if (lockCalls.size === 0) return { helpers, criticalSections };
+  const releases = graph.calls.filter(({ node, name, role }) => {
     const kind = role && commandSpec(canonicalName(name))?.kind;
-    return kind ? kind === 'delete' || kind === 'script' : role === 'release';
+    return kind
+      ? kind === 'delete' || kind === 'script'
+      : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
   });
   const acquiring = regionsReaching(
     graph,
@@ -140,11 +153,13 @@ function findHelpers(graph: CallGraph, lockCalls: ReadonlySet<Node>): CallRoles 
     if (node.parent?.type === 'ExportDefaultDeclaration' || name === 'exports') helpers.set('default', role);
     else if (name && !commandSpec(canonicalName(name)) && !MAP_METHODS.has(name)) helpers.set(name, role);
   };
-  for (const region of acquiring) if (!releasing.has(region) || lendsLock(region)) add(region, 'acquire');
+  for (const region of acquiring)
+    if (!releasing.has(region) || lendsLock(region)) add(region, 'acquire');
+    else criticalSections.add(region.node);
   if (helpers.size > 0)
     for (const region of releases.flatMap(({ enclosing }) => enclosing))
       if (!acquiring.has(region)) add(region, 'release');
-  return helpers;
+  return { helpers, criticalSections };
 }
 
 /** True if a function calls one of its parameters, or returns the function that releases. */

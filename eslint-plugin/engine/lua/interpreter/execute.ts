@@ -138,6 +138,8 @@ function assign(
   scope: Scope,
 ): void {
   if (target.type === 'Identifier') {
+    if (!scope.read(target.name))
+      scope.script.host.onError?.({ kind: 'undefinedVariable', detail: target.name, range: rangeOf(target) });
     scope.assign(target.name, value);
     return;
   }

@@ -4,6 +4,7 @@ import { unknown } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { memoizeByName } from '../../memoize.js';
 import type { lua, Range } from '../ast.js';
+import type { ScriptError } from '../interpreter/errors.js';
 import { Script } from '../interpreter/script.js';
 import { HOLE, parseLua } from '../parse.js';
 import { callsIn, runChunk } from '../run.js';
@@ -23,6 +24,7 @@ export interface ScriptEffect {
 export interface ScriptAnalysis {
   /** False if the text is not Lua 5.1. */
   readonly parsed: boolean;
+  readonly errors: readonly ScriptError[];
   /** Deletions, extensions and overwrites in source order, one for each key. */
   readonly effects: readonly ScriptEffect[];
   readonly acquisitions: readonly Pick<ScriptEffect, 'command' | 'key' | 'range'>[];
@@ -35,7 +37,13 @@ const MAX_CACHED_SCRIPTS = 200;
 /** Never throws. In the text, `__js_0__`, `__js_1__` … stand for what JavaScript interpolates, and count as arguments. */
 export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
   const parse = parseLua(text);
-  if (!parse.ok) return { parsed: false, effects: [], acquisitions: [] };
+  if (!parse.ok)
+    return {
+      parsed: false,
+      errors: [{ kind: 'syntax', detail: parse.message, range: [parse.offset, parse.offset] }],
+      effects: [],
+      acquisitions: [],
+    };
   const paths = explorePaths(parse.chunk, text);
   const mutations = paths.flatMap((path) => path.mutations).sort((a, b) => a.range[0] - b.range[0]);
   const unguarded = findUnguarded(paths, 0);
@@ -74,7 +82,8 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
       guard: isGuarded ? 'compared' : isExposed ? 'unguarded' : 'unknown',
     });
   }
-  return { parsed: true, effects, acquisitions };
+  const errors = new Map(paths.flatMap((path) => path.errors).map((error) => [error.range[0], error]));
+  return { parsed: true, errors: [...errors.values()], effects, acquisitions };
 }, MAX_CACHED_SCRIPTS);
 
 const isWrite = ({ command }: Mutation): boolean => commandSpec(command.toLowerCase())?.kind === 'write';

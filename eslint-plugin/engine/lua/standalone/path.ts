@@ -3,6 +3,7 @@ import { PathCondition } from '../../interpreter/path-condition.js';
 import { constant, unknown, type Unknown, type Value } from '../../interpreter/values.js';
 import { commandSpec, TTL_OPTIONS, type CommandSpec } from '../../knowledge/commands.js';
 import { callArguments, type Call, type Range } from '../ast.js';
+import type { ScriptError } from '../interpreter/errors.js';
 import type { ScriptHost } from '../interpreter/script.js';
 import { isNil, NIL } from '../interpreter/values.js';
 import { provenanceOf, storedValue } from './values.js';
@@ -35,6 +36,7 @@ export interface Mutation {
 export class ScriptPath implements ScriptHost {
   readonly decisions: Decision[] = [];
   readonly mutations: Mutation[] = [];
+  readonly errors: ScriptError[] = [];
   /** The ids of keys that are used as counters or collections. */
   readonly dataKeys = new Set<string>();
   private readonly absentKeys = new Set<string>();
@@ -70,6 +72,11 @@ export class ScriptPath implements ScriptHost {
       this.hasTestedOwner &&
       value.from.some((operand) => operand.kind === 'constant' && typeof operand.value === 'number');
     return this.fork(provenanceOf(value) === 'caller' && !isTally ? 'input' : 'opaque', byDefault);
+  }
+
+  /** Runtime errors are left out, because this path may assume replies and arguments that never occur. */
+  onError(error: ScriptError): void {
+    if (error.kind !== 'runtime') this.errors.push(error);
   }
 
   private fork(kind: Decision['kind'], byDefault: boolean): boolean {

@@ -10,6 +10,7 @@ import {
   fresh,
   NULL,
   TRUE,
+  truth,
   UNDEFINED,
   unknown,
   type Unknown,
@@ -67,7 +68,10 @@ export class Libraries {
     if (!library) return undefined;
     if (isNew || (library.factories.test(name) && !self))
       return {
-        ...unknown(scope.activation.idAt(site), 'member', { name: library.name, from: args }),
+        ...unknown(scope.activation.idAt(site), 'member', {
+          name: library.semaphores?.test(name) ? name : library.name,
+          from: args,
+        }),
         module: callee.module,
       };
     const method = library.acquires[name];
@@ -114,9 +118,11 @@ export class Libraries {
     if (server.isDown(command)) return rejected(scope.activation.idAt(site), UNREACHABLE);
     const token = fresh('unique', scope.activation.idAt(site), 'perRequest');
     const held = server.findContended(command, key, token);
-    const own = library.isThreadOwned ? this.leaseAt(held) : undefined;
+    const own = isReentrant(library, method, call) ? this.leaseAt(held) : undefined;
     if (own) {
       own.reenter();
+      if (method.returns === 'callbackResult') return this.section(own, call);
+      if (self) this.leases.set(self.id, own);
       return fulfilled(scope.activation.idAt(site), TRUE);
     }
     if (held) {
@@ -246,4 +252,12 @@ function isRenewed({ renewOption }: LockLibrary, { renews }: AcquireMethod, { ar
   const option = renewOption === null ? undefined : optionOf(renewOption, args);
   if (option) return !(option.kind === 'constant' && !option.value);
   return renews || args.slice(1).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
+}
+
+/** True if the holder of a key may acquire it again. An unknown option is assumed to allow it. */
+function isReentrant(library: LockLibrary, method: AcquireMethod, call: ExternalCall): boolean {
+  const { isThreadOwned, reentrantOption, semaphores } = library;
+  if (isThreadOwned || (call.self?.kind === 'unknown' && semaphores?.test(call.self.name))) return true;
+  const option = reentrantOption === undefined ? undefined : read({ option: reentrantOption }, library, call);
+  return method.returns === 'callbackResult' && !!option && truth(option) !== false;
 }

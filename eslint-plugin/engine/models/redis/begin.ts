@@ -1,7 +1,7 @@
 /** Registers a command with the server model and records it in the trace. */
 import type { ExternalCall } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { unknown, type Value } from '../../interpreter/values.js';
+import { FALSE, truth, unknown, type Value } from '../../interpreter/values.js';
 import { isClientPackage } from './packages.js';
 import type { Command, Server } from './server.js';
 
@@ -19,7 +19,7 @@ export function packageOf(client: Value | null | undefined, depth = 5): string |
 export function beginCommand(
   server: Server,
   library: { readonly name: string } | null,
-  { scope, site, name, args, written = [], self, isAborted = false }: ExternalCall,
+  { scope, site, name, args, written = [], self }: ExternalCall,
 ): Command {
   const { run, activation } = scope;
   const callStack = [site];
@@ -35,7 +35,8 @@ export function beginCommand(
     eventIndex: run.events.length,
     library: library?.name ?? null,
     client: packageOf(self),
-    isAborted,
+    isAborted: hasSignalFlag(written, 'aborted'),
+    isCancellable: hasSignalFlag(written, 'cancellable'),
   });
   run.record({
     kind: 'command',
@@ -51,3 +52,9 @@ export function beginCommand(
 
 /** The error that clients reject with during an outage. */
 export const UNREACHABLE = unknown('unreachable', 'member', { name: 'Error' });
+
+/** Reads a flag of a trailing abort signal. The Go frontend lowers a context to one. */
+function hasSignalFlag(args: readonly Value[], flag: string): boolean {
+  const signal = args.at(-1);
+  return signal?.kind === 'object' && truth(signal.properties.get(flag) ?? FALSE) === true;
+}

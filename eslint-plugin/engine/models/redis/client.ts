@@ -4,21 +4,9 @@ import { raise, Thrown } from '../../interpreter/flow.js';
 import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
-import {
-  fingerprint,
-  listOf,
-  NULL,
-  TRUE,
-  truth,
-  UNDEFINED,
-  unknown,
-  type Unknown,
-  type Value,
-} from '../../interpreter/values.js';
+import { fingerprint, listOf, NULL, TRUE, UNDEFINED, unknown, type Value } from '../../interpreter/values.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
-import { isClientName } from '../../knowledge/vocabulary.js';
-import { receiverName, type Node } from '../../syntax.js';
 import { calleePath } from '../platform.js';
 import {
   delegatedMethod,
@@ -31,6 +19,7 @@ import {
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand } from './commands.js';
+import { isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT } from './rest.js';
 import { runOnServer, type Scripts } from './scripts.js';
@@ -51,10 +40,6 @@ const UNKNOWN_TTL = unknown('time to live', 'parameter');
 
 const BATCHES = new Set(['multi', 'pipeline', 'batch']);
 const EXECS = new Set(['exec', 'execaspipeline', 'execatomic', 'exectransaction']);
-
-/** Receivers that have `get`, `set` or `delete` and are not Redis. */
-const NOT_REDIS =
-  /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
 
 /** Method names that other objects have too, so the receiver is checked. */
 const COMMON = new Set(['get', 'keys', 'scan', 'set', 'del', 'exists', 'expire', 'persist', 'watch', 'incr']);
@@ -297,38 +282,18 @@ function sentBy(name: string, call: ExternalCall): ExternalCall {
 const receiverOf = (callee: Value): Value | null =>
   callee.kind === 'unknown' && callee.origin === 'member' ? (callee.from[0] ?? null) : null;
 
-function isOtherReceiver(self: Value | null, method: string, args: readonly Value[], site: Node): boolean {
-  const [key] = args;
-  if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
-  // `api.get('/orders', handler)`
-  if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
-  // In Egg, `app.redis.get('orders')` selects one of several clients.
-  if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
-  if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
-  if (self.module === 'config' || self.module === 'nconf') return true;
-  if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
-  // `c.get('user')` is Hono's context, but `c` may also name a client.
-  if (self.name === 'c' && key.kind === 'constant') return true;
-  // `env.CACHE.delete(key)`: a binding of Cloudflare
-  if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
-  const written = site.type === 'CallExpression' ? receiverName(site) : '';
-  return /^(?:delete|remove|has)$/.test(method) && !isClientName(`${self.id} ${written}`);
-}
-
-const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>
-  path.at(-1) === 'new' && names.test(path.at(-2) ?? '');
-
 /** `ninvoke(client, 'del', key)` is `client.del(key)`. */
 function withoutHelper(call: ExternalCall): ExternalCall {
   const name = delegatedMethod(call.site);
   return name === null ? call : { ...call, name, self: call.args[0] ?? null, args: call.args.slice(2) };
 }
 
-/** `client.del(key, signal)`: once that is aborted, nothing is sent. */
+/** Drops the signal of `client.del(key, signal)`. */
 function withoutSignal(call: ExternalCall): ExternalCall {
   const last = call.args.at(-1);
-  const aborted = last?.kind === 'object' ? last.properties.get('aborted') : undefined;
-  return aborted ? { ...call, args: call.args.slice(0, -1), isAborted: truth(aborted) === true } : call;
+  return last?.kind === 'object' && last.properties.has('aborted')
+    ? { ...call, args: call.args.slice(0, -1) }
+    : call;
 }
 
 const isCallback = (value: Value | undefined): boolean =>

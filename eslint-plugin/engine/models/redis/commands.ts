@@ -72,7 +72,11 @@ function readOptions(words: readonly Value[]): SetOptions {
 }
 
 /** True if the key holds the expected value. */
-const holds = (keyState: KeyState, expected: Value, { server, command, decide }: CommandContext): boolean => {
+export const holdsValue = (
+  keyState: KeyState,
+  expected: Value,
+  { server, command, decide }: CommandContext,
+): boolean => {
   const same = equal(server.valueSeenBy(command, keyState), stored(expected));
   // An unknown token from the caller is assumed to be the one that the acquire stored.
   return (
@@ -90,7 +94,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
       ? keyState !== null
       : options.condition === 'xx'
         ? keyState === null
-        : options.expected !== null && (!keyState || !holds(keyState, options.expected, context));
+        : options.expected !== null && (!keyState || !holdsValue(keyState, options.expected, context));
   if (refused) {
     server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
     return options.get ? old : NULL;
@@ -143,7 +147,7 @@ function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Valu
 function remove(key: Value, context: CommandContext, expected?: Value): boolean {
   const { server, command, range } = context;
   const keyState = server.find(key);
-  if (!keyState || (expected && !holds(keyState, expected, context))) {
+  if (!keyState || (expected && !holdsValue(keyState, expected, context))) {
     server.recordEffect(command, 'miss', key, keyState ?? server.releasedAt(key), range);
     return false;
   }

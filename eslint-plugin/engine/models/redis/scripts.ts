@@ -5,6 +5,7 @@ import { runScript } from '../../lua/run.js';
 import type { Node } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
 import { executeCommand } from './commands.js';
+import { executeHashLockCommand } from './hash-lock.js';
 import type { Command, Server } from './server.js';
 
 export interface NamedScript {
@@ -83,10 +84,17 @@ export function runOnServer(
   { server, command, decide }: Execution,
 ): Value {
   const result = runScript(script, keys, args, {
-    onError: (error) => command.scriptErrors.push(error),
+    onError: (error) => {
+      const dependsOnArguments = error.kind === 'missingArgument' || error.kind === 'runtime';
+      if (!dependsOnArguments || !hasUnknownArity(command)) command.scriptErrors.push(error);
+    },
     decide,
-    send: (name, given, range) =>
-      executeCommand(name.toLowerCase(), given, { server, command, range, decide }),
+    send: (name, given, range) => {
+      const context = { server, command, range, decide };
+      return (
+        executeHashLockCommand(name, given, context) ?? executeCommand(name.toLowerCase(), given, context)
+      );
+    },
   });
   return result ?? runOpaqueScript(keys, args, { server, command, decide });
 }
@@ -107,3 +115,15 @@ function runOpaqueScript(
     ? constant(1)
     : constant(0);
 }
+
+/** True if a call may pass more keys or arguments than the run saw: through a spread, or an array that is unknown. */
+const hasUnknownArity = ({ written }: Command): boolean =>
+  written.some((value, index) => {
+    if (value.kind === 'list') return value.open || written[index + 1]?.kind === 'unknown';
+    if (value.kind === 'object')
+      return value.open || [...value.properties.values()].some((list) => list.kind !== 'list' || list.open);
+    return (
+      value.kind === 'unknown' &&
+      (/\[\d+\]›$/.test(value.id) || /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))
+    );
+  });

@@ -53,6 +53,8 @@ export interface KeyState {
   ttl: Ttl | null;
   /** True if a lock library renews it automatically. */
   renews: boolean;
+  /** For a re-entrant lock in a hash, how often its holder has acquired it. */
+  holdCount?: number;
   /** True if the program asked the library whether the lease was lost. */
   lossChecked: boolean;
   /** Called when B acquires it. */
@@ -107,7 +109,7 @@ export interface Command {
   /** The arguments as the program passed them at `site`. */
   readonly written: readonly Value[];
   readonly effects: Effect[];
-  /** The mistakes that its script made on this path. An unknown list of arguments counts as one argument. */
+  /** The mistakes that its script made on this path.  */
   readonly scriptErrors: ScriptError[];
   /** The index of this command in the trace's events. */
   readonly eventIndex: number;
@@ -117,6 +119,8 @@ export interface Command {
   readonly client: string | null;
   /** True if an aborted signal keeps it from being sent. Its effects are still recorded, to show the intent. */
   readonly isAborted: boolean;
+  /** True if its signal or context may be cancelled before it is sent. */
+  readonly isCancellable: boolean;
   /** The number of the first command of its transaction, or null. */
   readonly transaction: number | null;
   reply: Value | null;
@@ -267,8 +271,8 @@ export class Server {
   /** Finds a key, first creating it for B if the plan says that B already holds it. */
   findContended(command: Command, key: Value, value: Value): KeyState | null {
     const found = this.find(key);
-    // `SET question:7` does not alias `question:7:lock`.
-    const keyState = found && isPartOf(key, found.key) ? null : found;
+    // `SET question:7` does not alias `question:7:lock`. A script's read must see the key that its DEL would hit.
+    const keyState = found && command.name !== 'eval' && isPartOf(key, found.key) ? null : found;
     const { interleaving } = this.plan;
     const isDead = interleaving?.when === 'heldWithoutTtl';
     if (

@@ -1,0 +1,36 @@
+/** Heuristics that rule out receivers which share method names with a Redis client. */
+import type { Unknown, Value } from '../../interpreter/values.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
+import { receiverName, type Node } from '../../syntax.js';
+import { calleePath } from '../platform.js';
+import { packageOf } from './begin.js';
+
+/** Receivers that have `get`, `set` or `delete` and are not Redis. */
+const NOT_REDIS =
+  /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
+
+export function isOtherReceiver(
+  self: Value | null,
+  method: string,
+  args: readonly Value[],
+  site: Node,
+): boolean {
+  const [key] = args;
+  if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
+  // `api.get('/orders', handler)`
+  if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
+  // In Egg, `app.redis.get('orders')` selects one of several clients.
+  if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
+  if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
+  if (self.module === 'config' || self.module === 'nconf') return true;
+  if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
+  // `c.get('user')` is Hono's context, but `c` may also name a client.
+  if (self.name === 'c' && key.kind === 'constant') return true;
+  // `env.CACHE.delete(key)`: a binding of Cloudflare
+  if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
+  const written = site.type === 'CallExpression' ? receiverName(site) : '';
+  return /^(?:delete|remove|has)$/.test(method) && !isClientName(`${self.id} ${written}`);
+}
+
+const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>
+  path.at(-1) === 'new' && names.test(path.at(-2) ?? '');
