@@ -12,7 +12,6 @@ import { isOwnCall, methodOf, lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { lowerLibraryCall } from './libraries.js';
-import { lowerQueuedReply } from './transactions.js';
 import { argumentsOf, field } from '../syntax.js';
 
 /** A reply, and which part of it the code reads. */
@@ -61,8 +60,10 @@ function lowerStoredReply(name: Syntax, accessor: Accessor, file: GoFile): Reply
   const hasCommandName =
     /cmd|res|ret|reply/i.test(name.text) || definitionOf(name, file)?.type.endsWith('Cmd');
   if (!sent && !hasCommandName) return null;
+  const command = lowerExpression(name, file);
+  // The Redis model stores a queued command's reply under the offset of its call.
   const value =
-    sent && isQueued(call, file) ? lowerQueuedReply(name, call, file) : lowerExpression(name, file);
+    sent && isQueued(call, file) ? file.tree.read(name, command, `reply@${call.startIndex}`) : command;
   return { value, accessor, failsOnNil: sent?.failsOnNil ?? false };
 }
 

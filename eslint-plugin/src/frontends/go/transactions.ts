@@ -3,7 +3,6 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { closest } from '../syntax.js';
 import { methodOf, type LoweredCommand } from './commands.js';
-import { definitionOf } from './definitions.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 
@@ -20,8 +19,6 @@ export function lowerTransaction(call: Syntax, file: GoFile): Node | null {
   const [run, ...keys] = method?.args ?? [];
   if (!method) return null;
   if (method.name === 'TxPipeline') return tree.send(call, lowerExpression(method.on, file), 'multi', []);
-  if (method.name === 'Pipeline' && !run)
-    return tree.send(call, lowerExpression(method.on, file), 'pipeline', []);
   if (method.name !== 'Watch' || !run || keys.length === 0 || !isTransactionCallback(run, file)) return null;
   // `Watch` uses a dedicated connection.
   return tree.withTemporary(
@@ -58,14 +55,7 @@ export function lowerExec(call: Syntax, file: GoFile): LoweredCommand | null {
   const { name, on, args } = method;
   const [run] = args;
   if (name === 'Exec' && !run && /pipe|tx/i.test(on.text))
-    return {
-      node: tree.make(call, 'AssignmentExpression', {
-        operator: '=',
-        left: repliesOf(on, call, file),
-        right: tree.send(call, lowerExpression(on, file), 'exec', []),
-      }),
-      failsOnNil: true,
-    };
+    return { node: tree.send(call, lowerExpression(on, file), 'exec', []), failsOnNil: true };
   const collects = run?.type === 'func_literal' ? QUEUE_METHODS[name] : undefined;
   if (!run || collects === undefined) return null;
   const node = tree.withTemporary(call, tree.send(call, lowerExpression(on, file), collects, []), (pipe) => [
@@ -73,30 +63,6 @@ export function lowerExec(call: Syntax, file: GoFile): LoweredCommand | null {
     tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
   ]);
   return { node, failsOnNil: true };
-}
-
-const repliesOf = (pipe: Syntax, at: Syntax, { tree }: GoFile): Node =>
-  tree.name(at, `replies of ${pipe.text}`);
-
-/** A pipelined command's reply, by its position in the queue; unknown if branches or loops make that position vary. */
-export function lowerQueuedReply(at: Syntax, call: Syntax, file: GoFile): Node {
-  const { tree } = file;
-  const pipe = methodOf(call, file)?.on;
-  const created = pipe && definitionOf(pipe, file)?.value;
-  const block = created && closest(created, ['statement_list']);
-  if (!block) return tree.unknown(at);
-  const queued = block
-    .descendantsOfType('identifier')
-    .filter(
-      ({ text, startIndex }) =>
-        text === pipe.text && startIndex > created.endIndex && startIndex <= call.startIndex,
-    );
-  const isStraightLine = queued.every(
-    (each) => closest(each, ['statement_list'])?.id === block.id && each.nextSibling?.text === '.',
-  );
-  return isStraightLine
-    ? tree.read(at, repliesOf(pipe, at, file), tree.literal(at, queued.length - 1))
-    : tree.unknown(at);
 }
 
 /** redigo's commands from `conn.Send("MULTI")` to `conn.Do("EXEC")`, and the WATCH before them; null for all others. */
