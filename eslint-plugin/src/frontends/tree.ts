@@ -112,6 +112,9 @@ export function createTree(text: string, only?: Span) {
   const wait = (at: Span, argument: Node): Node => make(at, 'AwaitExpression', { argument });
   const send = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
     wait(at, call(at, member(at, object, method), args));
+  /** A call of a JavaScript global that the engine models, such as `process.exit()`. */
+  const callGlobal = (at: Span, object: string, method: string, args: readonly Node[] = []): Node =>
+    call(at, member(at, name(at, object), method), args);
   const fn = (at: Span, type: string, id: Node | null, params: readonly Node[], body: Node): Node =>
     make(at, type, { id, params, body, async: true, generator: false, expression: false });
   /** Binds a value to a temporary for the duration of some statements, as an expression. */
@@ -145,6 +148,7 @@ export function createTree(text: string, only?: Span) {
     when,
     wait,
     send,
+    callGlobal,
     fn,
     withTemporary,
   };

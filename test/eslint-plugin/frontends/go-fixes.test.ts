@@ -104,16 +104,20 @@ describe('a release', () => {
     'token := uuid.NewString()\n\tif !rdb.SetNX(ctx, key, token, time.Minute).Val() {\n\t\treturn nil\n\t}';
 
   test.each([
-    ['returns an error', 'return rdb.Del(ctx, key).Err()', 'return releaseLock(ctx, rdb, key, token).Err()'],
+    [
+      'returns an error',
+      'return rdb.Del(ctx, key).Err()',
+      'return releaseLock(context.Background(), rdb, key, token).Err()',
+    ],
     [
       'returns an ignored count',
       '_, err := rdb.Del(ctx, key).Result()\n\treturn err',
-      '_, err := releaseLock(ctx, rdb, key, token).Result()\n\treturn err',
+      '_, err := releaseLock(context.Background(), rdb, key, token).Result()\n\treturn err',
     ],
     [
       'stands behind a GET, whose condition goes',
       'value, err := rdb.Get(ctx, key).Result()\n\tif err == nil && value == token {\n\t\treturn rdb.Del(ctx, key).Err()\n\t}\n\treturn nil',
-      'return releaseLock(ctx, rdb, key, token).Err()',
+      'return releaseLock(context.Background(), rdb, key, token).Err()',
     ],
   ])('%s', (_name, before, after) => {
     expect(repaired(job(taken, before))).toContain(`work(ctx, id)\n\t${after}\n}\n\n// releaseLock`);
@@ -208,7 +212,7 @@ test('what another file of the package has is not written twice', () => {
     'release.go': repaired(job(taken, 'return rdb.Del(ctx, key).Err()').replaceAll('job', 'task')),
   };
   const text = repaired(job(taken, 'return rdb.Del(ctx, key).Err()'), { beside });
-  expect(text).toContain('return releaseLock(ctx, rdb, key, token).Err()');
+  expect(text).toContain('return releaseLock(context.Background(), rdb, key, token).Err()');
   expect(text).not.toContain('func releaseLock');
   expect(text).not.toContain('"log"');
 });

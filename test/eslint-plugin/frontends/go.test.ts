@@ -64,7 +64,7 @@ func run(ctx context.Context, rdb *redis.Client, id string) error {
 
 test('a message about a weak token names no function of another language', () => {
   const taken = 'if !rdb.SetNX(ctx, key, token, ttl).Val() {\n\t\treturn ErrBusy\n\t}';
-  const [weak] = lintGo(lockedBy(taken).replace('uuid.NewString()', 'rand.Intn(1000)'));
+  const [weak] = lintGo(lockedBy(taken).replace('uuid.NewString()', 'rand.Intn(1000)'), { preset: 'strict' });
   expect(weak?.message).toMatch(/^`token` is made from a short random number, so two requests can store/);
 });
 

@@ -456,7 +456,7 @@ test.each([
   'ReactiveRedisTemplate later = template(); later.opsForValue().setIfAbsent(key, token, ttl).subscribe(ok -> go(ok));',
   `List<Try> tries = ids.stream().map(each -> { boolean ok = ${ASK}; return new Try(each, ok); }).toList();`,
 ])("nothing is said of an acquire that can't be followed, only of its plain DEL: %s", (take) => {
-  expect(found(lockedBy(take))).toEqual(['redis.delete: no-blind-release']);
+  expect(found(lockedBy(take), { preset: 'strict' })).toEqual(['redis.delete: no-blind-release']);
 });
 
 test.each([

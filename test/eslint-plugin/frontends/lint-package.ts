@@ -34,15 +34,19 @@ export function lintPackage(
   { preset = 'recommended', language = 'en', beside = {} }: Options,
 ): Linter.LintMessage[] {
   const folder = writeProject({ ...beside, [file]: text });
+  const files = [`**/*${extname(file)}`];
   const config: Linter.Config = {
-    ...plugin.configs[preset],
-    files: [`**/*${extname(file)}`],
+    files,
     languageOptions: { parser },
     settings: { lockproof: { language } },
   };
-  return new Linter({ cwd: folder, configType: 'flat' }).verify(text, config, {
-    filename: join(folder, file),
-  });
+  return new Linter({ cwd: folder, configType: 'flat' }).verify(
+    text,
+    [{ ...plugin.configs[preset], files }, config],
+    {
+      filename: join(folder, file),
+    },
+  );
 }
 
 /** Each finding as the code that it begins at, up to the arguments of a call, and its rule. */

@@ -99,7 +99,7 @@ test.each(['new Thread(@).start()', 'pool.submit(@)'])('Java: %s runs the task',
 
 test('Python: keys reach DEL through a comprehension', () => {
   const source = pythonJob(
-    `${pythonAcquire()}\n    work()\n    r.delete(*[f"lock:{each}" for each in [id] if each])`,
+    `${pythonAcquire()}\n    work()\n    r.delete(*[f"lock:{each}" for each in [id]])`,
   );
   expect(ids(lintPython(source))).toContain('blindDelete');
 });

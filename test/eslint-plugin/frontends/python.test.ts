@@ -541,7 +541,7 @@ describe('bytes never equal a str', () => {
     (release) => {
       const [first] = lintPython(releasedBy(release));
       expect(first?.message).toMatch(/^`key` is never released here/);
-      expect(first?.suggestions).toHaveLength(1);
+      expect(first?.fix?.text).toContain('_release_owned_lock(r, key, token)');
       expect(lintPython(releasedBy(release), { language: 'zh-CN' })[0]?.message).toContain('永远不等于');
     },
   );

@@ -6,6 +6,7 @@ import { asTarget } from '../tree.js';
 import { lowerReply, lowerErrorAccessor } from './replies.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { lowerBuilder } from './commands.js';
+import { lowerDatabaseCall } from './database.js';
 import { lowerExpression } from './expressions.js';
 import { isContext, type GoFile } from './file.js';
 import { lowerNewMutex } from './libraries.js';
@@ -15,7 +16,11 @@ import { argumentsOf, field } from '../syntax.js';
 
 export function lowerCall(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const built = lowerBuilder(node, file) ?? lowerNewMutex(node, file) ?? lowerTransaction(node, file);
+  const built =
+    lowerBuilder(node, file) ??
+    lowerNewMutex(node, file) ??
+    lowerTransaction(node, file) ??
+    lowerDatabaseCall(node, file);
   if (built) return built;
   const reply = lowerReply(node, file);
   if (reply?.accessor === 'nothing') return tree.not(node, reply.value);

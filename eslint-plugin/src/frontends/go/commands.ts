@@ -13,7 +13,7 @@ import {
   type Command,
   type Part,
 } from './clients.js';
-import { signalOf } from './contexts.js';
+import { signalArgument } from './contexts.js';
 import { lowerExpression } from './expressions.js';
 import { isAnyContext, itemsOf, type GoFile } from './file.js';
 import { isProjectType } from './function.js';
@@ -150,12 +150,6 @@ function lowerReceiver(on: Syntax, file: GoFile): Node {
   return isProjectType(type, file) ? file.tree.read(on, found, 'embedded') : found;
 }
 
-/** A release takes its context as a trailing abort signal. */
-const signalArgument = (call: Syntax, file: GoFile): Node[] => {
-  const signal = signalOf(call, file);
-  return signal ? [signal] : [];
-};
-
 const all = (nodes: readonly Syntax[], file: GoFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));
 
@@ -206,7 +200,13 @@ function lowerPart(part: Part, args: readonly Syntax[], file: GoFile): Node[] {
   if (resolveValue(arg, file).type === 'composite_literal') return lowerOptions(arg, file);
   if (arg.text === '0') return [];
   if (arg.text.endsWith('KeepTTL')) return [tree.literal(arg, 'KEEPTTL')];
-  // A bare integer is a wrapper's TTL in seconds.
+  // go-redis, recognised by its accessor, reads a bare integer as nanoseconds and rounds it up to a millisecond.
+  if (arg.type === 'int_literal' && arg.parent?.parent?.nextSibling?.text === '.')
+    return [
+      tree.literal(arg, 'PX'),
+      tree.literal(arg, Math.ceil(Number(arg.text.replaceAll('_', '')) / 1e6)),
+    ];
+  // For a wrapper, it is a number of seconds.
   return [tree.literal(arg, arg.type === 'int_literal' ? 'EX' : 'PX'), lowerExpression(arg, file)];
 }
 

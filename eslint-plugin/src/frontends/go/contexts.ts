@@ -1,9 +1,10 @@
 /** Models context cancellation. A command on a cancelled context never reaches Redis. */
+import { isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Tree } from '../tree.js';
-import { resolveValue } from './definitions.js';
-import { type GoFile } from './file.js';
+import { definitionOf, resolveValue } from './definitions.js';
+import { isAnyContext, type GoFile } from './file.js';
 import { declares, walkScopes, assignedValue } from './scopes.js';
 import { sendOnChannel } from './values.js';
 import { argumentsOf, closest, field } from '../syntax.js';
@@ -43,19 +44,88 @@ export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; can
   };
 }
 
-/** The abort signal of a call's context; null if this function never cancels it. */
-export function signalOf(call: Syntax, { tree }: GoFile): Node | null {
+/** A release takes its context as a trailing abort signal. */
+export function signalArgument(call: Syntax, file: GoFile): Node[] {
+  const { tree } = file;
   const [context] = argumentsOf(call);
-  if (context?.type !== 'identifier') return null;
-  const found = resolveContext(context.text, call);
-  if (found === 'ended') return tree.object(call, [['aborted', tree.literal(call, true)]]);
-  return found && tree.name(call, nameOf(found, tree));
+  if (!context || !isAnyContext(context, file)) return [];
+  const found = context.type === 'identifier' ? resolveContext(context.text, call) : null;
+  const aborted =
+    found && found !== 'ended'
+      ? tree.member(call, tree.name(call, nameOf(found, tree)), 'aborted')
+      : tree.literal(call, found === 'ended');
+  const isShared = usesRequestContext(call, file);
+  const cancellable =
+    !isShared && isParameter(context, file) ? callerFlag(call, tree) : tree.literal(call, isShared);
+  return [
+    tree.object(call, [
+      ['aborted', aborted],
+      ['cancellable', cancellable],
+    ]),
+  ];
+}
+
+const isParameter = (context: Syntax, file: GoFile): boolean => {
+  const definition = definitionOf(context, file);
+  return !!definition && !definition.value;
+};
+
+/** True if a call has the context of an earlier acquire, and the caller or a timeout can cancel that during the work. */
+function usesRequestContext(call: Syntax, file: GoFile): boolean {
+  const [context] = argumentsOf(call);
+  if (!context || !isAnyContext(context, file)) return false;
+  const isCancellable = isParameter(context, file)
+    ? definitionOf(context, file)?.type === 'context.Context'
+    : /^context\.With(?:Timeout|Deadline)|\.Context\(\)$/.test(resolveValue(context, file).text);
+  const fn = isCancellable ? closest(call, ['function_declaration', 'method_declaration']) : null;
+  return (fn?.descendantsOfType('call_expression') ?? []).some((earlier) => {
+    const [first] = argumentsOf(earlier);
+    return (
+      earlier.endIndex < call.startIndex &&
+      first?.text === context.text &&
+      definitionOf(first, file) === definitionOf(context, file) &&
+      isAcquireCall(earlier)
+    );
+  });
+}
+
+const calleeName = (call: Syntax): string => field(call, 'function')?.text.replace(/.*\./s, '') ?? '';
+
+export function isAcquireCall(call: Syntax): boolean {
+  const name = calleeName(call);
+  return (
+    /^set(?:nx|args)/i.test(name) ||
+    (isAcquireName(name) && !isReleaseName(name) && !/^(?:new|get|with)|key|value|token|id$/i.test(name))
+  );
+}
+
+/** Context arguments are dropped, so this flag tells a release helper that its caller passed a cancellable one. */
+const callerFlag = (at: Syntax, tree: Tree): Node =>
+  tree.member(at, tree.name(at, 'caller context'), 'cancellable');
+
+/** Sets the flag while a deferred call such as `lock.Release(ctx)` runs. */
+export function withCallerContext(deferred: Syntax, statements: Node[], file: GoFile): Node[] {
+  const { tree } = file;
+  const releases = deferred
+    .descendantsOfType('call_expression')
+    .some((call) => isReleaseName(calleeName(call)) && usesRequestContext(call, file));
+  const set = (value: boolean): Node =>
+    tree.run(
+      deferred,
+      tree.make(deferred, 'AssignmentExpression', {
+        operator: '=',
+        left: callerFlag(deferred, tree),
+        right: tree.literal(deferred, value),
+      }),
+    );
+  return releases ? [set(true), ...statements, set(false)] : statements;
 }
 
 /** True if the call's context may be cancelled before the call runs. */
 export function mayBeCancelled(call: Syntax, file: GoFile): boolean {
   const [context] = argumentsOf(call);
   if (!context || NEVER_CANCELLED.test(resolveValue(context, file).text)) return false;
+  if (usesRequestContext(call, file)) return true;
   const found = resolveContext(context.text, call);
   if (!found) return closest(call, ['defer_statement']) !== null;
   return found === 'ended' || enclosing(found)?.id !== enclosing(call)?.id;

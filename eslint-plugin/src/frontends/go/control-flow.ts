@@ -2,6 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { closest, childrenOf } from '../syntax.js';
+import { withCallerContext } from './contexts.js';
 import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
 import { lowerStatement } from './statements.js';
@@ -113,7 +114,11 @@ const nameOf = (deferred: Syntax, { tree }: GoFile): Node =>
   tree.name(deferred, `deferred@${deferred.startIndex}`);
 
 const callOf = (deferred: Syntax, file: GoFile): Node[] =>
-  childrenOf(deferred).map((call) => file.tree.run(call, lowerExpression(call, file)));
+  withCallerContext(
+    deferred,
+    childrenOf(deferred).map((call) => file.tree.run(call, lowerExpression(call, file))),
+    file,
+  );
 
 function queueDeferred(deferred: Syntax, file: GoFile): Node {
   const { tree } = file;

@@ -53,7 +53,7 @@ const withoutError = (at: Syntax, value: Node, { tree }: GoFile): Node =>
 const parsed: CallModel = (at, first, _, file) => withoutError(at, lowerExpression(first, file), file);
 
 const json = (at: Syntax, name: string, of: Syntax, file: GoFile): Node =>
-  file.tree.call(at, file.tree.member(at, file.tree.name(at, 'JSON'), name), [lowerExpression(of, file)]);
+  file.tree.callGlobal(at, 'JSON', name, [lowerExpression(of, file)]);
 
 const FUNCTIONS: Readonly<Record<string, CallModel>> = {
   'errors.Is': lowerEquality,
@@ -61,6 +61,8 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
   'bytes.Equal': lowerEquality,
   'rueidis.IsRedisNil': lowerNilTest,
   'valkey.IsValkeyNil': lowerNilTest,
+  'time.Sleep': (at, first, _, file) =>
+    file.tree.wait(at, file.tree.call(at, file.tree.name(at, 'sleep'), [lowerExpression(first, file)])),
   'strconv.Atoi': parsed,
   'strconv.ParseInt': parsed,
   'json.Marshal': (at, first, _, file) => withoutError(at, json(at, 'stringify', first, file), file),
@@ -95,7 +97,7 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
   // Fills its argument and never fails.
   'rand.Read': (at, first, _, file) => {
     const { tree } = file;
-    const right = tree.call(at, tree.member(at, tree.name(at, 'crypto'), 'randomUUID'), []);
+    const right = tree.callGlobal(at, 'crypto', 'randomUUID');
     const change = { operator: '=', left: asTarget(lowerExpression(first, file)), right };
     return tree.list(at, [tree.make(at, 'AssignmentExpression', change), tree.literal(at, null)]);
   },
@@ -201,6 +203,6 @@ export function lowerKnownCall(
     });
   }
   const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
-  if (alike) return tree.call(at, tree.member(at, tree.name(at, alike[1]), alike[2]), []);
+  if (alike) return tree.callGlobal(at, alike[1], alike[2]);
   return first && Object.hasOwn(FUNCTIONS, path) ? (FUNCTIONS[path]?.(at, first, rest, file) ?? null) : null;
 }

@@ -4,6 +4,7 @@ import { canonicalName, defaultPackageName } from './aliases.js';
 import type { Node } from '../../types.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
+import { signalArgument } from './contexts.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { argumentsOf, field } from '../syntax.js';
@@ -51,12 +52,10 @@ export function lowerLibraryCall(node: Syntax, file: GoFile): Node | null {
   if (!library || !method) return null;
   const { name, on, args } = method;
   const send = (of: Node, operation: string, given: readonly Syntax[]): Node =>
-    tree.send(
-      node,
-      of,
-      operation,
-      given.map((arg) => lowerExpression(arg, file)),
-    );
+    tree.send(node, of, operation, [
+      ...given.map((arg) => lowerExpression(arg, file)),
+      ...(/^(?:unlock|release)$/.test(operation) ? signalArgument(node, file) : []),
+    ]);
   if (library === 'redislock' && name === 'Obtain') {
     // The package-level function takes the client first; the method does not.
     const [key, ttl] = on.text === localName(file) ? args.slice(1) : args;

@@ -15,8 +15,9 @@ import { argumentsOf, field, lowerJump, childrenOf } from '../syntax.js';
 export const lowerBlock = (node: Syntax, file: GoFile, before: readonly Node[] = []): Node =>
   file.tree.block(node, [...before, ...lowerSequence(statementsIn(node), file)]);
 
-/** Calls that end the process or the goroutine. */
-const TERMINATES = /^(?:panic|os\.Exit|runtime\.Goexit|.*(?:log|zap).*\.(?:Fatal|Panic)\w*)$/i;
+/** Calls that end the process without running deferred calls. */
+const EXITS = /^(?:os\.Exit|.*(?:log|zap).*\.Fatal\w*)$/i;
+const PANICS = /^(?:panic|runtime\.Goexit|.*(?:log|zap).*\.Panic\w*)$/i;
 
 /** Calls that panic on a false condition or a non-nil error. */
 const ASSERTS = /(?:^|\.)(?:assert(?:True|Error|Nil)?|errIsNil|(?:check|panicIf|panicOn)Err(?:or)?)$/i;
@@ -25,7 +26,8 @@ function lowerCallStatement(node: Syntax, call: Syntax, file: GoFile): Node {
   const { tree } = file;
   const path = field(call, 'function')?.text ?? '';
   const end = (): Node => tree.make(node, 'ThrowStatement', { argument: tree.literal(node, call.text) });
-  if (TERMINATES.test(path)) return end();
+  if (EXITS.test(path)) return tree.run(node, tree.callGlobal(call, 'process', 'exit'));
+  if (PANICS.test(path)) return end();
   const claim = ASSERTS.test(path) ? argumentsOf(call).find((arg) => !isContext(arg, file)) : undefined;
   if (!claim) return tree.run(node, lowerExpression(call, file));
   const value = lowerExpression(claim, file);

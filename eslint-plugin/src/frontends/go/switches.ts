@@ -10,12 +10,7 @@ import { lowerStatement } from './statements.js';
 
 /** A nondeterministic condition, decided again in each loop iteration. */
 const unknownCondition = (at: Syntax, tree: Tree): Node =>
-  tree.binary(
-    at,
-    tree.call(at, tree.member(at, tree.name(at, 'Math'), 'random'), []),
-    '>',
-    tree.literal(at, 0.5),
-  );
+  tree.binary(at, tree.callGlobal(at, 'Math', 'random'), '>', tree.literal(at, 0.5));
 
 /** Lowers the cases to an if-chain, inside a `switch` so that `break` keeps its target. */
 export function lowerSwitch(node: Syntax, file: GoFile): Node {

@@ -1,8 +1,8 @@
 /** Lowers Go types with their methods to classes. */
-import { isAcquireName } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
+import { isAcquireCall } from './contexts.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';
 import { annotation, lowerFunction, isProjectType, lowerParameters } from './function.js';
 import { partOf } from './imports.js';
@@ -59,12 +59,7 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
 }
 
 /** A function that also acquires the lock is not a plain constructor: it can fail on contention. */
-const acquires = ({ text }: Syntax): boolean =>
-  [...text.matchAll(/\.(\w+)\(/g)].some(
-    ([, method = '']) =>
-      /^setnx/i.test(method) ||
-      (isAcquireName(method) && !/^(?:new|get|with)|key|value|token|id$/i.test(method)),
-  );
+const acquires = (fn: Syntax): boolean => fn.descendantsOfType('call_expression').some(isAcquireCall);
 
 /** `func NewLock(client *redis.Client, key string) *Lock`, `func (c *Client) NewLock(key string) *Lock` */
 function findFactory(type: string, root: Syntax): Syntax | undefined {
@@ -94,7 +89,7 @@ function lowerConstructor(factory: Syntax, file: GoFile): Node {
       : tree.member(factory, tree.member(factory, model, name), 'call');
   const call = tree.wait(factory, tree.call(factory, callee, given()));
   const hasError = resultsOf(factory).length > 1;
-  const assign = tree.call(factory, tree.member(factory, tree.name(factory, 'Object'), 'assign'), [
+  const assign = tree.callGlobal(factory, 'Object', 'assign', [
     tree.make(factory, 'ThisExpression'),
     hasError ? tree.member(factory, call, tree.literal(factory, 0)) : call,
   ]);

@@ -32,7 +32,7 @@ export function lowerStruct(
     .filter(([name]) => !names.has(name))
     .map(([name, of]) => [name, zeroValue(at, of, tree)] as const);
   const ofObject = (method: string, args: readonly Node[]): Node =>
-    tree.call(at, tree.member(at, tree.name(at, 'Object'), method), args);
+    tree.callGlobal(at, 'Object', method, args);
   const model = tree.member(at, tree.name(at, type), 'prototype');
   const isWhole = declared && fields && !others.methods.has(type) && showsAllFields(declared.at);
   return ofObject('assign', [

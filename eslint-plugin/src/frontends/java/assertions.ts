@@ -13,10 +13,7 @@ const THROWS: readonly (readonly [path: RegExp, when: boolean | 'always'])[] = [
     false,
   ],
   [/(?:Assert|Valid|Precondition|Check)\w*\.isFalse$|\.(?:assertFalse|throwIf(?:True)?)$/, true],
-  [
-    /(?:Assert|Exception)\w*\.(?:fail|cast)$|\.throw(?!If)\w*(?:Exception|Error|Ex)$|^System\.exit$/,
-    'always',
-  ],
+  [/(?:Assert|Exception)\w*\.(?:fail|cast)$|\.throw(?!If)\w*(?:Exception|Error|Ex)$/, 'always'],
   // Awaitility polls until the condition holds.
   [/\bawait\(.*\.until$/s, false],
 ];

@@ -4,6 +4,7 @@ import type { Node } from '../../types.js';
 import { asTarget } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { lowerOptions, lowerCommand } from './commands.js';
+import { lowerTransactionTemplate } from './database.js';
 import { lowerExpression } from './expressions.js';
 import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
 import { lowerLibraryCall } from './locks.js';
@@ -20,6 +21,7 @@ export function lowerCall(node: Syntax, file: JavaFile): Node {
   if (args[0] && SCRIPT_CONSTRUCTOR.test(path)) return lowerExpression(args[0], file);
   const known =
     lowerLibraryCall(node, file) ??
+    lowerTransactionTemplate(node, file) ??
     lowerThreadStart(node, file) ??
     lowerOptions(node, file) ??
     lowerCommand(node, file) ??

@@ -2,6 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import type { Span } from '../tree.js';
+import { applyTransactional } from './database.js';
 import { lowerExpression } from './expressions.js';
 import {
   declaratorsOf,
@@ -110,7 +111,12 @@ function lowerMethod(method: Syntax, whole: JavaFile): Node {
     params,
     tree.block(
       body,
-      file.isTest(method) ? [] : [...dispatchOverloads(method, body, file), ...lowerStatements(body, file)],
+      file.isTest(method)
+        ? []
+        : [
+            ...dispatchOverloads(method, body, file),
+            ...applyTransactional(method, lowerStatements(body, file), file),
+          ],
     ),
   );
   const key = tree.name(name, nameOfMethod(method, owner));

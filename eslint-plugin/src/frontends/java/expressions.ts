@@ -194,8 +194,7 @@ function lowerNew(node: Syntax, file: JavaFile): Node {
   if (/^StringBu(?:ilder|ffer)$/.test(type) && node.parent?.type === 'variable_declarator')
     return tree.unknown(node);
   if (OPTIONS.test(type) || isListFilledHere(node, type)) return tree.list(node, []);
-  if (!first && /^(?:Date|\w*Time)$/.test(type))
-    return tree.call(node, tree.member(node, tree.name(node, 'Date'), 'now'), []);
+  if (!first && /^(?:Date|\w*Time)$/.test(type)) return tree.callGlobal(node, 'Date', 'now');
   return tree.make(node, 'NewExpression', {
     callee: tree.name(node, type),
     arguments: (first ? [first, ...rest] : []).map((arg) => lowerExpression(arg, file)),

@@ -27,7 +27,7 @@ const LISTS =
 /** JavaScript calls that return the same kind of value. */
 const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] = [
   [
-    /^(?:System\.(?:currentTimeMillis|nanoTime)|(?:Instant|LocalDate|LocalDateTime|LocalTime|ZonedDateTime|DateTime)\.now|DateUtil\.\w+)$/,
+    /^(?:System\.(?:currentTimeMillis|nanoTime)|(?:Instant|LocalDateTime|LocalTime|ZonedDateTime|DateTime)\.now|DateUtil\.(?:now|date|current\w*))$/,
     'Date',
     'now',
   ],
@@ -67,7 +67,7 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   // `random.nextBytes(token)`
   if (first && name === 'nextBytes') {
-    const right = tree.call(at, tree.member(at, tree.name(at, 'crypto'), 'randomUUID'), []);
+    const right = tree.callGlobal(at, 'crypto', 'randomUUID');
     return tree.make(at, 'AssignmentExpression', {
       operator: '=',
       left: lowerExpression(first, file),
@@ -75,9 +75,16 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
     });
   }
   const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
-  if (alike) return tree.call(at, tree.member(at, tree.name(at, alike[1]), alike[2]), []);
+  if (alike) return tree.callGlobal(at, alike[1], alike[2]);
   if (LISTS.test(path)) return tree.list(at, all());
-  if (SLEEPS.test(path)) return tree.wait(at, tree.call(at, tree.name(at, 'sleep'), all()));
+  if (SLEEPS.test(path)) {
+    const unit = name === 'parkNanos' ? 'NANOS' : (second?.text ?? on?.text ?? '');
+    return tree.wait(
+      at,
+      tree.call(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, unitIn(unit) ?? 1, file)] : []),
+    );
+  }
+  if (path === 'System.exit') return tree.callGlobal(at, 'process', 'exit');
   if (first) {
     const factor = /^(?:Duration|TimeUnit\.\w+)$/.test(on?.text ?? '') ? unitOf(path) : null;
     if (factor !== null) return toMilliseconds(first, factor, file);

@@ -5,9 +5,10 @@ import { argumentsOf, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
-import { calleeOf, effectiveArguments, lastName, type PythonFile } from './file.js';
+import { calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
 import { lowerKnownCall, isPureCall } from './known-functions.js';
-import { lowerLibraryCall } from './locks.js';
+import { lowerLibraryCall, toMilliseconds } from './locks.js';
+import { isRelevant } from './unrelated.js';
 
 export function lowerCall(node: Syntax, file: PythonFile): Node {
   const { tree, outline, owner } = file;
@@ -19,26 +20,49 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
   if (known) return known;
   const isFactory = called.type === 'attribute' && name === '__init__';
   const passed = effectiveArguments(node).slice(isFactory && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
-  const args = lowerArguments(
-    outline.params.get(isFactory ? (owner?.superclass ?? '') : name) ?? [],
-    passed,
-    node,
-    file,
-  );
+  const args = (): Node[] =>
+    lowerArguments(
+      outline.params.get(isFactory ? (owner?.superclass ?? '') : name) ?? [],
+      passed,
+      node,
+      file,
+    );
   if (called.text === 'super')
     return owner?.superclass ? tree.make(node, 'Super') : tree.name(node, 'super class');
   // `super().__init__(key)`, `Lock.__init__(self, key)`
   if (isFactory)
-    return owner?.superclass ? tree.call(node, tree.make(node, 'Super'), args) : tree.literal(node, null);
+    return owner?.superclass ? tree.call(node, tree.make(node, 'Super'), args()) : tree.literal(node, null);
   const callee = asTarget(lowerExpression(called, file));
   if (
     outline.classes.has(name) ||
     (called.type === 'identifier' && /^[A-Z]\w*[a-z]/.test(name)) ||
     /^redis\.(?:\w+\.)*[A-Z]\w+$/.test(called.text)
   )
-    return tree.make(node, 'NewExpression', { callee, arguments: args });
-  const made = tree.call(node, callee, args);
+    return tree.make(node, 'NewExpression', { callee, arguments: args() });
+  const isExternal =
+    called.type === 'attribute' &&
+    !outline.params.has(name) &&
+    !isRelevant(`${called.text}(`) &&
+    !isClient(field(called, 'object') ?? called, file);
+  const made = tree.call(node, callee, isExternal ? lowerWithOptions(passed, node, file) : args());
   return isPureCall(called.text) ? made : tree.wait(node, made);
+}
+
+/** Keyword arguments of a library call become a trailing object, as in JavaScript, with `timeout` in milliseconds. */
+function lowerWithOptions(args: readonly Syntax[], at: Syntax, file: PythonFile): Node[] {
+  const isOption = (arg: Syntax): boolean =>
+    arg.type === 'keyword_argument' && !/^(?:target|func|fn|callback)\b|=\s*lambda\b/.test(arg.text);
+  const options = args.filter(isOption).map((arg) => {
+    const [name, value] = [field(arg, 'name')?.text ?? '', field(arg, 'value') ?? arg];
+    return [name, name === 'timeout' ? toMilliseconds(value, file) : lowerExpression(value, file)] as const;
+  });
+  const positional = lowerArguments(
+    [],
+    args.filter((arg) => !isOption(arg)),
+    at,
+    file,
+  );
+  return options.length > 0 ? [...positional, file.tree.object(at, options)] : positional;
 }
 
 const TIME = /^(?:[ep]x|(?:lock_)?timeout)$|ttl|expir|lease/;
@@ -56,7 +80,7 @@ function lowerArguments(
     if (arg.type === 'dictionary_splat') continue;
     const name = arg.type === 'keyword_argument' ? (field(arg, 'name')?.text ?? '') : '';
     const place = params.indexOf(name);
-    const value = lowerExpression(field(arg, 'value') ?? arg, file);
+    const value = lowerExpression(name === '' ? arg : (field(arg, 'value') ?? arg), file);
     if (place < 0 && name !== '' && params.length > 0) continue;
     placed[place < 0 ? placed.length : place] = value;
   }

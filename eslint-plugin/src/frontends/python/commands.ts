@@ -108,9 +108,7 @@ function lowerPart(part: Part, { params }: Command, args: readonly Syntax[], fil
   if (part.takes === 'value') {
     const { tree } = file;
     const words = [word, lowerExpression(given, file)];
-    return mayBeNone(given)
-      ? [tree.call(given, tree.member(given, tree.name(given, 'Array'), 'option'), words)]
-      : words;
+    return mayBeNone(given) ? [tree.callGlobal(given, 'Array', 'option', words)] : words;
   }
   // aioredis 1 has one argument for both conditions.
   if (given.text.includes('SET_IF_EXIST')) return [file.tree.literal(given, 'XX')];

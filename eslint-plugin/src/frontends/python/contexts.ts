@@ -2,6 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { field, childrenOf } from '../syntax.js';
+import { applyAtomic, startsTransaction } from './database.js';
 import { lowerExpression, lowerTarget } from './expressions.js';
 import { calleeOf, lastName, type PythonFile } from './file.js';
 import { holdsLock } from './locks.js';
@@ -35,9 +36,17 @@ function lowerItem(item: Syntax, file: PythonFile, inner: Inner): Node[] {
     const names = isAsync ? ['__aenter__', '__aexit__'] : ['__enter__', '__exit__'];
     return lowerManager(item, given, alias, names, file, inner);
   }
-  const block = inner(file);
+  const block = applyAtomic([given], inner(file), tree);
   if (alias)
-    return [tree.declare(item, lowerTarget(alias, file), lowerExpression(given, file), 'var'), ...block];
+    return [
+      tree.declare(
+        item,
+        lowerTarget(alias, file),
+        startsTransaction(given) ? tree.unknown(given) : lowerExpression(given, file),
+        'var',
+      ),
+      ...block,
+    ];
   // Other context managers, such as files and in-process locks, are not modelled.
   return block;
 }

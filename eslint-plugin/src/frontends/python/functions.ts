@@ -3,6 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { field, childrenOf } from '../syntax.js';
 import type { Span, Tree } from '../tree.js';
+import { applyAtomic } from './database.js';
 import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
 import { lowerStatements } from './statements.js';
@@ -59,13 +60,16 @@ export function lowerFunction(
         : []),
       ...(file.unrelated.has(node.startIndex) || file.isTest(node)
         ? [opaqueBody(node, start, tree)]
-        : lowerStatements(body, inside)),
+        : applyAtomic(decoratorsOf(node), lowerStatements(body, inside), tree)),
     ]),
     async: isAsync,
     generator: yields(body),
     expression: false,
   });
 }
+
+const decoratorsOf = ({ parent }: Syntax): Syntax[] =>
+  parent?.type === 'decorated_definition' ? childrenOf(parent).slice(0, -1) : [];
 
 /** Replaces the body of an unrelated function with opaque, slow work. */
 function opaqueBody(node: Syntax, at: Span, tree: Tree): Node {

@@ -2,9 +2,10 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
+import { isQuery } from './database.js';
 import { lowerExpression } from './expressions.js';
 import { isClient, lastValueOf, type PythonFile } from './file.js';
-import { holdsLock } from './locks.js';
+import { holdsLock, toMilliseconds } from './locks.js';
 
 /** Conversions and awaiting wrappers, lowered to their argument. */
 const CONVERSION =
@@ -16,7 +17,7 @@ const RECEIVER_CONVERSION = /^(?:decode|encode|strip|lstrip|rstrip|total_seconds
 /** JavaScript calls that return the same kind of value. */
 const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] = [
   [
-    /^(?:time\.)?(?:time|time_ns|monotonic|perf_counter)$|(?:^|\.)(?:now|utcnow|today)$|\bloop(?:\(\))?\.time$/,
+    /^(?:time\.)?(?:time|time_ns|monotonic|perf_counter)$|(?:^|\.)(?:now|utcnow)$|\bloop(?:\(\))?\.time$/,
     'Date',
     'now',
   ],
@@ -43,7 +44,7 @@ const PURE_CALL =
 const COLLECTION = /^(?:collections\.)?(?:set|frozenset|defaultdict|OrderedDict|deque|Counter)$/;
 
 /** Functions that never return. */
-const NEVER_RETURNS = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^os\._exit$|^quit$|^self\.retry$/;
+const NEVER_RETURNS = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^quit$|^self\.retry$/;
 
 export const neverReturns = (call: Syntax): boolean =>
   call.type === 'call' && NEVER_RETURNS.test(field(call, 'function')?.text ?? '');
@@ -80,12 +81,13 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   const path = called.text;
   const args = argumentsOf(at);
   const [first, second] = args;
-  const all = (): Node[] => args.map((arg) => lowerExpression(field(arg, 'value') ?? arg, file));
   const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
-  if (alike) return tree.call(at, tree.member(at, tree.name(at, alike[1]), alike[2]), []);
+  if (alike) return tree.callGlobal(at, alike[1], alike[2]);
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   if (path === 'os.getpid') return tree.member(at, tree.name(at, 'process'), 'pid');
-  if (SLEEPS.test(path)) return tree.wait(at, tree.call(at, tree.name(at, 'sleep'), all()));
+  if (SLEEPS.test(path))
+    return tree.wait(at, tree.call(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, file)] : []));
+  if (path === 'os._exit') return tree.callGlobal(at, 'process', 'exit');
   if (first) {
     if (CONVERSION.test(path)) return lowerExpression(first, file);
     if (STARTS.test(path)) return lowerTask(first, file);
@@ -99,11 +101,8 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
     if (/^os\.(?:getenv|environ\.get)$/.test(path))
       return tree.member(at, tree.member(at, tree.name(at, 'process'), 'env'), lowerExpression(first, file));
     if (path === 'json.dumps')
-      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'stringify'), [
-        lowerExpression(first, file),
-      ]);
-    if (path === 'json.loads')
-      return tree.call(at, tree.member(at, tree.name(at, 'JSON'), 'parse'), [lowerExpression(first, file)]);
+      return tree.callGlobal(at, 'JSON', 'stringify', [lowerExpression(first, file)]);
+    if (path === 'json.loads') return tree.callGlobal(at, 'JSON', 'parse', [lowerExpression(first, file)]);
   }
   if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return lowerThread(at, args, file);
   if (path === 'dict') return lowerDict(at, args, file);
@@ -141,11 +140,14 @@ function lowerKnownMethod(
   const [first] = args;
   const value = (): Node => lowerExpression(on, file);
   if (name === 'format') {
-    const values = args.map((arg) => lowerExpression(field(arg, 'value') ?? arg, file));
+    const values = args.map((arg) =>
+      lowerExpression((field(arg, 'name') && field(arg, 'value')) ?? arg, file),
+    );
     return tree.format(at, '{}', [value(), ...values]);
   }
   if (RECEIVER_CONVERSION.test(name)) return value();
-  if (isClient(on, file) || (outline.params.has(name) && isProjectMethod(on, file))) return null;
+  if (isClient(on, file) || isQuery(on) || (outline.params.has(name) && isProjectMethod(on, file)))
+    return null;
   if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unknown(at);
   if (name === 'join' && first)
     return tree.call(at, tree.member(at, lowerExpression(first, file), 'join'), [value()]);
@@ -162,8 +164,7 @@ function lowerKnownMethod(
       args.map((arg) => lowerExpression(arg, file)),
     );
   const whole = OF_OBJECT.get(name);
-  if (whole !== undefined && !first)
-    return tree.call(at, tree.member(at, tree.name(at, 'Object'), whole), [value()]);
+  if (whole !== undefined && !first) return tree.callGlobal(at, 'Object', whole, [value()]);
   if (name === 'get' && first) return tree.read(at, value(), lowerExpression(first, file));
   return PLAIN.test(name) ? tree.unknown(at) : null;
 }

@@ -69,8 +69,8 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
   );
 }
 
-/** The engine's locks count in milliseconds. */
-function toMilliseconds(seconds: Syntax, file: PythonFile): Node {
+/** The engine counts in milliseconds. */
+export function toMilliseconds(seconds: Syntax, file: PythonFile): Node {
   const { tree } = file;
   const value = lowerExpression(seconds, file);
   return value.type === 'Literal'

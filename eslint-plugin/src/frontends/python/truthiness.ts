@@ -18,7 +18,7 @@ export function lowerCondition(node: Syntax, file: PythonFile): Node {
     return tree.binary(node, value, '&&', tree.send(node, lowerExpression(node, file), '__bool__', []));
   const mayBeEmpty =
     /^(?:\[\]|\{\})$/.test(made.text) || (outline.params.has(factory) && RETURNS_EMPTY.test(tree.text));
-  return mayBeEmpty ? tree.call(node, tree.member(node, tree.name(node, 'Object'), 'truth'), [value]) : value;
+  return mayBeEmpty ? tree.callGlobal(node, 'Object', 'truth', [value]) : value;
 }
 
 /** `with Lock(key) as lock:` */

@@ -52,7 +52,8 @@ export const GO_PROGRAMS: readonly Program[] = [
 		println("too late")
 	}
 	return nil`),
-    fixed: 'if releaseLock(ctx, rdb, key, token).Val() == 0 {\n\t\tprintln("too late")\n\t}',
+    fixed:
+      'if releaseLock(context.WithoutCancel(ctx), rdb, key, token).Val() == 0 {\n\t\tprintln("too late")\n\t}',
   },
   {
     name: 'a timestamp whose variables and import become unused',

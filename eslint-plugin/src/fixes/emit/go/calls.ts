@@ -20,6 +20,7 @@ export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft |
   const finish = (draft: Draft | null): Draft | null =>
     draft && { ...draft, edits: writer.finish(removeDeadVariables(draft.edits, dialect)) };
   switch (source.finding.defect) {
+    case 'cancellableRelease':
     case 'neverSent':
       return finish(detachContext(call, file, writer));
     case 'uncheckedRelease':

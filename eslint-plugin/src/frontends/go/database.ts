@@ -1,0 +1,44 @@
+/** Transactions and reads of GORM, sqlx and `database/sql`. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import type { Node } from '../../types.js';
+import { callInTransaction } from '../database.js';
+import { methodOf } from './commands.js';
+import { lowerExpression } from './expressions.js';
+import type { GoFile } from './file.js';
+
+/** Methods that fill the variable behind their first argument. */
+const READS_INTO = /^(?:First|Last|Take|Find|Scan|(?:Get|Select)(?:Context)?)$/;
+
+/** Null for other calls. */
+export function lowerDatabaseCall(call: Syntax, file: GoFile): Node | null {
+  const { tree } = file;
+  const method = methodOf(call, file);
+  if (!method) return null;
+  const {
+    name,
+    on,
+    args: [first, ...rest],
+  } = method;
+  const send = (sent: string, args: readonly Node[] = []): Node =>
+    tree.send(call, lowerExpression(on, file), sent, args);
+  if (name === 'Transaction' && first?.type === 'func_literal')
+    return callInTransaction(call, lowerExpression(first, file), tree);
+  if (!/(?:db|tx|orm|pool)\b/i.test(on.text) || /rdb|redis/i.test(on.text)) return null;
+  if (/^Begin(?:Tx)?x?$/.test(name)) {
+    // GORM returns the transaction alone, `database/sql` with an error.
+    const hasError = call.parent?.parent?.firstNamedChild?.namedChildCount === 2;
+    return hasError ? tree.list(call, [send('transaction'), tree.literal(call, null)]) : send('transaction');
+  }
+  if (!first) return name === 'Commit' || name === 'Rollback' ? send(name.toLowerCase()) : null;
+  if (!READS_INTO.test(name) || !/^&\w+$/.test(first.text)) return null;
+  const right = send(
+    name,
+    rest.map((arg) => lowerExpression(arg, file)),
+  );
+  const read = tree.make(call, 'AssignmentExpression', {
+    operator: '=',
+    left: lowerExpression(first, file),
+    right,
+  });
+  return tree.make(call, 'SequenceExpression', { expressions: [read, tree.unknown(call)] });
+}

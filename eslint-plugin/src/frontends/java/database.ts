@@ -1,0 +1,47 @@
+/** Spring's declarative and programmatic database transactions. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import type { Node } from '../../types.js';
+import { callInTransaction, inTransaction } from '../database.js';
+import { argumentsOf, childrenOf, field } from '../syntax.js';
+import { lowerExpression } from './expressions.js';
+import { declaredType, type JavaFile } from './file.js';
+
+const NO_WRITING_TRANSACTION = /readOnly\s*=\s*true|\b(?:NOT_SUPPORTED|NEVER|SUPPORTS)\b/;
+
+const modifiersOf = (declaration: Syntax | undefined): Syntax[] =>
+  childrenOf(declaration ?? null).find(({ type }) => type === 'modifiers')?.children ?? [];
+
+const findTransactional = (declaration: Syntax | undefined): Syntax | undefined =>
+  modifiersOf(declaration).find(({ text }) => /^@(?:[\w.]+\.)?Transactional\b/.test(text));
+
+/** Wraps a method's body if it or its class is `@Transactional`. The proxy does not intercept private or static methods. */
+export function applyTransactional(method: Syntax, body: Node[], { tree, owner }: JavaFile): Node[] {
+  const own = findTransactional(method);
+  const annotation = own ?? findTransactional(owner?.at);
+  if (
+    !annotation ||
+    NO_WRITING_TRANSACTION.test(annotation.text) ||
+    modifiersOf(method).some(({ text }) => text === 'private' || text === 'static')
+  )
+    return body;
+  return inTransaction(own ?? field(method, 'name') ?? method, body, tree, {
+    implicit: true,
+    independent: annotation.text.includes('REQUIRES_NEW'),
+  });
+}
+
+/** `transactionTemplate.execute(status -> …)`; null for other calls. */
+export function lowerTransactionTemplate(call: Syntax, file: JavaFile): Node | null {
+  const [receiver, [callback]] = [field(call, 'object'), argumentsOf(call)];
+  if (
+    !receiver ||
+    !callback ||
+    !field(call, 'name')?.text.startsWith('execute') ||
+    !/^Transaction(?:Template|Operations)$/.test(declaredType(receiver, file))
+  )
+    return null;
+  return callInTransaction(call, lowerExpression(callback, file), file.tree, {
+    implicit: true,
+    independent: file.tree.text.includes('PROPAGATION_REQUIRES_NEW'),
+  });
+}

@@ -1,0 +1,20 @@
+/** Database transactions of Django and SQLAlchemy. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import type { Node } from '../../types.js';
+import { inTransaction } from '../database.js';
+import type { Tree } from '../tree.js';
+
+export const startsTransaction = ({ text }: Syntax): boolean =>
+  /^@?(?:[\w.]+\.)?atomic(?:\(|\s*$)|\.begin\(\)$/.test(text);
+
+/** Wraps a body if one of its decorators or context managers starts a transaction. */
+export function applyAtomic(managers: readonly Syntax[], body: Node[], tree: Tree): Node[] {
+  const manager = managers.find(startsTransaction);
+  return manager
+    ? inTransaction(manager, body, tree, { independent: /durable\s*=\s*True/.test(manager.text) })
+    : body;
+}
+
+/** Heuristic: a query's `get` and `update` are not those of a dictionary. */
+export const isQuery = ({ text }: Syntax): boolean =>
+  /\.(?:objects|query)\b|^(?:self\.|db\.)?session$/.test(text);
