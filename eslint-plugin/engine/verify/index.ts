@@ -40,6 +40,7 @@ const FOLLOW_UP_DEFECTS: ReadonlySet<Defect> = new Set<Defect>([
   'uncheckedRelease',
   'unguardedWrite',
   'deafLoop',
+  'wrongUnit',
 ]);
 
 const MAX_COMPARED_PATHS = 6;

@@ -39,6 +39,8 @@ export const SUGGESTIONS = {
     en: 'Release the lock on a context that is still open',
     zh: '用仍然有效的 context 释放锁',
   },
+  awaitRelease: { en: 'Wait for the release and log its failure', zh: '等待释放完成，失败时写日志' },
+  releaseAfterCommit: { en: 'Release the lock after the commit', zh: '提交事务后再释放锁' },
   awaitWork: { en: 'Wait for the work before the release', zh: '等工作结束再释放锁' },
   stopWhenLost: { en: 'Throw when the lease is lost', zh: '租约丢失时抛出错误' },
   warnWhenLost: {
@@ -90,6 +92,10 @@ export const REASONS = {
   unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
   whenBusy: { en: 'only you know what to do while the lock is busy', zh: '锁被占用时该怎么做，只有你知道' },
+  whichKey: {
+    en: 'only you know which requests must exclude each other',
+    zh: '哪些请求需要互斥，只有你知道',
+  },
   wholeLock: {
     en: 'all code that takes or releases this lock has to change together',
     zh: '加锁和释放锁的代码要一起改',

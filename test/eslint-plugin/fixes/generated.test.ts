@@ -24,7 +24,7 @@ test('no fix or suggestion changes behaviour or hides the race', { timeout: numR
     await checkFixes(chosen, before, fixed, { ioredis, nodeRedis });
     if (fixed.applied.length > 0 && fixed.left.length === 0) complete++;
   });
-  await fc.assert(property, { numRuns, seed, unbiased: true });
+  await fc.assert(property, { numRuns, seed, plugins: [fc.unbiased()] });
   // Declining everything would pass too. About a third of the programs have a reader that rules a fix out.
   expect(complete).toBeGreaterThan(numRuns / 2);
 });

@@ -39,7 +39,9 @@ class Program {
     };
   }
 
-  readonly countLoss = (): void => void this.losses++;
+  readonly countLoss = (): void => {
+    this.losses++;
+  };
 
   private readonly load = (specifier: string): unknown => {
     const module = { exports: {} };

@@ -13,7 +13,7 @@ import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree }
 import { parametersOf, resultsOf } from './functions.js';
 import { importModule, memberOf } from './members.js';
 import { callersOf } from './references.js';
-import { ancestorsOf, bindingOf, memoizePerPlan } from './workspace.js';
+import { ancestorsOf, bindingOf, memoizePerPlan, nodesIn } from './workspace.js';
 
 export type Definition =
   /** The expression or declaration that creates the value. */
@@ -75,6 +75,11 @@ function evaluate(node: Node): readonly Definition[] {
       return definitionsOf(node.right);
     case 'ImportExpression':
       return importModule(node.source);
+    case 'TSImportType':
+      return nodesIn(node)
+        .filter(({ type }) => type === 'Literal')
+        .slice(0, 1)
+        .flatMap((source) => select(importModule(source), node.qualifier && propertyName(node.qualifier)));
     case 'TSExternalModuleReference':
       return importModule(node.expression, 'require');
     case 'NewExpression':

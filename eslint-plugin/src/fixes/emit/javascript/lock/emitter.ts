@@ -2,7 +2,8 @@
 import type { Node } from '../../../../types.js';
 import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
-import { asParameter, isErrorHandled } from '../flow/functions.js';
+import { targetOf } from '../flow/definitions.js';
+import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
 import { decline, projectOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
@@ -129,6 +130,9 @@ function selectSites(all: readonly Site[], reported: Node): Site[] {
           .filter(
             (root) =>
               root.use.command.call === reported ||
+              (isAcquire(root) &&
+                reported.type === 'CallExpression' &&
+                targetOf(reported.callee) === activationOf(root.call)) ||
               connect([root], ({ helper }) => helper?.callers ?? []).some(({ call }) => call === reported),
           )
           .slice(0, 1);

@@ -46,7 +46,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   if (site && !token.isNullable) skipRefusedCallers(plan, site);
   const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
   const handler =
-    site && isRenewal && isPlain && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
+    site && isRenewal && !guard && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
   const rewriting: Rewriting = {
     names: plan.names,
     call,
@@ -130,11 +130,11 @@ function skipRefusedCallers(plan: TokenPlan, site: Site): void {
 }
 
 /** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
-function mayFailWork({ call, partners, use }: Site): boolean {
+function mayFailWork({ call, partners }: Site): boolean {
   if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
   if (isOnTimer(call)) return true;
   const reply = replyNode(call);
-  const statement = use.guard?.branch ?? reply.parent;
+  const statement = reply.parent;
   const next =
     statement?.parent?.type === 'BlockStatement'
       ? statement.parent.body.find(({ range }) => range[0] > call.range[0])
