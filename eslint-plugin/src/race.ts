@@ -1,5 +1,7 @@
 /** The race that a finding leads to, as plain data: what two requests do with one lock. For a hover and for a picture. */
 
+import type { Text } from './text.js';
+
 export interface LockRace {
   /** The key as the user wrote it. */
   key: string;
@@ -8,6 +10,8 @@ export interface LockRace {
   /** In the order of time. Exactly one of them does the harm. */
   steps: readonly RaceStep[];
   cost: RaceCost;
+  /** More exact than `cost`. Where it is set, every step has a `text`. */
+  costText?: Text;
 }
 
 type Contender = 'A' | 'B';
@@ -15,6 +19,8 @@ type Contender = 'A' | 'B';
 export interface RaceStep {
   who: Contender;
   deed: RaceDeed;
+  /** More exact than `deed`. It follows the name of the request. */
+  text?: Text;
   /** The user's function that does it; null outside of functions that have a name. */
   within: string | null;
   /** Offsets of the code that does it; null where no line of this file does. */

@@ -1,0 +1,1 @@
+export type { DefectDetails } from '../knowledge/defects.js';
