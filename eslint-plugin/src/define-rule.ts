@@ -20,6 +20,8 @@ export interface RuleDefinition<MessageId extends string = string> {
   preset: Preset;
   /** `error` if absent. */
   level?: 'warn';
+  /** The level in `strict` and `all`, where it differs. */
+  strictLevel?: 'error';
   /** The strongest edit that its reports can carry. */
   fix: 'fix' | 'suggestion' | 'none';
   messages: Texts<MessageId>;
@@ -32,6 +34,8 @@ export interface RuleDefinition<MessageId extends string = string> {
 interface RuleOption {
   schema: { type: 'integer' | 'boolean'; minimum?: number; description: string };
   default: number | boolean;
+  /** The value in `recommended`, where it differs. */
+  recommended?: number | boolean;
   /** The value in `strict` and `all`, where it differs. */
   strict?: number | boolean;
 }

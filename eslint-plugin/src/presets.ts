@@ -10,8 +10,9 @@ export const RULE_PREFIX = 'lockproof/';
 export const presetRules = (preset: Preset): Record<string, Level | [Level, RuleOptions]> =>
   Object.fromEntries(
     RULE_DEFINITIONS.filter((rule) => PRESETS.indexOf(rule.preset) <= PRESETS.indexOf(preset)).map((rule) => {
-      const level = rule.level ?? 'error';
-      const options = preset === 'recommended' ? {} : collectOptions(rule, 'strict');
+      const isStrict = preset !== 'recommended';
+      const level = (isStrict ? rule.strictLevel : null) ?? rule.level ?? 'error';
+      const options = collectOptions(rule, isStrict ? 'strict' : 'recommended');
       return [RULE_PREFIX + rule.name, Object.keys(options).length > 0 ? [level, options] : level];
     }),
   );

@@ -224,7 +224,9 @@ export class Project {
     const rules = (): RuleEntries[] => {
       const config = this.workspace.configOf(path);
       const { preset = config.preset, configFor } = this.options;
-      return [presetRules(preset), config.rules, configFor?.(path)?.rules ?? {}];
+      const hosted = configFor?.(path)?.rules ?? {};
+      // The host's entry is complete, so a preset's options must not show through it.
+      return [{ ...presetRules(preset), ...hosted }, config.rules, hosted];
     };
     return { model: this.model, path, explicit, rules };
   }

@@ -1,0 +1,186 @@
+/** Lock records: every use of a key in the repository, or a gap where one cannot be explained. */
+import { createProject } from 'eslint-plugin-lockproof/project';
+import { expect, test } from 'vitest';
+import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.js';
+
+const KEY = '`dock:lock:${id}`';
+const using = (code: string, name = 'show'): string => `${CLIENT}export const ${name} = (id) => ${code};`;
+
+/** What the record of the lock in `a.js` knows beyond its own acquire and release. */
+async function crossCheck(files: Record<string, string>): Promise<string[]> {
+  const { locks, place } = setUp({ 'a.js': CORRECT, ...files });
+  return (await locks(['a.js'])).flatMap(({ uses, gaps }) => [
+    ...uses.map((use) => `${use.role} ${place(use)}`).filter((use) => !use.includes('a.js')),
+    ...gaps.map((gap) => `${gap.kind} ${place(gap)}`),
+  ]);
+}
+
+test('a record has its key, TTL, evidence, uses and verdict', async () => {
+  const [pass, wrong] = await setUp({ 'a.js': CORRECT, 'b.js': CLIENT + blindLock("'crane:' + id") }).locks();
+  const uses = [
+    { role: 'acquire', line: 4 },
+    { role: 'release', line: 5 },
+  ];
+  expect(pass).toMatchObject({
+    keyPattern: 'dock:lock:*',
+    ttlMs: 8000,
+    confidence: 'confirmed',
+    verdict: 'pass',
+    uses,
+    gaps: [],
+  });
+  expect(wrong).toMatchObject({ verdict: 'wrong', uses, findings: [{ lockId: wrong?.id }] });
+  expect(wrong?.evidence[0]?.message).toMatch(/\w/);
+});
+
+test.each<[string, Record<string, string>, string[]]>([
+  ['a reader', { 'b.js': using(`redis.get(${KEY})`) }, ['readValue b.js:2']],
+  [
+    'a reader that joins segments',
+    { 'b.js': using("redis.get(['dock', 'lock', id].join(':'))") },
+    ['readValue b.js:2'],
+  ],
+  ['an existence test', { 'b.js': using("redis.exists('dock:lock:' + id)") }, ['testExists b.js:2']],
+  ['a forced release', { 'b.js': using(`redis.del(${KEY})`, 'forceUnlock') }, ['forceRelease b.js:2']],
+  [
+    'a reader in Python',
+    { 'b.py': 'def show(redis, id):\n    return redis.get(f"dock:lock:{id}")\n' },
+    ['readValue b.py:2'],
+  ],
+  [
+    'a key that another file passes on',
+    { 'b.js': using(`queue.add({ name: ${KEY} })`) },
+    ['keyEscapes b.js:2'],
+  ],
+  ['a file that does not parse', { 'b.js': using(`redis.get(${KEY}`) }, ['keyMentioned b.js:2']],
+  [
+    'a key and a token that leave',
+    { 'a.js': CORRECT.replace('work()', 'work(key), audit([token])') },
+    ['keyEscapes a.js:5', 'valueEscapes a.js:5'],
+  ],
+  ['other keys and log lines', { 'b.js': using(`redis.get(${KEY} + ':count') && console.log(${KEY})`) }, []],
+  ['tests and ignored files', { 'b.test.js': WRONG, 'api/.gitignore': 'gen', 'api/gen/b.js': WRONG }, []],
+  [
+    'a key builder behind a prefix and a barrel',
+    {
+      'keys/dock.js': "const APP = 'dock'; export const Keys = { berth: (id) => `${APP}:lock:${id}` };",
+      'keys/index.js': "export * from './dock.js';",
+      'a.js': `import { Keys } from './keys/dock.js';${CORRECT.replace(KEY, 'Keys.berth(id)')}`,
+      'b.js': `import { Keys as K } from './keys';${using('redis.get(K.berth(id))')}`,
+      'c.js': `import { Keys } from 'other';${using('redis.get(Keys.berth(id))')}`,
+    },
+    ['readValue b.js:2'],
+  ],
+])('the cross-check of %s', async (_, files, expected) => {
+  expect(await crossCheck(files)).toEqual(expected);
+});
+
+test.each(['start.py', 'end.js'])(
+  'both halves of a lock are found from %s, across languages',
+  async (name) => {
+    const { locks, place } = setUp({
+      'start.py':
+        'def lock(redis, id, token):\n    return redis.set(f"dock:lock:{id}", token, nx=True, ex=8)\n',
+      'end.js': using(`redis.del(${KEY})`, 'finish'),
+    });
+    const [lock] = await locks([name]);
+    expect(lock?.uses.map((use) => `${use.role} ${place(use)}`)).toEqual([
+      'acquire start.py:2',
+      'release end.js:2',
+    ]);
+    expect(lock?.findings.map(place)).toEqual(['end.js:2']);
+  },
+);
+
+test('readers are found among more keys and files than a scan serves', async () => {
+  const names = Array.from({ length: 16 }, (_, index) => `码头${index}`);
+  const files = names.flatMap(
+    (name) =>
+      [
+        [`${name}.js`, CLIENT + blindLock(`'${name}:lock'`)],
+        [`${name}-status.js`, using(`redis.get('${name}:lock')`)],
+      ] as const,
+  );
+  const locks = await setUp(Object.fromEntries(files)).locks();
+  expect(locks.map(({ uses }) => uses.map(({ role }) => role).sort())).toEqual(
+    names.map(() => ['acquire', 'readValue', 'release']),
+  );
+});
+
+test('an acquire without a lock name leads to the finding at its release', async () => {
+  const { locks } = setUp({
+    'start.js': using(`redis.set(${KEY}, crypto.randomUUID(), 'EX', 8, 'NX')`, 'start'),
+    'end.js': using(`redis.del(${KEY})`, 'finish'),
+  });
+  expect(await locks(['start.js'])).toMatchObject([{ verdict: 'wrong', ttlMs: 8000 }]);
+});
+
+test('a lock does not pass while another file changes its key unchecked', async () => {
+  const { locks } = setUp({ 'a.js': CORRECT, 'b.js': using(`redis.set(${KEY}, 'x')`) });
+  expect(await locks(['a.js'])).toMatchObject([{ verdict: 'undecided', gaps: [{ line: 2 }] }]);
+});
+
+test('a helper is followed although neither file has a lock word', async () => {
+  const { locks } = setUp({
+    'chair.js': `${CLIENT}export const sit = (id) => redis.set('chair:' + id, 1, 'EX', 8, 'NX');
+export const stand = (id) => redis.del('chair:' + id);`,
+    'guest.js': `import { sit, stand } from './chair.js';
+export async function dine(id, eat) { if (!(await sit(id))) return; try { await eat(); } finally { await stand(id); } }`,
+  });
+  expect(await locks(['guest.js'])).toMatchObject([
+    { keyPattern: 'chair:*', confidence: 'confirmed', verdict: 'wrong' },
+  ]);
+});
+
+test('an unresolved lock helper leaves its caller partly analysed', async () => {
+  const text = `import { acquireLock } from '@/gone';${WRONG.replace(/redis\.set.*?\)/, 'acquireLock(key, token)')}`;
+  const { outcome } = await setUp({ 'a.js': text }).summarize('a.js');
+  expect(outcome).toMatchObject({ status: 'partial', reason: 'unresolvedImport', line: 4 });
+});
+
+test('the acquire is found beyond many nearer files with the key', async () => {
+  const readers = Array.from(
+    { length: 15 },
+    (_, index) => [`jobs/${index}.js`, using(`redis.get(${KEY})`)] as const,
+  );
+  const { findings } = setUp({
+    ...Object.fromEntries(readers),
+    'jobs/end.js': using(`redis.del(${KEY})`, 'finish'),
+    'web/a.js': CORRECT,
+  });
+  expect(await findings('jobs/end.js')).toEqual(['2 blindDelete']);
+});
+
+test('summaries from another thread join to the same record', async () => {
+  const { root, summarize, locks } = setUp({ 'a.js': WRONG, 'b.js': using(`redis.get(${KEY})`) });
+  const posted = structuredClone(await summarize('a.js'));
+  expect(await createProject({ root }).locks([posted])).toEqual(await locks());
+});
+
+const throughHelper = (helper: string) =>
+  setUp({
+    'helper.js': helper.replace(KEY, 'id').replace('load', 'withLock'),
+    'ship.js':
+      "import { withLock } from './helper.js';\nexport const ship = (id, work) => withLock(`ship:lock:${id}`, work);",
+  });
+
+test('a lock is wrong if its helper is', async () => {
+  const { locks, place } = throughHelper(WRONG);
+  const [lock] = await locks(['ship.js']);
+  expect(lock).toMatchObject({ keyPattern: 'ship:lock:*', verdict: 'wrong' });
+  expect(lock?.findings.map(place)).toEqual(['helper.js:5']);
+});
+
+test('a correct helper is not counted beside the locks of its callers', async () => {
+  expect(await throughHelper(CORRECT).locks()).toMatchObject([
+    { keyPattern: 'ship:lock:*', verdict: 'pass' },
+  ]);
+});
+
+test('a lock whose defect only `strict` reports does not pass', async () => {
+  const files = { 'a.js': CORRECT.replace('crypto.randomUUID()', 'Math.random().toString(36).slice(2, 6)') };
+  expect(await setUp(files).locks()).toMatchObject([
+    { verdict: 'undecided', gaps: [{ kind: 'unconfirmed' }] },
+  ]);
+  expect(await setUp(files, { preset: 'strict' }).locks()).toMatchObject([{ verdict: 'wrong', gaps: [] }]);
+});
