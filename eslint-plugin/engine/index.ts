@@ -1,11 +1,12 @@
 /** Finds Redis lock defects by bounded symbolic execution with fault injection. */
 export { analyze } from './analyze.js';
 export type { AnalysisResult, Finding, LockOnPath, TimeToLive } from './checkers/findings.js';
+export * from './checkers/public.js';
 export { tokenOf, type Token } from './checkers/unique-token.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
-export { argumentNode, argumentsOf, type CommandArguments } from './explore/arguments.js';
+export { argumentsOf } from './explore/arguments.js';
 export type { Gap } from './explore/gaps.js';
 export { roleOf, type Role } from './explore/roles.js';
 export { comparesToken } from './explore/key-context.js';

@@ -67,3 +67,12 @@ test.each([
 ])('%s opens it', (code) => {
   expect(mayContainLock(code)).toBe(true);
 });
+
+test.each(['order', 'concert', 'x'])(
+  'a flag that is read, set and deleted in a finally opens it under the name %s',
+  (name) => {
+    const code = `if (await kv.get(${name})) return; await kv.set(${name}, 1); try { await go(); } finally { await kv.del(${name}); }`;
+    expect(mayContainLock(code)).toBe(true);
+    expect(mayContainLock(code.replace(`del(${name})`, 'del(other)'))).toBe(false);
+  },
+);

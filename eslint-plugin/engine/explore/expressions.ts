@@ -7,7 +7,7 @@ import type { Scope } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { childrenOf, isFunction, type Node } from '../syntax.js';
 
-/** Unlike `argumentNode`, it also looks inside templates and operators. Null if the call does not mention the value. */
+/** Unlike `argumentsOf`, it also looks inside templates and operators. Null if the call does not mention the value. */
 export function expressionOf(value: Value, { site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Node | null {
   const find = (node: Node): Node | null => {
     if (isFunction(node)) return null;

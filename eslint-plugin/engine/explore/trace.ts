@@ -22,6 +22,7 @@ export interface ReturnedStep {
   readonly returned: string | null;
   /** The index to use if the result is a list. */
   readonly item?: number;
+  /** The index of the step whose result is used; by default the previous one. */
   readonly by?: number;
 }
 
@@ -92,7 +93,7 @@ export interface Host {
 /** For each key pattern of this file, another file that acquires or releases it. */
 export interface CrossFileFacts {
   readonly taken: ReadonlyMap<string, string>;
-  /** Only releases that compare the stored value. */
+  /** Includes releases that compare no token. */
   readonly released: ReadonlyMap<string, string>;
 }
 

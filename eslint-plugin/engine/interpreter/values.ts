@@ -49,6 +49,8 @@ export interface Fresh {
   /** `once` means at load time, so all requests share it. */
   readonly created: 'once' | 'perRequest';
   readonly by: Request;
+  /** The call that generated it. */
+  readonly site?: Node;
 }
 
 /** A string with symbolic parts. */

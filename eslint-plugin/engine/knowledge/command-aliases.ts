@@ -1,5 +1,6 @@
 /** Maps the method names of clients and their wrappers to Redis command names. */
 import { memoizeByName } from '../memoize.js';
+import { commandsOfKind } from './commands.js';
 
 /** Methods that are a command under another name. `setNX`, `SETNX` and `setnxAsync` are `setnx` without this table. */
 const ALIASES: Readonly<Record<string, string>> = {
@@ -43,6 +44,10 @@ export const canonicalName = memoizeByName((method) => {
   return (Object.hasOwn(ALIASES, plain) ? ALIASES[plain] : null) ?? plain;
 });
 
+const LOCK_COMMANDS = new Set(
+  commandsOfKind('write', 'read', 'delete', 'expire', 'script').map((name) => name.toUpperCase()),
+);
+
 export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
 
 /**
@@ -51,6 +56,4 @@ export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase(
  */
 export const namesCommand = (word: unknown, method: string): boolean =>
   typeof word === 'string' &&
-  /^(?:SET|SETNX|GET|DEL|UNLINK|P?EXPIRE|EVAL(?:SHA)?)$/.test(
-    /^(?:redis|upstash)(?:command)?$/i.test(method) ? word.toUpperCase() : word,
-  );
+  LOCK_COMMANDS.has(/^(?:redis|upstash)(?:command)?$/i.test(method) ? word.toUpperCase() : word);

@@ -5,27 +5,22 @@
 import { fulfilled } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { TRUE, unknown, type Value } from '../interpreter/values.js';
-import { hasLockWord } from '../knowledge/vocabulary.js';
+import { hasLockWord, isWrapperAcquireName, isWrapperReleaseName } from '../knowledge/vocabulary.js';
 import { memoizeByName } from '../memoize.js';
 import { beginCommand } from './redis/begin.js';
 import type { Server } from './redis/server.js';
 
 /** The `library` of such a wrapper's commands. */
-export const OPAQUE_WRAPPER = 'house';
+export const OPAQUE_WRAPPER = 'opaque wrapper';
 
-const ACQUIRES = /^(?:(?:try|acquire|obtain|take|claim)\w*lock|lock(?:key)?|acquire)$/i;
-const RELEASES = /^(?:(?:release|free|drop)\w*lock|unlock\w*|release)$/i;
-
-export const isWrapperAcquireName = (name: string): boolean => ACQUIRES.test(name);
-
-const isWrapperName = memoizeByName((name) => ACQUIRES.test(name) || RELEASES.test(name));
+const isWrapperName = memoizeByName((name) => isWrapperAcquireName(name) || isWrapperReleaseName(name));
 
 /** Returns undefined unless the call is named as a lock operation and receives a key. */
 export function callOpaqueWrapper(server: Server, call: ExternalCall): Value | undefined {
   const { name, callee, args, scope, site } = call;
   const [key, given] = args;
   if (callee.kind !== 'unknown' || !key || !isWrapperName(name) || !isKey(key)) return undefined;
-  const acquires = ACQUIRES.test(name);
+  const acquires = isWrapperAcquireName(name);
   const command = beginCommand(server, { name: OPAQUE_WRAPPER }, call);
   const keyState = server.find(key);
   if (acquires) {

@@ -146,7 +146,7 @@ export class Platform {
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
     if (source && functionsIn(args).length === 0)
-      return fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest');
+      return { ...fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest'), site };
     if (receive && name === 'randomBytes')
       return callValue(
         receive,

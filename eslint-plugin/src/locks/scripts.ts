@@ -53,7 +53,7 @@ export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Loc
 }
 
 /** Maps a range of the script to the file. If escapes or interpolations shift it, returns the whole string. */
-function placeInText(
+export function placeInText(
   sourceCode: SourceCode,
   { node, text }: ScriptSource,
   range: readonly [number, number],

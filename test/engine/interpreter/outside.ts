@@ -24,7 +24,7 @@ interface Options {
 export interface Program {
   readonly run: Run;
   /**
-   * Calls an export, or a method of the service that an exported class makes, as somebody whom we don't see.
+   * Calls an export, or a method of the service that an exported class makes, as an external caller.
    * @returns what it brought, `throws …`, or why it stopped
    */
   readonly call: (name: string) => string;

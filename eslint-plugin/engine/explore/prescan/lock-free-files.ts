@@ -1,8 +1,13 @@
 /** Rules out files that use Redis but plainly contain no lock. */
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandSpec, type CommandSpec } from '../../knowledge/commands.js';
-import { hasLockWord, isAcquireName, isBusyWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
+import {
+  hasLockWord,
+  isAcquireName,
+  isBusyWord,
+  isReleaseName,
+  isWrapperAcquireName,
+} from '../../knowledge/vocabulary.js';
 import {
   ancestorsOf,
   calledName,

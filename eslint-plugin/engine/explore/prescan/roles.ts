@@ -3,8 +3,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
-import { hasLockWord, isClientName } from '../../knowledge/vocabulary.js';
-import { isWrapperAcquireName } from '../../models/opaque-wrapper.js';
+import { hasLockWord, isClientName, isWrapperAcquireName } from '../../knowledge/vocabulary.js';
 import { delegatedMethod } from '../../models/redis/arguments.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import {
@@ -113,8 +112,9 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
 /** Redis REST APIs take the command in the URL or in the body. */
 function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, program: Program): CallRole {
   const path = url?.type === 'TemplateLiteral' ? url.quasis.map(({ value }) => value.raw).join('') : '';
-  if (/^\/(?:set|setnx)\//i.test(path) || (path === '/' && url?.type === 'TemplateLiteral')) return 'acquire';
-  if (/^\/(?:del|unlink|p?expire)\//i.test(path)) return 'release';
+  const role =
+    path === '/' ? 'acquire' : COMMAND_ROLES.get(/^\/(\w+)\//.exec(path)?.[1]?.toLowerCase() ?? '');
+  if (role) return role;
   const body =
     options?.type === 'ObjectExpression'
       ? options.properties.find(
