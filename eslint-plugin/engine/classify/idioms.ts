@@ -14,7 +14,7 @@ import {
 import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
 import type { Facts } from './facts.js';
 import { isKeyPassedOn } from './look-alikes.js';
-import { hasLockingCaller, isSetByLockFunction } from './names.js';
+import { hasLockingCaller, isReadAsLock, isSetByLockFunction } from './names.js';
 import {
   containsFreshRandom,
   storesFlag,
@@ -126,3 +126,16 @@ export const hasAnySignOfLock = (facts: Facts): boolean =>
 export const isConfirmedByCaller = (facts: Facts): boolean =>
   !!facts.baselineTrace.context.isConfirmedByCaller?.(facts.keyState.acquire.site) &&
   !hasOnlyDeliberateDeletes(facts);
+
+/** A random key cannot be contended. If it is used as a lock all the same, that is a defect for the checkers. */
+export const isScratchKey = (facts: Facts): boolean =>
+  containsFreshRandom(facts.keyState.key) &&
+  !(isCriticalSection(facts) && (facts.names.lock || facts.comparesOwner));
+
+/** A flag that the code treats as a lock is tested and set, and a request that finds it set skips the work. */
+export const guardsWorkWithoutNx = (facts: Facts): boolean =>
+  facts.creation === 'write' &&
+  !facts.names.marker &&
+  (facts.names.lockKey || isReadAsLock(facts)) &&
+  isCheckedFlag(facts) &&
+  facts.contended.skipsWork;

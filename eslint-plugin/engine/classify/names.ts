@@ -1,6 +1,7 @@
 /** Name heuristics: what the key and the functions on its call stacks are called. */
-import type { KeyUse } from '../explore/key-context.js';
+import { readBeforeAcquire, type KeyUse } from '../explore/key-context.js';
 import { callerNames, entryNames, isCalledLockKey, wordsOf } from '../explore/names.js';
+import { localSite } from '../explore/sites.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
 import {
@@ -9,6 +10,7 @@ import {
   isBusyWord,
   isFailureName,
   isGenericName,
+  isLockedState,
   isLockFunctionName,
   isLockKeyName,
   isLockKeyPart,
@@ -20,6 +22,7 @@ import {
 } from '../knowledge/vocabulary.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
+import { ancestorsOf, lastName } from '../syntax.js';
 import type { KeyOnPath } from './key-on-path.js';
 
 export interface NameFacts {
@@ -99,3 +102,11 @@ export const isSetByLockFunction = ({ acquire }: KeyState): boolean =>
 /** True inside a project's own `setIfAbsent(key, value, ttl)`. */
 export const isSetNxWrapper = ({ acquire }: KeyState): boolean =>
   canonicalName(callerNames(acquire).at(-1) ?? '') === 'setnx';
+
+/** True for `const locked = await redis.get(key)` before the SET. */
+export function isReadAsLock({ baselineTrace, keyState }: KeyOnPath): boolean {
+  const read = readBeforeAcquire(baselineTrace, keyState);
+  const target = read && ancestorsOf(localSite(read)).find(({ type }) => type !== 'AwaitExpression');
+  const name = target?.type === 'VariableDeclarator' ? lastName(target.id) : '';
+  return isLockedState(name) || namesLockKey(name);
+}

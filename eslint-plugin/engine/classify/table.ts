@@ -24,6 +24,7 @@ import {
 import type { Classification, EvidenceName, Verdict } from './evidence.js';
 import type { Facts } from './facts.js';
 import {
+  guardsWorkWithoutNx,
   hasAnySignOfLock,
   ignoresContention,
   isBusyFlag,
@@ -40,6 +41,7 @@ import {
   isNamedAsMarker,
   isOwnedByRequest,
   isRefusableLockFunction,
+  isScratchKey,
   isUndoneInCatch,
   recordsHolder,
   resemblesCriticalSection,
@@ -58,7 +60,7 @@ import {
   isWrittenUnderLock,
 } from './look-alikes.js';
 import { hasLockingCaller, isSetNxWrapper } from './names.js';
-import { containsFreshRandom, storesFlag, storesHeartbeat } from './stored-value.js';
+import { storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
   isDeletedInFinally,
@@ -91,7 +93,7 @@ const PAIRED: readonly Row[] = [
   ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
   ['confirmed', 'confirmedByCaller', isConfirmedByCaller],
   ['notALock', 'unconditionalWrite', (f) => !mayBeLock(f.baselineTrace, f.keyState)],
-  ['notALock', 'privateKey', (f) => containsFreshRandom(f.keyState.key)],
+  ['notALock', 'privateKey', isScratchKey],
   ['notALock', 'counter', isCounter],
   ['notALock', 'storesData', isInitialValue],
   ['confirmed', 'ownerCompared', isOwnedByRequest],
@@ -173,6 +175,7 @@ const WITHOUT_NX: Section = {
 /** A key that this file sets, and neither deletes nor renews. */
 const ACQUIRE_ONLY: Section = {
   rows: [
+    ['confirmed', 'excludesCompetitor', guardsWorkWithoutNx],
     ['likely', 'nonAtomicAcquire', isCheckThenSetLock],
     ['undecided', 'noReleaseFound', isCheckThenSetFlag],
     ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],

@@ -33,8 +33,19 @@ test.each([
     'confirmed brokenAcquire',
     request("await redis.set(key, '1', 'EX', 9); await pack(id); await redis.del(key);", 'lock'),
   ],
+  ['likely nonAtomicAcquire', pair('lock', 'unlock').replace("'1', 'EX', 9, 'NX'", "randomUUID(), 'EX', 9")],
   [
-    'likely nonAtomicAcquire',
+    'confirmed excludesCompetitor',
+    request(
+      "const isLocked = await redis.exists(key); if (isLocked) return; await redis.setex(key, 9, '1'); await pack(id);",
+    ),
+  ],
+  [
+    'confirmed releasedAfterWork',
+    request(`${ACQUIRE} await pack(id); await redis.del(key);`, 'lock').replace('+ id', '+ randomUUID()'),
+  ],
+  [
+    'confirmed excludesCompetitor',
     request("if (await redis.get(key)) return; await redis.set(key, '1', 'EX', 9); await pack(id);", 'lock'),
   ],
   ['likely keptOnSuccess', request(UNDONE_ON_FAILURE, 'lock')],
