@@ -36,6 +36,7 @@ const OPERATION = new RegExp(
     String.raw`[.'"\x60](?:${commandsOfKind('delete', 'expire', 'script').join('|')})(?:ro|Async|Buffer)?\b(?!\(\))(?<!on\(.unlink)`,
     String.raw`\.release\w*\((?!\))|\W(?:release|unlock)\w*\([^)\s]`,
     CONDITIONAL_WRITE,
+    String.raw`\b(?:is_?)?lock(?:ed)? = await [\w.]+\.(?:get|exists)\(`,
     String.raw`\W(?:define(?:Command|Script)|redis\.p?call|invokeScript)`,
     String.raw`\W(?:del|remove|invalidate)\w*\([^)]{0,80}lock|\.set(?:ex)?\([^)]{0,80}(?:(?<![bc])lock|mutex)`,
   ].join('|'),

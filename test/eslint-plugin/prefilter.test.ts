@@ -53,6 +53,7 @@ test.each([
 
 test.each([
   "const ok = await redis.set(key, 1, 'NX');",
+  'const locked = await redis.get(key); if (!locked) await redis.setex(key, 9, 1);',
   'if ((await redis.incr(key)) > 1) return; await work(); await redis.del(key);',
   "await redis.set(key, 1, { conditionalSet: 'onlyIfDoesNotExist' });",
   'const del = promisify(client.del); await del(lockKey);',
