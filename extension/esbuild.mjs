@@ -9,35 +9,16 @@ import { slimTypescript } from './slim-typescript.mjs';
 const here = import.meta.dirname;
 const { version } = JSON.parse(await readFile(`${here}/package.json`, 'utf8'));
 
-/** The file of ESLint that defines `SourceCode`, the one thing that we import from its main entry. */
-const SOURCE_CODE = 'lib/languages/js/source-code/index.js';
-
-/** ESLint's `Linter` brings its 290 core rules along, and its main entry much more. None of that is ever run here. */
-const slimEslint = {
-  name: 'slim-eslint',
-  setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^eslint$/ }, ({ resolveDir }) => ({
-      path: createRequire(`${resolveDir}/`)
-        .resolve('eslint/package.json')
-        .replace(/package\.json$/, SOURCE_CODE),
-    }));
-    onLoad({ filter: /[\\/]eslint[\\/]lib[\\/]rules[\\/]index\.js$/ }, () => ({
-      contents: 'module.exports = new Map();',
-    }));
-  },
-};
-
 await rm(`${here}/dist`, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: here,
   entryPoints: {
     extension: 'src/client/extension.ts',
     server: 'src/server/main.ts',
-    linter: 'src/server/linter/worker.ts',
-    typescript: 'src/server/linter/typescript.ts',
-    languages: 'src/server/linter/languages.ts',
+    analysis: 'src/server/analysis/worker.ts',
+    typescript: 'src/server/analysis/typescript.ts',
+    frontends: 'src/server/analysis/frontends.ts',
     'eslint-levels': 'src/server/eslint/main.ts',
-    'over-files': '../eslint-plugin/dist/over-files-worker.js',
   },
   outdir: 'dist',
   bundle: true,
@@ -47,14 +28,14 @@ const { metafile } = await build({
   target: 'node20',
   format: 'cjs',
   supported: { 'dynamic-import': false }, // bundles that are loaded late are CommonJS, too
-  external: ['vscode', './typescript.js', './languages.js'],
+  external: ['vscode', 'pnpapi', './frontends.js'],
   define: { 'process.env.LOCKPROOF_VERSION': JSON.stringify(version) },
   // As they are before the plugin bundles them: tree-sitter has a file of its own for CommonJS.
   alias: {
     'eslint-plugin-lockproof/languages': `${here}/../eslint-plugin/dist/frontends/index.js`,
     'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'),
   },
-  plugins: [slimEslint, slimTypescript],
+  plugins: [slimTypescript],
   metafile: true,
   logLevel: 'warning',
 });
@@ -62,4 +43,5 @@ await cp(`${here}/../eslint-plugin/dist/tree-sitter`, `${here}/dist/tree-sitter`
 const grammars = ['go', 'java', 'python'].map((name) => `../node_modules/tree-sitter-${name}/package.json`);
 await writeNotices([...Object.keys(metafile.inputs), ...grammars], here);
 await copyRulePages(`${here}/../eslint-plugin/docs/rules`, `${here}/dist/rules`);
+await copyFile(`${here}/../eslint-plugin/dist/config.schema.json`, `${here}/dist/config.schema.json`);
 await copyFile(`${here}/../LICENSE`, `${here}/LICENSE`);

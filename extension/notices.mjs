@@ -13,7 +13,8 @@ const LICENCE_FILE = /^(?:licen[cs]e|third-?party-?notices?|notice)/i;
 export async function writeNotices(inputs, root) {
   const folders = inputs.flatMap((input) => PACKAGE_FOLDER.exec(input)?.[0] ?? []);
   const notices = await Promise.all([...new Set(folders)].map((folder) => notice(resolve(root, folder))));
-  await writeFile(resolve(root, 'dist/NOTICES.txt'), notices.sort().join('\n'));
+  const vendored = await readFile(resolve(root, '../eslint-plugin/dist/vendor/LICENSES.txt'), 'utf8');
+  await writeFile(resolve(root, 'dist/NOTICES.txt'), [...notices.sort(), vendored].join('\n'));
 }
 
 async function notice(folder) {

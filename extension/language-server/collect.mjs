@@ -4,12 +4,11 @@ import { cp, rm } from 'node:fs/promises';
 const here = import.meta.dirname;
 const PARTS = [
   'server.js',
-  'linter.js',
+  'analysis.js',
   'typescript.js',
-  'languages.js',
+  'frontends.js',
   'tree-sitter',
   'eslint-levels.js',
-  'over-files.js',
   'rules',
   'NOTICES.txt',
 ];

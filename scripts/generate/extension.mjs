@@ -5,7 +5,7 @@ import { between, table, WORDS } from './texts.mjs';
 
 const source = (name) => loadTypescript(new URL(`../../extension/src/protocol/${name}.ts`, import.meta.url));
 const { SETTINGS } = await source('settings');
-const { DIALECTS } = await source('languages');
+const { EDITOR_LANGUAGES } = await source('languages');
 
 const RULES = Object.entries(plugin.rules).sort(([a], [b]) => a.localeCompare(b));
 const textsOf = (language) => [
@@ -23,7 +23,7 @@ const textsOf = (language) => [
 /** package.json with the settings and the languages that start the extension. */
 export function manifest(text) {
   const json = JSON.parse(text);
-  json.activationEvents = Object.keys(DIALECTS).map((language) => `onLanguage:${language}`);
+  json.activationEvents = Object.keys(EDITOR_LANGUAGES).map((language) => `onLanguage:${language}`);
   json.capabilities.untrustedWorkspaces.restrictedConfigurations = Object.entries(SETTINGS)
     .filter(([, { restricted }]) => restricted)
     .map(([name]) => `lockproof.${name}`);

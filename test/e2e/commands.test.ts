@@ -26,7 +26,7 @@ it('scans all files, repairs the open one, and shows the log', async () => {
   await workbench.waitForProblems('lockproof', FOUND);
   expect(await workbench.editorText()).toContain('await releaseLease(');
   await workbench.runCommand('Lockproof: Fix All in File');
-  await workbench.waitForNotification(/^Nothing here can be repaired automatically/);
+  await workbench.waitForNotification(/^Nothing here can be fixed automatically/);
 
   await workbench.runCommand('Lockproof: Show Output');
   await workbench.page

@@ -1,6 +1,6 @@
 /**
  * What a person does every day, in one window and in this order: look at the race behind a finding, see both halves of the
- * wrong lock, repair it by hand or on save, switch the rule off. The workspace is one that nobody trusts: nothing is missing there.
+ * wrong lock, repair it by hand or on save, switch the rule off. The workspace is untrusted, which must not matter.
  */
 import { afterAll, expect, it } from 'vitest';
 import { createProject, repairedLock, wrongLock } from '../extension/support/project.js';
@@ -26,14 +26,9 @@ it('shows the race of a finding in three themes, and a step leads to its line', 
   await page.locator('.part.statusbar', { hasText: 'Restricted Mode' }).waitFor();
   await workbench.openFile('stock.ts');
   await workbench.waitForSquiggle('error');
-  expect(await workbench.openQuickFixes(15, 11)).toEqual([
-    'Repair this lock (lockproof/no-blind-release)',
-    'Show the race',
-    'Disable lockproof/no-blind-release for this line',
-    'Disable lockproof/no-blind-release for this file',
-  ]);
-  await page.keyboard.press('Escape');
-  await workbench.runCommand('Lockproof: Show the Race');
+  const hover = await workbench.openHover(15, 25);
+  expect(await hover.innerText()).toContain('The lock is acquired here.');
+  await hover.getByText('Show the race').click();
 
   await workbench.webview.getByRole('heading', { name: "A deletes B's lock" }).waitFor();
   for (const [name, [theme, kind]] of Object.entries(THEMES)) {
@@ -50,25 +45,17 @@ it('shows the race of a finding in three themes, and a step leads to its line', 
   await step.focus();
   await page.keyboard.press('Enter');
   await page.locator('[id="status.editor.selection"]', { hasText: 'Ln 15, Col 11' }).waitFor();
+  await page.locator('.view-overlays [class*="TextEditorDecorationType"]').waitFor();
 });
 
-it('leads from one half of the bug to the other, and repairs both through the quick-fix menu', async () => {
+it('fixes the lock from the panel, which then shows the race ending well', async () => {
   await workbench.openFile('stock.ts');
   const problems = await workbench.waitForProblems('lockproof', FOUND);
   expect(problems.map(({ severity }) => severity)).toEqual(['error', 'error']);
   await workbench.waitForLanguageStatus(/2 findings/);
 
-  const release = problems.find(({ code }) => code === 'lockproof/no-blind-release');
-  if (!release) throw new Error('the blind release has no row');
-  await workbench.goTo(release.line, release.column);
-  await workbench.runCommand('Show or Focus Hover');
-  await page.locator('.monaco-hover:visible', { hasText: 'The lock is taken here.' }).waitFor();
-  await workbench.screenshot('related-location');
-
-  const title = 'Repair this lock (lockproof/no-blind-release)';
-  expect(await workbench.openQuickFixes(release.line, release.column)).toContain(title);
-  await workbench.screenshot('quick-fix-menu');
-  await workbench.chooseQuickFix(title);
+  await workbench.webview.getByRole('link', { name: 'Fix', exact: true }).click();
+  await workbench.webview.getByRole('heading', { name: 'Fixed: B keeps its lock' }).waitFor();
   expect(project.read('stock.ts')).toBe(wrongLock);
 
   await workbench.save();
@@ -89,7 +76,7 @@ it('repairs on save where the user wants that, and switches a rule off for a lin
   project.write('parts.ts', wrongLock);
   await workbench.openFile('parts.ts');
   await workbench.waitForProblems('lockproof', FOUND);
-  await workbench.openQuickFixes(15, 11);
+  expect(await workbench.openQuickFixes(15, 11)).toContain('Show the race');
   await workbench.chooseQuickFix('Disable lockproof/no-blind-release for this line');
   await workbench.waitForProblems('lockproof', ['lockproof/require-unique-token']);
   expect(await workbench.editorText()).toContain('// eslint-disable-next-line lockproof/no-blind-release');

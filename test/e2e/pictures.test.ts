@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createProject } from '../extension/support/project.js';
+import { FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from '../extension/support/samples.js';
 import { ownVscode } from './workbench/vscode.js';
 
 /** Nothing that a reader would have to look past. */
@@ -17,20 +18,27 @@ const SETTINGS = {
   'problems.showCurrentInStatus': false,
 };
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
+const OTHER_LOCKS = {
+  'mutex.js': MUTEX,
+  'backup.js': mutexCaller('backup'),
+  'finish.js': FINISH,
+  'kv.js': GUARDED_KV,
+  'payout.js': KV_CALLER,
+};
 
 const LANGUAGES = [
   {
     locale: 'en',
     end: '',
     drawing: 'race.svg',
-    title: 'Repair this lock (lockproof/no-blind-release)',
+    title: 'Show the race',
     command: 'Lockproof: Scan Workspace',
   },
   {
     locale: 'zh-cn',
     end: '.zh-CN',
     drawing: 'race.zh-cn.svg',
-    title: '修复这把锁（lockproof/no-blind-release）',
+    title: '显示竞态',
     command: 'Lockproof: 扫描工作区',
   },
 ] as const;
@@ -52,20 +60,37 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, com
     await workbench.waitForProblems('lockproof', FOUND);
     const rows = page.locator('.markers-panel .monaco-list-row');
     await workbench.screenshot(`findings${end}`, tabs, rows.last());
-    await workbench.findCommand(command);
-    await page.keyboard.press('Escape');
+    await page.keyboard.press('Control+J');
 
-    // High enough for all lines with what opens below them: a hover takes a quarter of the editor at most.
-    await page.setViewportSize({ width: 1000, height: 2400 });
     expect(await workbench.openQuickFixes(15, 11)).toContain(title);
     await workbench.screenshot(`quick-fix${end}`, tabs, page.locator('.action-widget').first());
     await page.keyboard.press('Escape');
 
-    await workbench.goTo(15, 25); // behind the call, where TypeScript has nothing to add
-    await workbench.runCommand('Show or Focus Hover');
-    const story = page.locator('.monaco-hover:visible', { has: page.locator('ol') });
-    await story.hover(); // waits until it has its size
-    await workbench.screenshot(`story${end}`, tabs, story);
+    const hover = await workbench.openHover(15, 25); // behind the call, where TypeScript has nothing to add
+    await hover.hover(); // waits until it has its size
+    await workbench.screenshot(`hover${end}`, tabs, hover);
+
+    await hover.getByText(title).click();
+    await page.setViewportSize({ width: 1400, height: 620 });
+    for (const [name, text] of Object.entries(OTHER_LOCKS)) project.write(name, text);
+    await workbench.runCommand(command);
+    await workbench.lockRows.first().waitFor();
+    await page.locator('.notification-list-item .monaco-button').first().waitFor();
+    await workbench.runCommand('Notifications: Clear All Notifications');
+    const parts = [page.locator('.part.activitybar'), page.locator('.part.editor')];
+    await workbench.screenshot(`locks${end}`, ...parts);
+
+    project.write('.vscode/settings.json', '{ "workbench.colorTheme": "Default Dark Modern" }');
+    await workbench.webview.locator('body.vscode-dark').waitFor();
+    await workbench.openFile('stock.ts');
+    await (await workbench.openHover(15, 25)).hover();
+    await workbench.saveArtifact(`dark${end}`);
+    await page.keyboard.press('Escape');
+    await workbench.webview.locator('a.button').click();
+    await workbench.webview.locator('li.fixed a').click();
+    await page.locator('.view-overlays [class*="TextEditorDecorationType"]').waitFor();
+    await workbench.lockRows.filter({ hasText: 'order:lock:*' }).locator('.codicon-pass').waitFor();
+    await workbench.screenshot(`fixed${end}`, ...parts);
 
     for (const [name, file, style] of [
       [`race${end}`, drawing, 'width: 900px; background: #fff'],

@@ -7,10 +7,10 @@ import { ownVscode } from './workbench/vscode.js';
 import type { Workbench } from './workbench/workbench.js';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
-/** What no file shows by itself: one takes the lock, another deletes it. */
+/** What no file shows by itself: one acquires the lock, another deletes it. */
 const SPLIT = 'lockproof/no-blind-release';
 const REDIS = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
-const START = `${REDIS}export const start = (id) => redis.set(\`order:lock:\${id}\`, 'x', 'PX', 8000, 'NX');\n`;
+const START = `${REDIS}export const start = (id) => redis.set(\`order:lock:\${id}\`, crypto.randomUUID(), 'PX', 8000, 'NX');\n`;
 const FINISH = `${REDIS}export const finish = (id) => redis.del(\`order:lock:\${id}\`);\n`;
 
 const vscode = await ownVscode();
@@ -93,8 +93,8 @@ describe('in the window of one folder', () => {
     // Whole folders, there and back.
     project.write('old/stock.ts', wrongLock);
     for (const [from, to] of [
-      ['old', 'new'],
-      ['new', 'old'],
+      ['old', 'new.v2'],
+      ['new.v2', 'old'],
     ] as const) {
       await page.locator('.markers-panel .monaco-list-row', { hasText: `stock.ts${from}` }).waitFor();
       renameSync(join(project.folder, from), join(project.folder, to));
@@ -107,8 +107,7 @@ describe('in the window of one folder', () => {
 
   it('lists the locks: both halves stand together, whatever file they are in, and lead to their lines', async () => {
     const { page } = workbench;
-    const view = page.locator('.pane', { has: page.locator('h3', { hasText: 'Redis Locks' }) });
-    const rows = view.locator('.monaco-list-row');
+    const rows = workbench.lockRows;
     // The scan has opened it.
     await rows.filter({ hasText: 'wrong, 8 s, 2 files' }).waitFor();
     const release = rows.filter({ hasText: 'finish.js:3 src' });
@@ -117,5 +116,15 @@ describe('in the window of one folder', () => {
     await release.click();
     await page.locator('.tab.active[data-resource-name="finish.js"]').waitFor();
     await page.locator('[id="status.editor.selection"]', { hasText: 'Ln 3' }).waitFor();
+  });
+
+  it('settles an undecided lock from the view', async () => {
+    rmSync(join(project.folder, 'src/start.js'));
+    await workbench.runCommand('View: Close Other Editors in Group');
+    const row = workbench.lockRows.filter({ hasText: 'undecided' });
+    await row.hover();
+    await row.getByRole('button', { name: 'Not a lock' }).click();
+    await row.waitFor({ state: 'detached' });
+    expect(await workbench.editorText()).toContain('// lockproof: not-a-lock');
   });
 });

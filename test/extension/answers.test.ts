@@ -27,27 +27,25 @@ it('leads from each half of the bug to the other', async () => {
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
   expect(await related(document)).toEqual([
     ['The lock is released here. redis.del(key)'],
-    ["The lock is taken here. redis.set(key, 'locked', 'PX', 8000, 'NX')"],
+    ["The lock is acquired here. redis.set(key, 'locked', 'PX', 8000, 'NX')"],
   ]);
 });
 
-it('tells beside a finding how the race goes, with the user’s own key', async () => {
+it('lists the race in the hover of an editor without the panel', async () => {
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
   const hover = await document.hover('redis.del(key)');
   const text =
     hover && 'value' in (hover.contents as object) ? (hover.contents as { value: string }).value : '';
   // The wrong moment comes first, then the way there.
-  expect(text.replaceAll(document.uri, '').split('\n')).toEqual([
-    "**A deletes B's lock** ([line 15](#L15))  ",
-    '`redis.del(key)`  ',
-    'B still works, now without a lock. The next request gets in beside it.',
+  expect(text.split('\n')).toEqual([
+    "If request A outlives the 8 s TTL, **A deletes B's lock** (line 15).",
     '',
-    '1. A takes the lock for 8 s ([line 8](#L8))',
-    '2. A still works when the 8 s are over ([line 11](#L11))',
-    '3. B takes the lock for 8 s ([line 8](#L8))',
-    "4. **A deletes B's lock** ([line 15](#L15))",
+    '1. A acquires the lock for 8 s · line 8',
+    '2. A is still working when the 8 s TTL expires · line 11',
+    '3. B acquires the lock for 8 s · line 8',
+    "4. A deletes B's lock · line 15",
     '',
-    expect.stringContaining('no-blind-release.md)'),
+    expect.stringMatching(/\(file:.*\/dist\/rules\/no-blind-release\.md\)$/),
   ]);
   expect(hover?.range).toEqual(document.rangeOf('redis.del(key)'));
   expect(await document.hover('import')).toBeNull();
@@ -60,11 +58,11 @@ it('speaks Chinese to those whose editor does', async () => {
   });
   const document = await chinese.open(project.folder, 'stock.ts', 'typescript', wrongLock);
   const [token, release] = await document.diagnostics();
-  expect(token?.message).toMatch(/^所有请求都把同一个值 `'locked'` 写进 `key`/);
+  expect(token?.message).toMatch(/^可能误删其他请求的锁。所有请求都把同一个值 'locked' 写进 “key”。$/);
   expect(release?.relatedInformation?.[0]?.message).toBe('在这里加锁。');
   const titles = (await document.codeActions(document.rangeOf('redis.del(key)'))).map(({ title }) => title);
-  expect(titles).toEqual([
-    '修复这把锁（lockproof/no-blind-release）',
+  expect(titles[0]).toMatch(/令牌/);
+  expect(titles.slice(-2)).toEqual([
     '在这一行禁用 lockproof/no-blind-release',
     '在这个文件中禁用 lockproof/no-blind-release',
   ]);
@@ -82,7 +80,7 @@ describe('Lua', () => {
     expect(finding.code).toBe('lockproof/no-unguarded-script');
     expect(document.textAt(finding.range)).toBe("redis.call('DEL', KEYS[1])");
     const [byHand, disable] = await document.codeActions(finding.range);
-    expect(byHand?.title).toBe('Repair it by hand, because the callers have to pass the token');
+    expect(byHand?.title).toBe('Fix it by hand, because the callers have to pass the token');
     if (!disable) throw new Error('there is no action');
     await document.apply(disable);
     expect(document.text.split('\n')[1]).toBe('-- eslint-disable-next-line lockproof/no-unguarded-script');
@@ -106,7 +104,7 @@ export async function run(lockKey: string, token: string, work: () => Promise<vo
     expect(document.textAt(finding.range)).toBe("redis.call('del', KEYS[1])");
     expect(await related(document)).toEqual([
       [
-        "The lock is taken here. redis.set(lockKey, token, 'PX', 8000, 'NX')",
+        "The lock is acquired here. redis.set(lockKey, token, 'PX', 8000, 'NX')",
         'The lock is released here. redis.eval(UNLOCK, 1, lockKey)',
       ],
     ]);

@@ -44,6 +44,8 @@ describe('the lock is found, at its place', () => {
     ['behind a byte order mark', 'stock.ts', 'typescript', `\uFEFF${wrongLock}`],
     ['between Windows line ends', 'stock.ts', 'typescript', wrongLock.replaceAll('\n', '\r\n')],
     ['behind a hashbang', 'stock.ts', 'typescript', `#!/usr/bin/env tsx\n${wrongLock}`],
+    ['among type annotations in JavaScript', 'stock.js', 'javascript', wrongLock],
+    ['in a component', 'Stock.vue', 'vue', `<script setup lang="ts">\n${wrongLock}</script>\n`],
     ['beside JSX', 'stock.tsx', 'typescriptreact', wrongLockWithJsx],
     ['among decorators', 'stock.ts', 'typescript', wrongLockAmongDecorators],
     ['in a CommonJS module of TypeScript', 'stock.cts', 'typescript', wrongLockInCommonJs],
@@ -82,12 +84,7 @@ describe('nothing is reported', () => {
     expect(await reported('extension.js', 'javascript', bundle)).toEqual([]);
   });
 
-  it('in TypeScript that calls itself JavaScript', async () => {
-    expect(await reported('stock.js', 'javascript', wrongLock)).toEqual([]);
-  });
-
-  it('in a language that is not linted', async () => {
-    const component = `<script setup lang="ts">\n${wrongLock}</script>\n`;
-    expect(await reported('Stock.vue', 'vue', component)).toEqual([]);
+  it('in an unsupported language', async () => {
+    expect(await reported('stock.md', 'markdown', wrongLock)).toEqual([]);
   });
 });

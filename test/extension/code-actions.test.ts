@@ -1,131 +1,84 @@
-/** Diagnostics and quick fixes from findings, without a server. */
+/** Code actions and edits, without a server. */
+import type { Edit } from 'eslint-plugin-lockproof/project';
 import { describe, expect, it } from 'vitest';
-import { CodeActionKind, DiagnosticSeverity, type CodeAction, type Range } from 'vscode-languageserver/node';
-import { TextDocument } from 'vscode-languageserver-textdocument';
-import { asksFor, quickFixes } from '../../extension/src/server/answers/code-actions.js';
-import { toDiagnostic } from '../../extension/src/server/answers/diagnostics.js';
-import { editsBetween } from '../../extension/src/server/answers/edits.js';
-import type { Finding } from '../../extension/src/server/linter/findings.js';
+import { Range } from 'vscode-languageserver/node';
+import {
+  annotate,
+  disableFile,
+  disableLine,
+  findCommentStyle,
+} from '../../extension/src/server/analysis/comments.js';
+import { editsBetween, mapRange } from '../../extension/src/server/analysis/edits.js';
+import type { EditorFinding, Offers } from '../../extension/src/server/analysis/types.js';
+import { asksFor, listQuickFixes, toAction } from '../../extension/src/server/answers/code-actions.js';
+import { findingsIn } from '../../extension/src/server/answers/diagnostics.js';
 
-const create = (text: string, language = 'typescript') =>
-  TextDocument.create('file:///stock.ts', language, 7, text);
-const document = create('take(key);\nredis.del(key);\n');
-const finding: Finding = {
-  rule: 'lockproof/no-blind-release',
+const uri = 'file:///stock.ts';
+const rule = 'lockproof/no-blind-release';
+const range = (line: number, start: number, end = start): Range => Range.create(line, start, line, end);
+const finding: EditorFinding = {
+  id: 'id',
+  rule,
   severity: 'error',
   message: 'deletes the lock of another request',
-  span: [17, 20],
-  url: 'https://example.org/no-blind-release',
-  lock: {
-    pattern: null,
-    steps: [
-      { role: 'acquire', span: [0, 9] },
-      { role: 'release', span: [11, 25] },
-    ],
-  },
-  race: null,
-  repairs: [
-    { title: null, span: [11, 25], text: 'release(lease)' },
-    { title: 'Compare', span: [11, 25], text: 'compare(key)' },
-  ],
-  byHand: null,
-  parts: null,
-  commentAbove: 'code',
+  range: range(1, 6, 9),
+  underline: range(1, 6, 9),
+  page: 'file:///rules/no-blind-release.md',
+  related: [],
+  race: { key: 'key', steps: [], cost: '', expiresAfter: null },
 };
-const range = (line: number, start: number, end = start): Range => ({
-  start: { line, character: start },
-  end: { line, character: end },
-});
 
-describe('a diagnostic', () => {
-  it('says who reports what, how bad it is, where the other half is, and where to read more', () => {
-    expect(toDiagnostic(document, finding, 'en')).toEqual({
-      source: 'lockproof',
-      code: 'lockproof/no-blind-release',
-      codeDescription: { href: 'https://example.org/no-blind-release' },
-      severity: DiagnosticSeverity.Error,
-      message: 'deletes the lock of another request',
-      range: range(1, 6, 9),
-      relatedInformation: [
-        { message: 'The lock is taken here.', location: { uri: 'file:///stock.ts', range: range(0, 0, 9) } },
-      ],
-    });
-  });
-
-  it('has no link where a rule has no page, and no related places where no lock is seen', () => {
-    const diagnostic = toDiagnostic(
-      document,
-      { ...finding, severity: 'hint', url: undefined, lock: null },
-      'en',
-    );
-    expect(Object.keys(diagnostic).sort()).toEqual(['code', 'message', 'range', 'severity', 'source']);
-    expect(diagnostic.severity).toBe(DiagnosticSeverity.Hint);
-  });
-});
-
-const english = { language: 'en', drawsRace: false } as const;
-const titles = (actions: CodeAction[]) => actions.map(({ title }) => title);
+const applyEdits = (text: string, edits: readonly Edit[]): string =>
+  edits.reduceRight(
+    (result, edit) => result.slice(0, edit.range[0]) + edit.text + result.slice(edit.range[1]),
+    text,
+  );
 
 describe('quick fixes', () => {
-  it('carry their edit, tied to the version of the document; a fix is preferred to a suggestion', () => {
-    const actions = quickFixes(document, [finding], range(1, 7), english);
-    expect(actions.map(({ title, isPreferred }) => [title, isPreferred])).toEqual([
-      ['Repair this lock (lockproof/no-blind-release)', true],
-      ['Compare', false],
-      ['Disable lockproof/no-blind-release for this line', undefined],
-      ['Disable lockproof/no-blind-release for this file', undefined],
-    ]);
-    expect(actions[0]).toMatchObject({
-      kind: CodeActionKind.QuickFix,
-      diagnostics: [toDiagnostic(document, finding, 'en')],
-      edit: {
-        documentChanges: [
-          {
-            textDocument: { uri: 'file:///stock.ts', version: 7 },
-            edits: [{ range: range(1, 0, 14), newText: 'release(lease)' }],
-          },
-        ],
-      },
-    });
-  });
+  const client = { language: 'en', isExtension: true } as const;
+  const edit = { textDocument: { uri, version: 7 }, edits: [{ range: finding.range, newText: '' }] };
+  const safe = { title: 'Safe', isSafe: true, caveats: [], edits: [edit], raceTest: null };
+  const unsafe = { ...safe, title: 'Unsafe', isSafe: false, caveats: ['The TTL changes'] };
 
-  it('repair first, then show the race, and silence a finding last: VS Code marks the first and puts what has no finding at the end', () => {
-    const race = { key: 'key', ttlMs: null, steps: [], cost: 'bothWork' } as const;
-    const parts = {} as NonNullable<Finding['parts']>;
-    const found = [finding, { ...finding, repairs: [], race, parts }];
-    const actions = quickFixes(document, found, range(1, 7), { language: 'en', drawsRace: true });
-    expect(titles(actions).map((title) => title.replace(/ .*/, ''))).toEqual([
-      'Repair',
-      'Repair',
-      'Compare',
-      'Show',
-      ...Array<string>(4).fill('Disable'),
+  it('come once each, safe ones first, before the race and the disable comments', () => {
+    const byHand = { title: 'By hand', message: '', links: [] };
+    const offers = [[byHand], [unsafe], [safe, unsafe]].map((fixes): Offers => ({
+      finding,
+      fixes,
+      disableLine: edit,
+      disableFile: edit,
+    }));
+    const actions = listQuickFixes(uri, offers, client);
+    expect(actions.map(({ title, isPreferred }) => [title, isPreferred])).toEqual([
+      ['Safe', true],
+      ['Unsafe. The TTL changes', false],
+      ['By hand', false],
+      ['Show the race', undefined],
+      [`Disable ${rule} for this line`, undefined],
+      [`Disable ${rule} for this file`, undefined],
     ]);
     expect(actions.filter(({ diagnostics }) => !diagnostics?.length)).toEqual([]);
-    expect(actions[3]?.command?.arguments).toEqual(['file:///stock.ts', { line: 1, character: 6 }]);
+    expect(actions[0]?.edit).toEqual({ documentChanges: [edit] });
   });
 
-  it('say why there is none, and lead to the page that shows how to do it by hand', () => {
-    const byHand = { advice: 'Repair it by hand, because …', page: 'https://example.org/page.md#by-hand' };
-    const [first] = quickFixes(document, [{ ...finding, repairs: [], byHand }], range(1, 7), english);
-    expect(first).toMatchObject({ title: byHand.advice, data: { page: byHand.page } });
-    expect(first?.edit).toBeUndefined();
+  it('get a preview if the user has not read what they change', () => {
+    expect(toAction(uri, safe, client, true).edit?.changeAnnotations).toBeUndefined();
+    expect(toAction(uri, unsafe, client, true).edit?.changeAnnotations).toMatchObject({
+      fix: { label: 'Unsafe. The TTL changes' },
+      optional: { needsConfirmation: true },
+    });
   });
 
   it.each([
-    ['inside', range(1, 7), true],
-    ['at the start', range(1, 6), true],
-    ['at the end', range(1, 9), true],
-    ['around', { start: { line: 0, character: 0 }, end: { line: 2, character: 0 } }, true],
-    ['before', range(1, 0, 5), false],
-    ['behind', range(1, 10, 12), false],
-    ['on another line', range(0, 7), false],
-  ])('are offered where the cursor or selection touches the diagnostic: %s', (_, place, offered) => {
-    expect(
-      titles(quickFixes(document, [finding], place, { language: 'zh-CN', drawsRace: false })).includes(
-        'Compare',
-      ),
-    ).toBe(offered);
+    ['inside', range(1, 7), 1],
+    ['at the start', range(1, 6), 1],
+    ['at the end', range(1, 9), 1],
+    ['around', Range.create(0, 0, 2, 0), 1],
+    ['before', range(1, 0, 5), 0],
+    ['behind', range(1, 10, 12), 0],
+    ['on another line', range(0, 7), 0],
+  ])('are planned where the selection touches the finding: %s', (_, selection, count) => {
+    expect(findingsIn([finding], selection)).toHaveLength(count);
   });
 
   it.each([
@@ -136,63 +89,72 @@ describe('quick fixes', () => {
     [['quickfix.other'], 'quickfix', false],
     [['refactor', 'source'], 'source.fixAll.lockproof', true],
     [['source.fixAll.eslint'], 'source.fixAll.lockproof', false],
-  ])('are asked for by their kind: who asks for %j gets %s: %s', (only, kind, expected) => {
+  ])('are selected by kind: %j includes %s: %s', (only, kind, expected) => {
     expect(asksFor(kind, only)).toBe(expected);
   });
 });
 
-describe('the comment that turns a rule off', () => {
-  const disabled = (text: string, nth: 'line' | 'file', more: Partial<Finding> = {}, language?: string) => {
-    const before = create(text, language);
-    const at = text.indexOf('redis.del');
-    const actions = quickFixes(
-      before,
-      [{ ...finding, span: [at, at + 9], repairs: [], ...more }],
-      {
-        start: before.positionAt(at),
-        end: before.positionAt(at),
-      },
-      english,
-    );
-    const change = actions.find(({ title }) => title.endsWith(nth))?.edit?.documentChanges?.[0];
-    return change && 'edits' in change ? TextDocument.applyEdits(before, change.edits as never) : null;
-  };
+describe('directive comments', () => {
   const next = 'eslint-disable-next-line';
-  const rule = 'lockproof/no-blind-release';
+  const spanIn = (text: string, path: string) =>
+    ({ rule, path, range: [text.indexOf('del('), text.length] }) as const;
+  const apply = (text: string, edit: Edit | null) => edit && applyEdits(text, [edit]);
 
   it.each([
-    ['a()\n  redis.del(k)\n', `a()\n  // ${next} ${rule}\n  redis.del(k)\n`],
-    ['a()\r\n\tredis.del(k)\r\n', `a()\r\n\t// ${next} ${rule}\r\n\tredis.del(k)\r\n`],
-    ['\uFEFFredis.del(k)', `\uFEFF// ${next} ${rule}\nredis.del(k)`],
-    [`// ${next} no-x -- why\nredis.del(k)`, `// ${next} no-x, ${rule} -- why\nredis.del(k)`],
-    [`/* ${next} a/b, c */\nredis.del(k)`, `/* ${next} a/b, c, ${rule} */\nredis.del(k)`],
-  ])('stands above the line, or joins the one that is there: %j', (before, after) => {
-    expect(disabled(before, 'line')).toBe(after);
+    ['a.js', 'a()\n  del(k)\n', `a()\n  // ${next} ${rule}\n  del(k)\n`],
+    ['a.js', 'a()\r\n\tdel(k)\r\n', `a()\r\n\t// ${next} ${rule}\r\n\tdel(k)\r\n`],
+    ['a.js', `// ${next} no-x -- why\ndel(k)`, `// ${next} no-x, ${rule} -- why\ndel(k)`],
+    ['a.js', `/* ${next} a/b, c */\ndel(k)`, `/* ${next} a/b, c, ${rule} */\ndel(k)`],
+    ['a.js', '<p>\n{del(k)}</p>', `<p>\n{/* ${next} ${rule} */}\n{del(k)}</p>`],
+    ['a.js', '<p\n on={del(k)} />', `<p\n // ${next} ${rule}\n on={del(k)} />`],
+    ['a.js', '`\n${del(k)}`', null],
+    ['a.vue', '<script>del(k)</script>', null],
+    ['a.lua', 'del(k)', `-- ${next} ${rule}\ndel(k)`],
+    ['a.py', 'del(k)', `# ${next} ${rule}\ndel(k)`],
+    ['a.py', 'a = \\\n  del(k)', null],
+    ['a.go', 'a := `\ndel(k)`', null],
+  ])('disable a line of %s: %j', (path, before, after) => {
+    const span = spanIn(before, path);
+    expect(apply(before, disableLine(before, span, findCommentStyle(before, span)))).toBe(after);
   });
 
-  it('is written as the place wants it, and is not offered inside of a string', () => {
-    expect(disabled('redis.del(k)', 'line', { commentAbove: 'jsx' })).toBe(
-      `{/* ${next} ${rule} */}\nredis.del(k)`,
+  it.each(['', '#!/bin/x\n'])('disable a file, below %j', (top) => {
+    const text = `${top}a\ndel(k)`;
+    expect(apply(text, disableFile(text, spanIn(text, 'a.js')))).toBe(
+      `${top}/* eslint-disable ${rule} */\na\ndel(k)`,
     );
-    expect(disabled('redis.del(k)', 'line', {}, 'lua')).toBe(`-- ${next} ${rule}\nredis.del(k)`);
-    expect(disabled('r.delete(k)', 'line', {}, 'python')).toBe(`# ${next} ${rule}\nr.delete(k)`);
-    expect(disabled('redis.del(k)', 'line', { commentAbove: null })).toBeNull();
   });
 
-  it('stands at the top of the file, below a hashbang', () => {
-    expect(disabled('a\nredis.del(k)', 'file')).toBe(`/* eslint-disable ${rule} */\na\nredis.del(k)`);
-    expect(disabled('#!/bin/x\nredis.del(k)', 'file')).toBe(
-      `#!/bin/x\n/* eslint-disable ${rule} */\nredis.del(k)`,
-    );
+  it.each([
+    ['a.py', '  del(k)', '  # lockproof: lock\n  del(k)'],
+    ['a.js', 'del(k) // lockproof: not-a-lock', 'del(k) // lockproof: lock'],
+    ['a.js', `// ${next} x\ndel(k)`, `// lockproof: lock\n// ${next} x\ndel(k)`],
+    [
+      'a.js',
+      'a() // lockproof: not-a-lock\ndel(k)',
+      'a() // lockproof: not-a-lock\n// lockproof: lock\ndel(k)',
+    ],
+  ])('annotate a command of %s: %j', (path, before, after) => {
+    expect(apply(before, annotate(before, spanIn(before, path), 'lock'))).toBe(after);
   });
 });
 
 it('edits between two texts touch the lines that differ and no others', () => {
-  const before = create('a\nb\nc\r\nd\ne');
-  for (const after of ['a\nb\nc\r\nd\ne', 'a\nB\nc\r\nd\ne\n', '', 'x\na\nb\nc\r\nd\ne', 'a\nc\r\nd\n\ne']) {
+  const before = 'a\nb\nc\r\nd\ne';
+  for (const after of [before, 'a\nB\nc\r\nd\ne\n', '', `x\n${before}`, 'a\nc\r\nd\n\ne']) {
     const edits = editsBetween(before, after);
-    expect(TextDocument.applyEdits(before, edits)).toBe(after);
-    if (after !== '')
-      expect(edits.every(({ range: { start, end } }) => end.line - start.line <= 1)).toBe(true);
+    expect(applyEdits(before, edits)).toBe(after);
+    if (after !== '') expect(edits.every(({ range: [start, end] }) => end - start <= 2)).toBe(true);
   }
+});
+
+it.each([
+  [[0, 2], 'cde'],
+  [[2, 2], 'cde'],
+  [[3, 4], 'cXYe'],
+  [[1, 6], 'XY'],
+  [[5, 7], 'cde'],
+] as const)('maps a range through a replacement of %j', (replaced, expected) => {
+  const edits = [{ range: replaced, text: 'XY' }];
+  expect(applyEdits('abcdefg', edits).slice(...mapRange([2, 5], edits))).toBe(expected);
 });

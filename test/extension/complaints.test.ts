@@ -4,7 +4,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -15,6 +15,7 @@ import {
 } from 'vscode-languageserver/node';
 import { TrustedNotification } from '../../extension/src/protocol/messages.js';
 import { until } from '../support/until.js';
+import { WRONG } from '../support/wrong-go.js';
 import { BUNDLE, LanguageServer } from './support/language-server.js';
 import type { OpenDocument } from './support/open-document.js';
 import { createProject, repairedLock, wrongLock, type Project } from './support/project.js';
@@ -53,25 +54,21 @@ function write(path: string, text: string): void {
 }
 
 // https://github.com/microsoft/vscode-eslint/issues/1390
-it('answers for a text without locks before it loads any linter', async () => {
-  // The server's own bundle, without all that it loads later.
-  const alone = join(project.folder, 'server.cjs');
-  cpSync(BUNDLE, alone);
-  const server = await start(project.folder, { bundle: alone });
+it('answers for a text without locks before it loads the TypeScript parser', async () => {
+  write('server/package.json', '{}');
+  for (const name of ['server.js', 'analysis.js'])
+    cpSync(join(dirname(BUNDLE), name), join(project.folder, 'server', name));
+  const server = await start(project.folder, { bundle: join(project.folder, 'server/server.js') });
   const document = await server.open(project.folder, 'sum.ts', 'typescript', 'export const two = 1 + 1;\n');
-  expect(await document.diagnostics()).toEqual([]);
-  expect(server.log).toEqual([]);
-  // Where somebody works with Redis, it is loaded ahead of the first lock.
-  const client = "import { Redis } from 'ioredis';\nexport const redis = new Redis();\n";
-  const near = await server.open(project.folder, 'redis.ts', 'typescript', client);
-  expect(await near.diagnostics()).toEqual([]);
-  await until('the server wants its linter', () => server.log.some((line) => line.includes('lock.ts')));
-  expect(await (await openLock(server)).diagnostics()).toEqual([]);
-  expect(server.log.at(-1)).toContain('stock.ts failed');
+  await document.diagnostics();
+  expect(server.statusOf(document)?.state).toBe('clean');
+  const lock = await openLock(server);
+  await lock.diagnostics();
+  expect(server.statusOf(lock)?.reason).toContain('typescript.js');
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1033
-it('lints the latest text once, however many ask while somebody types', async () => {
+it('lints the latest text once, however many ask during typing', async () => {
   const server = await start();
   const document = await openLock(server);
   const asked = [];
@@ -142,11 +139,11 @@ const childrenOf = (pid: number | undefined) =>
 const isRunning = (pid: string) => /^[^Z]/.test(ps('-o', 'stat=', '-p', pid));
 
 // https://github.com/astral-sh/ruff-vscode/issues/742
-it('has one way to say something: it answers, and never publishes by itself', async () => {
+it('pushes nothing to an editor that pulls', async () => {
   const server = await start();
   const document = await openLock(server);
   expect(await document.diagnostics()).toHaveLength(2);
-  expect(server.published).toBe(0);
+  expect(server.published.size).toBe(0);
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/2035
@@ -168,7 +165,7 @@ it('hears of a new ESLint configuration without a restart', async () => {
   );
   await until('it has said the new ones', async () => (await levels()) === `${TOKEN} 1`);
 
-  // Half a configuration, while somebody types: the levels stay as they were.
+  // Half a configuration, during typing: the levels stay as they were.
   write('eslint.config.js', '// lockproof\nexport default [');
   await server.refreshedBy(() =>
     server.connection.sendNotification(DidChangeWatchedFilesNotification.type, {
@@ -180,14 +177,38 @@ it('hears of a new ESLint configuration without a restart', async () => {
   expect(await levels()).toBe(`${TOKEN} 1`);
 });
 
-it('says nothing of a file that ESLint ignores', async () => {
+it('obeys the ignores and the settings of ESLint', async () => {
   installEslint();
   const config = eslintConfig({ [TOKEN]: 'error' });
-  write('eslint.config.js', config.replace('export default [', "export default [{ ignores: ['old.ts'] },"));
+  write(
+    'eslint.config.js',
+    config.replace(
+      'export default [',
+      "export default [{ ignores: ['old.ts'] }, { settings: { lockproof: { fixes: 'suggest-only' } } },",
+    ),
+  );
   const server = await start(project.folder, { trusted: true });
   const ignored = await openLock(server, 'old.ts');
   await until('ESLint has said so', async () => (await ignored.diagnostics()).length === 0);
-  expect(codes(await (await openLock(server)).diagnostics())).toEqual([TOKEN]);
+  const document = await openLock(server);
+  expect(codes(await document.diagnostics())).toEqual([TOKEN]);
+  expect(await document.fixAll()).toEqual([]);
+});
+
+it.each([
+  [
+    'uses Lockproof',
+    "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.recommended];",
+  ],
+  ['never names it', 'export default [{}];'],
+])('checks the files that ESLint does not lint, if its configuration %s', async (_, config) => {
+  installEslint();
+  write('eslint.config.js', config.replace('[', "[{ ignores: ['old/'] }, "));
+  const server = await start(project.folder, { trusted: true });
+  const ignored = await server.open(project.folder, 'old/order.go', 'go', WRONG);
+  await until('ESLint has answered', async () => (await ignored.diagnostics()).length === 0);
+  for (const document of [await server.open(project.folder, 'order.go', 'go', WRONG), await openLock(server)])
+    expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
 });
 
 function installEslint(): void {
@@ -215,7 +236,7 @@ it('reminds an editor that no longer asks after the typing has stopped', async (
   const server = await start();
   const document = await openLock(server);
   await document.diagnostics();
-  await server.refreshedBy(() => document.change(`${wrongLock}\n`));
+  await server.refreshedBy(() => document.change(`\n${wrongLock}`));
   const { refreshes } = server;
   server.settings = { run: 'onSave' };
   await server.configure({ run: 'onSave' });
@@ -225,12 +246,12 @@ it('reminds an editor that no longer asks after the typing has stopped', async (
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1344
-it('never makes a save wait for long', async () => {
+it('never makes a save wait for long, and says that it ran out of time', async () => {
   const server = await start();
   const document = await openLock(server, 'long.ts');
   await document.change(`${wrongLock}${'export const a = [1, 2, 3].map((b) => b + 1);\n'.repeat(10_000)}`);
-  // It has given up: who waits to the end gets the repairs.
   expect(await fixAll(document)).toEqual([]);
+  expect(server.messages).toEqual([expect.stringContaining('long.ts is saved without fixes')]);
 });
 
 const fixAll = (document: OpenDocument, only = 'source.fixAll.lockproof') =>
@@ -257,28 +278,25 @@ it('repairs a file in one save, and changes no line that was right', async () =>
   expect(await fixAll(document)).toEqual([]);
 });
 
-it('applies no suggestion on save', async () => {
-  const server = await start('/elsewhere'); // the runtime is not installed there, so that nothing is safe
-  const document = await server.open('/elsewhere', 'stock.ts', 'typescript', wrongLock);
-  expect(await document.diagnostics()).toHaveLength(2);
-  expect(await fixAll(document)).toEqual([]);
+it('applies no unsafe fix on save', async () => {
+  const text = repairedLock.replace('if (!locked) return false;', '');
+  const document = await (await start()).open(project.folder, 'stock.ts', 'typescript', text);
+  const [finding] = await document.diagnostics();
+  expect(finding && (await document.codeActions(finding.range))[0]).toMatchObject({ isPreferred: false });
+  expect(await document.fixAll()).toEqual([]);
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1737
 it('sees a package of a monorepo as that package does', async () => {
-  const shop = join(project.folder, 'packages/shop');
-  write('packages/shop/package.json', '{ "name": "shop", "type": "module" }');
-  mkdirSync(join(shop, 'node_modules'));
-  symlinkSync(resolve('runtime'), join(shop, 'node_modules/lockproof'), 'dir');
-  rmSync(join(project.folder, 'node_modules'), { recursive: true });
+  write('packages/shop/package.json', project.read('package.json'));
+  write('packages/web/package.json', '{ "name": "web", "type": "module" }');
   const server = await start();
-  const isFixed = async (name: string) => {
+  const fixOf = async (name: string) => {
     const document = await openLock(server, name);
-    return (await document.codeActions(document.rangeOf('redis.del(key)')))[0]?.isPreferred;
+    return JSON.stringify((await document.codeActions(document.rangeOf('redis.del(key)')))[0]?.edit);
   };
-  // The runtime is installed for the one, and not for the other.
-  expect(await isFixed('packages/shop/src/stock.ts')).toBe(true);
-  expect(await isFixed('packages/web/src/stock.ts')).toBe(false);
+  expect(await fixOf('packages/shop/src/stock.ts')).toContain("from 'lockproof'");
+  expect(await fixOf('packages/web/src/stock.ts')).not.toContain("from 'lockproof'");
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1215
@@ -332,16 +350,9 @@ it('is as strong in a workspace that is not trusted, and runs none of its code',
 });
 
 // https://github.com/astral-sh/ruff-vscode/issues/127
-it('has no commands that could be registered twice: each action carries its edit', async () => {
-  const server = await start();
+it('has no command that the extension would register twice', async () => {
+  const server = await start(project.folder, { isExtension: true });
   expect(server.initialized.capabilities).not.toHaveProperty('executeCommandProvider');
-  const document = await openLock(server);
-  const actions = await document.codeActions(document.rangeOf('redis.del(key)'));
-  expect(actions.length).toBeGreaterThan(0);
-  for (const action of actions) {
-    expect(action).toHaveProperty('edit');
-    expect(action).not.toHaveProperty('command');
-  }
 });
 
 // https://github.com/denoland/vscode_deno/issues/689
@@ -391,21 +402,18 @@ it('is silent after the quick fix and the save', async () => {
 // https://github.com/microsoft/vscode-eslint/issues/1545
 // https://github.com/biomejs/biome-vscode/issues/1082
 // https://github.com/astral-sh/ruff-vscode/issues/637
-it('reads no other code than what a file imports, and does not look for any', async () => {
-  write('tsconfig.json', '{ "include": ["src"] }');
-  write('src/other.ts', wrongLock);
-  write('src/wait.ts', 'export const wait = () => undefined;\n');
+it('reads no source of the project until a document has a lock', async () => {
   const noted = join(project.folder, 'noted');
   const server = await start(project.folder, {
     nodeArguments: ['--require', join(import.meta.dirname, 'support/note-reads.cjs')],
     env: { ...process.env, NOTED: noted },
   });
-  const text = `import { wait } from './wait.js';\n${wrongLock}\nwait();\n`;
-  const document = await server.open(project.folder, 'src/stock.ts', 'typescript', text);
-  expect(await document.diagnostics()).toHaveLength(2);
-  await saveUntilFixed(document);
-  const inProject = readFileSync(noted, 'utf8')
+  write('src/sum.ts', 'export const two = 1 + 1;');
+  await (
+    await server.open(project.folder, 'src/sum.ts', 'typescript', project.read('src/sum.ts'))
+  ).diagnostics();
+  const read = readFileSync(noted, 'utf8')
     .split('\n')
     .filter((path) => path.startsWith(project.folder));
-  expect(inProject.map((path) => basename(path)).filter((name) => !/\.json$|^wait\./.test(name))).toEqual([]);
+  expect(read.map((path) => basename(path)).filter((name) => !name.endsWith('.json'))).toEqual(['sum.ts']);
 });

@@ -18,5 +18,5 @@ it('honours maxFileSizeKb and fixes', async () => {
   await server.configure({ fixes: 'suggest-only' });
   const [quickFix] = await document.codeActions(document.rangeOf('redis.del(key)'));
   expect(JSON.stringify(quickFix?.edit)).toContain('releaseLease');
-  expect(await document.codeActions(document.rangeOf(''), ['source.fixAll.lockproof'])).toEqual([]);
+  expect(await document.fixAll()).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pathOf, placeOf } from '../../extension/src/server/folders.js';
+import { folderOf, modelPathOf, pathOf } from '../../extension/src/server/folders.js';
 
 const folders = ['/home/dev', '/home/dev/shop/api', '/home/dev/shop', '/home/dev/shop/api-old'].map(
   (path) => ({
@@ -7,30 +7,27 @@ const folders = ['/home/dev', '/home/dev/shop/api', '/home/dev/shop', '/home/dev
     uri: `file://${path}`,
   }),
 );
-const rootOf = (path: string) => placeOf(`file://${path}`, 'typescript', folders).root;
+const rootOf = (path: string) => folderOf(path, folders)?.path;
 
 it('finds the innermost folder that holds a file', () => {
   expect(rootOf('/home/dev/shop/api/src/stock.ts')).toBe('/home/dev/shop/api');
   expect(rootOf('/home/dev/shop/stock.ts')).toBe('/home/dev/shop');
 });
 
-it('takes the root of the file system for a file outside of all folders', () => {
-  expect(rootOf('/tmp/stock.ts')).toBe('/');
-  expect(rootOf('/home/developer/stock.ts')).toBe('/');
+it('finds none for a file outside of all folders', () => {
+  expect(rootOf('/tmp/stock.ts')).toBeUndefined();
+  expect(rootOf('/home/developer/stock.ts')).toBeUndefined();
 });
 
 it('takes a document that was never saved for one of the first folder', () => {
-  expect(placeOf('untitled:Untitled-1', 'typescriptreact', folders)).toMatchObject({
-    filename: '/home/dev/untitled.tsx',
-    root: '/home/dev',
-  });
+  expect(modelPathOf('untitled:1', 'typescriptreact', folders)).toBe('/home/dev/untitled-1.tsx');
 });
 
 it('puts the cell of a notebook beside it, also in a remote window', () => {
-  const cell = 'tmp/a%20b.ipynb#W2sZmlsZQ%3D%3D';
-  expect(placeOf(`vscode-notebook-cell:/${cell}`, 'typescript', folders).filename).toBe('/tmp/a b.ipynb.ts');
-  expect(placeOf(`vscode-notebook-cell://host:1/${cell}`, 'javascript', folders).filename).toBe(
-    '/tmp/a b.ipynb.js',
+  const cell = 'tmp/a%20b.ipynb#W2s';
+  expect(modelPathOf(`vscode-notebook-cell:/${cell}`, 'typescript', folders)).toBe('/tmp/a b.ipynb-W2s.ts');
+  expect(modelPathOf(`vscode-notebook-cell://host:1/${cell}`, 'javascript', folders)).toBe(
+    '/tmp/a b.ipynb-W2s.js',
   );
 });
 

@@ -26,7 +26,7 @@ it('marks wrong locks in Go, and leads from each half of the bug to the other', 
     'rdb.SetNX(ctx, key, "locked", 8*time.Second)',
   ]);
   const hover = await document.hover('rdb.Del(ctx, key)');
-  expect(JSON.stringify(hover?.contents)).toContain('A takes the lock for 8 s');
+  expect(JSON.stringify(hover?.contents)).toContain('A acquires the lock for 8 s');
 });
 
 it('repairs a lock with a quick fix', async () => {
@@ -34,7 +34,7 @@ it('repairs a lock with a quick fix', async () => {
   const document = await open({}, WRONG.replace('\n\n', `\n\n${imports}\n`));
   const [found] = await document.diagnostics();
   const actions = found ? await document.codeActions(found.range) : [];
-  const repair = actions.find(({ title }) => title === 'Give each request a token of its own');
+  const repair = actions.find(({ title }) => title.includes('token'));
   if (repair) await document.apply(repair);
   expect(await document.diagnostics()).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { DIALECTS } from '../../extension/src/protocol/languages.js';
+import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.js';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = join(root, 'extension');
@@ -30,11 +30,11 @@ it('holds the bundles, the licences, and nothing else', () => {
     'LICENSE',
     'README.md',
     'dist/NOTICES.txt',
+    'dist/analysis.js',
+    'dist/config.schema.json',
     'dist/eslint-levels.js',
     'dist/extension.js',
-    'dist/languages.js',
-    'dist/linter.js',
-    'dist/over-files.js',
+    'dist/frontends.js',
     ...readdirSync(join(root, 'eslint-plugin/docs/rules'))
       .map((page) => `dist/rules/${page}`)
       .sort(),
@@ -66,8 +66,8 @@ it('is at most 2.0 MB', () => {
 
 it('names the packages that it bundles, with their licences', () => {
   const notices = readFileSync(join(cwd, 'dist/NOTICES.txt'), 'utf8');
+  expect(notices).toContain(readFileSync(join(root, 'eslint-plugin/dist/vendor/LICENSES.txt'), 'utf8'));
   for (const name of [
-    'eslint',
     'espree',
     '@typescript-eslint/typescript-estree',
     'typescript',
@@ -81,7 +81,7 @@ it('names the packages that it bundles, with their licences', () => {
 it('loads no linter into the process that all extensions share', () => {
   const bundle = (name: string) => readFileSync(join(cwd, 'dist', name), 'utf8');
   const ofRules = 'disallow DEL';
-  expect(bundle('linter.js')).toContain(ofRules);
+  expect(bundle('analysis.js')).toContain(ofRules);
   expect(bundle('extension.js')).not.toContain(ofRules);
   expect(bundle('extension.js').length).toBeLessThan(500_000);
 });
@@ -94,7 +94,7 @@ it('lets each folder of a window have its own value of each setting', () => {
 
 it('wakes up for the languages that it lints, and for nothing else', () => {
   expect(manifest.activationEvents).toEqual(
-    Object.keys(DIALECTS).map((language) => `onLanguage:${language}`),
+    Object.keys(EDITOR_LANGUAGES).map((language) => `onLanguage:${language}`),
   );
 });
 

@@ -1,10 +1,13 @@
 /** The race as a picture: asked for at a place of a document, in the user's words and with the lines of the user's code. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { racePage } from '../../extension/src/client/race/page.js';
-import { RaceRequest, type Race } from '../../extension/src/protocol/messages.js';
+import type { MarkupContent } from 'vscode-languageserver/node';
+import { renderPage } from '../../extension/src/client/race/page.js';
+import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from './support/language-server.js';
 import type { OpenDocument } from './support/open-document.js';
 import { createProject, wrongLock, type Project } from './support/project.js';
+import { FINISH, START } from './support/samples.js';
+import { createWorkspace } from './support/workspace.js';
 
 let project: Project;
 let server: LanguageServer;
@@ -12,7 +15,7 @@ let stock: OpenDocument;
 
 beforeAll(async () => {
   project = createProject();
-  server = await LanguageServer.start(project.folder);
+  server = await LanguageServer.start(project.folder, { isExtension: true });
   stock = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
 });
 afterAll(async () => {
@@ -20,10 +23,11 @@ afterAll(async () => {
   project.remove();
 });
 
-const raceAt = (document: OpenDocument, part: string): Promise<Race | null> =>
+const raceAt = (document: OpenDocument, part: string, findingId?: string) =>
   server.connection.sendRequest(RaceRequest.type, {
     textDocument: { uri: document.uri },
     position: document.rangeOf(part).start,
+    findingId,
   });
 
 it('tells who does what, in which function, and whose lock it is then', async () => {
@@ -38,14 +42,75 @@ it('tells who does what, in which function, and whose lock it is then', async ()
       holder,
     ]),
   ).toEqual([
-    ['A takes the lock for 8 s', 'reserve', "redis.set(key, 'locked', 'PX', 8000, 'NX')", 'A'],
-    ['A still works when the 8 s are over', 'reserve', 'takeOne()', null],
-    ['B takes the lock for 8 s', 'reserve', "redis.set(key, 'locked', 'PX', 8000, 'NX')", 'B'],
+    ['A acquires the lock for 8 s', 'reserve', "redis.set(key, 'locked', 'PX', 8000, 'NX')", 'A'],
+    ['A is still working when the 8 s TTL expires', 'reserve', 'takeOne()', null],
+    ['B acquires the lock for 8 s', 'reserve', "redis.set(key, 'locked', 'PX', 8000, 'NX')", 'B'],
     ["A deletes B's lock", 'reserve', 'redis.del(key)', null],
   ]);
   expect(race?.steps.filter(({ isHarm }) => isHarm)).toMatchObject([
     { code: 'redis.del(key)', redis: 'DEL → 1' },
   ]);
+});
+
+it('has a hover of one sentence and two links', async () => {
+  const { value } = (await stock.hover('redis.del(key)'))?.contents as MarkupContent;
+  expect(value.replaceAll(/\?[^)]*/g, '').split('\n\n')).toEqual([
+    "If request A outlives the 8 s TTL, **A deletes B's lock** (line 15).",
+    '[Fix](command:lockproof.fixFinding) · [Show the race](command:lockproof.showRace)',
+  ]);
+});
+
+it('starts a message with the harm, and leaves the code in it as written', async () => {
+  const key = '`lock:[a](#b):${orderId}`';
+  const document = await createWorkspace(server).open('stock.ts', wrongLock.replaceAll('(key', `(${key}`));
+  const messages = [(await stock.diagnostics())[1]?.message, (await document.diagnostics())[1]?.message];
+  expect(messages).toEqual(
+    ['“key”', key].map(
+      (code) => `Can delete another request's lock. This deletes ${code} without checking who owns it.`,
+    ),
+  );
+  expect((await raceAt(document, 'redis.del('))?.steps.at(-1)?.code).toBe(`redis.del(${key})`);
+});
+
+it('follows its finding through edits, and ends well on the lines of the fixed code', async () => {
+  const document = await createWorkspace(server).open('stock.ts');
+  const findingId = (await raceAt(document, 'redis.del(key)'))?.findingId;
+  await document.change(`\n\n${wrongLock}`);
+  const fixed = (await raceAt(document, '', findingId))?.fixed;
+  const params = { textDocument: { uri: document.uri }, position: document.rangeOf('').start, findingId };
+  const fix = await server.connection.sendRequest(FixRequest.type, params);
+  if (fix) await document.apply(fix);
+  expect(fixed?.texts).toEqual({ [document.uri]: document.text });
+  expect(
+    fixed?.race?.steps.map(({ range, holder, isHarm }) => [range && document.textAt(range), holder, isHarm]),
+  ).toEqual([
+    [expect.stringMatching(/set\(key, token|tryAcquireLease/), 'A', false],
+    ['takeOne()', null, false],
+    [expect.stringMatching(/set\(key, token|tryAcquireLease/), 'B', false],
+    [expect.stringContaining('releaseLease('), 'B', false],
+  ]);
+  expect(await raceAt(document, '', findingId)).toBeNull();
+});
+
+it('takes the acquire and its TTL from another file', async () => {
+  const { open, uriOf } = createWorkspace(server, { 'start.js': START, 'finish.js': FINISH });
+  const race = await raceAt(await open('finish.js'), 'redis.del(');
+  expect(race?.steps[0]).toMatchObject({
+    text: 'A acquires the lock for 8 s',
+    uri: uriOf('start.js'),
+    range: { start: { line: 2 } },
+  });
+});
+
+it('shows the GET of a release that compares in the client', async () => {
+  const text = wrongLock.replace(
+    'await redis.del',
+    "if ((await redis.get(key)) === 'locked') await redis.del",
+  );
+  const document = await createWorkspace(server).open('stock.ts', text);
+  const stepsAt = async (part: string) => (await raceAt(document, part))?.steps.map((step) => step.text);
+  expect(await stepsAt('redis.del(')).toContain('The lock expires right after the check');
+  expect(await stepsAt('redis.set(')).toContain("A reads B's value and mistakes it for its own");
 });
 
 it('has no picture away from findings, and where two requests do not meet', async () => {
@@ -57,15 +122,28 @@ it('has no picture away from findings, and where two requests do not meet', asyn
 });
 
 it('draws code as text, whatever stands in it', () => {
-  const step = { who: 'A', within: '<b>', range: null, redis: null, holder: null, isHarm: true } as const;
-  const page = racePage(
-    { key: 'key', cost: 'a & b', steps: [{ ...step, text: 'A < B', code: '`<script>`' }] },
+  const step = {
+    who: 'A',
+    within: '<b>',
+    uri: '',
+    range: null,
+    redis: null,
+    holder: null,
+    isHarm: true,
+  } as const;
+  const page = renderPage(
+    {
+      heading: '<script>',
+      action: { advice: '<script>', canFix: true, href: '"><script>' },
+      summary: 'a & b',
+      steps: [{ ...step, text: 'A < B', code: '`<script>`' }],
+    },
     {
       language: 'en',
       nonce: '1',
       title: 'title',
-      texts: { request: String, lock: 'Lock', line: String, holds: String, isFree: '' },
-      linkTo: () => '',
+      texts: { request: String, lock: 'Lock', fix: 'Fix', holds: String, isFree: '' },
+      linkTo: () => ({ label: '', href: '' }),
     },
   );
   expect(page).toContain('<code>`&lt;script&gt;`</code>');

@@ -3,8 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { parseTypeScript } from '../../extension/src/server/linter/typescript.js';
-import type { Parse } from '../../extension/src/server/linter/source-code.js';
+import { parseTypeScript } from '../../extension/src/server/analysis/typescript.js';
+
+type Parse = typeof parseTypeScript;
 
 const root = resolve(import.meta.dirname, '../..');
 const bundle = createRequire(import.meta.url)(join(root, 'extension/dist/typescript.js')) as {
@@ -14,7 +15,7 @@ const bundle = createRequire(import.meta.url)(join(root, 'extension/dist/typescr
 /** The tree without what points back, or the error's message. */
 function read(parse: Parse, text: string, path: string): string {
   try {
-    const { ast } = parse(text, path, true);
+    const ast = parse(text, path);
     return JSON.stringify(ast, (key, value: unknown) =>
       key === 'parent' ? undefined : typeof value === 'bigint' ? String(value) : value,
     );

@@ -9,26 +9,33 @@ import {
   type ExtensionContext,
   type LogOutputChannel,
 } from 'vscode';
+import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
 import { DebugInfoRequest } from '../protocol/messages.js';
-import { LOCKPROOF } from '../protocol/names.js';
+import { EXPLAIN, LOCKPROOF } from '../protocol/names.js';
 import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
-import { fixAll } from './fix-all.js';
-import { scanWorkspace, type Scanned } from './scan/scan.js';
+import { annotateLock, fixAll, fixFinding } from './fixes.js';
+import type { Row } from './locks/rows.js';
+import type { WorkspaceScan } from './scan/scan.js';
 import type { Server } from './server.js';
 
-const SAID_MS = 5_000;
+const STATUS_MESSAGE_MS = 5_000;
 
 export function registerCommands(
   context: ExtensionContext,
   log: LogOutputChannel,
   server: Server,
-  scanned: Scanned,
+  scan: WorkspaceScan,
 ): Disposable[] {
   const handlers: Record<string, (...values: never[]) => unknown> = {
-    scanWorkspace: () => scanWorkspace(server, scanned),
-    ...deprecatedCommands(context, scanned),
+    scanWorkspace: () => scan.run(),
+    ...deprecatedCommands(context, scan),
     fixAll,
+    fixFinding: (uri: string, position: Position, id?: string) => fixFinding(server, uri, position, id),
+    markAsLock: (row?: Row) => annotateLock(server, row, 'lock'),
+    markAsNotLock: (row?: Row) => annotateLock(server, row, 'not-a-lock'),
+    explain: (explanation: object) =>
+      server.client.sendRequest(ExecuteCommandRequest.type, { command: EXPLAIN, arguments: [explanation] }),
     openExample,
     restartServer: () => server.restart(),
     showOutput: () => {
@@ -36,7 +43,10 @@ export function registerCommands(
     },
     copyDebugInfo: async () => {
       await env.clipboard.writeText(await debugInfo(context, server));
-      window.setStatusBarMessage(l10n.t('Lockproof: the debug information is in the clipboard'), SAID_MS);
+      window.setStatusBarMessage(
+        l10n.t('Lockproof: the debug information is in the clipboard'),
+        STATUS_MESSAGE_MS,
+      );
     },
   };
   return Object.entries(handlers).map(([name, handler]) =>
@@ -44,7 +54,7 @@ export function registerCommands(
   );
 }
 
-/** A report to paste into an issue. It says something even when the server does not. */
+/** A report to paste into an issue. It includes the versions even if the server is down. */
 async function debugInfo({ extension }: ExtensionContext, { client }: Server): Promise<string> {
   const { version: own } = extension.packageJSON as { version: string };
   const head = `Lockproof ${own}, ${env.appName} ${version}, ${env.language}`;

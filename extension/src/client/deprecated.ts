@@ -1,16 +1,14 @@
 /** Deprecated commands. They are hidden from the palette, and keep working for key bindings, tasks and command links. */
 import { l10n, window, type ExtensionContext } from 'vscode';
 import { openRulePage } from './rule-pages.js';
-import { clearScanResults, type Scanned } from './scan/scan.js';
+import type { WorkspaceScan } from './scan/scan.js';
 
 export function deprecatedCommands(
   context: ExtensionContext,
-  scanned: Scanned,
+  scan: WorkspaceScan,
 ): Record<string, (...args: never[]) => unknown> {
   return {
-    clearScanResults: () => {
-      clearScanResults(scanned);
-    },
+    clearScanResults: () => scan.clear(),
     openRulePage: async (rule?: unknown) => {
       const chosen = typeof rule === 'string' ? rule : await pickRule(context);
       if (chosen) await openRulePage(chosen, context.extensionUri);

@@ -1,11 +1,11 @@
 /** Which findings another extension shows already, because it runs the same rules. VS Code itself merges nothing. */
 import type { Diagnostic } from 'vscode';
-import { LOCKPROOF } from '../protocol/names.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 
 /** Sources of extensions that run ESLint plugins. */
 const LINTERS: ReadonlySet<string | undefined> = new Set(['eslint', 'oxc']);
 
-/** What is looked at of a diagnostic. */
+/** The compared part of a diagnostic. */
 export type Marker = Pick<Diagnostic, 'source' | 'code'> & { readonly range: { readonly start: Place } };
 interface Place {
   readonly line: number;
@@ -13,9 +13,9 @@ interface Place {
 }
 
 /**
- * The findings that nobody else shows.
+ * The findings that no other extension shows.
  *
- * While somebody types, the other extension's places lag behind the text. So when it has as many findings of a rule as we have, they
+ * During typing, the other extension's positions lag behind the text. So when it has as many findings of a rule as we have, they
  * are taken to be the same ones: else each new line would make ours flash up.
  * @param ours findings of one document
  * @param all what all extensions show in this document
@@ -34,8 +34,9 @@ export function withoutDuplicates<Ours extends Marker>(
 }
 
 /** Full rule name. Oxc writes `lockproof(no-blind-release)` for `lockproof/no-blind-release`. */
-export function ruleOf({ code }: Pick<Marker, 'code'>): string {
+export function ruleOf({ code, source }: Pick<Marker, 'code' | 'source'>): string {
   const name = String(typeof code === 'object' ? code.value : code);
+  if (source === LOCKPROOF) return `${LOCKPROOF}/${withoutPrefix(name)}`;
   return name.replace(new RegExp(`^${LOCKPROOF}\\((.+)\\)$`), `${LOCKPROOF}/$1`);
 }
 

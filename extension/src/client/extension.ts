@@ -1,13 +1,10 @@
-/** Puts the parts together. No linting happens in this process. */
+/** Entry point of the extension. The analysis runs in the server's process. */
 import { commands, l10n, window, type ExtensionContext } from 'vscode';
 import { LOCKPROOF } from '../protocol/names.js';
 import { registerCommands } from './commands.js';
 import { Findings } from './findings.js';
-import { LockMap } from './locks/lock-map.js';
-import { LocksView } from './locks/tree.js';
-import { offerRace } from './race/show-race.js';
-import { ScannedFiles } from './scan/files.js';
-import { followDisk } from './scan/follow-disk.js';
+import { RacePanel } from './race/panel.js';
+import { WorkspaceScan } from './scan/scan.js';
 import { Server } from './server.js';
 import { showStatus } from './status.js';
 
@@ -16,20 +13,16 @@ let server: Server | undefined;
 export function activate(context: ExtensionContext): void {
   const log = window.createOutputChannel('Lockproof', { log: true });
   const findings = new Findings(context.extensionUri);
-  const locks = new LockMap();
-  const view = new LocksView(locks);
-  const scanned = { findings, locks, view, files: new ScannedFiles() };
   server = new Server(context, log, findings);
+  const scan = new WorkspaceScan(server, findings);
   context.subscriptions.push(
     log,
     findings,
-    locks,
-    view,
+    scan,
     server.onDidGiveUp(askToRestart),
-    ...registerCommands(context, log, server, scanned),
-    ...offerRace(server),
+    ...registerCommands(context, log, server, scan),
+    new RacePanel(server),
     ...showStatus(server, findings),
-    ...followDisk(server, scanned),
   );
   server.start();
 }
@@ -38,7 +31,6 @@ export async function deactivate(): Promise<void> {
   await server?.stop();
 }
 
-/** The only message that comes up by itself. */
 async function askToRestart(): Promise<void> {
   const restart = l10n.t('Restart');
   const output = l10n.t('Show Output');

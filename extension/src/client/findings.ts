@@ -1,8 +1,8 @@
 /** What Lockproof shows in the editor and in the Problems panel: one collection, however a finding was found. */
 import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
-import { LOCKPROOF } from '../protocol/names.js';
+import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 import { ruleOf, withoutDuplicates } from './duplicates.js';
-import { linkRulePage } from './rule-pages.js';
+import { pageOf } from './rule-pages.js';
 import { readSetting } from './settings.js';
 
 export class Findings implements Disposable {
@@ -28,7 +28,11 @@ export class Findings implements Disposable {
 
   /** @param extension its folder, which holds the pages that findings link to */
   constructor(extension: Uri) {
-    const link = (finding: Diagnostic) => linkRulePage(finding, extension);
+    // VS Code writes `source(code)`, so the code goes without the prefix.
+    const link = (finding: Diagnostic): Diagnostic =>
+      Object.assign(finding, {
+        code: { value: withoutPrefix(ruleOf(finding)), target: pageOf(ruleOf(finding), extension) },
+      });
     this.open = new Layer(link, this.#show);
     this.scanned = new Layer(link, this.#show);
   }

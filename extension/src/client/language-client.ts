@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import {
   CodeAction,
-  extensions,
   workspace,
   type Command,
   type Diagnostic,
@@ -19,19 +18,19 @@ import {
   type ErrorHandler,
   type LanguageClientOptions,
 } from 'vscode-languageclient/node';
-import { DIALECTS } from '../protocol/languages.js';
+import { EDITOR_LANGUAGES } from '../protocol/languages.js';
 import type { InitializationOptions } from '../protocol/messages.js';
-import { LOCKPROOF } from '../protocol/names.js';
+import { FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
 import type { Findings } from './findings.js';
 import { Restarts } from './restarts.js';
 import { openRulePage, ruleOfPage } from './rule-pages.js';
 import { readSetting } from './settings.js';
 
-/** Documents that somebody works on: not the old side of a comparison, nor the input of a chat. */
+/** Editable documents: not the old side of a diff, nor a chat input. */
 const SCHEMES = ['file', 'untitled', 'vscode-notebook-cell'];
 
 export const DOCUMENTS = SCHEMES.flatMap((scheme) =>
-  Object.keys(DIALECTS).map((language) => ({ scheme, language })),
+  Object.keys(EDITOR_LANGUAGES).map((language) => ({ scheme, language })),
 );
 
 /** @param onGiveUp the server ended too often to be started again */
@@ -45,9 +44,9 @@ export function createClient(
   const options: LanguageClientOptions = {
     documentSelector: DOCUMENTS,
     outputChannel: log,
+    markdown: { isTrusted: { enabledCommands: [FIX_FINDING, SHOW_RACE] } },
     initializationOptions: (): InitializationOptions => ({
       trusted: workspace.isTrusted,
-      ...ownTypescript(),
       drawsRace: true,
     }),
     errorHandler: errorHandler(onGiveUp),
@@ -75,23 +74,18 @@ export function createClient(
       async provideCodeActions(document, range, context, token, next) {
         const actions = (await next(document, range, context, token)) ?? [];
         const isShown = (finding: Diagnostic) => findings.shows(document.uri, finding);
-        // What another extension shows, it repairs as well: no second set of such edits.
-        const isDouble = (action: Command | CodeAction) =>
+        // An extension that shows a finding also fixes it, but only within its file.
+        const isDuplicate = (action: Command | CodeAction) =>
           action instanceof CodeAction &&
-          action.edit &&
+          action.edit?.size === 1 &&
+          action.edit.has(document.uri) &&
           action.diagnostics?.length &&
           !action.diagnostics.some(isShown);
-        return actions.filter((action) => !isDouble(action));
+        return actions.filter((action) => !isDuplicate(action));
       },
     },
   };
   return new LanguageClient(LOCKPROOF, 'Lockproof', { module, transport: TransportKind.ipc }, options);
-}
-
-/** VS Code ships TypeScript beside the extension that speaks it. */
-function ownTypescript(): Pick<InitializationOptions, 'typescript'> {
-  const home = extensions.getExtension('vscode.typescript-language-features')?.extensionPath;
-  return home ? { typescript: join(home, '../node_modules/typescript/lib/typescript.js') } : {};
 }
 
 function errorHandler(onGiveUp: () => void): ErrorHandler {

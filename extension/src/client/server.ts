@@ -1,7 +1,13 @@
 /** The language server of this window: one process, started, watched and restarted here. */
 import { EventEmitter, workspace, type ExtensionContext, type LogOutputChannel } from 'vscode';
 import { State, type LanguageClient } from 'vscode-languageclient/node';
-import { StatusNotification, TrustedNotification, type StatusParams } from '../protocol/messages.js';
+import {
+  ScanUpdateNotification,
+  StatusNotification,
+  TrustedNotification,
+  type ScanUpdate,
+  type StatusParams,
+} from '../protocol/messages.js';
 import type { Findings } from './findings.js';
 import { createClient } from './language-client.js';
 
@@ -12,13 +18,16 @@ export class Server {
   #client: LanguageClient;
   #restarting: Promise<void> = Promise.resolve();
   readonly #changed = new EventEmitter<State>();
-  readonly #linted = new EventEmitter<StatusParams>();
+  readonly #checked = new EventEmitter<void>();
+  readonly #scanUpdated = new EventEmitter<ScanUpdate>();
+  readonly #statuses = new Map<string, StatusParams>();
   readonly #gaveUp = new EventEmitter<void>();
 
   /** The server starts, runs, or ended. */
   readonly onDidChangeState = this.#changed.event;
-  /** The server looked at an open document. */
-  readonly onDidLint = this.#linted.event;
+  /** The server has checked an open document. */
+  readonly onDidCheck = this.#checked.event;
+  readonly onDidUpdateScan = this.#scanUpdated.event;
   /** The server ended again and again, and is left alone until it is restarted by hand. */
   readonly onDidGiveUp = this.#gaveUp.event;
 
@@ -28,6 +37,7 @@ export class Server {
     this.#findings = findings;
     this.#client = this.#create();
     context.subscriptions.push(
+      workspace.onDidCloseTextDocument(({ uri }) => this.#statuses.delete(uri.toString())),
       workspace.onDidGrantWorkspaceTrust(() => {
         if (this.#client.isRunning()) void this.#client.sendNotification(TrustedNotification.type);
       }),
@@ -41,6 +51,10 @@ export class Server {
   /** For requests; they wait for a server that is starting, and fail when it ended. */
   get client(): LanguageClient {
     return this.#client;
+  }
+
+  statusOf(uri: string): StatusParams | undefined {
+    return this.#statuses.get(uri);
   }
 
   /** Not to be waited for in `activate`. A failed start is logged and shown by the client itself. */
@@ -73,7 +87,11 @@ export class Server {
       this.#changed.fire(newState);
     });
     client.onNotification(StatusNotification.type, (status) => {
-      this.#linted.fire(status);
+      this.#statuses.set(status.uri, status);
+      this.#checked.fire();
+    });
+    client.onNotification(ScanUpdateNotification.type, (update) => {
+      this.#scanUpdated.fire(update);
     });
     return client;
   }

@@ -1,5 +1,5 @@
-/** The language status item: what Lockproof makes of the document in front of the user. */
-import { l10n, languages, LanguageStatusSeverity, window, workspace, type Command, type Uri } from 'vscode';
+/** The language status item: the result for the active document. */
+import { l10n, languages, LanguageStatusSeverity, window, type Command, type Uri } from 'vscode';
 import { State } from 'vscode-languageclient/node';
 import type { StatusParams } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
@@ -16,10 +16,9 @@ interface Label {
 export function showStatus(server: Server, findings: Findings): { dispose(): unknown }[] {
   const item = languages.createLanguageStatusItem(`${LOCKPROOF}.status`, DOCUMENTS);
   item.name = 'Lockproof';
-  const lints = new Map<string, StatusParams>();
   const labelOf = (uri: Uri | undefined): Label => {
-    const lint = uri && lints.get(uri.toString());
-    return lint ? labelOfLint(lint, findings.hiddenIn(uri)) : { text: 'Lockproof' };
+    const status = uri && server.statusOf(uri.toString());
+    return status ? labelOfDocument(status, findings.hiddenIn(uri)) : { text: 'Lockproof' };
   };
 
   const update = () => {
@@ -35,13 +34,9 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
   return [
     item,
     server.onDidChangeState(update),
-    server.onDidLint((lint) => {
-      lints.set(lint.uri, lint);
-      update();
-    }),
+    server.onDidCheck(update),
     window.onDidChangeActiveTextEditor(update),
     languages.onDidChangeDiagnostics(update), // another extension may show some of ours from now on
-    workspace.onDidCloseTextDocument(({ uri }) => lints.delete(uri.toString())),
   ];
 }
 
@@ -51,7 +46,7 @@ function commandOf(state: State): Command {
     : { command: `${LOCKPROOF}.restartServer`, title: l10n.t('Restart') };
 }
 
-/** Undefined while the server runs: then its documents have more to tell. */
+/** Undefined while the server runs. */
 function labelOfServer(state: State): Label | undefined {
   switch (state) {
     case State.Running:
@@ -68,14 +63,19 @@ function labelOfServer(state: State): Label | undefined {
   }
 }
 
-function labelOfLint({ state, findings, ms, reason }: StatusParams, hidden: number): Label {
+function labelOfDocument({ state, findings, ms, reason }: StatusParams, hidden: number): Label {
   const time = `${Math.round(ms)} ms`;
   const detail = hidden > 0 ? l10n.t('{0} shown by another extension, {1}', hidden, time) : time;
   switch (state) {
     case 'clean':
       return { text: l10n.t('No wrong lock'), detail };
     case 'findings':
-      return { text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings), detail };
+      return {
+        text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings),
+        detail: reason ?? detail,
+      };
+    case 'inconclusive':
+      return { text: l10n.t('A lock needs review'), detail: reason };
     case 'skipped':
       return { text: l10n.t('Not checked'), detail: reason };
     case 'failed':

@@ -1,35 +1,21 @@
-/** Languages that are read as if they were JavaScript. Each has a setting of its name that leaves it out. */
-export const OTHER_LANGUAGES = ['go', 'java', 'python'] as const;
+/** The plugin's languages, by the names that editors use. The module is imported directly to keep the engine out of the client. */
+import { languageOfFile, LANGUAGES, needsFrontend } from '../../../eslint-plugin/dist/project/languages.js';
 
-export type OtherLanguage = (typeof OTHER_LANGUAGES)[number];
+export { languageOfFile, needsFrontend };
 
-/** How a document is read. */
-export type Dialect = 'javascript' | 'typescript' | 'lua' | OtherLanguage;
-
-/** Language identifiers of the Language Server Protocol that Lockproof lints, each with its dialect. */
-export const DIALECTS: Readonly<Record<string, Dialect>> = {
-  javascript: 'javascript',
-  javascriptreact: 'javascript',
-  typescript: 'typescript',
-  typescriptreact: 'typescript',
-  lua: 'lua',
-  go: 'go',
-  java: 'java',
-  python: 'python',
+/** The usual file extension for each LSP language identifier. Editors have identifiers of their own for JSX and components. */
+export const EDITOR_LANGUAGES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(LANGUAGES).map(([id, { extensions }]) => [id, extensions[0]])),
+  javascriptreact: 'jsx',
+  typescriptreact: 'tsx',
+  vue: 'vue',
+  svelte: 'svelte',
+  astro: 'astro',
 };
 
-/** The language of a file that no editor has opened, by the end of its name. */
-export const LANGUAGES: Readonly<Record<string, keyof typeof DIALECTS>> = {
-  js: 'javascript',
-  mjs: 'javascript',
-  cjs: 'javascript',
-  jsx: 'javascriptreact',
-  ts: 'typescript',
-  mts: 'typescript',
-  cts: 'typescript',
-  tsx: 'typescriptreact',
-  lua: 'lua',
-  go: 'go',
-  java: 'java',
-  py: 'python',
-};
+const EXTENSIONS = Object.values(LANGUAGES).flatMap(({ extensions }) => extensions);
+
+export const SOURCE_FILES = `**/*.{${EXTENSIONS.join(',')}}`;
+
+export const isInstalled = (path: string): boolean =>
+  /[\\/](?:node_modules|site-packages|\.git)[\\/]/.test(path);

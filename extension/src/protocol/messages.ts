@@ -1,99 +1,144 @@
-/** What client and server say to each other beyond the Language Server Protocol. */
-import type { FileLocks } from 'eslint-plugin-lockproof/map';
+/** Lockproof's extensions to the Language Server Protocol. */
+import type { Annotation, Lock, Role } from 'eslint-plugin-lockproof/project';
 import {
   ProgressType,
   ProtocolNotificationType,
   ProtocolNotificationType0,
   ProtocolRequestType,
   ProtocolRequestType0,
+  type CodeAction,
   type Diagnostic,
+  type Location,
   type PartialResultParams,
   type Range,
   type TextDocumentPositionParams,
+  type WorkspaceEdit,
 } from 'vscode-languageserver-protocol';
 
-/** `initializationOptions` of the handshake. The language of messages and hovers is the protocol's own `locale`. */
 export interface InitializationOptions {
-  /** May the server run the workspace's own ESLint to learn its levels? No when absent. */
+  /** Allows the server to run the workspace's ESLint configuration. */
   readonly trusted?: boolean;
-  /** Path of the editor's own `typescript.js`, for the repair over files. */
-  readonly typescript?: string;
-  /** Does the editor have the command that draws a race? It gets the document's URI and a position. No when absent. */
+  /** Set by the VS Code extension, which has the race panel and registers the commands of `names.ts`. */
   readonly drawsRace?: boolean;
 }
 
 export type DocumentState =
   | 'clean'
   | 'findings'
-  /** Not linted: switched off, another language, too large. `reason` says which. */
+  /** No finding here, but the analysis has a gap, or one of the file's locks is undecided or wrong elsewhere. */
+  | 'inconclusive'
+  /** Disabled, excluded, too large, or not parsable. */
   | 'skipped'
-  /** The linter threw; `reason` has its message. */
   | 'failed'
-  /** Linting this text ended the server more than once: it is left alone until it changes. */
+  /** This text crashed the analysis twice, and is not tried again. */
   | 'quarantined';
 
 export interface StatusParams {
   readonly uri: string;
   readonly state: DocumentState;
   readonly findings: number;
-  /** How long the lint took, in milliseconds. */
   readonly ms: number;
-  /** For users to read, in their language. */
+  /** Localized. */
   readonly reason?: string;
 }
 
-/** Server to client, after each lint of an open document. */
+/** Server to client, after an open document or its result has changed. */
 export const StatusNotification = {
   type: new ProtocolNotificationType<StatusParams, void>('lockproof/status'),
 } as const;
 
-/** Client to server: the user has come to trust the workspace. */
+/** Client to server: the user now trusts the workspace. */
 export const TrustedNotification = {
   type: new ProtocolNotificationType0<void>('lockproof/trusted'),
 } as const;
 
 export interface ScanParams extends PartialResultParams {
-  /** The files to look at, all on disk. */
   readonly uris: readonly string[];
 }
 
-/** Sent under the `partialResultToken` every now and then, and once at the end. */
 export interface ScanPart {
-  /** Files looked at since the scan began. */
+  /** Files analysed since the scan began. */
   readonly looked: number;
-  /** Files with findings or locks that were not in an earlier part. */
+  /** Files with findings that were not in an earlier part. */
   readonly results: readonly ScannedFile[];
 }
 
 export interface ScannedFile {
   readonly uri: string;
   readonly diagnostics: readonly Diagnostic[];
-  /** For the map of all locks; null for a file without any. */
-  readonly locks: FileLocks<Range> | null;
 }
 
 export interface ScanResult {
-  /** Files looked at; fewer than asked for when the scan was cancelled. */
   readonly looked: number;
   /** Files with findings. */
   readonly files: number;
   readonly findings: number;
+  /** Files that may contain a lock and were not fully checked. */
+  readonly unchecked: number;
   readonly ms: number;
   readonly cancelled: boolean;
 }
 
-/** Client to server: lint these files from disk. A cancelled scan answers, too, with what it has found so far. */
+/** Client to server: analyse these files and keep their results current. A cancelled scan returns what it has found. */
 export const ScanRequest = {
   type: new ProtocolRequestType<ScanParams, ScanResult, ScanPart, void, void>('lockproof/scan'),
   partialResult: new ProgressType<ScanPart>(),
 } as const;
 
-/** What comes of a finding, step by step: for a picture. */
+/** Client to server: the scan's complete file list, after files were created or deleted. */
+export const ScanFilesNotification = {
+  type: new ProtocolNotificationType<ScanParams, void>('lockproof/scanFiles'),
+} as const;
+
+export interface Note extends Location {
+  readonly message: string;
+}
+
+export interface LockUse extends Location {
+  readonly role: Role;
+  /** The messages of the findings on this command, also inside a helper. */
+  readonly problems: readonly string[];
+}
+
+export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs' | 'verdict'> {
+  /** Unique in the window. */
+  readonly id: string;
+  readonly label: string;
+  readonly evidence: readonly string[];
+  readonly uses: readonly LockUse[];
+  readonly gaps: readonly Note[];
+}
+
+export interface ScanUpdate {
+  /** Files whose findings have changed. */
+  readonly results: readonly ScannedFile[];
+  /** All locks: wrong ones first, then undecided ones. */
+  readonly locks: readonly LockEntry[];
+  readonly unchecked: readonly Note[];
+}
+
+/** Server to client, at the end of a scan and whenever its results change. */
+export const ScanUpdateNotification = {
+  type: new ProtocolNotificationType<ScanUpdate, void>('lockproof/scanUpdate'),
+} as const;
+
+export interface AnnotateParams {
+  readonly lockId: string;
+  readonly annotation: Annotation;
+}
+
+/** Client to server: the edit that marks a scanned lock as a lock or as none; null if no comment can be placed. */
+export const AnnotateRequest = {
+  type: new ProtocolRequestType<AnnotateParams, WorkspaceEdit | null, never, void, void>(
+    'lockproof/annotate',
+  ),
+} as const;
+
 export interface Race {
-  /** With `*` for what differs from call to call, as in the list of all locks; as the user wrote it where no text of it is known. */
+  /** The key's pattern, or its expression if it has no literal part. */
   readonly key: string;
   readonly steps: readonly RaceStep[];
-  /** What it costs in the end. */
+  /** The consequence, as one sentence. */
   readonly cost: string;
 }
 
@@ -102,31 +147,51 @@ export type Contender = 'A' | 'B';
 export interface RaceStep {
   readonly who: Contender;
   readonly text: string;
-  /** The code that does the harm; null for all other steps. */
+  /** Set for the decisive step only, like `redis`. */
   readonly code: string | null;
-  /** The function that does it. */
-  readonly within: string | null;
-  /** The user's code that does it; null for what stands nowhere. */
-  readonly range: Range | null;
-  /** What Redis was asked and what it answered where the harm is done; null for all other steps. */
+  /** The command and its reply. */
   readonly redis: string | null;
-  /** Whose lock it is after this step; null when it is nobody's. */
+  /** The name of the enclosing function. */
+  readonly within: string | null;
+  readonly uri: string;
+  readonly range: Range | null;
+  /** The lock's holder after this step. */
   readonly holder: Contender | null;
-  /** The one step that goes wrong. */
   readonly isHarm: boolean;
 }
 
-/** Client to server: the race of the finding at a place of an open document; null where there is nothing to draw. */
+export interface FixableRace extends Race {
+  readonly findingId: string;
+  /** What the fix does, or why there is none. */
+  readonly advice: string;
+  readonly fixed: {
+    /** By URI. The client compares them with its documents to see that this very fix was applied. */
+    readonly texts: Readonly<Record<string, string>>;
+    /** The verifier's replay on those texts; null for a race that it cannot replay. */
+    readonly race: Race | null;
+  } | null;
+}
+
+export interface FindingParams extends TextDocumentPositionParams {
+  /** Replaces the position. An id survives edits that move its finding. */
+  readonly findingId?: string | undefined;
+}
+
+/** Client to server: the race of a finding in an open document. */
 export const RaceRequest = {
-  type: new ProtocolRequestType<TextDocumentPositionParams, Race | null, never, void, void>('lockproof/race'),
+  type: new ProtocolRequestType<FindingParams, FixableRace | null, never, void, void>('lockproof/race'),
+} as const;
+
+/** Client to server: the best action for a finding. An unsafe edit asks for a preview, since the user has not seen its title. */
+export const FixRequest = {
+  type: new ProtocolRequestType<FindingParams, CodeAction | null, never, void, void>('lockproof/fix'),
 } as const;
 
 export interface DebugInfo {
-  /** A report that a user can paste into an issue: versions, settings, memory, the last lints. No source text. */
+  /** Versions, settings, memory and recent timings, without source text. */
   readonly markdown: string;
 }
 
-/** Client to server. */
 export const DebugInfoRequest = {
   type: new ProtocolRequestType0<DebugInfo, never, void, void>('lockproof/debugInfo'),
 } as const;

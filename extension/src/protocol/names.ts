@@ -1,8 +1,20 @@
-/** The name under which users see this product: the source of each diagnostic and the prefix of each rule. */
+/** The source of each diagnostic, and the prefix of rules, commands and settings. */
 export const LOCKPROOF = 'lockproof';
 
-/** The code action that repairs a whole file; users name it in `editor.codeActionsOnSave`. */
+/** The code action kind that users name in `editor.codeActionsOnSave`. */
 export const FIX_ALL = 'source.fixAll.lockproof';
 
-/** The command that draws the race of a finding. */
+/** Commands of the extension. Their arguments are a URI, a position and optionally a finding's id. */
 export const SHOW_RACE = 'lockproof.showRace';
+export const FIX_FINDING = 'lockproof.fixFinding';
+
+/** The server's command for actions that edit nothing. It shows a message and offers to open related files. */
+export const EXPLAIN = 'lockproof.explain';
+
+export const withoutPrefix = (rule: string): string => rule.replace(`${LOCKPROOF}/`, '');
+
+/** Encodes parentheses too, which would end a Markdown link. */
+export const encodeLink = (uri: string): string => uri.replaceAll('(', '%28').replaceAll(')', '%29');
+
+export const commandLink = (command: string, ...args: unknown[]): string =>
+  encodeLink(`command:${command}?${encodeURIComponent(JSON.stringify(args).replaceAll('%', '\\u0025'))}`);

@@ -2,6 +2,7 @@
  * All settings under `lockproof.*`, with their defaults and texts. The manifest, its texts in both languages and the tables of the
  * READMEs are written from here by `npm run generate`.
  */
+import type { Text } from 'eslint-plugin-lockproof/text';
 
 export type Level = 'off' | 'hint' | 'info' | 'warning' | 'error';
 
@@ -18,6 +19,7 @@ export interface Settings {
   clients: readonly string[];
   wrappers: Readonly<Partial<Record<'acquire' | 'release' | 'renew', readonly (string | object)[]>>>;
   ignoreKeys: readonly string[];
+  lockKeys: readonly string[];
   tests: boolean;
   go: boolean;
   java: boolean;
@@ -27,17 +29,12 @@ export interface Settings {
   maxFileSizeKb: number;
 }
 
-interface Text {
-  readonly en: string;
-  readonly zh: string;
-}
-
 interface Setting<Value> {
   readonly default: Value;
   readonly description: Text;
   /** The values of a setting that has a few, with what they mean. */
   readonly choices?: Readonly<Record<Value & string, Text>>;
-  /** More of its JSON schema than the default tells. */
+  /** Additions to the JSON schema that the default implies. */
   readonly schema?: Readonly<Record<string, unknown>>;
   /** The workspace's own value counts only once the user trusts the workspace. */
   readonly restricted?: true;
@@ -57,7 +54,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
   },
   run: {
     default: 'onType',
-    description: { en: 'When to look at a file.', zh: '何时检查文件。' },
+    description: { en: 'When to check a file.', zh: '何时检查文件。' },
     choices: {
       onType: { en: 'While you type.', zh: '输入时检查。' },
       onSave: { en: 'When you open or save it.', zh: '打开和保存时检查。' },
@@ -113,26 +110,34 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
   ignoreKeys: {
     default: [],
     description: {
-      en: 'Skip Redis keys that contain one of these texts.',
-      zh: '跳过包含其中任一文本的 Redis 键。',
+      en: 'Skip Redis keys that contain one of these strings.',
+      zh: '跳过包含其中任一字符串的 Redis 键。',
+    },
+    schema: { items: { type: 'string' } },
+  },
+  lockKeys: {
+    default: [],
+    description: {
+      en: 'Treat Redis keys that contain one of these strings as locks.',
+      zh: '把包含其中任一字符串的 Redis 键视为锁。',
     },
     schema: { items: { type: 'string' } },
   },
   tests: {
     default: false,
-    description: { en: 'Look at test files, too.', zh: '也检查测试文件。' },
+    description: { en: 'Check test files, too.', zh: '也检查测试文件。' },
   },
   go: {
     default: true,
-    description: { en: 'Look at Go files, too.', zh: '也检查 Go 文件。' },
+    description: { en: 'Check Go files, too.', zh: '也检查 Go 文件。' },
   },
   java: {
     default: true,
-    description: { en: 'Look at Java files, too.', zh: '也检查 Java 文件。' },
+    description: { en: 'Check Java files, too.', zh: '也检查 Java 文件。' },
   },
   python: {
     default: true,
-    description: { en: 'Look at Python files, too.', zh: '也检查 Python 文件。' },
+    description: { en: 'Check Python files, too.', zh: '也检查 Python 文件。' },
   },
   fixes: {
     default: 'safe',
@@ -171,7 +176,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
   },
 };
 
-/** What holds for an editor that configures nothing. */
+/** The settings of an editor that configures nothing. */
 export const DEFAULT_SETTINGS = Object.fromEntries(
   Object.entries(SETTINGS).map(([name, setting]) => [name, setting.default]),
 ) as unknown as Settings;

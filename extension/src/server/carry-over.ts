@@ -1,45 +1,41 @@
-/** Moves findings along with a text that is being edited. */
-import type { Finding, Span } from './linter/findings.js';
+/** Moves findings along with a text that does not parse at the moment. */
+import type { Range } from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import type { EditorFinding } from './analysis/types.js';
 
-/** The findings that an edit did not touch, at their places in the new text. */
-export function carryOver(findings: readonly Finding[], before: string, after: string): Finding[] {
-  const edit = changeBetween(before, after);
+/** The findings that the edits did not touch, at their new positions. Their races are no longer known to hold. */
+export function carryOver(
+  findings: readonly EditorFinding[],
+  before: string,
+  document: TextDocument,
+): EditorFinding[] {
+  const old = TextDocument.create(document.uri, '', 0, before);
+  const after = document.getText();
+  const change = findChange(before, after);
   const shift = after.length - before.length;
-  const move = ([start, end]: Span): Span | null => {
-    if (end <= edit.start) return [start, end];
-    return start >= edit.end ? [start + shift, end + shift] : null;
+  const move = (range: Range): Range | null => {
+    const [start, end] = [old.offsetAt(range.start), old.offsetAt(range.end)];
+    if (end <= change.start) return range;
+    return start >= change.end
+      ? { start: document.positionAt(start + shift), end: document.positionAt(end + shift) }
+      : null;
   };
   return findings.flatMap((finding) => {
-    const span = move(finding.span);
-    if (!span) return [];
-    const { lock, race } = finding;
-    const steps = lock?.steps.flatMap(({ role, span: place }) => {
-      const moved = move(place);
-      return moved ? [{ role, span: moved }] : [];
+    const [range, underline] = [move(finding.range), move(finding.underline)];
+    const related = finding.related.flatMap((step) => {
+      const moved = step.uri === document.uri ? move(step.range) : step.range;
+      return moved ? [{ ...step, range: moved }] : [];
     });
-    const told = race?.steps.map((step) => ({ ...step, range: step.range && move(step.range) }));
-    return [
-      {
-        ...finding,
-        span,
-        lock: lock && { ...lock, steps: steps ?? [] },
-        race: race && { ...race, steps: told ?? [] },
-      },
-    ];
+    return range && underline ? [{ ...finding, range, underline, related, race: null }] : [];
   });
 }
 
-/** The smallest part of the old text that was replaced: what stands between all that both begin and end with. */
-function changeBetween(before: string, after: string): { start: number; end: number } {
+/** The part of the old text between the common prefix and the common suffix. */
+function findChange(before: string, after: string): { start: number; end: number } {
   const shorter = Math.min(before.length, after.length);
   let start = 0;
-  while (start < shorter && before.charCodeAt(start) === after.charCodeAt(start)) start++;
-  let same = 0;
-  while (
-    same < shorter - start &&
-    before.charCodeAt(before.length - 1 - same) === after.charCodeAt(after.length - 1 - same)
-  ) {
-    same++;
-  }
-  return { start, end: before.length - same };
+  while (start < shorter && before[start] === after[start]) start++;
+  let suffix = 0;
+  while (suffix < shorter - start && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix++;
+  return { start, end: before.length - suffix };
 }

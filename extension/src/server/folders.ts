@@ -1,60 +1,47 @@
-/** The folders that the editor's window shows, and where a document lies among them. */
-import { isAbsolute, join, parse, relative } from 'node:path';
+/** Maps documents to paths and to workspace folders. */
+import { dirname, isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
 
 export interface Folder {
   readonly uri: string;
   readonly path: string;
 }
 
-/** Path of a folder or document; undefined for one that is not on disk. */
+/** Undefined for a document that is not on disk. */
 export function pathOf(uri: string): string | undefined {
   try {
     return uri.startsWith('file:') ? fileURLToPath(uri) : undefined;
   } catch {
-    return undefined; // `file://host/…` where there are no hosts, `%2F` in a name
+    return undefined; // A host on a system without UNC paths, or `%2F` in a name.
   }
 }
 
-/** Path of the notebook that a cell belongs to; undefined for other documents. */
-function notebookOf(uri: string): string | undefined {
-  return uri.startsWith('vscode-notebook-cell:') ? pathOf(`file://${new URL(uri).pathname}`) : undefined;
+export function foldersAbove(path: string): string[] {
+  const folder = dirname(path);
+  return folder === path ? [] : [folder, ...foldersAbove(folder)];
 }
 
-/** The innermost of the folders that hold the file. */
-function folderOf(filename: string, folders: readonly Folder[]): Folder | undefined {
-  const holders = folders.filter(({ path }) => holds(path, filename));
-  return holders.sort((a, b) => b.path.length - a.path.length)[0];
+function contains(folder: string, path: string): boolean {
+  const inner = relative(folder, path);
+  return inner.split(sep)[0] !== '..' && !isAbsolute(inner);
 }
 
-function holds(folder: string, filename: string): boolean {
-  const path = relative(folder, filename);
-  return !path.startsWith('..') && !isAbsolute(path);
-}
+/** The innermost workspace folder of a file. */
+export const folderOf = (path: string, folders: readonly Folder[]): Folder | undefined =>
+  folders.filter((folder) => contains(folder.path, path)).sort((a, b) => b.path.length - a.path.length)[0];
 
-export interface Place {
-  readonly filename: string;
-  /** The root of the file system for a file outside of all folders. */
-  readonly root: string;
-  readonly folder: Folder | undefined;
-}
-
-const ENDINGS: Readonly<Record<string, string>> = {
-  javascript: '.js',
-  javascriptreact: '.jsx',
-  typescript: '.ts',
-  typescriptreact: '.tsx',
-  lua: '.lua',
-  go: '.go',
-  java: '.java',
-  python: '.py',
-};
-
-/** Where a document lies; one that was never saved is taken to belong to the first folder, a cell lies beside its notebook. */
-export function placeOf(uri: string, languageId: string, folders: readonly Folder[]): Place {
-  const [first] = folders;
-  const unsaved = () => notebookOf(uri) ?? join(first?.path ?? parse(process.cwd()).root, 'untitled');
-  const filename = pathOf(uri) ?? `${unsaved()}${ENDINGS[languageId] ?? ''}`;
-  const folder = folderOf(filename, folders);
-  return { filename, folder, root: folder?.path ?? parse(filename).root };
+/**
+ * The path under which the project model knows a document. The model reads the language from the extension, so one is added
+ * where needed. An untitled document lies in the first folder, and a notebook cell beside its notebook.
+ */
+export function modelPathOf(uri: string, languageId: string, [first]: readonly Folder[]): string {
+  const path = pathOf(uri);
+  if (path !== undefined && languageOfFile(path)) return path;
+  const cell = uri.startsWith('vscode-notebook-cell:') ? new URL(uri) : undefined;
+  const notebook = cell && pathOf(`file://${cell.pathname}`);
+  const name = (cell?.hash ?? uri).replaceAll(/\W/g, '-');
+  const stem = path ?? (notebook ? notebook + name : join(first?.path ?? parse(process.cwd()).root, name));
+  const extension = EDITOR_LANGUAGES[languageId];
+  return extension ? `${stem}.${extension}` : stem;
 }

@@ -1,13 +1,34 @@
-/** Entry point of the language server: speaks over the transport named on the command line (`--stdio`, `--node-ipc`). */
+/** Entry point of the language server. */
+import { languageOf } from 'eslint-plugin-lockproof/text';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { serve } from './serve.js';
+import { textsIn } from './texts.js';
+import { VERSION } from './version.js';
 
-const connection = createConnection(ProposedFeatures.all);
+const TRANSPORT = /^--(?:stdio$|node-ipc$|(?:socket|pipe)(?:=|$))/;
 
-// One file that upsets a library's background work must not take the diagnostics of all others away.
-process.on('uncaughtException', (error) => {
-  connection.console.error(error.stack ?? error.message);
-});
+const args = process.argv.slice(2);
+const hasTransport = args.some((arg) => TRANSPORT.test(arg));
+const unknown = hasTransport ? undefined : args.find((arg) => !/^--clientProcessId|^\d+$/.test(arg));
+const texts = textsIn(
+  languageOf([process.env.LC_ALL, process.env.LC_MESSAGES, process.env.LANG].find(Boolean)),
+);
 
-serve(connection);
-connection.listen();
+if (args.includes('--help') || args.includes('-h')) process.stdout.write(`${texts.usage}\n`);
+else if (args.includes('--version') || args.includes('-v')) process.stdout.write(`${VERSION}\n`);
+else if (unknown === undefined) listen();
+else {
+  process.stderr.write(`${texts.unknownOption(unknown)}\n\n${texts.usage}\n`);
+  process.exitCode = 2;
+}
+
+function listen(): void {
+  if (!hasTransport) process.argv.push('--stdio');
+  const connection = createConnection(ProposedFeatures.all);
+  // An error in background work on one file must not end the diagnostics of all others.
+  process.on('uncaughtException', (error) => {
+    connection.console.error(error.stack ?? error.message);
+  });
+  serve(connection);
+  connection.listen();
+}

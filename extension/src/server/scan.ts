@@ -1,125 +1,211 @@
-/** Lints files from disk behind whatever somebody types, and tells of them in their order. */
-import { readFile, stat } from 'node:fs/promises';
-import { extname } from 'node:path';
-import { withRanges } from 'eslint-plugin-lockproof/map';
-import type { CancellationToken } from 'vscode-languageserver/node';
-import { TextDocument } from 'vscode-languageserver-textdocument';
-import { LANGUAGES } from '../protocol/languages.js';
-import type { ScannedFile, ScanPart, ScanResult } from '../protocol/messages.js';
-import { rangeOf, toDiagnostic } from './answers/diagnostics.js';
-import { pathOf, placeOf } from './folders.js';
-import type { LinterThread } from './linter/thread.js';
-import type { LockFiles } from './lock-files.js';
-import { decide, type Workspace } from './workspace.js';
+/** Analyses the workspace in the background, and keeps the results current as buffers and files change. */
+import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { Range, type CancellationToken, type TextDocumentEdit } from 'vscode-languageserver/node';
+import type {
+  AnnotateParams,
+  Note,
+  ScannedFile,
+  ScanPart,
+  ScanResult,
+  ScanUpdate,
+} from '../protocol/messages.js';
+import { isCancellation, type AnalysisThread } from './analysis/thread.js';
+import type { Target } from './analysis/types.js';
+import { toDiagnostic } from './answers/diagnostics.js';
+import { debounced } from './debounced.js';
+import { pathOf } from './folders.js';
+import { changedSettings } from './settings.js';
+import { resolveTarget } from './target.js';
+import type { Window } from './window.js';
 
-/** Files that are read at the same time. */
-const AT_ONCE = 16;
-/** How often the editor hears of the progress, in milliseconds. */
-const PART_MS = 100;
+const PROGRESS_MS = 100;
+const PAUSE_MS = 500;
 
-/**
- * @param files gets what each file does with locks
- * @param uris files on disk; those that are gone are forgotten
- * @param send gets the findings while the scan goes on, and the rest at its end
- * @returns also when cancelled, with what was found until then
- */
-export async function scan(
-  linter: Pick<LinterThread, 'scan'>,
-  workspace: Workspace,
-  files: LockFiles,
-  uris: readonly string[],
-  token: CancellationToken,
-  send: (part: ScanPart) => void,
-): Promise<ScanResult> {
-  const started = performance.now();
-  let looked = 0;
-  const counts = new Map<string, number>();
-  let results: ScannedFile[] = [];
-  let sent = started;
-  const flush = () => {
-    send({ looked, results });
-    results = [];
-    sent = performance.now();
-  };
-  const lint = inTurn(linter, token);
-  const keep = (file: ScannedFile): void => {
-    counts.set(file.uri, file.diagnostics.length);
-    if (file.diagnostics.length > 0 || file.locks) results.push(file);
-    if (performance.now() - sent > PART_MS) flush();
-  };
-  for await (const file of ahead(uris, (uri) => lintFile(lint, workspace, files, uri))) {
-    if (token.isCancellationRequested) break;
-    looked++;
-    files.keep(file.uri, file.locks);
-    keep(file);
-  }
-  // Only now is it known which files share their locks.
-  for await (const file of ahead(files.outdated(), (uri) => lintFile(lint, workspace, files, uri))) {
-    if (token.isCancellationRequested) break;
-    keep(file);
-  }
-  flush();
-  const found = [...counts.values()].filter((count) => count > 0);
-  const findings = found.reduce((sum, count) => sum + count, 0);
-  const ms = performance.now() - started;
-  return { looked, files: found.length, findings, ms, cancelled: looked < uris.length };
+interface Result extends Pick<ScannedFile, 'diagnostics'> {
+  readonly dependencies?: readonly string[];
+  /** Set if the file takes part in a lock. */
+  readonly target?: Target;
+  readonly unchecked?: Note;
 }
 
-/** Begins with the next files while one is waited for, and answers in the order of the files. */
-async function* ahead(
-  uris: readonly string[],
-  begin: (uri: string) => Promise<ScannedFile>,
-): AsyncGenerator<ScannedFile> {
-  const begun: Promise<ScannedFile>[] = [];
-  for (const uri of uris) {
-    const first = begun.length === AT_ONCE ? begun.shift() : undefined;
-    if (first) yield first;
-    begun.push(begin(uri));
+const EMPTY: Result = { diagnostics: [] };
+
+export class Scan {
+  readonly #thread: AnalysisThread;
+  readonly #window: Window;
+  readonly #send: (update: ScanUpdate) => void;
+  /** The client's URI for each path. */
+  #files = new Map<string, string>();
+  readonly #results = new Map<string, Result>();
+  readonly #changed = new Set<string>();
+  readonly #stale = new Set<string>();
+  /** By URI. */
+  readonly #unsent = new Map<string, ScannedFile>();
+  #lastSent: ScanUpdate | undefined;
+  readonly #schedule = debounced(PAUSE_MS, (token) => this.#update(token));
+
+  constructor(thread: AnalysisThread, window: Window, send: (update: ScanUpdate) => void) {
+    this.#thread = thread;
+    this.#window = window;
+    this.#send = send;
   }
-  yield* begun;
-}
 
-type Lint = LinterThread['scan'];
+  get isActive(): boolean {
+    return this.#files.size > 0;
+  }
 
-/** One text after the other: a scan that is cancelled leaves none behind in the linter. */
-function inTurn(linter: Pick<LinterThread, 'scan'>, token: CancellationToken): Lint {
-  let last: Promise<unknown> = Promise.resolve();
-  return (input) => {
-    const scanned = last.then(() => (token.isCancellationRequested ? null : linter.scan(input)));
-    last = scanned.catch(() => undefined);
-    return scanned;
-  };
-}
-
-/** Nothing also for files that can't be read or linted: a scan is no place for their errors. */
-async function lintFile(
-  lint: Lint,
-  workspace: Workspace,
-  files: LockFiles,
-  uri: string,
-): Promise<ScannedFile> {
-  const nothing = { uri, diagnostics: [], locks: null };
-  const elsewhere = files.tell(uri);
-  const path = pathOf(uri);
-  const languageId = LANGUAGES[extname(path ?? '').slice(1)];
-  if (!path || !languageId) return nothing;
-  try {
-    const { maxFileSizeKb } = await workspace.settingsOf(placeOf(uri, languageId, workspace.folders).folder);
-    if ((await stat(path)).size > maxFileSizeKb * 1024) return nothing;
-    const text = await readFile(path, 'utf8');
-    const decision = await decide(workspace, { uri, languageId, text });
-    if (decision.kind !== 'lint') return nothing;
-    const scanned = await lint({ ...decision.input, elsewhere });
-    if (!scanned) return nothing;
-    const document = TextDocument.create(uri, languageId, 0, text);
+  async run(
+    uris: readonly string[],
+    token: CancellationToken,
+    report: (part: ScanPart) => void,
+  ): Promise<ScanResult> {
+    const started = performance.now();
+    this.#files = indexByPath(uris);
+    for (const collection of [this.#results, this.#changed, this.#stale, this.#unsent]) collection.clear();
+    this.#thread.invalidate('disk');
+    let looked = 0;
+    let reportedAt = started;
+    try {
+      for (const uri of uris) {
+        await this.#refresh(pathOf(uri) ?? uri, token);
+        looked++;
+        if (performance.now() - reportedAt < PROGRESS_MS) continue;
+        report({ looked, results: this.#takeUnsent() });
+        reportedAt = performance.now();
+      }
+      report({ looked, results: this.#takeUnsent() });
+      this.#lastSent = undefined;
+      this.#publish(await this.#listLocks(token));
+    } catch (error) {
+      if (!isCancellation(error)) throw error;
+      this.#lastSent = undefined;
+      this.#publish([]);
+    }
+    const counts = [...this.#results.values()].map(({ diagnostics }) => diagnostics.length).filter(Boolean);
     return {
-      uri,
-      diagnostics: files
-        .withOthers(uri, scanned.findings)
-        .map((finding) => toDiagnostic(document, finding, workspace.language)),
-      locks: scanned.locks && withRanges(scanned.locks, (span) => rangeOf(document, span)),
+      looked,
+      files: counts.length,
+      findings: counts.reduce((sum, count) => sum + count, 0),
+      unchecked: this.#listUnchecked().length,
+      ms: performance.now() - started,
+      cancelled: token.isCancellationRequested,
     };
-  } catch {
-    return nothing;
   }
+
+  /** Replaces the list of files, and analyses the new ones. */
+  setFiles(uris: readonly string[]): void {
+    const files = indexByPath(uris);
+    for (const path of files.keys()) if (!this.#files.has(path)) this.#changed.add(path);
+    for (const path of this.#files.keys()) {
+      if (files.has(path)) continue;
+      this.#store(path, EMPTY);
+      this.#results.delete(path);
+      this.#changed.add(path);
+    }
+    this.#files = files;
+    this.#thread.invalidate('disk');
+    this.#schedule();
+  }
+
+  /** @param paths by default, every file that was analysed */
+  markChanged(paths: Iterable<string> = this.#results.keys()): void {
+    if (!this.isActive) return;
+    for (const path of paths) this.#changed.add(path);
+    this.#schedule();
+  }
+
+  annotate(params: AnnotateParams): Promise<TextDocumentEdit[]> {
+    this.#thread.invalidate('disk');
+    return this.#thread.run('annotateLock', { ...params, targets: this.#listTargets() });
+  }
+
+  async #update(token: CancellationToken): Promise<void> {
+    // A file with a lock also depends on which files contain its key, and `dependencies` does not say that.
+    for (const [path, { target, unchecked, dependencies }] of this.#results)
+      if (target || unchecked || dependencies?.some((each) => this.#changed.has(each))) this.#stale.add(path);
+    for (const path of this.#changed) this.#stale.add(path);
+    this.#changed.clear();
+    for (const path of this.#stale) {
+      await this.#refresh(path, token);
+      this.#stale.delete(path);
+    }
+    const locks = await this.#listLocks(token);
+    // A new acquire can turn a plain DEL in an unchanged file into a release.
+    for (const path of new Set(locks.flatMap(({ uses }) => uses.flatMap(({ uri }) => pathOf(uri) ?? []))))
+      if (!this.#results.get(path)?.target) await this.#refresh(path, token);
+    if (!token.isCancellationRequested) this.#publish(locks);
+  }
+
+  async #refresh(path: string, token: CancellationToken): Promise<void> {
+    const uri = this.#files.get(path);
+    if (uri === undefined) return;
+    const result = await this.#analyze(path, uri, token).catch((error: unknown) => {
+      if (isCancellation(error)) throw error;
+      return { ...EMPTY, unchecked: noteAt(uri, null, (error as Error).message) };
+    });
+    this.#store(path, result);
+  }
+
+  async #analyze(path: string, uri: string, token: CancellationToken): Promise<Result> {
+    // The default limit protects typing. A scan has the limits of `lockproof check`, unless the user has set one.
+    const { maxFileSizeKb = Infinity } = changedSettings(await this.#window.settingsOf(path));
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (!stats || stats.size > maxFileSizeKb * 1024) return EMPTY;
+    const target = await resolveTarget(this.#window, path);
+    if ('skipped' in target) return EMPTY;
+    const { outcome, findings, hasLocks, dependencies } = await this.#thread.run(
+      'analyze',
+      { ...target, isOpen: false },
+      { token, isBackground: true },
+    );
+    const isUnchecked = outcome.status === 'failed' || outcome.status === 'partial';
+    return {
+      diagnostics: findings.map((finding) => toDiagnostic(finding, this.#window.language)),
+      dependencies,
+      ...(hasLocks && { target }),
+      ...(isUnchecked && { unchecked: noteAt(uri, outcome.line, outcome.message) }),
+    };
+  }
+
+  #store(path: string, result: Result): void {
+    const uri = this.#files.get(path);
+    if (uri === undefined) return;
+    const { diagnostics } = result;
+    if (!isDeepStrictEqual(diagnostics, this.#results.get(path)?.diagnostics ?? []))
+      this.#unsent.set(uri, { uri, diagnostics });
+    this.#results.set(path, result);
+  }
+
+  #listTargets(): Target[] {
+    return [...this.#results.values()].flatMap(({ target }) => target ?? []);
+  }
+
+  #listUnchecked(): Note[] {
+    return [...this.#results.values()].flatMap(({ unchecked }) => unchecked ?? []);
+  }
+
+  #listLocks(token: CancellationToken): Promise<ScanUpdate['locks']> {
+    return this.#thread.run('listLocks', { targets: this.#listTargets() }, { token, isBackground: true });
+  }
+
+  #takeUnsent(): ScannedFile[] {
+    const results = [...this.#unsent.values()];
+    this.#unsent.clear();
+    return results;
+  }
+
+  #publish(locks: ScanUpdate['locks']): void {
+    const update = { results: this.#takeUnsent(), locks, unchecked: this.#listUnchecked() };
+    if (!isDeepStrictEqual(update, this.#lastSent)) this.#send(update);
+    this.#lastSent = { ...update, results: [] };
+  }
+}
+
+const indexByPath = (uris: readonly string[]): Map<string, string> =>
+  new Map(uris.map((uri) => [pathOf(uri) ?? uri, uri]));
+
+function noteAt(uri: string, line: number | null, message: string): Note {
+  const start = { line: (line ?? 1) - 1, character: 0 };
+  return { uri, range: Range.create(start, start), message };
 }

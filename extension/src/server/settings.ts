@@ -1,16 +1,24 @@
 /** The user's settings for a folder, as the editor knows them. */
-import { DEFAULT_SETTINGS, type Settings } from '../protocol/settings.js';
+import { isDeepStrictEqual } from 'node:util';
+import { DEFAULT_SETTINGS, SETTINGS, type Settings } from '../protocol/settings.js';
 
-/**
- * Reads what an editor sent. Whatever has another type than the default is left out: editors do not check what users write.
- */
+/** Editors do not validate what users write, so an invalid value falls back to its default. */
 function readSettings(given: unknown): Settings {
   if (typeof given !== 'object' || given === null) return DEFAULT_SETTINGS;
-  const usable = Object.entries(given).filter(
-    ([name, value]) => kindOf(value) === kindOf(DEFAULT_SETTINGS[name as keyof Settings]),
-  );
-  return { ...DEFAULT_SETTINGS, ...Object.fromEntries(usable) };
+  const valid = Object.entries(given).filter(([name, value]) => {
+    if (!Object.hasOwn(SETTINGS, name)) return false;
+    const { choices, default: initial } = SETTINGS[name as keyof Settings];
+    return kindOf(value) === kindOf(initial) && (!choices || Object.hasOwn(choices, String(value)));
+  });
+  return { ...DEFAULT_SETTINGS, ...Object.fromEntries(valid) };
 }
+
+export const changedSettings = (settings: Settings): Partial<Settings> =>
+  Object.fromEntries(
+    Object.entries(settings).filter(
+      ([name, value]) => !isDeepStrictEqual(value, DEFAULT_SETTINGS[name as keyof Settings]),
+    ),
+  );
 
 function kindOf(value: unknown): string {
   if (value === null) return 'null';
@@ -22,7 +30,7 @@ export class SettingsByFolder {
   readonly #ask: (folder: string | undefined) => Promise<unknown>;
   readonly #known = new Map<string | undefined, Promise<Settings>>();
 
-  /** @param ask gets a folder's URI; undefined for what lies outside of all */
+  /** @param ask receives a folder's URI, or undefined for files outside all folders */
   constructor(ask: (folder: string | undefined) => Promise<unknown>) {
     this.#ask = ask;
   }
@@ -36,7 +44,7 @@ export class SettingsByFolder {
     return settings;
   }
 
-  forget(): void {
+  clear(): void {
     this.#known.clear();
   }
 }

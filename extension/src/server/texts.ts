@@ -1,90 +1,121 @@
-/** What the server itself says to users, in both languages. The messages of findings come from the rules. */
-import type { LockStep } from 'eslint-plugin-lockproof';
+/** The server's own messages. Those of findings and fixes come from the plugin. */
+import { localize, message, type Localized, type Text } from 'eslint-plugin-lockproof/text';
 
-export type Language = 'en' | 'zh-CN';
+export type Language = keyof Text;
 
-/** @param locale as editors give it: `en`, `zh-cn`, `zh-Hans-CN` */
-export const languageOf = (locale: string | undefined): Language =>
-  /^zh(?:$|[-_](?:hans|cn|sg))/i.test(locale ?? '') ? 'zh-CN' : 'en';
-
-export interface Texts {
-  /** Where the other half of a bug is. */
-  readonly steps: Readonly<Record<LockStep['role'], string>>;
-  readonly repair: (rule: string) => string;
-  readonly showRace: string;
-  readonly disableLine: (rule: string) => string;
-  readonly disableFile: (rule: string) => string;
-  readonly fixAll: string;
-  /** The repair of a lock that one function takes and another gives back. */
-  readonly overFiles: string;
-  readonly looksForCallers: string;
-  readonly addTest: string;
-  readonly obstacle: (what: string, place: string) => string;
-  readonly open: (place: string) => string;
-  readonly noTypescript: string;
-  readonly changedMeanwhile: string;
-  readonly readMore: string;
-  readonly switchedOff: string;
-  readonly ignoredByEslint: string;
-  readonly tooLarge: (kb: number) => string;
-  readonly quarantined: string;
-}
-
-const TEXTS: Readonly<Record<Language, Texts>> = {
-  en: {
-    steps: {
-      acquire: 'The lock is taken here.',
-      check: 'The owner is read here.',
-      release: 'The lock is released here.',
-      renewal: 'The lock is renewed here.',
-      script: 'This script runs there.',
-    },
-    repair: (rule) => `Repair this lock (${rule})`,
-    showRace: 'Show the race',
-    disableLine: (rule) => `Disable ${rule} for this line`,
-    disableFile: (rule) => `Disable ${rule} for this file`,
-    fixAll: 'Repair all locks that can be repaired safely',
-    overFiles: 'Repair this lock in both functions and everywhere they are called',
-    looksForCallers: 'Looking for everybody who takes or releases this lock',
-    addTest: 'Add a test that replays the race on this lock',
-    obstacle: (what, place) =>
-      `This lock has to be repaired by hand. What stands in the way, in ${place}: ${what}`,
-    open: (place) => `Open ${place}`,
-    noTypescript: 'This repair needs TypeScript: install it in the project, and trust the workspace.',
-    changedMeanwhile: 'The text has changed. Choose the repair once more.',
-    readMore: 'Read more',
-    switchedOff: 'Lockproof is switched off here.',
-    ignoredByEslint: 'ESLint ignores this file.',
-    tooLarge: (kb) => `Larger than ${kb} KB.`,
-    quarantined:
-      'The linter ran out of memory or time on this text twice. It is left alone until it changes.',
+const catalog = {
+  related: {
+    acquire: { en: 'The lock is acquired here.', zh: '在这里加锁。' },
+    check: { en: 'The owner is read here.', zh: '在这里读取持有者。' },
+    release: { en: 'The lock is released here.', zh: '在这里释放锁。' },
+    renewal: { en: 'The lock is renewed here.', zh: '在这里续期。' },
+    script: { en: 'The script is defined here.', zh: '脚本在这里定义。' },
   },
-  'zh-CN': {
-    steps: {
-      acquire: '在这里加锁。',
-      check: '在这里读取持有者。',
-      release: '在这里释放锁。',
-      renewal: '在这里续期。',
-      script: '那里执行的是这段脚本。',
-    },
-    repair: (rule) => `修复这把锁（${rule}）`,
-    showRace: '显示竞态',
-    disableLine: (rule) => `在这一行禁用 ${rule}`,
-    disableFile: (rule) => `在这个文件中禁用 ${rule}`,
-    fixAll: '修复所有可以安全修复的锁',
-    overFiles: '修复这把锁：同时修改两个函数和所有调用处',
-    looksForCallers: '正在查找所有加锁和释放这把锁的代码',
-    addTest: '添加一个测试，对这把锁重演竞态',
-    obstacle: (what, place) => `这把锁需要手动修复。${place} 中的这段代码无法自动修改：${what}`,
-    open: (place) => `打开 ${place}`,
-    noTypescript: '这项修复需要 TypeScript：请在项目中安装它，并信任此工作区。',
-    changedMeanwhile: '文本已改变，请重新选择修复。',
-    readMore: '了解更多',
-    switchedOff: 'Lockproof 在这里已关闭。',
-    ignoredByEslint: 'ESLint 忽略了这个文件。',
-    tooLarge: (kb) => `大于 ${kb} KB。`,
-    quarantined: '检查这段文本时两次耗尽内存或时间。在它改变之前不再检查。',
+
+  fix: { en: 'Fix', zh: '修复' },
+  showRace: { en: 'Show the race', zh: '显示竞态' },
+  readMore: { en: 'Read more', zh: '了解更多' },
+  showHow: { en: 'Show how', zh: '查看修复方法' },
+  open: message({ en: (place: string) => `Open ${place}`, zh: (place) => `打开 ${place}` }),
+  disableLine: message({
+    en: (rule: string) => `Disable ${rule} for this line`,
+    zh: (rule) => `在这一行禁用 ${rule}`,
+  }),
+  disableFile: message({
+    en: (rule: string) => `Disable ${rule} for this file`,
+    zh: (rule) => `在这个文件中禁用 ${rule}`,
+  }),
+  fixAll: { en: 'Apply all safe lock fixes', zh: '应用所有安全的锁修复' },
+  inFiles: message({
+    en: (title: string, files: number) => `${title} (${files} files)`,
+    zh: (title, files) => `${title}（${files} 个文件）`,
+  }),
+  withCaveats: message({
+    en: (title: string, caveats: readonly string[]) => [title, ...caveats].join('. '),
+    zh: (title, caveats) => [title, ...caveats].join('。'),
+  }),
+  review: { en: 'Apply all edits of this fix together', zh: '请同时应用这项修复的所有修改' },
+  addTest: { en: 'Add a test that replays the race on this lock', zh: '添加一个测试，对这把锁重演竞态' },
+  byHand: message({
+    en: (reason: string) => `Fix it by hand, because ${reason}`,
+    zh: (reason) => `请手动修复，因为${reason}`,
+  }),
+  otherEncoding: message({
+    en: (file: string) => `${file} is not UTF-8; or open it in its encoding first`,
+    zh: (file) => `文件 ${file} 不是 UTF-8 编码；也可以先用正确的编码打开它`,
+  }),
+  fixWithRuntime: {
+    en: 'Fix with the lockproof runtime and add it to dependencies',
+    zh: '用 lockproof 运行时修复，并把它加入 dependencies',
   },
+  runInstall: { en: 'Install the dependencies again afterwards', zh: '之后请重新安装依赖' },
+  addRuntime: {
+    en: 'Add the lockproof runtime for a shorter fix…',
+    zh: '添加 lockproof 运行时，让修复更简短…',
+  },
+  howToInstall: message({
+    en: (version: string) =>
+      `The runtime is not on npm. Run “npm run package” in a clone of Lockproof, copy artifacts/lockproof-${version}.tgz into this project's vendor folder, and run “npm install ./vendor/lockproof-${version}.tgz”. Fixes then use it.`,
+    zh: (version) =>
+      `运行时没有发布到 npm。请在 Lockproof 的仓库中运行“npm run package”，把 artifacts/lockproof-${version}.tgz 复制到本项目的 vendor 目录，再运行“npm install ./vendor/lockproof-${version}.tgz”。之后的修复就会使用它。`,
+  }),
+  fixOnSaveTimedOut: message({
+    en: (file: string) =>
+      `Lockproof ran out of time, so ${file} is saved without fixes. “Fix All in File” has no time limit.`,
+    zh: (file) => `Lockproof 修复超时，${file} 已按原样保存。手动执行全部修复不受时间限制。`,
+  }),
+  otherVersion: message({
+    en: (installed: string, own: string) =>
+      `This project has eslint-plugin-lockproof ${installed}, but the editor uses Lockproof ${own}. Their findings may differ.`,
+    zh: (installed, own) =>
+      `项目安装的是 eslint-plugin-lockproof ${installed}，编辑器使用的是 Lockproof ${own}，两者的检查结果可能不同。`,
+  }),
+
+  switchedOff: { en: 'Lockproof is switched off here.', zh: 'Lockproof 在这里已关闭。' },
+  installedPackage: { en: 'This file belongs to an installed package.', zh: '该文件属于已安装的依赖包。' },
+  ignoredByEslint: { en: 'ESLint ignores this file.', zh: 'ESLint 忽略了这个文件。' },
+  tooLarge: message({ en: (kb: number) => `Larger than ${kb} KB.`, zh: (kb) => `大于 ${kb} KB。` }),
+  quarantined: {
+    en: 'The analysis ran out of memory or time on this text twice. It is skipped until it changes.',
+    zh: '分析该文件时两次耗尽内存或时间，文件修改之前不再检查。',
+  },
+  wrongElsewhere: message({
+    en: (place: string) => `A lock of this file has a finding in ${place}.`,
+    zh: (place) => `该文件使用的锁在 ${place} 有问题。`,
+  }),
+  undecided: message({
+    en: (key: string) => `${key} may not be a lock, or was not fully checked.`,
+    zh: (key) => `${key} 可能不是锁，或未能完整检查。`,
+  }),
+
+  usage: {
+    en: `Usage: lockproof-language-server [option]
+
+Finds wrong Redis locks. An editor starts it and speaks the Language Server Protocol.
+
+  --stdio        use standard input and output (the default)
+  --node-ipc     use Node's IPC channel
+  --socket=PORT  connect to the editor's local port
+  --pipe=NAME    connect to the editor's named pipe
+  --version      print the version
+  --help         print this help`,
+    zh: `用法：lockproof-language-server [选项]
+
+查找错误的 Redis 锁。由编辑器启动，通过语言服务器协议（LSP）通信。
+
+  --stdio        使用标准输入输出（默认）
+  --node-ipc     使用 Node 的 IPC 通道
+  --socket=PORT  连接编辑器的本地端口
+  --pipe=NAME    连接编辑器的命名管道
+  --version      显示版本
+  --help         显示本帮助`,
+  },
+  unknownOption: message({
+    en: (option: string) => `Unknown option: ${option}`,
+    zh: (option) => `未知选项：${option}`,
+  }),
 };
 
-export const textsIn = (language: Language): Texts => TEXTS[language];
+const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
+
+export const textsIn = (language: Language): Localized<typeof catalog> => TEXTS[language];

@@ -1,54 +1,63 @@
-/** The editor's window: its folders, language, trust and settings, kept up to date. */
-import { setTimeout as after } from 'node:timers/promises';
+/** The editor's window: its folders, language, capabilities, trust and settings. */
+import { basename } from 'node:path';
+import { languageOf } from 'eslint-plugin-lockproof/text';
 import {
   DidChangeConfigurationNotification,
   DidChangeWatchedFilesNotification,
+  MessageType,
+  ShowMessageNotification,
+  WatchKind,
   type ClientCapabilities,
   type Connection,
+  type FileEvent,
   type InitializeParams,
-  type WorkspaceFolder,
 } from 'vscode-languageserver/node';
+import { isInstalled, SOURCE_FILES } from '../protocol/languages.js';
 import { TrustedNotification, type InitializationOptions } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
 import type { Settings } from '../protocol/settings.js';
-import { EslintLevelReader } from './eslint/levels.js';
-import { pathOf, placeOf, type Folder, type Place } from './folders.js';
-import type { EslintLevels } from './linter/findings.js';
-import { findTypescript } from './over-files/typescript.js';
+import { EslintLevelReader, type EslintAnswer } from './eslint/levels.js';
+import { folderOf, pathOf, type Folder } from './folders.js';
 import { SettingsByFolder } from './settings.js';
-import { languageOf, type Language } from './texts.js';
-import type { Text, Workspace } from './workspace.js';
+import type { Language } from './texts.js';
 
 /** A change of branch touches many files at once. */
 const SETTLE_MS = 300;
 
-/** For so long a first answer waits for the levels of the workspace's ESLint. */
-const PATIENCE_MS = 2_000;
+/** Files that can change the result of any other. */
+const CONFIGURATION = /^(?:eslint\.config\.|\.eslintrc|(?:package|lockproof\.config|[jt]sconfig.*)\.json$)/;
 
-/** What the levels of the workspace's ESLint depend on. */
-const ESLINT_FILES = '**/{eslint.config.*,.eslintrc*,package.json}';
+const WATCHERS = [
+  { globPattern: SOURCE_FILES },
+  { globPattern: '**/{*.json,.eslintrc*,.gitignore,go.mod}' },
+  // A renamed or deleted folder is reported without its files.
+  { globPattern: '**/*', kind: WatchKind.Create | WatchKind.Delete },
+];
 
-export class Window implements Workspace {
+interface Hooks {
+  readonly onSettingsChanged: () => void;
+  readonly onFilesChanged: (paths: readonly string[]) => void;
+}
+
+export class Window {
   folders: readonly Folder[] = [];
   language: Language = 'en';
+  /** The client is our VS Code extension. */
+  isExtension = false;
   readonly #connection: Connection;
-  readonly #changed: () => void;
+  readonly #hooks: Hooks;
   readonly #settings: SettingsByFolder;
   readonly #eslint: EslintLevelReader;
   #capabilities: ClientCapabilities = {};
-  /** Is there a picture of a race to offer? */
-  drawsRace = false;
-  #trusted = false;
-  #typescript: string | undefined;
+  #isTrusted = false;
   #settling: NodeJS.Timeout | undefined;
 
-  /** @param changed is called when what was said of any document may no longer hold */
-  constructor(connection: Connection, changed: () => void) {
+  constructor(connection: Connection, hooks: Hooks) {
     this.#connection = connection;
-    this.#changed = changed;
+    this.#hooks = hooks;
     this.#eslint = new EslintLevelReader((line) => {
       connection.console.warn(line);
-    });
+    }, hooks.onSettingsChanged);
     this.#settings = new SettingsByFolder((scopeUri) =>
       this.#capabilities.workspace?.configuration
         ? connection.workspace.getConfiguration({ section: LOCKPROOF, ...(scopeUri && { scopeUri }) })
@@ -56,97 +65,82 @@ export class Window implements Workspace {
     );
   }
 
-  open({ workspaceFolders, capabilities, locale, initializationOptions }: InitializeParams): void {
-    this.folders = toFolders(workspaceFolders ?? []);
-    this.language = languageOf(locale);
-    this.#capabilities = capabilities;
-    const options = (initializationOptions ?? {}) as InitializationOptions;
-    const { trusted = false, typescript, drawsRace = false } = options;
-    this.drawsRace = drawsRace;
-    this.#trusted = trusted;
-    this.#typescript = typescript;
+  /** A client that cannot be asked to pull again would miss changes in other files, so it gets pushes too. */
+  get pullsDiagnostics(): boolean {
+    return this.#capabilities.workspace?.diagnostics?.refreshSupport === true;
   }
 
-  /** After the handshake: asks to hear of changes, as far as the editor can tell them. */
-  follow(): void {
+  initialize(params: InitializeParams): void {
+    // eslint-disable-next-line @typescript-eslint/no-deprecated -- all that a client without workspace folders sends
+    const { workspaceFolders, rootUri, capabilities, locale } = params;
+    const { trusted, drawsRace } = (params.initializationOptions ?? {}) as InitializationOptions;
+    this.folders = toFolders(workspaceFolders?.length ? workspaceFolders : [{ uri: rootUri ?? '' }]);
+    this.language = languageOf(locale);
+    this.isExtension = drawsRace === true;
+    this.#capabilities = capabilities;
+    this.#isTrusted = trusted === true;
+  }
+
+  /** Subscribes to the changes that the editor can report. */
+  subscribe(): void {
     const { workspace } = this.#capabilities;
     const { client } = this.#connection;
     if (workspace?.workspaceFolders) {
       this.#connection.workspace.onDidChangeWorkspaceFolders(({ added, removed }) => {
         const gone = new Set(removed.map(({ uri }) => uri));
         this.folders = [...this.folders.filter(({ uri }) => !gone.has(uri)), ...toFolders(added)];
-        this.#changeSoon();
+        this.#reloadSoon();
       });
     }
-    if (workspace?.didChangeConfiguration?.dynamicRegistration) {
+    if (workspace?.didChangeConfiguration?.dynamicRegistration)
       void client.register(DidChangeConfigurationNotification.type, { section: LOCKPROOF });
-    }
-    if (workspace?.didChangeWatchedFiles?.dynamicRegistration) {
-      void client.register(DidChangeWatchedFilesNotification.type, {
-        watchers: [{ globPattern: ESLINT_FILES }],
-      });
-    }
+    if (workspace?.didChangeWatchedFiles?.dynamicRegistration)
+      void client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
     this.#connection.onDidChangeConfiguration(() => {
-      this.#changeSoon();
+      this.#reloadSoon();
     });
-    this.#connection.onDidChangeWatchedFiles(() => {
-      this.#changeSoon();
+    this.#connection.onDidChangeWatchedFiles(({ changes }) => {
+      this.#handleFileEvents(changes);
     });
     this.#connection.onNotification(TrustedNotification.type, () => {
-      this.#trusted = true;
-      this.#changeSoon();
+      this.#isTrusted = true;
+      this.#reloadSoon();
     });
   }
 
-  settingsOf(folder: Folder | undefined): Promise<Settings> {
-    return this.#settings.of(folder?.uri);
+  settingsOf(path: string): Promise<Settings> {
+    return this.#settings.of(folderOf(path, this.folders)?.uri);
   }
 
-  /** When ESLint takes long to start, what it said last, for the time being. */
-  async eslintLevelsOf({ filename }: Place): Promise<EslintLevels | null> {
-    if (!this.#trusted) return null;
-    const levels = this.#eslint.of(filename);
-    const early = await Promise.race([levels, after(PATIENCE_MS, undefined, { ref: false })]);
-    if (early !== undefined) return early;
-    void levels.then((late) => {
-      if (late) this.#outdated();
+  async eslintLevelsOf(path: string, isExact: boolean): Promise<EslintAnswer> {
+    return this.#isTrusted ? this.#eslint.read(path, isExact) : null;
+  }
+
+  warn(message: string): void {
+    void this.#connection.sendNotification(ShowMessageNotification.type, {
+      type: MessageType.Warning,
+      message,
     });
-    return this.#eslint.lastOf(filename);
   }
 
-  /** The module of TypeScript to look at a file's project with; null where there is none that may run. */
-  typescriptFor(file: string): string | null {
-    return findTypescript(file, this.#typescript, this.#trusted);
+  #handleFileEvents(events: readonly FileEvent[]): void {
+    const paths = events.flatMap(({ uri }) => pathOf(uri) ?? []);
+    if (paths.some((path) => CONFIGURATION.test(basename(path)))) this.#reloadSoon();
+    const own = paths.filter((path) => !isInstalled(path));
+    if (own.length > 0) this.#hooks.onFilesChanged(own);
   }
 
-  /** Asks the editor to ask again. */
-  refresh(): void {
-    if (!this.#capabilities.workspace?.diagnostics?.refreshSupport) return;
-    void this.#connection.languages.diagnostics.refresh();
-  }
-
-  /** The same, unless the user wants files to be looked at when they are saved. */
-  async remind({ uri, languageId }: Pick<Text, 'uri' | 'languageId'>): Promise<void> {
-    const { run } = await this.settingsOf(placeOf(uri, languageId, this.folders).folder);
-    if (run === 'onType') this.refresh();
-  }
-
-  #outdated(): void {
-    this.#changed();
-    this.refresh();
-  }
-
-  #changeSoon(): void {
+  #reloadSoon(): void {
     clearTimeout(this.#settling);
     this.#settling = setTimeout(() => {
-      this.#settings.forget();
-      this.#eslint.forget();
-      this.#outdated();
+      this.#settings.clear();
+      this.#eslint.clear();
+      this.#hooks.onSettingsChanged();
     }, SETTLE_MS);
   }
 }
 
-const toFolders = (folders: readonly WorkspaceFolder[]): Folder[] =>
+const toFolders = (folders: readonly { uri: string }[]): Folder[] =>
   folders.flatMap(({ uri }) => {
     const path = pathOf(uri);
     return path ? [{ uri, path }] : [];

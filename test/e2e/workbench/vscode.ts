@@ -67,7 +67,7 @@ export class Vscode {
 
   /** Keeps the open window as a failed test left it. */
   async showFailure(test: string): Promise<void> {
-    await this.#window?.showFailure(test);
+    await this.#window?.saveArtifact(`failed-${test}`);
   }
 
   async stop(): Promise<void> {

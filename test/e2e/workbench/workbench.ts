@@ -27,6 +27,21 @@ export class Workbench {
     return this.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
   }
 
+  /** The rows of the "Redis Locks" view, once a scan has opened it. */
+  get lockRows(): Locator {
+    return this.page.locator('.part.sidebar .customview-tree .monaco-list-row');
+  }
+
+  /** Opens the hover at a 1-based place, and waits for Lockproof's links in it. */
+  async openHover(line: number, column: number): Promise<Locator> {
+    await this.goTo(line, column);
+    await this.runCommand('Show or Focus Hover');
+    const link = this.page.locator('a[data-href^="command:lockproof.fixFinding"]');
+    const hover = this.page.locator('.monaco-hover:visible', { has: link });
+    await hover.waitFor();
+    return hover;
+  }
+
   /** Loads the window; it is ready once the explorer has its rows, which come from the server. */
   async load(url: string): Promise<void> {
     const kind = this.#path.endsWith('.code-workspace') ? 'workspace' : 'folder';
@@ -101,7 +116,11 @@ export class Workbench {
       await this.page.keyboard.press('Control+Shift+M');
       return succeeds(panel.waitFor({ timeout: 3_000 }));
     });
-    const expected = [...codes].sort().join();
+    // VS Code writes `source(code)`, so our own findings go without the prefix.
+    const expected = codes
+      .map((code) => code.replace(`${source}/`, ''))
+      .sort()
+      .join();
     let found = '';
     const problems = await poll(
       () => `the problems [${expected}] of ${source}; the last were [${found}]`,
@@ -198,9 +217,9 @@ export class Workbench {
     await this.page.screenshot({ path, omitBackground: true, ...area });
   }
 
-  /** Keeps the window as the failed test left it. */
-  async showFailure(test: string): Promise<void> {
-    const file = `failed-${test.replaceAll(/[^\w.-]+/g, '-')}.png`;
+  /** Takes a picture that is not for the READMEs. */
+  async saveArtifact(name: string): Promise<void> {
+    const file = `${name.replaceAll(/[^\w.-]+/g, '-')}.png`;
     await this.page.screenshot({ path: join(this.#places.failures, file) });
   }
 }

@@ -15,13 +15,17 @@ import {
   LogMessageNotification,
   PublishDiagnosticsNotification,
   RegistrationRequest,
+  ShowDocumentRequest,
+  ShowMessageNotification,
+  ShowMessageRequest,
   ShutdownRequest,
   StreamMessageReader,
   StreamMessageWriter,
-  WorkDoneProgressCreateRequest,
+  type Diagnostic,
   type InitializeParams,
   type InitializeResult,
   type ProtocolConnection,
+  type ShowDocumentParams,
 } from 'vscode-languageserver/node';
 import { StatusNotification, type StatusParams } from '../../../extension/src/protocol/messages.js';
 import type { Settings } from '../../../extension/src/protocol/settings.js';
@@ -37,6 +41,9 @@ interface Options {
   env?: NodeJS.ProcessEnv;
   locale?: string;
   trusted?: boolean;
+  isExtension?: boolean;
+  /** A client without optional capabilities, which names its folder by `rootUri`. */
+  isMinimal?: boolean;
   /** The process whose end ends the server. */
   editor?: number;
   /** What the user has set, for all folders or by the folder's path. */
@@ -45,7 +52,6 @@ interface Options {
 
 /** What VS Code says of itself, as far as the server looks at it. */
 const CAPABILITIES: InitializeParams['capabilities'] = {
-  window: { workDoneProgress: true },
   workspace: {
     configuration: true,
     workspaceFolders: true,
@@ -63,8 +69,11 @@ export class LanguageServer {
   readonly statuses: StatusParams[] = [];
   /** How often it asked the editor to ask again. */
   refreshes = 0;
-  /** Diagnostics that came without being asked for. */
-  published = 0;
+  /** The last pushed diagnostics, by URI. */
+  readonly published = new Map<string, Diagnostic[]>();
+  /** Messages to the user, who always takes the first choice. */
+  readonly messages: string[] = [];
+  readonly shown: ShowDocumentParams[] = [];
   /** The settings that it asked for. */
   readonly sections = new Set<string | undefined>();
   settings: Options['settings'];
@@ -88,18 +97,18 @@ export class LanguageServer {
   /** Starts the server for a window that shows the folders, and goes through the handshake. */
   static async start(folders: string | string[], options: Options = {}): Promise<LanguageServer> {
     const server = new LanguageServer(options);
-    const { locale, trusted } = options;
+    const { locale, trusted, isExtension, isMinimal } = options;
+    const named = [folders]
+      .flat()
+      .map((folder) => ({ uri: pathToFileURL(folder).href, name: basename(folder) }));
     server.initialized = await server.connection.sendRequest(InitializeRequest.type, {
       processId: options.editor ?? process.pid,
       // eslint-disable-next-line @typescript-eslint/no-deprecated -- the protocol still demands it
-      rootUri: null,
-      workspaceFolders: [folders].flat().map((folder) => ({
-        uri: pathToFileURL(folder).href,
-        name: basename(folder),
-      })),
-      capabilities: CAPABILITIES,
+      rootUri: named[0]?.uri ?? null,
+      workspaceFolders: isMinimal ? null : named,
+      capabilities: isMinimal ? {} : CAPABILITIES,
       ...(locale && { locale }),
-      ...(trusted !== undefined && { initializationOptions: { trusted } }),
+      initializationOptions: { trusted, drawsRace: isExtension },
     });
     await server.connection.sendNotification(InitializedNotification.type, {});
     return server;
@@ -113,11 +122,21 @@ export class LanguageServer {
     connection.onNotification(StatusNotification.type, (status) => {
       this.statuses.push(status);
     });
-    connection.onNotification(PublishDiagnosticsNotification.type, () => {
-      this.published++;
+    connection.onNotification(PublishDiagnosticsNotification.type, ({ uri, diagnostics }) => {
+      this.published.set(uri, diagnostics);
     });
     connection.onRequest(RegistrationRequest.type, () => undefined);
-    connection.onRequest(WorkDoneProgressCreateRequest.type, () => undefined);
+    connection.onNotification(ShowMessageNotification.type, ({ message }) => {
+      this.messages.push(message);
+    });
+    connection.onRequest(ShowMessageRequest.type, ({ message, actions }) => {
+      this.messages.push(message);
+      return actions?.[0] ?? null;
+    });
+    connection.onRequest(ShowDocumentRequest.type, (params) => {
+      this.shown.push(params);
+      return { success: true };
+    });
     connection.onRequest(DiagnosticRefreshRequest.type, () => {
       this.refreshes++;
     });
@@ -128,6 +147,10 @@ export class LanguageServer {
       }),
     );
     connection.listen();
+  }
+
+  statusOf({ uri }: OpenDocument): StatusParams | undefined {
+    return this.statuses.findLast((status) => status.uri === uri);
   }
 
   /** Opens a document the way an editor does: its text need not be on disk. */
@@ -143,7 +166,7 @@ export class LanguageServer {
     return document;
   }
 
-  /** Changes the user's settings, and waits until the server wants its documents looked at again. */
+  /** Changes the user's settings, and waits until the server asks for a new pull. */
   async configure(settings: Options['settings']): Promise<void> {
     this.settings = settings;
     await this.refreshedBy(() =>
@@ -154,10 +177,10 @@ export class LanguageServer {
   async refreshedBy(act: () => Promise<unknown>): Promise<void> {
     const before = this.refreshes;
     await act();
-    await until('the server wants its documents looked at again', () => this.refreshes > before);
+    await until('the server asks for a new pull', () => this.refreshes > before);
   }
 
-  /** Ends the server as the protocol wants it; answers its exit code. */
+  /** Ends the server as the protocol wants it; returns its exit code. */
   async stop(): Promise<number | null> {
     const exited = once(this.process, 'exit') as Promise<[number | null]>;
     await this.connection.sendRequest(ShutdownRequest.type);

@@ -1,6 +1,7 @@
 /** A document that is open in an editor. */
 import {
   CodeActionRequest,
+  CodeActionTriggerKind,
   DidChangeTextDocumentNotification,
   DidCloseTextDocumentNotification,
   DidSaveTextDocumentNotification,
@@ -55,13 +56,22 @@ export class OpenDocument {
     });
   }
 
-  async codeActions(range: Range, only?: string[]): Promise<CodeAction[]> {
+  async codeActions(
+    range: Range,
+    only?: string[],
+    triggerKind: CodeActionTriggerKind = CodeActionTriggerKind.Automatic,
+  ): Promise<CodeAction[]> {
     const actions = await this.#connection.sendRequest(CodeActionRequest.type, {
       textDocument: { uri: this.uri },
       range,
-      context: { diagnostics: [], ...(only && { only }) },
+      context: { diagnostics: [], triggerKind, ...(only && { only }) },
     });
     return (actions ?? []).filter((action): action is CodeAction => 'kind' in action);
+  }
+
+  /** The edits of fix on save, without its time limit. */
+  fixAll(): Promise<CodeAction[]> {
+    return this.codeActions(this.rangeOf(''), ['source.fixAll.lockproof'], CodeActionTriggerKind.Invoked);
   }
 
   hover(part: string): Promise<Hover | null> {

@@ -28,7 +28,7 @@ export interface Project {
   readonly remove: () => void;
 }
 
-/** A shop of 12 files, in which one function takes a lock and another gives it back, for callers in other files and tests. */
+/** A shop of 12 files, in which one function acquires a lock and another releases it, for callers in other files and tests. */
 export const createShop = (packages: readonly string[] = []): Project =>
   createProject(['typescript', 'vitest', 'tsx', '@types/node', ...packages], join(all, 'split-lock'));
 

@@ -1,10 +1,10 @@
-/** The shop whose lock one function takes and another gives back. */
+/** The shop whose lock one function acquires and another releases. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { startRedisServer } from 'lockproof/testing';
 import type { Project } from './project.js';
 
-/** Moves the function that gives the lock back to a file of its own, `src/unlock.ts`. */
+/** Moves the function that releases the lock to a file of its own, `src/unlock.ts`. */
 export function splitLocks(shop: Project): void {
   const [imports = '', take = '', free = ''] = shop.read('src/locks.ts').split(/\n(?=\/\*\*)/);
   shop.write('src/locks.ts', `${imports}export { unlockOrder } from './unlock.js';\n\n${take}`);

@@ -1,4 +1,4 @@
-/** The wrong lock of the project, in other clothes. */
+/** The wrong lock of the project, in other dialects. */
 import { wrongLock } from './project.js';
 
 /** The same module in JavaScript. */

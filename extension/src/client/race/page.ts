@@ -1,7 +1,15 @@
-/** The race as a picture: a lane for each request, and between them the lock as a bar on the side of whoever holds it. */
-import type { Contender, Race, RaceStep } from '../../protocol/messages.js';
+/** The race as a picture: a lane for each request, and between them the lock as a bar on the side of its holder. */
+import type { Contender, RaceStep } from '../../protocol/messages.js';
 
-export interface PageParts {
+export interface PageContent {
+  readonly heading: string;
+  readonly summary: string;
+  readonly steps: readonly RaceStep[];
+  /** The Fix button with its description, or the reason why there is no fix. */
+  readonly action?: { readonly advice: string; readonly canFix: boolean; readonly href: string };
+}
+
+interface PageParts {
   readonly language: string;
   /** For the one style sheet that the page may have. */
   readonly nonce: string;
@@ -9,18 +17,16 @@ export interface PageParts {
   readonly texts: {
     readonly request: (who: Contender) => string;
     readonly lock: string;
-    readonly line: (line: number) => string;
+    readonly fix: string;
     readonly holds: (who: Contender) => string;
     readonly isFree: string;
   };
-  /** The address that leads to a place in the code. */
-  readonly linkTo: (range: NonNullable<RaceStep['range']>) => string;
+  readonly linkTo: (uri: string, range: NonNullable<RaceStep['range']>) => { label: string; href: string };
 }
 
-/** A page without scripts and without anything from elsewhere; its links are commands of the editor. */
-export function racePage({ steps, cost }: Race, parts: PageParts): string {
+/** The page has no scripts and loads nothing; its links are editor commands. */
+export function renderPage({ heading, summary, steps, action }: PageContent, parts: PageParts): string {
   const { language, nonce, title, texts } = parts;
-  const harm = steps.find(({ isHarm }) => isHarm);
   return `<!doctype html>
 <html lang="${language}">
 <head>
@@ -32,29 +38,40 @@ export function racePage({ steps, cost }: Race, parts: PageParts): string {
 </head>
 <body>
 <main>
-<h1>${escape(harm?.text ?? title)}</h1>
-<p>${escape(cost)}</p>
-<div class="lanes" aria-hidden="true"><b>${escape(texts.request('A'))}</b><small>${escape(texts.lock)}</small><b>${escape(texts.request('B'))}</b></div>
-<ol aria-label="${escape(title)}">
-${steps.map((step, index) => itemOf(step, steps[index - 1], parts)).join('\n')}
-</ol>
+<h1>${escape(heading)}</h1>
+<p>${escape(summary)}</p>
+${action ? `<p class="action">${renderAction(action, texts.fix)}</p>` : ''}
+${steps.length > 0 ? renderLanes(steps, parts) : ''}
 </main>
 </body>
 </html>`;
 }
 
-function itemOf(step: RaceStep, before: RaceStep | undefined, { texts, linkTo }: PageParts): string {
-  const { who, text, code, range, redis, holder, isHarm } = step;
+const renderAction = ({ advice, canFix, href }: NonNullable<PageContent['action']>, label: string): string =>
+  canFix
+    ? `<a class="button" href="${escape(href)}">${escape(label)}</a><span>${escape(advice)}</span>`
+    : `<a href="${escape(href)}">${escape(advice)}</a>`;
+
+function renderLanes(steps: readonly RaceStep[], parts: PageParts): string {
+  const { texts, title } = parts;
+  return `<div class="lanes" aria-hidden="true"><b>${escape(texts.request('A'))}</b><small>${escape(texts.lock)}</small><b>${escape(texts.request('B'))}</b></div>
+<ol aria-label="${escape(title)}">
+${steps.map((step, index) => renderStep(step, steps[index - 1], parts)).join('\n')}
+</ol>`;
+}
+
+function renderStep(step: RaceStep, before: RaceStep | undefined, { texts, linkTo }: PageParts): string {
+  const { who, text, code, uri, range, redis, holder, isHarm } = step;
   // The function is named where it changes.
   const within = step.within === before?.within ? null : step.within;
-  const line = range && texts.line(range.start.line + 1).replaceAll(' ', '\u00A0');
-  const place = [within, line].filter(Boolean).join(' · ');
+  const link = range && linkTo(uri, range);
+  const place = [within, link?.label.replaceAll(' ', '\u00A0')].filter(Boolean).join(' · ');
   const details = [
-    range ? `<a href="${escape(linkTo(range))}">${escape(place)}</a>` : '',
+    link ? `<a href="${escape(link.href)}">${escape(place)}</a>` : '',
     redis ? `<small>${escape(redis)}</small>` : '',
   ];
   const changed = holder === (before?.holder ?? null) ? '' : holder ? texts.holds(holder) : texts.isFree;
-  return `<li class="${who}${isHarm ? ' harm' : ''}"><div><strong>${escape(text)}</strong>
+  return `<li class="${who}${isHarm ? ' harm' : code ? ' fixed' : ''}"><div><strong>${escape(text)}</strong>
 ${code ? `<code>${escape(code)}</code>` : ''}
 <p>${details.join(' ')}</p></div><i class="${holder ?? 'free'}"><span>${escape(changed)}</span></i></li>`;
 }
@@ -75,7 +92,7 @@ small, li p { font-size: .9em; }
 .lanes b { border-bottom: 3px solid var(--vscode-charts-blue); }
 .lanes small + b { border-color: var(--vscode-charts-green); }
 li { list-style: none; }
-li div { grid-row: 1; padding: .4em 0 .8em; overflow-wrap: anywhere; }
+li div { position: relative; grid-row: 1; padding: .4em 0 .8em; overflow-wrap: anywhere; }
 li.B div { grid-column: 3; }
 li p { display: flex; flex-wrap: wrap; gap: 0 .75em; }
 li p small { font-size: 1em; }
@@ -89,7 +106,12 @@ i span { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-pat
 i.A { border-left-width: .75em; border-color: var(--vscode-charts-blue); }
 i.B { border-right-width: .75em; border-color: var(--vscode-charts-green); }
 i.free { width: 0; border-left: 2px dotted; }
-.harm div { border: 2px solid var(--vscode-charts-red); border-radius: 4px; padding: .5em .75em; }
-.harm strong { font-weight: 600; }
+.action { display: flex; align-items: center; gap: .75em; margin-top: 1em; }
+a.button { flex: none; padding: .3em 1.25em; border: 1px solid var(--vscode-button-border, transparent); border-radius: 4px; color: var(--vscode-button-foreground); background: var(--vscode-button-background); }
+a.button:hover { text-decoration: none; background: var(--vscode-button-hoverBackground); }
+li a::after { content: ''; position: absolute; inset: 0; }
+.harm div, .fixed div { border: 2px solid var(--vscode-charts-red); border-radius: 4px; padding: .5em .75em; }
+.fixed div { border-color: var(--vscode-charts-green); }
+.harm strong, .fixed strong { font-weight: 600; }
 .harm i.free { border-color: var(--vscode-charts-red); }
 `;

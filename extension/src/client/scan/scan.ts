@@ -1,69 +1,158 @@
-/** Scans the workspace on demand: says how far it is, can be cancelled, and tells what came out. */
-import { commands, l10n, ProgressLocation, window } from 'vscode';
-import type { ScanResult } from '../../protocol/messages.js';
+/** Starts workspace scans and shows their results. The server follows edits; the client reports which files exist. */
+import {
+  commands,
+  Disposable,
+  l10n,
+  ProgressLocation,
+  Uri,
+  window,
+  workspace,
+  type CancellationToken,
+  type Progress,
+} from 'vscode';
+import { State } from 'vscode-languageclient/node';
+import { isInstalled } from '../../protocol/languages.js';
+import {
+  ScanFilesNotification,
+  ScanRequest,
+  type ScannedFile,
+  type ScanResult,
+} from '../../protocol/messages.js';
 import type { Findings } from '../findings.js';
-import type { LockMap } from '../locks/lock-map.js';
-import type { LocksView } from '../locks/tree.js';
+import { LocksView } from '../locks/view.js';
 import type { Server } from '../server.js';
-import type { ScannedFiles } from './files.js';
-import { lintFiles, type Listener } from './lint-files.js';
+import { findSourceFiles } from './files.js';
 
-/** What a scan fills. */
-export interface Scanned {
-  readonly findings: Findings;
-  readonly locks: LockMap;
-  /** Opens with what was found. */
-  readonly view: LocksView;
-  readonly files: ScannedFiles;
-}
+/** A change of branch creates and deletes many files at once. */
+const PAUSE_MS = 300;
 
-/** Notes what a file holds now. */
-export const keeperOf =
-  ({ findings: { scanned }, locks }: Pick<Scanned, 'findings' | 'locks'>): Listener['onFile'] =>
-  (uri, found, own) => {
-    scanned.set(uri, found);
-    locks.set(uri, own);
-  };
+export class WorkspaceScan implements Disposable {
+  readonly #server: Server;
+  readonly #findings: Findings;
+  readonly #view = new LocksView();
+  readonly #subscriptions: Disposable;
+  #isActive = false;
+  #timer: NodeJS.Timeout | undefined;
 
-export function clearScanResults({ findings, locks }: Scanned): void {
-  findings.scanned.clear();
-  locks.clear();
-}
+  constructor(server: Server, findings: Findings) {
+    this.#server = server;
+    this.#findings = findings;
+    // Any name may be a folder, whose files get no events of their own.
+    const watcher = workspace.createFileSystemWatcher('**/*');
+    const relist = (uri?: Uri): void => {
+      if (!this.#isActive || (uri && isInstalled(uri.path))) return;
+      clearTimeout(this.#timer);
+      this.#timer = setTimeout(() => void this.#sendFiles(), PAUSE_MS);
+    };
+    this.#subscriptions = Disposable.from(
+      this.#view,
+      watcher,
+      watcher.onDidCreate(relist),
+      watcher.onDidDelete(relist),
+      watcher.onDidChange((uri) => {
+        if (uri.path.endsWith('/.gitignore')) relist(uri);
+      }),
+      workspace.onDidChangeWorkspaceFolders(() => {
+        relist();
+      }),
+      server.onDidChangeState((state) => {
+        if (state !== State.Running) return;
+        this.#clearResults();
+        relist();
+      }),
+      server.onDidUpdateScan((update) => {
+        if (!this.#isActive) return;
+        this.#showFindings(update.results);
+        this.#view.update(update);
+      }),
+    );
+  }
 
-export async function scanWorkspace(server: Server, scanned: Scanned): Promise<void> {
-  const title = l10n.t('Looking for wrong locks');
-  const options = { location: ProgressLocation.Notification, title, cancellable: true };
-  const result = await window.withProgress(options, async (progress, token) => {
-    const files = await scanned.files.find(token);
+  async run(): Promise<void> {
+    const options = {
+      location: ProgressLocation.Notification,
+      title: l10n.t('Looking for wrong locks'),
+      cancellable: true,
+    };
+    const result = await window.withProgress(options, this.#scan.bind(this));
+    if (!result) return;
+    await this.#view.reveal();
+    await showSummary(result);
+  }
+
+  async clear(): Promise<void> {
+    this.#isActive = false;
+    this.#clearResults();
+    await this.#sendFiles();
+  }
+
+  dispose(): void {
+    clearTimeout(this.#timer);
+    this.#subscriptions.dispose();
+  }
+
+  async #scan(
+    progress: Progress<{ increment: number; message: string }>,
+    token: CancellationToken,
+  ): Promise<ScanResult | undefined> {
+    const uris = await findSourceFiles(token);
     if (token.isCancellationRequested) return undefined;
-    if (files.length === 0) {
+    if (uris.length === 0) {
       void window.showInformationMessage(
         l10n.t('No JavaScript, TypeScript, Go, Java, Python or Lua files in this window.'),
       );
       return undefined;
     }
-    clearScanResults(scanned);
-    let before = 0;
-    return lintFiles(server, files, {
-      token,
-      onFile: keeperOf(scanned),
-      onProgress: (looked) => {
-        const increment = ((looked - before) / files.length) * 100;
-        progress.report({ increment, message: l10n.t('{0} of {1} files', looked, files.length) });
-        before = looked;
+    const { client } = this.#server;
+    await client.start();
+    this.#findings.scanned.clear();
+    this.#isActive = true;
+    let reported = 0;
+    const partialResultToken = crypto.randomUUID();
+    const listener = client.onProgress(
+      ScanRequest.partialResult,
+      partialResultToken,
+      ({ looked, results }) => {
+        const increment = ((looked - reported) / uris.length) * 100;
+        progress.report({ increment, message: l10n.t('{0} of {1} files', looked, uris.length) });
+        reported = looked;
+        this.#showFindings(results);
       },
-    });
-  });
-  if (!result) return;
-  await scanned.view.open();
-  await tell(result);
+    );
+    try {
+      return await client.sendRequest(ScanRequest.type, { uris, partialResultToken }, token);
+    } finally {
+      listener.dispose();
+    }
+  }
+
+  async #sendFiles(): Promise<void> {
+    const uris = this.#isActive ? await findSourceFiles() : [];
+    const { client } = this.#server;
+    if (client.isRunning()) await client.sendNotification(ScanFilesNotification.type, { uris });
+  }
+
+  #showFindings(results: readonly ScannedFile[]): void {
+    const converter = this.#server.client.protocol2CodeConverter;
+    for (const { uri, diagnostics } of results)
+      this.#findings.scanned.set(
+        Uri.parse(uri),
+        diagnostics.map((each) => converter.asDiagnostic(each)),
+      );
+  }
+
+  #clearResults(): void {
+    this.#findings.scanned.clear();
+    this.#view.update({ locks: [], unchecked: [] });
+  }
 }
 
-async function tell({ findings, files, looked, ms, cancelled }: ScanResult): Promise<void> {
+async function showSummary({ findings, files, looked, unchecked, ms, cancelled }: ScanResult): Promise<void> {
   const facts = [findings, files, looked, (ms / 1000).toFixed(1)];
-  const message = cancelled
+  const summary = cancelled
     ? l10n.t('Cancelled. Findings so far: {0}, in {1} of {2} files ({3} s).', ...facts)
     : l10n.t('Findings: {0}, in {1} of {2} files ({3} s).', ...facts);
+  const message = unchecked > 0 ? l10n.t('{0} Files not fully checked: {1}.', summary, unchecked) : summary;
   const show = l10n.t('Show Problems');
   const choice = await window.showInformationMessage(message, ...(findings > 0 ? [show] : []));
   if (choice === show) await commands.executeCommand('workbench.actions.view.problems');

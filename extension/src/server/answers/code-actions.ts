@@ -1,139 +1,101 @@
-/** What an editor offers at a place of a document. */
+/** Turns planned fixes into code actions. Each carries its edit or a command, so resolving one has nothing left to do. */
 import {
   CodeActionKind,
+  Range,
   type CodeAction,
-  type Position,
-  type Range,
-  type TextEdit,
+  type TextDocumentEdit,
+  type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { DIALECTS } from '../../protocol/languages.js';
-import { FIX_ALL, SHOW_RACE } from '../../protocol/names.js';
-import { pathOf } from '../folders.js';
-import type { Finding, Span } from '../linter/findings.js';
-import type { Chosen } from '../over-files/index.js';
-import { textsIn, type Language } from '../texts.js';
-import { rangeOf, toDiagnostic } from './diagnostics.js';
-import { disableFile, disableLine } from './disable.js';
+import { EXPLAIN, SHOW_RACE } from '../../protocol/names.js';
+import type { EditOffer, Offers } from '../analysis/types.js';
+import { textsIn } from '../texts.js';
+import type { Window } from '../window.js';
+import { toDiagnostic } from './diagnostics.js';
 
-/** What a code action carries that changes nothing. */
-export interface Shown {
-  readonly page: string;
-}
+type Client = Pick<Window, 'isExtension' | 'language'>;
 
-/** Kinds form a tree: who asks for `source` wants `source.fixAll`, too. Who asks for nothing wants quick fixes. */
+const START = Range.create(0, 0, 0, 0);
+
+/** Kinds form a tree: `source` includes `source.fixAll`. A request without kinds gets quick fixes. */
 export const asksFor = (kind: string, only: readonly string[] | undefined): boolean =>
   only
     ? only.some((asked) => asked === '' || kind === asked || kind.startsWith(`${asked}.`))
     : kind === CodeActionKind.QuickFix;
 
-/**
- * @param document the document in the version that `findings` speak of
- * @param range the cursor or selection
- * @returns for the findings that touch the range: their repairs, the picture of the race, then the comments that turn a rule off.
- *   Each has its finding, because VS Code puts what has none at the end.
- */
-export function quickFixes(
-  document: TextDocument,
-  findings: readonly Finding[],
-  range: Range,
-  { language, drawsRace }: { language: Language; drawsRace: boolean },
-): CodeAction[] {
-  // No other file can call what is on no disk.
-  const isOnDisk = pathOf(document.uri) !== undefined;
-  const touched = findings
-    .filter(({ span }) => touches(rangeOf(document, span), range))
-    .map((finding) => (isOnDisk ? finding : { ...finding, parts: null }));
-  const own = touched.flatMap((finding) => repairs(document, finding, language));
-  return [
-    ...own.filter(({ isPreferred }) => isPreferred),
-    ...overFiles(document, touched, language),
-    ...own.filter(({ isPreferred }) => !isPreferred),
-    ...once(touched.flatMap((finding) => byHand(document, finding, language))),
-    ...(drawsRace ? picture(document, touched, language) : []),
-    ...touched.flatMap((finding) => disabling(document, finding, language)),
-  ];
-}
-
-/** Two findings in one place may have the same in their way. */
-const once = (actions: readonly CodeAction[]): CodeAction[] =>
-  actions.filter(({ title }, index) => actions.findIndex((other) => other.title === title) === index);
-
-function repairs(document: TextDocument, finding: Finding, language: Language): CodeAction[] {
-  const diagnostics = [toDiagnostic(document, finding, language)];
-  return finding.repairs.map(({ title, span, text }) => ({
-    title: title ?? textsIn(language).repair(finding.rule),
-    kind: CodeActionKind.QuickFix,
-    diagnostics,
-    isPreferred: title === null,
-    edit: edit(document, [toEdit(document, span, text)]),
-  }));
-}
-
-/** Worked out when it is chosen: all callers have to be found for it. */
-function overFiles(document: TextDocument, touched: readonly Finding[], language: Language): CodeAction[] {
-  const { uri, version } = document;
-  const finding = touched.find(({ parts }) => parts);
-  if (!finding?.parts) return [];
-  const data: Chosen = { uri, version, parts: finding.parts };
-  const diagnostics = [toDiagnostic(document, finding, language)];
-  return [{ title: textsIn(language).overFiles, kind: CodeActionKind.QuickFix, diagnostics, data }];
-}
-
-function picture(document: TextDocument, touched: readonly Finding[], language: Language): CodeAction[] {
-  const finding = touched.find(({ race }) => race);
-  if (!finding) return [];
-  const title = textsIn(language).showRace;
-  const diagnostics = [toDiagnostic(document, finding, language)];
-  const place = [document.uri, rangeOf(document, finding.span).start];
-  const command = { command: SHOW_RACE, title, arguments: place };
-  return [{ title, kind: CodeActionKind.QuickFix, diagnostics, command }];
-}
-
-/** Says why there is no repair, and shows the page that tells how to do it. */
-function byHand(document: TextDocument, finding: Finding, language: Language): CodeAction[] {
-  if (!finding.byHand || finding.parts) return [];
-  const { advice, page } = finding.byHand;
-  const diagnostics = [toDiagnostic(document, finding, language)];
-  return [{ title: advice, kind: CodeActionKind.QuickFix, diagnostics, data: { page } satisfies Shown }];
-}
-
-function disabling(document: TextDocument, finding: Finding, language: Language): CodeAction[] {
-  const text = document.getText();
-  const dialect = DIALECTS[document.languageId] ?? 'javascript';
-  const diagnostics = [toDiagnostic(document, finding, language)];
-  const action = (title: string, insertion: { span: Span; text: string }): CodeAction => ({
-    title,
-    kind: CodeActionKind.QuickFix,
-    diagnostics,
-    edit: edit(document, [toEdit(document, insertion.span, insertion.text)]),
+/** Lists the fixes, then the race, then the disable comments. VS Code would move an action without a diagnostic to the end. */
+export function listQuickFixes(uri: string, offers: readonly Offers[], client: Client): CodeAction[] {
+  const texts = textsIn(client.language);
+  const collect = (list: (offer: Offers) => CodeAction[]): CodeAction[] =>
+    offers.flatMap((offer) => {
+      const diagnostics = [toDiagnostic(offer.finding, client.language)];
+      return list(offer).map((action) => ({ ...action, kind: CodeActionKind.QuickFix, diagnostics }));
+    });
+  const fixes = collect((offer) =>
+    offer.fixes.map((fix, index) => ({
+      ...toAction(uri, fix, client),
+      isPreferred: index === 0 && 'edits' in fix && fix.isSafe,
+    })),
+  );
+  const races = collect(({ finding: { race, range, id } }) => {
+    const command = { command: SHOW_RACE, title: texts.showRace, arguments: [uri, range.start, id] };
+    return race && client.isExtension ? [{ title: command.title, command }] : [];
   });
-  const line = disableLine(text, dialect, finding);
-  const texts = textsIn(language);
-  return [
-    ...(line ? [action(texts.disableLine(finding.rule), line)] : []),
-    action(texts.disableFile(finding.rule), disableFile(text, dialect, finding)),
-  ];
+  const disables = collect(({ finding: { rule }, disableLine, disableFile }) => [
+    ...editActions(texts.disableLine(rule), disableLine),
+    ...editActions(texts.disableFile(rule), disableFile),
+  ]);
+  const rank = ({ isPreferred, edit }: CodeAction): number => (isPreferred ? 0 : edit ? 1 : 2);
+  return omitRepeats([...fixes.sort((a, b) => rank(a) - rank(b)), ...races, ...disables]);
 }
 
-/** @param edits of the whole document, as `editsBetween` gives them */
-export const fixAll = (document: TextDocument, edits: TextEdit[], language: Language): CodeAction[] =>
-  edits.length === 0 ? [] : [{ title: textsIn(language).fixAll, kind: FIX_ALL, edit: edit(document, edits) }];
+export const editActions = (title: string, edit: TextDocumentEdit | null): CodeAction[] =>
+  edit ? [{ title, edit: { documentChanges: [edit] } }] : [];
 
-const toEdit = (document: TextDocument, span: Span, newText: string): TextEdit => ({
-  range: rangeOf(document, span),
-  newText,
-});
-
-/** Tied to the version: an edit that comes too late is refused by the editor. */
-const edit = ({ uri, version }: TextDocument, edits: TextEdit[]): NonNullable<CodeAction['edit']> => ({
-  documentChanges: [{ textDocument: { uri, version }, edits }],
-});
-
-function touches(a: Range, b: Range): boolean {
-  return !before(a.end, b.start) && !before(b.end, a.start);
+/** The findings of one lock share its fix. */
+function omitRepeats(actions: readonly CodeAction[]): CodeAction[] {
+  const keys = actions.map(({ title, edit }) => JSON.stringify([title, edit]));
+  return actions.filter((_, index) => keys.indexOf(keys[index] ?? '') === index);
 }
 
-function before(a: Position, b: Position): boolean {
-  return a.line < b.line || (a.line === b.line && a.character < b.character);
+/** @param isUnread the user has not seen the title, so its caveats need a preview */
+export function toAction(
+  uri: string,
+  fix: Offers['fixes'][number],
+  client: Client,
+  isUnread = false,
+): CodeAction {
+  if (!('edits' in fix))
+    return { title: fix.title, command: { command: EXPLAIN, title: fix.title, arguments: [fix] } };
+  const texts = textsIn(client.language);
+  const { title, caveats, edits } = fix;
+  const needsPreview =
+    edits.some(({ textDocument }) => textDocument.uri !== uri) || (isUnread && caveats.length > 0);
+  return {
+    title: texts.withCaveats(edits.length > 1 ? texts.inFiles(title, edits.length) : title, caveats),
+    edit: needsPreview ? withPreview(fix, client) : { documentChanges: [...edits] },
+  };
+}
+
+const annotate = (annotationId: string, { textDocument, edits }: TextDocumentEdit): TextDocumentEdit => ({
+  textDocument,
+  edits: edits.map((edit) => ({ ...edit, annotationId })),
+});
+
+export function withPreview(
+  { title, caveats, edits, raceTest }: Omit<EditOffer, 'isSafe'>,
+  client: Client,
+): WorkspaceEdit {
+  const texts = textsIn(client.language);
+  const documentChanges: WorkspaceEdit['documentChanges'] = edits.map((edit) => annotate('fix', edit));
+  const fix = { label: texts.withCaveats(title, caveats), needsConfirmation: !client.isExtension };
+  if (!client.isExtension || !edits[0]) return { documentChanges, changeAnnotations: { fix } };
+  // VS Code leaves edits that need confirmation unticked, which invites applying half a fix. The optional test, or an empty edit,
+  // opens the preview instead.
+  if (raceTest) documentChanges.push({ kind: 'create', uri: raceTest.uri, annotationId: 'optional' });
+  const textDocument = raceTest ? { uri: raceTest.uri, version: null } : edits[0].textDocument;
+  documentChanges.push(
+    annotate('optional', { textDocument, edits: [{ range: START, newText: raceTest?.text ?? '' }] }),
+  );
+  const optional = { label: raceTest ? texts.addTest : texts.review, needsConfirmation: true };
+  return { documentChanges, changeAnnotations: { fix, optional } };
 }

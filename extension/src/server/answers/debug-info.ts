@@ -1,42 +1,32 @@
-/** A report that a user can paste into an issue: no text of theirs, no names of their files. */
-import type { DebugInfo } from '../../protocol/messages.js';
-import { DEFAULT_SETTINGS, type Settings } from '../../protocol/settings.js';
-import type { Report } from '../reports.js';
-import type { Workspace } from '../workspace.js';
+/** A report to paste into an issue. It has no source text and no file names, and therefore no reasons. */
+import type { DebugInfo, StatusParams } from '../../protocol/messages.js';
+import { changedSettings } from '../settings.js';
+import { VERSION } from '../version.js';
+import type { Window } from '../window.js';
 
-const toMb = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
-
-/** @param reports what was last said of each open document */
-export async function debugInfo(workspace: Workspace, reports: readonly Report[]): Promise<DebugInfo> {
-  const { folders, language } = workspace;
-  const settings = await Promise.all([undefined, ...folders].map((folder) => workspace.settingsOf(folder)));
+export async function collectDebugInfo(
+  window: Window,
+  statuses: readonly StatusParams[],
+): Promise<DebugInfo> {
+  const { folders, language } = window;
+  const settings = await Promise.all(
+    ['/', ...folders.map(({ path }) => path)].map((path) => window.settingsOf(path)),
+  );
   const facts = {
-    Lockproof: process.env.LOCKPROOF_VERSION, // the bundler puts the text here
+    Lockproof: VERSION,
     Node: `${process.version}, ${process.platform} ${process.arch}`,
-    Memory: toMb(process.memoryUsage.rss()),
+    Memory: `${Math.round(process.memoryUsage.rss() / 2 ** 20)} MB`,
     Uptime: `${Math.round(process.uptime())} s`,
     Language: language,
     Folders: folders.length,
-    Settings: [...new Set(settings.map(changed))].join(' | '),
+    Settings: [...new Set(settings.map((each) => JSON.stringify(changedSettings(each))))].join(' | '),
   };
-  const lints = reports.map(
-    ({ state, findings, ms, reason = '' }) =>
-      `| ${state} | ${findings.length} | ${ms.toFixed(1)} | ${reason} |`,
-  );
   const markdown = [
-    ...Object.entries(facts).map(([name, value]) => `- ${name}: ${value ?? 'unknown'}`),
+    ...Object.entries(facts).map(([name, value]) => `- ${name}: ${value}`),
     '',
-    '| open document | findings | ms | reason |',
-    '| --- | --- | --- | --- |',
-    ...lints,
+    '| open document | findings | ms |',
+    '| --- | --- | --- |',
+    ...statuses.map(({ state, findings, ms }) => `| ${state} | ${findings} | ${ms.toFixed(1)} |`),
   ];
   return { markdown: markdown.join('\n') };
-}
-
-/** The settings that are not the defaults. */
-function changed(settings: Settings): string {
-  const entries = Object.entries(settings).filter(
-    ([name, value]) => JSON.stringify(value) !== JSON.stringify(DEFAULT_SETTINGS[name as keyof Settings]),
-  );
-  return JSON.stringify(Object.fromEntries(entries));
 }

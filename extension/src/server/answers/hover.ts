@@ -1,28 +1,46 @@
-/** Beside a finding: how the race goes; where there is none, why it matters. */
-import { MarkupKind, type Hover, type Position } from 'vscode-languageserver/node';
-import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { Finding } from '../linter/findings.js';
-import { textsIn, type Language } from '../texts.js';
-import { findingAt, rangeOf } from './diagnostics.js';
-import { asMarkdown, inWords } from './race.js';
-import { whyOf } from './rule-page.js';
+/** The hover of a finding: one sentence on the harmful moment, then links. */
+import { posix } from 'node:path';
+import { MarkupKind, type Hover } from 'vscode-languageserver/node';
+import type { RaceStep } from '../../protocol/messages.js';
+import { commandLink, encodeLink, FIX_FINDING, SHOW_RACE } from '../../protocol/names.js';
+import type { EditorFinding } from '../analysis/types.js';
+import { textsIn } from '../texts.js';
+import type { Window } from '../window.js';
+import { raceTextsIn } from './race-texts.js';
+import { readRationale } from './rule-page.js';
 
-/** @returns null away from all findings */
-export async function hover(
-  document: TextDocument,
-  findings: readonly Finding[],
-  position: Position,
-  language: Language,
-): Promise<Hover | null> {
-  const finding = findingAt(document, findings, position);
-  if (!finding) return null;
-  const { race, lock, rule, url, span, byHand } = finding;
-  const story = race
-    ? asMarkdown(document, inWords(document, race, lock, language), language)
-    : await whyOf(rule, language);
-  const [name, page] = byHand ? [byHand.advice, byHand.page] : [textsIn(language).readMore, url];
+const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$~&!]/g, '\\$&');
+
+export async function createHover(
+  uri: string,
+  finding: EditorFinding,
+  { language, isExtension }: Window,
+): Promise<Hover> {
+  const { race, range, page, id } = finding;
+  const texts = textsIn(language);
+  const { line, moment } = raceTextsIn(language);
+  const placeOf = (step: RaceStep): string | null => {
+    if (!step.range) return null;
+    const number = step.range.start.line + 1;
+    return step.uri === uri
+      ? line(number)
+      : escapeMarkdown(`${decodeURIComponent(posix.basename(step.uri))}:${number}`);
+  };
+  const link = (title: string, command: string): string =>
+    `[${title}](${commandLink(command, uri, range.start, id)})`;
+  const readMore = `[${texts.readMore}](${encodeLink(page)})`;
+  const harm = race?.steps.find(({ isHarm }) => isHarm);
+  const sentence =
+    race && harm ? moment(harm.text, placeOf(harm), race.expiresAfter) : await readRationale(page);
+  // Other editors have neither command links nor the panel, so they get the steps as a list.
+  const steps = race?.steps.map(
+    (step, index) => `${index + 1}. ${[step.text, placeOf(step)].filter(Boolean).join(' · ')}`,
+  );
+  const rest = isExtension
+    ? [`${link(texts.fix, FIX_FINDING)} · ${race ? link(texts.showRace, SHOW_RACE) : readMore}`]
+    : [steps?.join('\n'), readMore];
   return {
-    range: rangeOf(document, span),
-    contents: { kind: MarkupKind.Markdown, value: `${story}\n\n${page ? `[${name}](${page})` : ''}` },
+    range,
+    contents: { kind: MarkupKind.Markdown, value: [sentence, ...rest].filter(Boolean).join('\n\n') },
   };
 }

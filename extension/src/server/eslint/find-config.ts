@@ -1,6 +1,7 @@
-/** Where the workspace configures its own ESLint, and whether that knows our rules. */
+/** Finds the ESLint configuration of a file. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { foldersAbove } from '../folders.js';
 
 export interface EslintConfig {
   /** Where ESLint is to be started. */
@@ -12,28 +13,23 @@ export interface EslintConfig {
 const FLAT = /^eslint\.config\.[cm]?[jt]s$/;
 const CASCADING = /^\.eslintrc(?:\.\w+)?$/;
 
-/** The configuration nearest to a file; null where there is none that knows Lockproof. */
+/** The configuration nearest to a file; null if it cannot be using Lockproof. */
 export function findEslintConfig(filename: string): EslintConfig | null {
   for (const folder of foldersAbove(filename)) {
     const names = namesIn(folder);
     const name = names.find((each) => FLAT.test(each)) ?? names.find((each) => CASCADING.test(each));
     if (!name) continue;
-    return knowsLockproof(folder, name) ? { cwd: folder, flat: FLAT.test(name) } : null;
+    return mayUseLockproof(folder, name) ? { cwd: folder, flat: FLAT.test(name) } : null;
   }
   return null;
 }
 
-/** By its text, or since the plugin is installed: a shared configuration may name it. */
-const knowsLockproof = (folder: string, name: string): boolean =>
+/** An installed plugin is enough, because a shared configuration may load it. */
+const mayUseLockproof = (folder: string, name: string): boolean =>
   readFileSync(join(folder, name), 'utf8').includes('lockproof') ||
   foldersAbove(join(folder, name)).some((above) =>
     existsSync(join(above, 'node_modules/eslint-plugin-lockproof')),
   );
-
-function foldersAbove(path: string): string[] {
-  const folder = dirname(path);
-  return folder === path ? [] : [folder, ...foldersAbove(folder)];
-}
 
 function namesIn(folder: string): string[] {
   try {

@@ -1,15 +1,17 @@
 /**
- * Asks the workspace's own ESLint for its levels of our rules. Its configuration is a program of the workspace: it runs in a process
- * of its own that does not live long, and only where the user trusts the workspace.
+ * Reads the levels of our rules from the workspace's ESLint. Its configuration is workspace code, so it runs in a short-lived
+ * process, and only in a trusted workspace.
  */
 import { fork, type ChildProcess } from 'node:child_process';
-import { join } from 'node:path';
-import type { EslintLevels } from '../linter/findings.js';
+import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { findEslintConfig, type EslintConfig } from './find-config.js';
 
-/** For one answer, with the start of the process: a busy machine takes long to load an ESLint with many plugins. */
+/** Includes the start of the process: a busy machine takes long to load many plugins. */
 const TIMEOUT_MS = 30_000;
-/** A process without questions ends after this time. */
+/** How long an analysis waits for ESLint before it uses the previous levels. */
+const WAIT_MS = 2_000;
 const IDLE_MS = 5_000;
 
 export interface Question {
@@ -17,61 +19,80 @@ export interface Question {
   readonly flat: boolean;
 }
 
+export interface EslintLevels {
+  readonly rules: Readonly<Record<string, unknown>>;
+  /** `settings.lockproof`. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /** False if ESLint does not lint the file, and the levels are those of a JavaScript file beside it. */
+  readonly isLinted: boolean;
+}
+
+/** Null if the configuration does not use our rules. */
+export type EslintAnswer = EslintLevels | 'ignored' | null;
+
 export class EslintLevelReader {
   readonly #log: (line: string) => void;
-  /** By file: ESLint may ignore any of them. */
-  readonly #known = new Map<string, Promise<EslintLevels | null>>();
-  /** The last answers, also of configurations that have changed since. */
-  readonly #last = new Map<string, EslintLevels | null>();
-  /** By the folder of the configuration. */
-  readonly #processes = new Map<string, Reader>();
+  readonly #onLateAnswer: () => void;
+  /** By the folder of a source file. */
+  readonly #configs = new Map<string, EslintConfig | null>();
+  /** By file; settled once ESLint has answered or the wait is over. */
+  readonly #asked = new Map<string, Promise<unknown>>();
+  /** By file. They outlive a change of the configuration, which may be broken halfway through an edit. */
+  readonly #answers = new Map<string, EslintAnswer>();
+  /** By the folder of the configuration, like `#readers`: its first answer, which stands in for files without lock code. */
+  readonly #samples = new Map<string, EslintLevels | null>();
+  readonly #readers = new Map<string, Reader>();
 
-  constructor(log: (line: string) => void) {
+  constructor(log: (line: string) => void, onLateAnswer: () => void) {
     this.#log = log;
+    this.#onLateAnswer = onLateAnswer;
   }
 
-  /** Null where ESLint does not know our rules. Where it can't be asked, they stay as they were, and the log says why. */
-  of(filename: string): Promise<EslintLevels | null> {
-    let levels = this.#known.get(filename);
-    if (!levels) {
-      levels = this.#read(filename);
-      this.#known.set(filename, levels);
-    }
-    return levels;
-  }
-
-  /** What ESLint said last; null where it has not said anything. */
-  lastOf(filename: string): EslintLevels | null {
-    return this.#last.get(filename) ?? null;
-  }
-
-  /** A configuration has changed. */
-  forget(): void {
-    this.#known.clear();
-    for (const reader of this.#processes.values()) reader.end();
-    this.#processes.clear();
-  }
-
-  async #read(filename: string): Promise<EslintLevels | null> {
-    const config = findEslintConfig(filename);
+  async read(path: string, isExact: boolean): Promise<EslintAnswer> {
+    const folder = dirname(path);
+    if (!this.#configs.has(folder)) this.#configs.set(folder, findEslintConfig(path));
+    const config = this.#configs.get(folder);
     if (!config) return null;
-    let reader = this.#processes.get(config.cwd);
-    if (!reader?.isAlive) {
-      reader = new Reader(config);
-      this.#processes.set(config.cwd, reader);
+    if (!this.#asked.has(path)) {
+      const sample = this.#samples.get(config.cwd);
+      if (!isExact && sample !== undefined) return sample;
+      this.#asked.set(path, this.#askBriefly(path, config));
     }
+    await this.#asked.get(path);
+    return this.#answers.get(path) ?? null;
+  }
+
+  clear(): void {
+    for (const reader of this.#readers.values()) reader.end();
+    for (const cache of [this.#configs, this.#asked, this.#samples, this.#readers]) cache.clear();
+  }
+
+  async #askBriefly(path: string, config: EslintConfig): Promise<void> {
+    const previous = this.#answers.get(path) ?? null;
+    const asking = this.#ask(path, config);
+    if ((await Promise.race([asking, delay(WAIT_MS, 'late', { ref: false })])) !== 'late') return;
+    void asking.then(() => {
+      if (!isDeepStrictEqual(previous, this.#answers.get(path) ?? null)) this.#onLateAnswer();
+    });
+  }
+
+  async #ask(path: string, config: EslintConfig): Promise<void> {
+    let reader = this.#readers.get(config.cwd);
+    // A scan must not start a broken configuration once per file.
+    if (reader?.hasFailed) return;
+    if (!reader?.isAlive) this.#readers.set(config.cwd, (reader = new Reader(config)));
     try {
-      const levels = await reader.ask(filename);
-      this.#last.set(filename, levels);
-      return levels;
+      const answer = await reader.ask(path);
+      this.#answers.set(path, answer);
+      if (answer !== 'ignored' && !this.#samples.has(config.cwd)) this.#samples.set(config.cwd, answer);
     } catch (error) {
+      reader.hasFailed = !this.#samples.has(config.cwd);
       this.#log(`The ESLint configuration in ${config.cwd} gave no levels: ${(error as Error).message}`);
-      return this.lastOf(filename);
     }
   }
 }
 
-type Reply = { readonly levels: EslintLevels | null } | { readonly error: string };
+type Reply = { readonly levels: EslintAnswer } | { readonly error: string };
 
 /** One process for one configuration; answers one question after the other. */
 class Reader {
@@ -80,6 +101,7 @@ class Reader {
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
   isAlive = true;
+  hasFailed = false;
 
   constructor(config: EslintConfig) {
     this.#config = config;
@@ -89,7 +111,7 @@ class Reader {
     });
   }
 
-  ask(filename: string): Promise<EslintLevels | null> {
+  ask(filename: string): Promise<EslintAnswer> {
     clearTimeout(this.#idle);
     const answer = this.#last.then(() => this.#exchange(filename));
     this.#last = answer
@@ -108,13 +130,13 @@ class Reader {
     this.#child.kill('SIGKILL');
   }
 
-  #exchange(filename: string): Promise<EslintLevels | null> {
+  #exchange(filename: string): Promise<EslintAnswer> {
     return new Promise((resolve, reject) => {
       if (!this.isAlive || !this.#child.connected) {
         reject(new Error('its process ended'));
         return;
       }
-      const settle = (error: string | null, levels: EslintLevels | null) => {
+      const settle = (error: string | null, levels: EslintAnswer) => {
         clearTimeout(timer);
         this.#child.off('message', onMessage).off('exit', onExit);
         if (error === null) resolve(levels);

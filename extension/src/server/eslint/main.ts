@@ -2,8 +2,7 @@
 import { createRequire } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import type { ESLint } from 'eslint';
-import type { EslintLevels } from '../linter/findings.js';
-import type { Question } from './levels.js';
+import type { EslintAnswer, EslintLevels, Question } from './levels.js';
 
 /** Any version from 8.57 on; newer ones know flat configurations alone. */
 interface InstalledEslint {
@@ -15,31 +14,32 @@ interface Config {
   readonly settings?: Readonly<Record<string, unknown>>;
 }
 
-let eslint: Promise<ESLint> | undefined;
+/** `isPathIgnored` is also true for a file that no entry matches. With this entry, only real `ignores` remain. */
+const MATCH_ALL = { overrideConfig: { files: ['**/?*'] } };
 
-async function load({ filename, flat }: Question): Promise<ESLint> {
+let loading: Promise<{ eslint: ESLint; matchingAll: ESLint }> | undefined;
+
+async function load({ filename, flat }: Question): NonNullable<typeof loading> {
   const { loadESLint } = createRequire(filename)('eslint') as InstalledEslint;
   const Loaded = await loadESLint({ useFlatConfig: flat });
-  return new Loaded();
+  const eslint = new Loaded();
+  return { eslint, matchingAll: flat ? new Loaded(MATCH_ALL) : eslint };
 }
 
-/** For a file that ESLint ignores. */
-const ALL_OFF: EslintLevels = { rules: {}, settings: {} };
-
-async function levelsFor(question: Question): Promise<EslintLevels | null> {
-  eslint ??= load(question);
-  const loaded = await eslint;
-  if (await loaded.isPathIgnored(question.filename)) return ALL_OFF;
-  const config = (await loaded.calculateConfigForFile(question.filename)) as Config | undefined;
-  const ours = Object.entries(config?.rules ?? {}).filter(([rule]) => rule.startsWith('lockproof/'));
-  if (ours.length === 0) return null;
-  return {
-    rules: Object.fromEntries(ours.map(([rule, entry]) => [rule, Array.isArray(entry) ? entry : [entry]])),
-    settings: (config?.settings?.lockproof ?? {}) as EslintLevels['settings'],
-  };
+async function levelsFor(question: Question): Promise<EslintAnswer> {
+  const { eslint, matchingAll } = await (loading ??= load(question));
+  const { filename } = question;
+  const isLinted = !(await eslint.isPathIgnored(filename));
+  if (!isLinted && (await matchingAll.isPathIgnored(filename))) return 'ignored';
+  const config = (await eslint.calculateConfigForFile(isLinted ? filename : `${filename}.js`)) as
+    Config | undefined;
+  const rules = Object.entries(config?.rules ?? {}).filter(([rule]) => rule.startsWith('lockproof/'));
+  if (rules.length === 0) return null;
+  const settings = (config?.settings?.lockproof ?? {}) as EslintLevels['settings'];
+  return { rules: Object.fromEntries(rules), settings, isLinted };
 }
 
-// Whatever the configuration left running, nobody listens any more. It may also never let go of this thread: another one looks.
+// Exit with the server. A configuration may block this thread for ever, so a second thread watches the parent too.
 process.on('disconnect', () => process.exit());
 const ENDS_WITH_ITS_PARENT = `
   const parent = process.ppid;

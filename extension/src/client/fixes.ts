@@ -1,0 +1,78 @@
+/** The commands that edit code. */
+import { commands, l10n, Range, Uri, ViewColumn, window, workspace, type CodeAction } from 'vscode';
+import type { Position } from 'vscode-languageclient';
+import { AnnotateRequest, FixRequest, type AnnotateParams } from '../protocol/messages.js';
+import { FIX_ALL } from '../protocol/names.js';
+import type { Row } from './locks/rows.js';
+import type { Server } from './server.js';
+
+/** The edits of fix on save, without its time limit. */
+export async function fixAll(): Promise<void> {
+  const document = window.activeTextEditor?.document;
+  if (!document) return;
+  const { uri, version, lineCount } = document;
+  const [action] = await commands.executeCommand<CodeAction[]>(
+    'vscode.executeCodeActionProvider',
+    uri,
+    new Range(0, 0, lineCount, 0),
+    FIX_ALL,
+  );
+  if (document.version !== version) reportChanged();
+  else if (action?.edit) await workspace.applyEdit(action.edit);
+  else
+    void window.showInformationMessage(
+      l10n.t(
+        'Nothing here can be fixed automatically. Put the cursor on a finding and press Ctrl+. (Cmd+. on a Mac) to see what you can do.',
+      ),
+    );
+}
+
+/** "Fix" in the hover and in the race panel. */
+export async function fixFinding(
+  { client }: Server,
+  uri: string,
+  position: Position,
+  findingId?: string,
+): Promise<void> {
+  await showSource(uri);
+  const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
+  if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
+  else if (!action?.edit || !client.validateWorkspaceEdit(action.edit)) reportChanged();
+  else await workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(action.edit));
+}
+
+/** "This is a lock" and "Not a lock" write a comment, so that ESLint and CI agree with the editor. */
+export async function annotateLock(
+  { client }: Server,
+  row: Row | undefined,
+  annotation: AnnotateParams['annotation'],
+): Promise<void> {
+  const first = row?.lock?.uses[0];
+  if (!row?.lock || !first) return;
+  const converter = client.protocol2CodeConverter;
+  await showSource(first.uri, converter.asRange(first.range));
+  const edit = await client.sendRequest(AnnotateRequest.type, { lockId: row.lock.id, annotation });
+  if (edit && client.validateWorkspaceEdit(edit))
+    await workspace.applyEdit(await converter.asWorkspaceEdit(edit));
+  else
+    void window.showInformationMessage(
+      l10n.t('Add the comment “lockproof: {0}” above this statement by hand.', annotation),
+    );
+}
+
+/** Shows a file where it is already visible, or else in the first column, which the race panel leaves free. */
+export function showSource(uri: string, range?: Range): ReturnType<typeof window.showTextDocument> {
+  const file = Uri.parse(uri);
+  const visible = window.visibleTextEditors.find(
+    ({ document }) => document.uri.toString() === file.toString(),
+  );
+  return window.showTextDocument(file, {
+    viewColumn: visible?.viewColumn ?? ViewColumn.One,
+    preview: false,
+    ...(range && { selection: new Range(range.start, range.start) }),
+  });
+}
+
+function reportChanged(): void {
+  void window.showInformationMessage(l10n.t('The code has changed. Choose the fix again.'));
+}

@@ -1,0 +1,101 @@
+/** The rows of the "Redis Locks" view. */
+import { posix } from 'node:path';
+import {
+  env,
+  l10n,
+  Range,
+  ThemeColor,
+  ThemeIcon,
+  TreeItemCollapsibleState,
+  Uri,
+  workspace,
+  type TreeItem,
+} from 'vscode';
+import type { Location } from 'vscode-languageclient';
+import { durationIn } from '../../protocol/duration.js';
+import type { LockEntry, LockUse, Note } from '../../protocol/messages.js';
+
+export interface Row extends Readonly<TreeItem> {
+  readonly children?: Row[];
+  readonly lock?: LockEntry;
+}
+
+const { Collapsed, Expanded } = TreeItemCollapsibleState;
+const WRONG = new ThemeIcon('error', new ThemeColor('problemsErrorIcon.foreground'));
+const UNDECIDED = new ThemeIcon('question', new ThemeColor('problemsWarningIcon.foreground'));
+
+const VERDICTS: Record<LockEntry['verdict'], [label: string, icon: ThemeIcon]> = {
+  wrong: [l10n.t('wrong'), WRONG],
+  undecided: [l10n.t('undecided'), UNDECIDED],
+  pass: [l10n.t('passed'), new ThemeIcon('pass', new ThemeColor('testing.iconPassed'))],
+};
+
+const ROLES: Record<LockUse['role'], [label: string, icon: string]> = {
+  acquire: [l10n.t('Acquire'), 'lock'],
+  compareOwner: [l10n.t('Owner check'), 'eye'],
+  forceRelease: [l10n.t('Forced release'), 'unlock'],
+  overwrite: [l10n.t('Overwrite'), 'edit'],
+  readValue: [l10n.t('Read'), 'eye'],
+  release: [l10n.t('Release'), 'unlock'],
+  renew: [l10n.t('Renew'), 'history'],
+  testExists: [l10n.t('Existence check'), 'eye'],
+  unknown: [l10n.t('Other command'), 'question'],
+};
+
+export function createLockRow(lock: LockEntry): Row {
+  const { id, label, verdict, confidence, ttlMs, uses, gaps, evidence } = lock;
+  const [verdictLabel, iconPath] = VERDICTS[verdict];
+  const files = new Set(uses.map(({ uri }) => uri)).size;
+  const facts = [
+    verdictLabel,
+    ...(ttlMs === null ? [] : [durationIn(env.language, ttlMs)]),
+    ...(files > 1 ? [l10n.t('{0} files', files)] : []),
+  ];
+  return {
+    // VS Code remembers by id whether a row is expanded. A new verdict resets that.
+    id: `${verdict} ${id}`,
+    label,
+    iconPath,
+    description: facts.join(', '),
+    tooltip: [`${label}: ${verdictLabel}`, ...evidence].join('\n'),
+    contextValue: confidence === 'confirmed' ? 'lock' : 'possibleLock',
+    collapsibleState: verdict === 'pass' ? Collapsed : Expanded,
+    children: [...uses.map(createUseRow), ...gaps.map(createNoteRow)],
+    lock,
+  };
+}
+
+export const createUncheckedRow = (files: readonly Note[]): Row => ({
+  id: 'unchecked',
+  label: l10n.t('Files not fully checked'),
+  description: String(files.length),
+  iconPath: UNDECIDED,
+  collapsibleState: Expanded,
+  children: files.map(createNoteRow),
+});
+
+function createUseRow(use: LockUse): Row {
+  const [label, icon] = ROLES[use.role];
+  const { place, folder, ...link } = linkTo(use, use.problems);
+  // The folder comes last, because a narrow side bar cuts off the end.
+  return {
+    ...link,
+    label,
+    description: `${place} ${folder}`,
+    iconPath: use.problems.length > 0 ? WRONG : new ThemeIcon(icon),
+  };
+}
+
+function createNoteRow(note: Note): Row {
+  const { place, tooltip, command } = linkTo(note, [note.message]);
+  return { label: place, description: note.message, iconPath: UNDECIDED, tooltip, command };
+}
+
+function linkTo({ uri, range: { start, end } }: Location, details: readonly string[]) {
+  const file = Uri.parse(uri);
+  const path = `${workspace.asRelativePath(file)}:${start.line + 1}`;
+  const { dir, base } = posix.parse(path);
+  const selection = new Range(start.line, start.character, end.line, end.character);
+  const command = { command: 'vscode.open', title: path, arguments: [file, { selection }] };
+  return { place: base, folder: dir, tooltip: [path, ...details].join('\n'), command };
+}

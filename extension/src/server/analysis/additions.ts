@@ -1,0 +1,48 @@
+/** What may come with a fix: the runtime as a dependency, and a test that replays the race. */
+import { existsSync, readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { TextDocumentEdit } from 'vscode-languageserver/node';
+import { planTest } from '../../../../runtime/dist/esm/cli/init-test/plan.js';
+import { addRuntime, findRuntimeSpec, manifestFor } from '../../../../runtime/dist/esm/cli/manifest.js';
+import { LANGUAGES } from '../../../../runtime/dist/esm/cli/texts/index.js';
+import { languageOfFile } from '../../protocol/languages.js';
+import type { Language } from '../texts.js';
+import { editsBetween } from './edits.js';
+import type { Sources } from './sources.js';
+import type { EditOffer } from './types.js';
+
+/**
+ * `declared`: an installable source is known, from `devDependencies` or an enclosing workspace.
+ * @returns null outside a valid JavaScript package
+ */
+export function runtimeStateOf(path: string): 'declared' | 'missing' | 'production' | null {
+  const manifest = languageOfFile(path)?.endsWith('script') ? manifestFor(path) : null;
+  if (manifest === null) return null;
+  const spec = findRuntimeSpec(manifest);
+  if (spec === null) return 'missing';
+  try {
+    return addRuntime(readFileSync(manifest, 'utf8'), spec) === null ? 'production' : 'declared';
+  } catch {
+    return null;
+  }
+}
+
+/** Edits the manifests of the given files; none unless every one of them can get the runtime. */
+export function addRuntimeTo(paths: readonly string[], sources: Sources): TextDocumentEdit[] {
+  if (paths.some((path) => runtimeStateOf(path) !== 'declared')) return [];
+  return [...new Set(paths.flatMap((path) => manifestFor(path) ?? []))].map((manifest) => {
+    const before = sources.textOf(manifest);
+    return sources.toEdit(
+      manifest,
+      editsBetween(before, addRuntime(before, findRuntimeSpec(manifest) ?? '') ?? before),
+    );
+  });
+}
+
+/** Null if the test exists, or could not import `lockproof/testing`. */
+export function planRaceTest(module: string, language: Language): EditOffer['raceTest'] {
+  const texts = LANGUAGES[language === 'zh' ? 'zh-CN' : 'en'];
+  if (!texts || (runtimeStateOf(module) ?? 'missing') === 'missing') return null;
+  const { path, text } = planTest(module, texts);
+  return existsSync(path) ? null : { uri: pathToFileURL(path).href, text };
+}

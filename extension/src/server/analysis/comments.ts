@@ -1,0 +1,91 @@
+/** Edits that add a directive comment: `eslint-disable…` or `lockproof: …`. */
+import { languageOfFile, LANGUAGES, type Annotation, type Edit } from 'eslint-plugin-lockproof/project';
+import { extractScripts, isComponent } from '../../../../eslint-plugin/dist/project/parse/components.js';
+import { parseScript } from './parser.js';
+import type { Span } from './sources.js';
+
+/** Null where a comment would become part of a string, or end a continued line. */
+export type CommentStyle = readonly [open: string, close: string] | null;
+
+type RuleSpan = Span & { readonly rule: string };
+
+interface Node {
+  readonly type: string;
+  readonly range: Span['range'];
+}
+
+/** Up to the end of the list of rules. */
+const DISABLE_NEXT_LINE = /^.*eslint-disable-next-line[ \t]+[\w@/-]+(?:[ \t]*,[ \t]*[\w@/-]+)*/;
+const ANNOTATION = /(?<=(?:\/\/|#|\*)\s*lockproof:\s*)(?:not-a-lock|lock)(?![\w-])/;
+
+const lineCommentOf = (path: string): string => LANGUAGES[languageOfFile(path) ?? 'javascript'].comment;
+const startOfLine = (text: string, offset: number): number =>
+  offset > 0 ? text.lastIndexOf('\n', offset - 1) + 1 : 0;
+const lineBreakOf = (text: string): string => /\r?\n/.exec(text)?.[0] ?? '\n';
+const insert = (at: number, text: string): Edit => ({ range: [at, at], text });
+
+/** How to write a comment on a line of its own above a span. */
+export function findCommentStyle(text: string, { path, range }: Span): CommentStyle {
+  const line = startOfLine(text, range[0]);
+  const plain = [`${lineCommentOf(path)} `, ''] as const;
+  if (!languageOfFile(path)?.endsWith('script')) return isContinued(text.slice(0, line)) ? null : plain;
+  const script = isComponent(path) ? (extractScripts(text) ?? text) : text;
+  if (script.slice(line, range[0]) !== text.slice(line, range[0])) return null;
+  const { type } = findEnclosingNode(parseScript(script, path), line);
+  if (type === 'Literal' || type === 'TemplateElement') return null;
+  return /^JSX(?:Text|Element|Fragment)$/.test(type) ? ['{/* ', ' */}'] : plain;
+}
+
+/** Heuristic for languages whose syntax tree is not at hand: a trailing backslash, or an unclosed multi-line string. */
+const isContinued = (before: string): boolean =>
+  /\\\r?\n$/.test(before) || ['"""', "'''", '`'].some((quote) => before.split(quote).length % 2 === 0);
+
+function findEnclosingNode(node: Node, offset: number): Node {
+  const children = Object.values(node).flat() as (Partial<Node> | null | undefined)[];
+  const inner = children.find((child) => child?.range && child.range[0] < offset && offset < child.range[1]);
+  return inner ? findEnclosingNode(inner as Node, offset) : node;
+}
+
+function insertAbove(
+  text: string,
+  line: number,
+  [open, close]: NonNullable<CommentStyle>,
+  content: string,
+): Edit {
+  const indent = /^[ \t]*/.exec(text.slice(line))?.[0] ?? '';
+  return insert(line, indent + open + content + close + lineBreakOf(text));
+}
+
+/** Adds a comment above the finding, or one more rule to the comment that is there. */
+export function disableLine(text: string, { rule, range }: RuleSpan, style: CommentStyle): Edit | null {
+  if (!style) return null;
+  const line = startOfLine(text, range[0]);
+  const above = startOfLine(text, line - 1);
+  const directive = DISABLE_NEXT_LINE.exec(text.slice(above, line))?.[0];
+  return directive
+    ? insert(above + directive.length, `, ${rule}`)
+    : insertAbove(text, line, style, `eslint-disable-next-line ${rule}`);
+}
+
+/** Adds a comment at the top, below a hashbang. Null for a component, which starts with markup. */
+export function disableFile(text: string, { rule, path }: RuleSpan): Edit | null {
+  if (isComponent(path)) return null;
+  const comment = lineCommentOf(path);
+  const style: CommentStyle = comment === '//' ? ['/* ', ' */'] : [`${comment} `, ''];
+  return insertAbove(text, /^#![^\n]*\n/.exec(text)?.[0].length ?? 0, style, `eslint-disable ${rule}`);
+}
+
+/** Replaces the annotation on or above a command's line, or adds one. */
+export function annotate(text: string, span: Span, annotation: Annotation): Edit | null {
+  const line = startOfLine(text, span.range[0]);
+  const above = startOfLine(text, line - 1);
+  const previous = text.slice(above, line);
+  const start = /^\s*(?:\/[/*]|#)/.test(previous) ? above : line;
+  const existing = ANNOTATION.exec(text.slice(start, `${text}\n`.indexOf('\n', line)));
+  if (existing)
+    return { range: [start + existing.index, start + existing.index + existing[0].length], text: annotation };
+  const style = findCommentStyle(text, span);
+  // Directives for the next line have to stay next to it.
+  const isDirective = /-next-line|@ts-|prettier-ignore|nolint/.test(previous);
+  return style && insertAbove(text, isDirective ? start : line, style, `lockproof: ${annotation}`);
+}

@@ -1,0 +1,65 @@
+/** Words the steps of a race and locates them, also in other files. */
+import type { LockRace } from 'eslint-plugin-lockproof';
+import type { FileChange, Finding, Lock } from 'eslint-plugin-lockproof/project';
+import { durationIn } from '../../protocol/duration.js';
+import type { RaceStep } from '../../protocol/messages.js';
+import { raceTextsIn } from '../answers/race-texts.js';
+import { mapRange } from './edits.js';
+import type { Context } from './projects.js';
+import type { Span } from './sources.js';
+import type { EditorFinding } from './types.js';
+
+const MAX_CODE_LENGTH = 80;
+
+/**
+ * @param lock supplies the commands and the TTL that are in other files
+ * @param fixed the changes of a fix, if the steps were replayed on its result
+ */
+export function describeRace(
+  context: Context,
+  { path, race, outline }: Finding & { race: LockRace },
+  lock: Lock | undefined,
+  fixed?: readonly FileChange[],
+): NonNullable<EditorFinding['race']> {
+  const { language } = context.scope;
+  const sources = fixed ? context.sources.withChanges(fixed) : context.sources;
+  const { deeds, costs, expiresAfterCheck, endsWell } = raceTextsIn(language);
+  const ttlMs = race.ttlMs ?? lock?.ttlMs ?? null;
+  const ttl = ttlMs === null ? null : durationIn(language, ttlMs);
+  const steps = race.steps.map((step, index): RaceStep => {
+    const { who, deed, within, redis, holder, isHarm } = step;
+    const site = step.range ? { path, range: step.range } : findRemoteSite(step, lock);
+    const edits = fixed?.find((file) => file.path === site?.path)?.edits ?? [];
+    const span = site && { path: site.path, range: mapRange(site.range, edits) };
+    const isDecisive = fixed ? index === race.steps.length - 1 : isHarm;
+    const followsCheck = deed === 'outlives' && !site && race.steps[index - 1]?.deed === 'reads';
+    const standard = followsCheck ? expiresAfterCheck : deeds[deed](who, who === 'A' ? 'B' : 'A', ttl);
+    return {
+      who,
+      text: step.text ? `${who} ${step.text[language]}` : standard,
+      code: isDecisive && span ? shorten(sources.textOf(span.path).slice(...span.range)) : null,
+      redis: redis && `${redis.command} → ${redis.reply}`,
+      within,
+      ...(span ? sources.locate(span) : { uri: sources.uriOf(path), range: null }),
+      holder,
+      isHarm,
+    };
+  });
+  return {
+    key: outline?.pattern ?? race.key,
+    steps,
+    cost: fixed ? endsWell : (race.costText?.[language] ?? costs[race.cost]),
+    expiresAfter: race.steps.some(({ deed }) => deed === 'outlives') ? ttl : null,
+  };
+}
+
+function findRemoteSite({ deed }: LockRace['steps'][number], lock: Lock | undefined): Span | undefined {
+  const role =
+    deed.startsWith('takes') || deed === 'isRefused' ? 'acquire' : deed === 'deletes' ? 'release' : null;
+  return lock?.uses.find((use) => use.role === role);
+}
+
+function shorten(code: string): string {
+  const line = code.trim().replaceAll(/\s+/g, ' ');
+  return line.length > MAX_CODE_LENGTH ? `${line.slice(0, MAX_CODE_LENGTH - 1)}…` : line;
+}

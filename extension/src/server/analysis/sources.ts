@@ -1,0 +1,63 @@
+/** Converts the project model's paths and offsets to the protocol's URIs and positions. */
+import { pathToFileURL } from 'node:url';
+import type { Edit, Project } from 'eslint-plugin-lockproof/project';
+import type { Location, TextDocumentEdit } from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import type { OpenBuffer } from './types.js';
+
+export interface Span {
+  readonly path: string;
+  readonly range: readonly [start: number, end: number];
+}
+
+export class Sources {
+  readonly #project: Pick<Project, 'read'>;
+  readonly #buffers: ReadonlyMap<string, OpenBuffer>;
+  readonly #documents = new Map<string, TextDocument>();
+
+  constructor(project: Pick<Project, 'read'>, buffers: ReadonlyMap<string, OpenBuffer>) {
+    this.#project = project;
+    this.#buffers = buffers;
+  }
+
+  /** The same files as they would be after a fix. */
+  withChanges(files: readonly { path: string; after: string }[]): Sources {
+    const read: Project['read'] = (path) => {
+      const content = this.#project.read(path);
+      return content && { ...content, text: files.find((file) => file.path === path)?.after ?? content.text };
+    };
+    return new Sources({ read }, this.#buffers);
+  }
+
+  isOpen(path: string): boolean {
+    return this.#buffers.has(path);
+  }
+
+  uriOf(path: string): string {
+    return this.#buffers.get(path)?.uri ?? pathToFileURL(path).href;
+  }
+
+  textOf(path: string): string {
+    return this.#project.read(path)?.text ?? '';
+  }
+
+  locate({ path, range: [start, end] }: Span): Location {
+    // The project model counts from behind a byte order mark, which a few editors send as part of the text.
+    const mark = this.#buffers.get(path)?.text.startsWith('\uFEFF') ? '\uFEFF' : '';
+    const document =
+      this.#documents.get(path) ?? TextDocument.create(this.uriOf(path), '', 0, mark + this.textOf(path));
+    this.#documents.set(path, document);
+    return {
+      uri: document.uri,
+      range: { start: document.positionAt(mark.length + start), end: document.positionAt(mark.length + end) },
+    };
+  }
+
+  /** Carries the buffer's version, so that the editor refuses an edit that arrives too late. */
+  toEdit(path: string, edits: readonly Edit[]): TextDocumentEdit {
+    return {
+      textDocument: { uri: this.uriOf(path), version: this.#buffers.get(path)?.version ?? null },
+      edits: edits.map(({ range, text }) => ({ range: this.locate({ path, range }).range, newText: text })),
+    };
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Schedules tasks on the analysis thread, one at a time. An edit restarts the running task, so every result describes the current
+ * buffers. The thread polls a shared flag, which stops a task without losing the caches.
+ */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { LSPErrorCodes, ResponseError, type CancellationToken } from 'vscode-languageserver/node';
+import type { Changes, OpenBuffer } from './types.js';
+import type { Reply, Tasks } from './worker.js';
+
+/** CPU time, which a busy machine does not stretch. */
+const MAX_CPU_MS = 30_000;
+const HEAP_MB = 512;
+const MAX_CRASHES = 2;
+
+/** The same input has exhausted the thread's memory or time repeatedly. */
+export class QuarantinedError extends Error {}
+
+export const isCancellation = (error: unknown): boolean =>
+  error instanceof ResponseError && error.code === LSPErrorCodes.RequestCancelled;
+
+export interface RunOptions {
+  readonly token?: CancellationToken;
+  /** A background task yields to any other, and starts again afterwards. */
+  readonly isBackground?: boolean;
+}
+
+interface Job extends RunOptions {
+  readonly task: keyof Tasks;
+  readonly params: object;
+  readonly resolve: (result: never) => void;
+  readonly reject: (error: Error) => void;
+}
+
+const pathOf = ({ params, task }: Job): string => ('path' in params ? String(params.path) : task);
+
+export class AnalysisThread {
+  readonly #log: (line: string) => void;
+  readonly #interrupt = new Int32Array(new SharedArrayBuffer(4));
+  readonly #buffers = new Map<string, OpenBuffer>();
+  readonly #crashes = new Map<string, number>();
+  readonly #queue: Job[] = [];
+  #changes: Changes = { buffers: new Map(), disk: false, settings: false };
+  #diskRevision = 0;
+  #worker: Worker | null = null;
+  #running: Job | null = null;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(log: (line: string) => void) {
+    this.#log = log;
+  }
+
+  setBuffer(path: string, buffer: OpenBuffer | null): void {
+    if (buffer) this.#buffers.set(path, buffer);
+    else this.#buffers.delete(path);
+    this.#changes.buffers.set(path, buffer);
+    this.#interruptTask();
+  }
+
+  invalidate(input: 'disk' | 'settings'): void {
+    this.#changes[input] = true;
+    this.#diskRevision++;
+  }
+
+  /** @throws QuarantinedError, the task's own error, or the protocol's error for a cancelled request */
+  async run<Task extends keyof Tasks>(
+    task: Task,
+    params: Parameters<Tasks[Task]>[1],
+    options: RunOptions = {},
+  ): Promise<Awaited<ReturnType<Tasks[Task]>>> {
+    const { token, isBackground } = options;
+    const listener = token?.onCancellationRequested(() => {
+      if (this.#running?.token === token) this.#interruptTask();
+    });
+    try {
+      return await new Promise<never>((resolve, reject) => {
+        this.#queue.push({ ...options, task, params, resolve, reject });
+        if (!isBackground && this.#running?.isBackground) this.#interruptTask();
+        this.#startNext();
+      });
+    } finally {
+      listener?.dispose();
+    }
+  }
+
+  /** Frees the thread's memory; the next task starts a new one. */
+  stopIfIdle(): void {
+    if (!this.#running) this.#terminate();
+  }
+
+  #interruptTask(): void {
+    Atomics.store(this.#interrupt, 0, 1);
+  }
+
+  #startNext(): void {
+    while (!this.#running) {
+      const urgent = this.#queue.findIndex(({ isBackground }) => !isBackground);
+      const [job] = this.#queue.splice(Math.max(urgent, 0), 1);
+      if (!job) return;
+      if (job.token?.isCancellationRequested)
+        job.reject(new ResponseError(LSPErrorCodes.RequestCancelled, 'The request was cancelled'));
+      else if (this.#countCrashes(job) >= MAX_CRASHES)
+        job.reject(new QuarantinedError('Out of memory or time'));
+      else this.#start(job);
+    }
+  }
+
+  #start(job: Job): void {
+    const changes = this.#worker ? this.#changes : { ...this.#changes, buffers: this.#buffers };
+    this.#changes = { buffers: new Map(), disk: false, settings: false };
+    this.#running = job;
+    Atomics.store(this.#interrupt, 0, 0);
+    this.#worker ??= this.#createWorker();
+    this.#worker.postMessage({ task: job.task, params: job.params, changes });
+    this.#limitCpu(process.cpuUsage());
+  }
+
+  /** Measures the whole process, whose main thread is nearly idle. */
+  #limitCpu(start: NodeJS.CpuUsage): void {
+    const { user, system } = process.cpuUsage(start);
+    const leftMs = MAX_CPU_MS - (user + system) / 1_000;
+    if (leftMs <= 0) this.#recover(`no result within ${MAX_CPU_MS} ms of CPU time`);
+    else
+      this.#timer = setTimeout(() => {
+        this.#limitCpu(start);
+      }, leftMs);
+  }
+
+  #createWorker(): Worker {
+    const worker = new Worker(join(__dirname, 'analysis.js'), {
+      workerData: this.#interrupt,
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
+      stdout: true, // A library's output must not corrupt the protocol stream.
+    });
+    worker.on('message', (reply: Reply) => {
+      if (this.#worker === worker) this.#finish(reply);
+    });
+    worker.on('error', (error) => {
+      if (this.#worker === worker) this.#recover(error.message);
+    });
+    return worker;
+  }
+
+  #finish(reply: Reply): void {
+    const job = this.#running;
+    if (!job) return;
+    clearTimeout(this.#timer);
+    this.#running = null;
+    if (reply === 'interrupted' || this.#changes.buffers.size > 0) this.#queue.push(job);
+    else if ('error' in reply) job.reject(new Error(reply.error));
+    else job.resolve(reply.result as never);
+    this.#startNext();
+  }
+
+  /** Retries on a new thread, because the old one may have been nearly full before this task. */
+  #recover(reason: string): void {
+    this.#terminate();
+    const job = this.#running;
+    if (!job) return;
+    this.#log(`The analysis thread ended on ${pathOf(job)}: ${reason}`);
+    this.#crashes.set(this.#hashInput(job), this.#countCrashes(job) + 1);
+    this.#finish('interrupted');
+  }
+
+  #terminate(): void {
+    void this.#worker?.terminate();
+    this.#worker = null;
+  }
+
+  #countCrashes(job: Job): number {
+    return this.#crashes.size === 0 ? 0 : (this.#crashes.get(this.#hashInput(job)) ?? 0);
+  }
+
+  #hashInput(job: Job): string {
+    const content = this.#buffers.get(pathOf(job))?.text ?? this.#diskRevision;
+    return createHash('sha256')
+      .update(`${job.task} ${pathOf(job)} ${content}`)
+      .digest('base64');
+  }
+}

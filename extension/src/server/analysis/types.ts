@@ -1,0 +1,85 @@
+/** The plain data that the server exchanges with its analysis thread. */
+import type { LockStep } from 'eslint-plugin-lockproof';
+import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
+import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
+import type { Race } from '../../protocol/messages.js';
+import type { Level } from '../../protocol/settings.js';
+import type { Language } from '../texts.js';
+
+/** Files with equal scopes share a project model and its caches. */
+export interface Scope extends HostConfig {
+  readonly root: string;
+  readonly language: Language;
+  readonly preset: Preset | undefined;
+  /** As in ESLint, rules that `rules` does not list are off. */
+  readonly onlyListedRules: boolean;
+  /** The editor's levels, which include two that the project model lacks. */
+  readonly levels: Readonly<Record<string, Level>>;
+}
+
+export interface Target {
+  readonly scope: Scope;
+  readonly path: string;
+}
+
+export interface OpenBuffer {
+  readonly uri: string;
+  readonly version: number;
+  readonly text: string;
+}
+
+/** What has changed since the previous task. */
+export interface Changes {
+  /** By path; null for a closed document. */
+  readonly buffers: Map<string, OpenBuffer | null>;
+  disk: boolean;
+  settings: boolean;
+}
+
+export interface EditorFinding {
+  /** Unique in its file, and independent of its position. */
+  readonly id: string;
+  readonly rule: string;
+  readonly severity: Exclude<Level, 'off'>;
+  readonly message: string;
+  readonly range: Range;
+  /** The first line of `range`, which is all that is underlined. */
+  readonly underline: Range;
+  readonly page: string;
+  readonly related: readonly (Location & { readonly role: LockStep['role'] })[];
+  readonly race: (Race & { readonly expiresAfter: string | null }) | null;
+}
+
+export interface Analysis {
+  readonly outcome: Outcome;
+  readonly findings: readonly EditorFinding[];
+  readonly hasLocks: boolean;
+  readonly dependencies: readonly string[];
+  /** Why an open file must not be called clean, even without findings. */
+  readonly doubt: string | null;
+}
+
+export interface EditOffer {
+  readonly title: string;
+  readonly isSafe: boolean;
+  /** Behaviour changes and follow-up work. */
+  readonly caveats: readonly string[];
+  readonly edits: readonly TextDocumentEdit[];
+  /** A new file that the user may accept with the fix. */
+  readonly raceTest: { readonly uri: string; readonly text: string } | null;
+}
+
+/** An action that edits nothing: the argument of the `EXPLAIN` command. */
+export interface Explanation {
+  readonly title: string;
+  readonly message: string;
+  readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
+}
+
+export interface Offers {
+  readonly finding: EditorFinding;
+  /** The best one first. */
+  readonly fixes: readonly (EditOffer | Explanation)[];
+  readonly disableLine: TextDocumentEdit | null;
+  readonly disableFile: TextDocumentEdit | null;
+}

@@ -1,0 +1,124 @@
+/** Handles the requests about a finding: hover, race, quick fixes and fix on save. */
+import { posix } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  CancellationTokenSource,
+  CodeActionKind,
+  CodeActionTriggerKind,
+  Range,
+  type CancellationToken,
+  type CodeAction,
+  type Connection,
+} from 'vscode-languageserver/node';
+import { FixRequest, RaceRequest } from '../protocol/messages.js';
+import { EXPLAIN, FIX_ALL } from '../protocol/names.js';
+import type { AnalysisThread } from './analysis/thread.js';
+import type { Explanation, Offers } from './analysis/types.js';
+import { asksFor, editActions, listQuickFixes, toAction } from './answers/code-actions.js';
+import { findingsIn, selectFinding } from './answers/diagnostics.js';
+import { createHover } from './answers/hover.js';
+import type { Report } from './reports.js';
+import { textsIn } from './texts.js';
+import type { Window } from './window.js';
+
+const FIX_ON_SAVE_MS = 1_000;
+/** Selecting a whole file also asks for code actions, and must not plan every fix in it. */
+const MAX_PLANNED_FINDINGS = 4;
+
+interface Services {
+  readonly connection: Connection;
+  readonly window: Window;
+  readonly thread: AnalysisThread;
+  readonly reportOf: (uri: string, token: CancellationToken) => Promise<Pick<Report, 'findings' | 'target'>>;
+  /** False if the last analysis of a document found nothing. */
+  readonly mayHaveFindings: (uri: string) => boolean;
+}
+
+export function handleFindingRequests(services: Services): void {
+  const { connection, window, thread, reportOf } = services;
+
+  connection.onHover(async ({ textDocument: { uri }, position }, token) => {
+    const { findings, target } = await reportOf(uri, token);
+    const [finding] = findingsIn(findings, { start: position, end: position });
+    return target && finding ? createHover(uri, finding, window) : null;
+  });
+
+  connection.onRequest(RaceRequest.type, async (params, token) => {
+    const { findings, target } = await reportOf(params.textDocument.uri, token);
+    const finding = selectFinding(
+      findings.filter(({ race }) => race),
+      params,
+    );
+    return target && finding
+      ? thread.run('replayRace', { ...target, findingId: finding.id }, { token })
+      : null;
+  });
+
+  connection.onRequest(FixRequest.type, async (params, token) => {
+    const { uri } = params.textDocument;
+    const { findings, target } = await reportOf(uri, token);
+    const finding = selectFinding(findings, params);
+    const offers =
+      target && finding && (await thread.run('listOffers', { ...target, findingId: finding.id }, { token }));
+    return offers?.fixes[0] ? toAction(uri, offers.fixes[0], window, true) : null;
+  });
+
+  connection.onCodeAction(async ({ textDocument: { uri }, range, context: { only, triggerKind } }, token) => {
+    const fixFile = triggerKind === CodeActionTriggerKind.Invoked ? fixAll : fixOnSave;
+    return [
+      ...(asksFor(CodeActionKind.QuickFix, only) ? await planQuickFixes(services, uri, range, token) : []),
+      ...(asksFor(FIX_ALL, only) ? await fixFile(services, uri, token) : []),
+    ];
+  });
+  // Some clients resolve every action that has no edit.
+  connection.onCodeActionResolve((action) => action);
+
+  connection.onExecuteCommand(({ command, arguments: args }) => {
+    if (command === EXPLAIN && args?.[0]) void explain(connection, args[0] as Explanation);
+  });
+}
+
+async function planQuickFixes(
+  { reportOf, thread, window }: Services,
+  uri: string,
+  range: Range,
+  token: CancellationToken,
+): Promise<CodeAction[]> {
+  const { findings, target } = await reportOf(uri, token);
+  if (!target) return [];
+  const offers: Offers[] = [];
+  for (const { id } of findingsIn(findings, range).slice(0, MAX_PLANNED_FINDINGS)) {
+    const offer = await thread.run('listOffers', { ...target, findingId: id }, { token });
+    if (offer) offers.push(offer);
+  }
+  return listQuickFixes(uri, offers, window);
+}
+
+async function fixAll(
+  { reportOf, thread, window }: Services,
+  uri: string,
+  token: CancellationToken,
+): Promise<CodeAction[]> {
+  const { findings, target } = await reportOf(uri, token);
+  const edit = target && findings.length > 0 ? await thread.run('fixAll', target, { token }) : null;
+  return editActions(textsIn(window.language).fixAll, edit).map((action) => ({ ...action, kind: FIX_ALL }));
+}
+
+async function fixOnSave(services: Services, uri: string): Promise<CodeAction[]> {
+  const { window, mayHaveFindings } = services;
+  const source = new CancellationTokenSource();
+  const actions = await Promise.race([fixAll(services, uri, source.token), delay(FIX_ON_SAVE_MS, null)]);
+  if (actions) return actions;
+  source.cancel();
+  if (mayHaveFindings(uri))
+    window.warn(textsIn(window.language).fixOnSaveTimedOut(decodeURIComponent(posix.basename(uri))));
+  return [];
+}
+
+async function explain({ window }: Connection, { message, links }: Explanation): Promise<void> {
+  const choice = await window.showInformationMessage(message, ...links.map(({ title }) => ({ title })));
+  const link = links.find(({ title }) => title === choice?.title);
+  if (!link) return;
+  const { uri, line = 0 } = link;
+  await window.showDocument({ uri, takeFocus: true, selection: Range.create(line, 0, line, 0) });
+}

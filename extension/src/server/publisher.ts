@@ -1,0 +1,90 @@
+/**
+ * Keeps the editor's diagnostics current. After each change, every open document is compared with what the editor has: the
+ * difference is pushed, or the editor is asked to pull. This also recovers a VS Code that has stopped pulling
+ * (https://github.com/microsoft/vscode/issues/280515).
+ */
+import { createHash } from 'node:crypto';
+import type {
+  CancellationToken,
+  Connection,
+  Diagnostic,
+  DocumentDiagnosticParams,
+  DocumentDiagnosticReport,
+  TextDocuments,
+} from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { RunOptions } from './analysis/thread.js';
+import { toDiagnostic } from './answers/diagnostics.js';
+import { debounced } from './debounced.js';
+import type { Reports } from './reports.js';
+import type { Window } from './window.js';
+
+const PAUSE_MS = 200;
+
+const hash = (items: readonly Diagnostic[]): string =>
+  createHash('sha1').update(JSON.stringify(items)).digest('base64url');
+
+export class Publisher {
+  readonly #connection: Connection;
+  readonly #documents: TextDocuments<TextDocument>;
+  readonly #reports: Reports;
+  readonly #window: Window;
+  readonly #delivered = new WeakMap<TextDocument, string>();
+
+  readonly schedule = debounced(PAUSE_MS, (token) => this.#deliverChanges(token));
+
+  constructor(
+    connection: Connection,
+    documents: TextDocuments<TextDocument>,
+    reports: Reports,
+    window: Window,
+  ) {
+    this.#connection = connection;
+    this.#documents = documents;
+    this.#reports = reports;
+    this.#window = window;
+    documents.onDidClose(({ document: { uri } }) => {
+      if (!window.pullsDiagnostics) void connection.sendDiagnostics({ uri, diagnostics: [] });
+    });
+  }
+
+  async pull(
+    { textDocument, previousResultId }: DocumentDiagnosticParams,
+    token: CancellationToken,
+  ): Promise<DocumentDiagnosticReport> {
+    const document = this.#documents.get(textDocument.uri);
+    if (!document) return { kind: 'full', items: [] };
+    const items = await this.#diagnose(document, { token });
+    const resultId = hash(items);
+    if (this.#window.pullsDiagnostics) this.#delivered.set(document, resultId);
+    return resultId === previousResultId
+      ? { kind: 'unchanged', resultId }
+      : { kind: 'full', resultId, items };
+  }
+
+  /** Delivers all documents again, after the settings have changed. */
+  refresh(): void {
+    if (this.#window.pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
+    else this.schedule();
+  }
+
+  async #diagnose(document: TextDocument, options: RunOptions): Promise<Diagnostic[]> {
+    const { findings } = await this.#reports.of(document, options);
+    return findings.map((finding) => toDiagnostic(finding, this.#window.language));
+  }
+
+  async #deliverChanges(token: CancellationToken): Promise<void> {
+    for (const document of this.#documents.all()) {
+      const diagnostics = await this.#diagnose(document, { token, isBackground: true });
+      if (token.isCancellationRequested) return;
+      const { uri, version } = document;
+      const { pullsDiagnostics } = this.#window;
+      // An editor may drop a push for a version that it has left behind, so each version gets its own.
+      const id = pullsDiagnostics ? hash(diagnostics) : `${version} ${hash(diagnostics)}`;
+      if (id === (this.#delivered.get(document) ?? hash([]))) continue;
+      this.#delivered.set(document, id);
+      if (pullsDiagnostics) this.refresh();
+      else void this.#connection.sendDiagnostics({ uri, version, diagnostics });
+    }
+  }
+}

@@ -1,0 +1,71 @@
+/** Propagates changes of buffers and files to the analysis, the diagnostics and the scan. */
+import type { TextDocuments } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { AnalysisThread } from './analysis/thread.js';
+import type { Publisher } from './publisher.js';
+import type { Reports } from './reports.js';
+import type { Scan } from './scan.js';
+import { textsIn } from './texts.js';
+import { findPluginVersion, VERSION } from './version.js';
+import type { Window } from './window.js';
+
+/** The thread's memory is freed this long after the last document was closed. */
+const IDLE_MS = 30_000;
+
+export interface Session {
+  readonly documents: TextDocuments<TextDocument>;
+  readonly thread: AnalysisThread;
+  readonly window: Window;
+  readonly reports: Reports;
+  readonly publisher: Publisher;
+  readonly scan: Scan;
+}
+
+export function propagateDiskChange({ thread, publisher, scan }: Session, paths: readonly string[]): void {
+  thread.invalidate('disk');
+  publisher.schedule();
+  scan.markChanged(paths);
+}
+
+export function followDocuments(session: Session): void {
+  const { documents, thread, window, reports, publisher, scan } = session;
+  const knownVersions = new Set([VERSION]);
+
+  documents.onDidOpen(({ document }) => {
+    publisher.schedule();
+    void warmUp(session, document);
+    const installed = findPluginVersion(reports.pathOf(document));
+    if (installed === null || knownVersions.has(installed)) return;
+    knownVersions.add(installed);
+    window.warn(textsIn(window.language).otherVersion(installed, VERSION));
+  });
+
+  documents.onDidChangeContent(({ document }) => {
+    const path = reports.pathOf(document);
+    thread.setBuffer(path, { uri: document.uri, version: document.version, text: document.getText() });
+    void window.settingsOf(path).then(({ run }) => {
+      if (run === 'onSave') return;
+      publisher.schedule();
+      scan.markChanged([path]);
+    });
+  });
+
+  documents.onDidSave(({ document }) => {
+    propagateDiskChange(session, [reports.pathOf(document)]);
+  });
+
+  documents.onDidClose(({ document }) => {
+    thread.setBuffer(reports.pathOf(document), null);
+    propagateDiskChange(session, [reports.pathOf(document)]);
+    setTimeout(() => {
+      if (documents.all().length === 0 && !scan.isActive) thread.stopIfIdle();
+    }, IDLE_MS).unref();
+  });
+}
+
+/** Loads the parser ahead of time for a file that uses Redis, where a lock may be written next. */
+async function warmUp({ reports, thread }: Session, document: TextDocument): Promise<void> {
+  if (!/redis/i.test(document.getText())) return;
+  const { state, target } = await reports.of(document, { isBackground: true });
+  if (target && state === 'clean') await thread.run('warmUp', target, { isBackground: true });
+}

@@ -1,0 +1,66 @@
+/** A fix across files: previewed, applied, and undone in one step. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { createShop, type Project } from '../extension/support/project.js';
+import { poll } from './workbench/poll.js';
+import { ownVscode } from './workbench/vscode.js';
+
+const vscode = await ownVscode();
+
+const textsOf = ({ folder }: Project) =>
+  Object.fromEntries(
+    ['package.json', 'src', 'test'].flatMap((part) => {
+      const path = join(folder, part);
+      const files = part.includes('.') ? [part] : readdirSync(path).map((name) => `${part}/${name}`);
+      return files.map((name) => [name, readFileSync(join(folder, name), 'utf8')]);
+    }),
+  );
+
+it('repairs a lock and its callers, after a preview, and takes it back in one step', async () => {
+  const shop = createShop();
+  onTestFinished(shop.remove);
+  const before = textsOf(shop);
+  const workbench = await vscode.open(shop.folder);
+  const { page } = workbench;
+  await workbench.openFile('src/locks.ts');
+  await workbench.waitForSquiggle('error');
+  await (await workbench.openHover(11, 12)).getByText('Fix', { exact: true }).click();
+
+  const rows = page.locator('.part.panel .monaco-list-row');
+  await rows.filter({ hasText: 'orders.ts' }).waitFor();
+  await workbench.screenshot('repair-preview');
+  expect(textsOf(shop)).toEqual(before);
+  await page.getByRole('button', { name: 'Apply' }).click();
+  await poll('the new texts', async () => {
+    await workbench.runCommand('File: Save All Files');
+    return shop.read('src/refunds.ts') !== before['src/refunds.ts'];
+  });
+
+  await workbench.openFile('src/locks.ts');
+  await poll('the old text', async () => {
+    if ((await workbench.editorText()).includes('redis.del')) return true;
+    await page.keyboard.press('Control+Z');
+    return false;
+  });
+  // VS Code takes one file back after the other.
+  await poll('the old texts', async () => {
+    if (Object.entries(before).every(([name, text]) => shop.read(name) === text)) return true;
+    await workbench.runCommand('File: Save All Files');
+    return false;
+  });
+  expect(textsOf(shop)).toEqual(before);
+
+  // A function that is passed as a value has unknown callers.
+  shop.write(
+    'src/all.ts',
+    "import { lockOrder } from './locks.js';\nexport const all = ['1'].map(lockOrder);\n",
+  );
+  await workbench.openFile('src/locks.ts');
+  const [byHand = ''] = await workbench.openQuickFixes(11, 12);
+  await workbench.pickQuickFix(byHand);
+  await workbench.waitForNotification(/^Fix it by hand.*all.ts:2/);
+  await workbench.screenshot('repair-refused');
+  await page.getByRole('button', { name: 'Open all.ts:2' }).click();
+  await page.locator('.tab.active[data-resource-name="all.ts"]').waitFor();
+});

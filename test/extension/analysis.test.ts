@@ -1,0 +1,178 @@
+/** What decides the findings of an open document: its text, the files around it, and the configuration. */
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  CancellationTokenSource,
+  DiagnosticSeverity,
+  DocumentDiagnosticRequest,
+  LSPErrorCodes,
+} from 'vscode-languageserver/node';
+import { wrongLock } from './support/project.js';
+import {
+  BLIND_KV,
+  FINISH,
+  GUARDED_KV,
+  KV_CALLER,
+  MUTEX,
+  mutexCaller,
+  REDIS,
+  START,
+} from './support/samples.js';
+import { createWorkspace, shareServer } from './support/workspace.js';
+
+const RULE = 'lockproof/no-blind-release';
+const ACQUIRE = "redis.set(lockKey, crypto.randomUUID(), 'PX', 900, 'NX')";
+const RELEASE = 'redis.del(lockKey)';
+const LOCK = `if (await ${ACQUIRE}) try { await work() } finally { await ${RELEASE} }`;
+const COMMONJS = `async function run() { ${LOCK} }\nreturn run();`;
+
+const server = await shareServer();
+
+it.each([
+  ['a byte order mark', 'a.js', `\uFEFF${LOCK}`],
+  ['a byte order mark on an earlier line', 'a.js', `\uFEFFconst key = 1;\n${LOCK}`],
+  ['Windows line ends', 'a.js', `const key = 1;\r\n\r\n${LOCK};\r\n`],
+  ['line separators that only ECMAScript counts', 'a.js', `const key = "\u2028";\u2029${LOCK}`],
+  ['surrogate pairs', 'a.js', `const key = "🔒🔒"; ${LOCK}`],
+  ['a hashbang', 'a.js', `#!/usr/bin/env node\n${LOCK}`],
+  ['JSX', 'a.js', `const button = <a>🔓</a>;\n${LOCK}`],
+  [
+    'other directives',
+    'a.js',
+    `/* eslint no-console: error, lockproof/unknown: error */ // eslint-disable-line no-alert\n${LOCK}`,
+  ],
+  ...['a.cjs', 'a.js', 'a'].map((name) => ['CommonJS', name, COMMONJS]),
+  ...['a.mjs', 'a', '.a.es6'].map((name) => ['an import', name, `import "x"; ${LOCK}`]),
+])('locates a finding and its acquire after %s in %s', async (_, name, text) => {
+  const document = await createWorkspace(server).open(name, text);
+  const ranges = (await document.diagnostics()).flatMap(({ range, relatedInformation = [] }) => [
+    range,
+    ...relatedInformation.map(({ location }) => location.range),
+  ]);
+  expect(ranges.map((range) => document.textAt(range))).toEqual([RELEASE, ACQUIRE]);
+});
+
+it.each([
+  ['a disabled rule', 'a.js', `/* eslint-disable ${RULE} */ ${LOCK}`, 'clean'],
+  ['an installed package', 'node_modules/x/index.js', LOCK, 'skipped'],
+  ['a test', 'a.test.js', LOCK, 'skipped'],
+  ['a syntax error', 'a.js', `${LOCK}\nconst x =`, 'skipped'],
+  ['an undecided lock', 'a.js', FINISH, 'inconclusive'],
+  ['a lock whose helper is wrong', 'backup.js', mutexCaller('backup'), 'inconclusive'],
+])('has no finding and the right status for %s', async (_, name, text, state) => {
+  const document = await createWorkspace(server, { 'mutex.js': MUTEX, [name]: text }).open(name);
+  expect([...(await document.diagnostics()), ...(await document.fixAll())]).toEqual([]);
+  expect(server.statusOf(document)).toMatchObject({ state });
+});
+
+it('keeps untitled documents apart', async () => {
+  const first = await server.openUri('untitled:Untitled-1', 'javascript', LOCK);
+  const second = await server.openUri('untitled:Untitled-2', 'javascript', '');
+  expect(await second.diagnostics()).toEqual([]);
+  expect(await first.diagnostics()).toHaveLength(1);
+  await first.close();
+});
+
+describe('findings follow', () => {
+  it.each(['src', 'link'])('an imported helper in %s: its buffer first, then the disk', async (via) => {
+    const { open, changeOnDisk, folder } = createWorkspace(server, {
+      'src/kv.js': GUARDED_KV,
+      'src/payout.js': KV_CALLER,
+    });
+    symlinkSync(join(folder, 'src'), join(folder, 'link'), 'dir');
+    const [payout, kv] = [await open(`${via}/payout.js`), await open(`${via}/kv.js`)];
+    expect(await payout.diagnostics()).toEqual([]);
+    await server.refreshedBy(() => kv.change(BLIND_KV));
+    expect(await payout.diagnostics()).toMatchObject([{ code: RULE }]);
+    await server.refreshedBy(() => kv.close());
+    expect(await payout.diagnostics()).toEqual([]);
+    await server.refreshedBy(() => changeOnDisk(`${via}/kv.js`, BLIND_KV));
+    expect(await payout.diagnostics()).toMatchObject([{ code: RULE }]);
+  });
+
+  it('the other half of a lock, which need not be open', async () => {
+    const { open } = createWorkspace(server, { 'start.js': START, 'finish.js': FINISH });
+    const finish = await open('finish.js');
+    expect(await finish.diagnostics()).toMatchObject([{ code: RULE }]);
+    await server.refreshedBy(() => open('start.js', REDIS));
+    expect(await finish.diagnostics()).toEqual([]);
+  });
+
+  it('a token that an imported function returns', async () => {
+    const { open } = createWorkspace(server, {
+      'kv.js': GUARDED_KV,
+      'node.js': "export const nodeName = () => 'api';\n",
+      'payout.js': `import { nodeName } from './node.js';\n${KV_CALLER.replace('crypto.randomUUID', 'nodeName')}`,
+    });
+    expect(await (await open('payout.js')).diagnostics()).toMatchObject([
+      { code: 'lockproof/require-unique-token' },
+    ]);
+  });
+});
+
+it('abandons a cancelled analysis, and answers for another file first', async () => {
+  const { open } = createWorkspace(server);
+  const small = await open('small.js', LOCK);
+  const functions = Array.from(
+    { length: 300 },
+    (_, n) => `export async function job${n}(lockKey) { ${LOCK} }`,
+  );
+  const large = await open('large.js', functions.join('\n'));
+  const source = new CancellationTokenSource();
+  const pulling = server.connection.sendRequest(
+    DocumentDiagnosticRequest.type,
+    { textDocument: { uri: large.uri } },
+    source.token,
+  );
+  setTimeout(() => {
+    source.cancel();
+  }, 20);
+  await expect(pulling).rejects.toMatchObject({ code: LSPErrorCodes.RequestCancelled });
+  expect(await small.diagnostics()).toHaveLength(1);
+  expect(server.statusOf(large)).toBeUndefined();
+});
+
+describe('the configuration', () => {
+  const CONFIG = 'lockproof.config.json';
+
+  it('comes from lockproof.config.json, and then from the settings that the user has changed', async () => {
+    onTestFinished(() => server.configure({}));
+    const { open, changeOnDisk } = createWorkspace(server, { [CONFIG]: '{ "ignoreKeys": ["lockKey"] }' });
+    const document = await open('a.js', LOCK);
+    expect(await document.diagnostics()).toEqual([]);
+    await changeOnDisk(CONFIG, '{ "rules": { "no-blind-release": "warn" } }');
+    expect(await document.diagnostics()).toMatchObject([{ severity: DiagnosticSeverity.Warning }]);
+    await server.configure({ rules: { [RULE]: 'hint' }, config: 'misspelt' as never });
+    expect(await document.diagnostics()).toMatchObject([{ severity: DiagnosticSeverity.Hint }]);
+    await server.configure({ rules: { [RULE]: 'off', 'lockproof/unknown': 'error' } });
+    expect(await document.diagnostics()).toEqual([]);
+  });
+
+  it('declares locks by lockKeys', async () => {
+    onTestFinished(() => server.configure({}));
+    const text = `${REDIS}export async function seat(id, work) {
+      if (!(await redis.set(\`seen:\${id}\`, crypto.randomUUID(), 'EX', 9, 'NX'))) return;
+      try { await work(); } catch { await redis.del(\`seen:\${id}\`); }
+    }`;
+    const document = await createWorkspace(server).open('a.js', text);
+    expect(await document.diagnostics()).toEqual([]);
+    await server.configure({ lockKeys: ['seen:'] });
+    expect(await document.diagnostics()).toContainEqual(expect.objectContaining({ code: RULE }));
+  });
+
+  it('is named in the status if it is invalid', async () => {
+    const document = await createWorkspace(server, { [CONFIG]: '{ "preset": 1 }' }).open('a.js', LOCK);
+    await document.diagnostics();
+    expect(server.statusOf(document)?.state).toBe('failed');
+    expect(server.statusOf(document)?.reason).toMatch(/lockproof\.config\.json: .*preset/);
+  });
+});
+
+it('warns once if the installed plugin has another version', async () => {
+  const { open } = createWorkspace(server, {
+    'node_modules/eslint-plugin-lockproof/package.json': '{ "version": "9.9.9" }',
+  });
+  for (const name of ['a.ts', 'src/b.ts']) await (await open(name, wrongLock)).diagnostics();
+  expect(server.messages).toEqual([expect.stringContaining('eslint-plugin-lockproof 9.9.9')]);
+});

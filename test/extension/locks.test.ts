@@ -1,0 +1,133 @@
+/** The locks of a scan, and how its results follow the project. */
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import {
+  AnnotateRequest,
+  ScanFilesNotification,
+  ScanRequest,
+  ScanUpdateNotification,
+  type ScanUpdate,
+} from '../../extension/src/protocol/messages.js';
+import { until } from '../support/until.js';
+import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller, START } from './support/samples.js';
+import { createWorkspace, shareServer } from './support/workspace.js';
+
+const server = await shareServer();
+const { connection } = server;
+const updates: ScanUpdate[] = [];
+connection.onNotification(ScanUpdateNotification.type, (update) => {
+  updates.push(update);
+});
+
+async function updateAfter(act: () => Promise<unknown>): Promise<ScanUpdate> {
+  updates.length = 0;
+  await act();
+  await until('the scan is updated', () => updates.length > 0);
+  return updates.reduce((_, last) => last);
+}
+
+async function scan(files: Record<string, string>) {
+  const workspace = createWorkspace(server, files);
+  const uris = Object.keys(files).map(workspace.uriOf);
+  return {
+    ...workspace,
+    ...(await updateAfter(() => connection.sendRequest(ScanRequest.type, { uris }))),
+    setFiles: (...names: string[]) =>
+      updateAfter(() =>
+        connection.sendNotification(ScanFilesNotification.type, { uris: names.map(workspace.uriOf) }),
+      ),
+  };
+}
+
+it('gives each lock its own id, a label and a verdict, which includes that of its helpers', async () => {
+  const { locks, unchecked, uriOf } = await scan({
+    'mutex.js': MUTEX,
+    'seats.js': MUTEX.replaceAll('lock(', 'lockSeat('),
+    'backup.js': mutexCaller('backup'),
+    'kv.js': GUARDED_KV,
+    'payout.js': KV_CALLER,
+    'finish.js': FINISH,
+    'broken.js': `${MUTEX}const x =`,
+  });
+  expect(locks.map(({ label, verdict }) => `${label} ${verdict}`)).toEqual([
+    'cron:backup wrong',
+    'lock(key) wrong',
+    'lockSeat(key) wrong',
+    'job:lock:* undecided',
+    'payout:lock:* pass',
+  ]);
+  expect(new Set(locks.map(({ id }) => id)).size).toBe(locks.length);
+  expect(locks[0]?.uses.map(({ role, problems }) => [role, problems.length])).toEqual([
+    ['acquire', 1],
+    ['release', 1],
+  ]);
+  expect(unchecked).toMatchObject([{ uri: uriOf('broken.js'), range: { start: { line: 10 } } }]);
+});
+
+it('settles an undecided lock with a comment, and replaces that comment later', async () => {
+  const { locks, apply, read, changeOnDisk } = await scan({ 'start.js': START });
+  expect(locks).toMatchObject([{ confidence: 'undecided' }]);
+  const mark = async (annotation: 'lock' | 'not-a-lock') => {
+    apply(await connection.sendRequest(AnnotateRequest.type, { lockId: locks[0]?.id ?? '', annotation }));
+    expect(read('start.js')).toBe(START.replace('export', `// lockproof: ${annotation}\nexport`));
+    return (await updateAfter(() => changeOnDisk('start.js', read('start.js')))).locks;
+  };
+  expect(await mark('lock')).toMatchObject([{ confidence: 'confirmed' }]);
+  expect(await mark('not-a-lock')).toEqual([]);
+});
+
+it('updates a closed caller when its helper changes, on disk or in a buffer', async () => {
+  const { changeOnDisk, open, uriOf } = await scan({ 'kv.js': GUARDED_KV, 'payout.js': KV_CALLER });
+  expect(await updateAfter(() => changeOnDisk('kv.js', BLIND_KV))).toMatchObject({
+    results: [{ uri: uriOf('payout.js'), diagnostics: [{ code: 'lockproof/no-blind-release' }] }],
+    locks: [{ verdict: 'wrong' }],
+  });
+  expect(await updateAfter(() => open('kv.js', GUARDED_KV))).toMatchObject({
+    results: [{ uri: uriOf('payout.js'), diagnostics: [] }],
+    locks: [{ verdict: 'pass' }],
+  });
+});
+
+it('follows the other half of a lock as it is created, moved and deleted', async () => {
+  const { write, folder, uriOf, setFiles } = await scan({ 'finish.js': FINISH });
+  const acquiredIn = (name: string) => ({
+    results: [
+      {
+        uri: uriOf('finish.js'),
+        diagnostics: [{ relatedInformation: [{ location: { uri: uriOf(name) } }] }],
+      },
+    ],
+    locks: [{ label: 'job:lock:*', ttlMs: 8000, verdict: 'wrong' }],
+  });
+  write('jobs.v1/start.js', START);
+  expect(await setFiles('finish.js', 'jobs.v1/start.js')).toMatchObject(acquiredIn('jobs.v1/start.js'));
+  renameSync(join(folder, 'jobs.v1'), join(folder, 'jobs.v2'));
+  expect(await setFiles('finish.js', 'jobs.v2/start.js')).toMatchObject(acquiredIn('jobs.v2/start.js'));
+  rmSync(join(folder, 'jobs.v2'), { recursive: true });
+  expect((await setFiles('finish.js')).results).toEqual([{ uri: uriOf('finish.js'), diagnostics: [] }]);
+});
+
+it('joins a key that Go acquires and Node deletes, and offers no fix that would leave Go as it is', async () => {
+  const { locks, open, uriOf } = await scan({
+    'finish.js': FINISH,
+    'start.go': `package jobs
+
+func Start(ctx context.Context, rdb *redis.Client, id, token string) (bool, error) {
+	return rdb.SetNX(ctx, fmt.Sprintf("job:lock:%s", id), token, 8*time.Second).Result()
+}
+`,
+  });
+  const uses = [
+    { role: 'acquire', uri: uriOf('start.go'), range: { start: { line: 3 } } },
+    { role: 'release', uri: uriOf('finish.js') },
+  ];
+  expect(locks).toMatchObject([{ label: 'job:lock:*', ttlMs: 8000, verdict: 'wrong', uses }]);
+  const finish = await open('finish.js');
+  const actions = await finish.codeActions(finish.rangeOf('redis.del('));
+  expect(actions.map(({ title }) => title.replace(/(,| lockproof).*/, ''))).toEqual([
+    'Fix it by hand',
+    'Disable',
+    'Disable',
+  ]);
+});

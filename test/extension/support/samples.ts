@@ -1,0 +1,53 @@
+/** Small programs whose locks span files. */
+export const REDIS = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+
+const COMPARE_AND_DELETE =
+  "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+
+/** One file acquires, and another deletes the key. */
+export const START = `${REDIS}export const start = (id) => redis.set(\`job:lock:\${id}\`, crypto.randomUUID(), 'PX', 8000, 'NX');\n`;
+export const FINISH = `${REDIS}export const finish = (id) => redis.del(\`job:lock:\${id}\`);\n`;
+
+/** A wrong pair of helpers, as `mutex.js`. */
+export const MUTEX = `${REDIS}
+export async function lock(key) {
+  return (await redis.set(key, 'busy', 'EX', 60, 'NX')) !== null;
+}
+
+export async function unlock(key) {
+  await redis.del(key);
+}
+`;
+
+export const mutexCaller = (name: string): string => `import { lock, unlock } from './mutex.js';
+
+export async function ${name}(work) {
+  const isHeld = await lock('cron:${name}');
+  if (!isHeld) return;
+  try {
+    await work();
+  } finally {
+    await unlock('cron:${name}');
+  }
+}
+`;
+
+/** General Redis helpers, as `kv.js`. Only their caller shows that they form a lock. */
+export const GUARDED_KV = `${REDIS}export const create = (key, value) => redis.set(key, value, 'PX', 5000, 'NX');
+export const drop = (key, value) => redis.eval("${COMPARE_AND_DELETE}", 1, key, value);
+`;
+export const BLIND_KV = GUARDED_KV.replace(/redis\.eval.*/, 'redis.del(key);');
+
+export const KV_CALLER = `import { create, drop } from './kv.js';
+
+export async function payOut(account, transfer) {
+  const lockKey = \`payout:lock:\${account}\`;
+  const token = crypto.randomUUID();
+  if (!(await create(lockKey, token))) return;
+  try {
+    await transfer(account);
+  } finally {
+    if (!(await drop(lockKey, token))) console.error('The lease was lost');
+  }
+}
+`;
