@@ -1,11 +1,12 @@
 /** ESLint's view of the project model: the linted text is an open buffer, and ESLint's tree is reused. */
 import type { Rule } from 'eslint';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
+import { once } from '../once.js';
 import type { OpenFile } from '../open-file.js';
 import { presetSettings } from '../presets.js';
 import type { ProjectConfig } from '../project/config.js';
 import { attempt } from '../project/errors.js';
-import { REVALIDATE_MS } from '../project/json.js';
+import { isObject, REVALIDATE_MS } from '../project/json.js';
 import { languageOfFile, needsFrontend } from '../project/languages.js';
 import { ProjectModel } from '../project/model.js';
 import { adaptParser, javascriptFrontend, registerFile, type EslintParser } from '../project/parse/index.js';
@@ -15,7 +16,7 @@ import { Workspace } from '../project/workspace.js';
 import { readSettings, type LockproofSettings } from '../settings.js';
 import type { Calls, SourceCode } from '../types.js';
 
-export interface LintedFile {
+interface LintedFile {
   readonly config: ProjectConfig;
   readonly settings: LockproofSettings;
   /** Null for a `.lua` file. It may be analysed only after the linter's traversal. */
@@ -49,8 +50,14 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
 export const findLintedFile = (sourceCode: object): OpenFile | null =>
   last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.file ?? null) : null;
 
-const mergeSettings = ({ preset, settings }: ProjectConfig, given: unknown): LockproofSettings =>
-  readSettings({ ...presetSettings(preset), ...settings, ...(given as object | undefined) });
+const NO_SETTINGS = {};
+
+const settingsByConfig = once(({ preset, settings }: ProjectConfig) =>
+  once((given: object) => readSettings({ ...presetSettings(preset), ...settings, ...given })),
+);
+
+const mergeSettings = (config: ProjectConfig, given: unknown): LockproofSettings =>
+  settingsByConfig(config)(isObject(given) ? given : NO_SETTINGS);
 
 function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const { filename: path, cwd } = context;

@@ -10,6 +10,11 @@ export class Inputs {
     this.reading?.add(input);
   }
 
+  markAllRead(inputs: ReadonlySet<string>): void {
+    const { reading } = this;
+    if (reading && reading !== inputs) for (const input of inputs) reading.add(input);
+  }
+
   markChanged(input: string): void {
     this.changedAt.set(input, ++this.revision);
   }
@@ -28,7 +33,7 @@ export class Inputs {
       return compute();
     } finally {
       this.reading = outer;
-      if (outer && outer !== inputs) for (const input of inputs) outer.add(input);
+      this.markAllRead(inputs);
     }
   }
 }
@@ -38,15 +43,16 @@ interface Entry<T> {
   readonly reads: Set<string>;
   readonly weight: number;
   revision: number;
+  usedAt: number;
 }
 
 export class Cache<T> {
-  /** The most recently used entry comes last. */
   private readonly entries = new Map<string, Entry<T>>();
   private readonly inputs: Inputs;
   private readonly capacity: number;
   private readonly weigh: (value: T) => number;
   private weight = 0;
+  private clock = 0;
 
   constructor(inputs: Inputs, capacity: number, weigh: (value: T) => number = () => 1) {
     this.inputs = inputs;
@@ -57,15 +63,23 @@ export class Cache<T> {
   /** Nothing is cached if `compute` throws. A value with lazy parts tracks their inputs in `reads` later. */
   get(key: string, compute: (reads: Set<string>) => T): T {
     const { inputs } = this;
-    let entry = this.remove(key);
-    if (entry && !inputs.hasChanged(entry.reads, entry.revision)) {
-      entry.revision = inputs.revision;
-      for (const input of entry.reads) inputs.markRead(input);
-    } else {
-      const reads = new Set<string>();
-      const value = inputs.track(reads, () => compute(reads));
-      entry = { value, reads, weight: this.weigh(value), revision: inputs.revision };
+    const cached = this.entries.get(key);
+    if (cached && !inputs.hasChanged(cached.reads, cached.revision)) {
+      cached.revision = inputs.revision;
+      cached.usedAt = ++this.clock;
+      inputs.markAllRead(cached.reads);
+      return cached.value;
     }
+    this.remove(key);
+    const reads = new Set<string>();
+    const value = inputs.track(reads, () => compute(reads));
+    const entry = {
+      value,
+      reads,
+      weight: this.weigh(value),
+      revision: inputs.revision,
+      usedAt: ++this.clock,
+    };
     this.entries.set(key, entry);
     this.weight += entry.weight;
     return entry.value;
@@ -74,7 +88,7 @@ export class Cache<T> {
   /** Evicts the least recently used entries, and returns whether it did. Never called while a request holds nodes. */
   trim(): boolean {
     if (this.weight <= this.capacity) return false;
-    for (const key of this.entries.keys()) {
+    for (const [key] of [...this.entries].sort(([, a], [, b]) => a.usedAt - b.usedAt)) {
       if (this.weight <= this.capacity * 0.75) break;
       this.remove(key);
     }
@@ -86,10 +100,8 @@ export class Cache<T> {
     this.weight = 0;
   }
 
-  private remove(key: string): Entry<T> | undefined {
-    const entry = this.entries.get(key);
+  private remove(key: string): void {
+    this.weight -= this.entries.get(key)?.weight ?? 0;
     this.entries.delete(key);
-    this.weight -= entry?.weight ?? 0;
-    return entry;
   }
 }

@@ -63,7 +63,7 @@ function parseConfig(path: string, text: string | null): unknown {
   }
 }
 
-export interface RuleSetting {
+interface RuleSetting {
   /** Undefined if no layer names the rule. */
   readonly severity: Finding['severity'] | 'off' | undefined;
   readonly options: RuleOptions;

@@ -11,7 +11,7 @@ export interface Comment {
   readonly range: Range;
 }
 
-export interface Directives {
+interface Directives {
   /** Levels and options that comments set for the whole file. */
   readonly rules: RuleEntries;
   readonly isDisabled: (finding: Pick<Finding, 'line' | 'range' | 'rule'>) => boolean;

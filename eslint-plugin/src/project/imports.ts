@@ -11,7 +11,7 @@ const IMPORT =
 const RE_EXPORT =
   /(?:\bexport\s+(?:\*|\{[^}]*\})\s*from\s*|(?:exports\S*\s*=|\.\.\.|:)\s*require\(\s*)['"]([^'"\n]+)['"]/g;
 /** The function, or the object of the method, that a `finally` block starts by calling with an argument. */
-const CLEANUP_CALL = /\bfinally\s*\{\s*(?:await\s+|void\s+)?([\w$]+)[\w$.]*\((?!\))/g;
+const CLEANUP_CALL = /finally\s*\{\s*(?:await\s+|void\s+)?([\w$]+)[\w$.]*\((?!\))/g;
 
 export const listReExports = (text: string): string[] =>
   Array.from(text.matchAll(RE_EXPORT), ([, from = '']) => from);
@@ -44,9 +44,8 @@ export class LockProviders {
 }
 
 function listCleanupImports(text: string): string[] {
-  if (!text.includes('finally')) return [];
+  if (text.search(CLEANUP_CALL) < 0) return [];
   const called = new Set(Array.from(text.matchAll(CLEANUP_CALL), ([, name]) => name));
-  if (called.size === 0) return [];
   return [...text.matchAll(IMPORT)].flatMap(([, names = '', specifier = '']) =>
     names.split(/[^\w$]+/).some((name) => called.has(name)) ? specifier : [],
   );

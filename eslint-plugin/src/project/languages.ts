@@ -26,7 +26,7 @@ const BY_EXTENSION = new Map<string, LanguageId>(
   ),
 );
 
-export const extensionOf = (path: string): string => /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? '';
+const extensionOf = (path: string): string => /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? '';
 
 /** Decides by the extension or, for a file without one, by the `#!` line of `text`. */
 export function languageOfFile(path: string, text = ''): LanguageId | null {

@@ -32,17 +32,6 @@ function installed(filename: Filename, name: string): JsonFile | null {
   return null;
 }
 
-/**
- * Can a file import a package: is it installed above the file, or is it the file's own package and has `exports`
- * (https://nodejs.org/api/packages.html#self-referencing-a-package-using-its-name)? False for what Yarn keeps in
- * archives: nothing shows from outside.
- */
-export function canResolve(filename: Filename, name: string): boolean {
-  if (installed(filename, name)) return true;
-  const own = nearestManifest(filename)?.json;
-  return own?.name === name && 'exports' in own;
-}
-
 /** The version of a package that is installed for a file; null when there is none. */
 function installedVersion(filename: Filename, name: string): string | null {
   const version = installed(filename, name)?.json.version;

@@ -6,13 +6,13 @@ import { decode, stripBom, type FileContent } from './encoding.js';
 import { languageOfFile } from './languages.js';
 
 /** Larger files are not read at all. */
-export const MAX_READ_BYTES = 64 * 1024 * 1024;
+const MAX_READ_BYTES = 64 * 1024 * 1024;
 const MAX_CACHED_CHARS = 32_000_000;
 
 /** The input that stands for which files exist, and for the manifests and configuration among them. */
 export const LAYOUT = '<layout>';
 
-export interface ReadFailure {
+interface ReadFailure {
   readonly failure: 'encoding' | 'tooLarge' | 'unreadable';
   readonly detail: string;
 }
@@ -106,12 +106,13 @@ export class FileStore {
   }
 
   private load(path: string): FileContent | ReadFailure {
-    const stats = tryStat(path);
-    if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
-    // Reading a named pipe would block.
-    if (stats && !stats.isFile()) return { failure: 'unreadable', detail: 'not a regular file' };
-    if (stats && stats.size > MAX_READ_BYTES) return { failure: 'tooLarge', detail: '' };
     try {
+      const stats = statSync(path, { throwIfNoEntry: false });
+      if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
+      if (!stats) return { failure: 'unreadable', detail: 'ENOENT: no such file or directory' };
+      // Reading a named pipe would block.
+      if (!stats.isFile()) return { failure: 'unreadable', detail: 'not a regular file' };
+      if (stats.size > MAX_READ_BYTES) return { failure: 'tooLarge', detail: '' };
       const content = decode(readFileSync(path));
       if (content) this.remember(path, content);
       return content ?? { failure: 'encoding', detail: '' };

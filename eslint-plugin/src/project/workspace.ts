@@ -1,11 +1,10 @@
 /** What is known of a project without parsing code: files, imports, configuration and the text index. */
-import { dirname, join, sep } from 'node:path';
+import { dirname, isAbsolute, join, sep } from 'node:path';
 import { mayContainLock, namesIn } from '../prefilter.js';
 import { isTestFile, type LockproofSettings } from '../settings.js';
 import { hasAnnotation } from './annotations.js';
 import { Cache, Inputs } from './cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
-import { foldersAbove } from './files.js';
 import { LockProviders } from './imports.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
@@ -58,9 +57,10 @@ export class Workspace {
 
   /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
   configOf(path: string): ProjectConfig {
+    if (!isAbsolute(path)) return NO_CONFIG;
     return this.configs.get(dirname(path), () => {
-      const [folder] = foldersAbove(path);
-      if (folder === undefined || folder === path) return NO_CONFIG;
+      const folder = dirname(path);
+      if (folder === path) return NO_CONFIG;
       const file = join(folder, CONFIG_FILE);
       return this.store.isFile(file) ? readConfig(file, this.store.readText(file)) : this.configOf(folder);
     });

@@ -1,5 +1,5 @@
 /** A call expression -> the Redis command that it sends. */
-import { commandSpec } from 'lockproof-engine/commands';
+import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, SourceCode, TSESTree } from '../types.js';
 import {
   calleeName,
@@ -54,12 +54,6 @@ export interface RedisCommand {
   callback: FunctionNode | null;
 }
 
-/** The argument that names a script; null for a custom command, whose first argument is a key. */
-export function scriptNodeOf(command: RedisCommand | null): Node | null {
-  const first = command?.call.arguments[0];
-  return first && !command.keys.includes(first) && !command.args.includes(first) ? first : null;
-}
-
 /** Null for a method that is no command, and for commands such as GETSET, which fixes must treat as unknown calls. */
 function opOf(method: string): Op | null {
   const name = commandName(method);
@@ -89,8 +83,14 @@ const RAW =
 /** `setAsync`, `SET`, `getBuffer` -> the command's own name in lower case. */
 export const commandName = (method: string): string => method.replace(/(?:Async|Buffer)$/, '').toLowerCase();
 
+/** A cheap first test, since every call of a file is looked at. */
+const COMMAND_METHOD = new RegExp(
+  `^(?:invokescript|${commandsOfKind('write', 'delete', 'read', 'exists', 'expire', 'script', 'watch').join('|')})(?:ro|async|buffer)?$`,
+  'i',
+);
+
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
-  opOf(method) !== null || RAW.test(method) || scripts.has(method);
+  COMMAND_METHOD.test(method) || RAW.test(method) || scripts.has(method);
 
 /** The settings that name clients and helpers. */
 export interface CommandSettings {

@@ -12,8 +12,6 @@ export interface SetOptions {
   ttl: { node: Node; unit: Unit } | null;
   /** Is there a part that can't be read here, such as `...options` of a parameter? It may hold anything. */
   hidden: boolean;
-  /** Does our runtime renew it by itself? */
-  renewed: boolean;
   /** How the options are written: `'NX'`, `{ NX: true }`, `{ nx: true }`, `{ condition: 'NX' }`, `{ conditionalSet: … }`. */
   spelling: 'none' | 'positional' | 'upper' | 'lower' | 'condition' | 'glide';
 }
@@ -24,7 +22,6 @@ export const NO_OPTIONS: SetOptions = {
   get: false,
   ttl: null,
   hidden: false,
-  renewed: false,
   spelling: 'none',
 };
 

@@ -1,27 +1,16 @@
 /** Where in the file a command stands: its functions, class and the names around it. */
-import type { ClassNode, FunctionNode, Node } from '../types.js';
+import { once } from '../once.js';
+import type { Node } from '../types.js';
 import { classOf, functionName, functionsAround, isFunction, parentOf, propertyName } from './ast.js';
 
 export interface Place {
-  /** The functions around, innermost first. */
-  functions: readonly FunctionNode[];
-  /** The functions' names, innermost first. */
+  /** The enclosing functions' names, innermost first. */
   names: readonly string[];
-  cls: ClassNode | null;
   /** Every name around: functions, class, the variable an object literal is put in. */
   words: string;
 }
 
-const known = new WeakMap<Node, Place>();
-
-export function placeOf(node: Node): Place {
-  let place = known.get(node);
-  if (!place) {
-    place = describePlace(node);
-    known.set(node, place);
-  }
-  return place;
-}
+export const placeOf: (node: Node) => Place = once(describePlace);
 
 function describePlace(node: Node): Place {
   const functions = functionsAround(node);
@@ -30,7 +19,7 @@ function describePlace(node: Node): Place {
   const holders = [cls?.id?.name ?? null, holderName(functions.at(-1) ?? node)].filter(
     (name) => name !== null,
   );
-  return { functions, names, cls, words: [...names, ...holders].join(' ') };
+  return { names, words: [...names, ...holders].join(' ') };
 }
 
 /** The name of the object or prototype that holds a function: `const locks = { acquire() {} }`, `Lock.prototype.free = …`. */

@@ -1,9 +1,9 @@
 /** Calls of our own runtime as the commands that they stand for: `tryAcquireLease(…)`, `locks.withLock(…)`, `lease.renew()`. */
 import type { CallExpression, Node, SourceCode } from '../types.js';
-import { isFunction, objectProperty, parentOf, propertyName, unwrap } from './ast.js';
+import { parentOf, propertyName, unwrap } from './ast.js';
 import { clientOf } from './clients.js';
 import type { RedisCommand } from './commands.js';
-import { NO_OPTIONS, type SetOptions } from './options.js';
+import { NO_OPTIONS } from './options.js';
 import { originOf, resolve } from './values.js';
 
 export type RuntimeOp = 'acquireLease' | 'withLock' | 'releaseLease' | 'renewLease';
@@ -31,26 +31,24 @@ const LEASE_METHODS: ReadonlyMap<string, RuntimeOp> = new Map([
 const OPS: ReadonlySet<string> = new Set(EXPORTS.values());
 export const isRuntimeCall = ({ op }: RedisCommand): boolean => OPS.has(op);
 
-interface Sent {
+interface RuntimeCall {
   op: RuntimeOp;
   /** For a lease, the key of the call that acquired it. */
   key: Node;
-  /** The arguments after the key: options, a token, the work. */
-  rest: readonly Node[];
 }
 
 export function readRuntimeCall(sourceCode: SourceCode, call: CallExpression): RedisCommand | null {
-  const sent = sentBy(sourceCode, call);
+  const sent = decodeCall(sourceCode, call);
   if (!sent) return null;
   const { op, key } = sent;
-  const takes = op === 'acquireLease' || op === 'withLock';
+  const acquires = op === 'acquireLease' || op === 'withLock';
   return {
     op,
     call,
     receiver: null,
     keys: [key],
     value: null,
-    options: takes ? optionsOf(sourceCode, sent) : NO_OPTIONS,
+    options: { ...NO_OPTIONS, nx: acquires, hidden: acquires },
     script: null,
     args: [],
     queued: false,
@@ -58,33 +56,33 @@ export function readRuntimeCall(sourceCode: SourceCode, call: CallExpression): R
   };
 }
 
-function sentBy(sourceCode: SourceCode, call: CallExpression): Sent | null {
-  const taking = acquireBy(sourceCode, call);
-  if (taking) return taking;
+function decodeCall(sourceCode: SourceCode, call: CallExpression): RuntimeCall | null {
+  const acquire = decodeAcquire(sourceCode, call);
+  if (acquire) return acquire;
   const exported = exportedName(sourceCode, call.callee);
-  const [first, key, ...rest] = call.arguments;
+  const [first, key] = call.arguments;
   if (exported !== null) {
     const op = EXPORTS.get(exported);
     const known = key ?? (first && keyOfLease(sourceCode, first));
-    return op && known ? { op, key: known, rest } : null;
+    return op && known ? { op, key: known } : null;
   }
   const callee = unwrap(call.callee);
   const op = callee.type === 'MemberExpression' && LEASE_METHODS.get(propertyName(callee) ?? '');
   const known = op && keyOfLease(sourceCode, callee.object);
-  return known ? { op, key: known, rest: [] } : null;
+  return known ? { op, key: known } : null;
 }
 
-function acquireBy(sourceCode: SourceCode, call: CallExpression): Sent | null {
+function decodeAcquire(sourceCode: SourceCode, call: CallExpression): RuntimeCall | null {
   const exported = exportedName(sourceCode, call.callee);
   if (exported !== null) {
     const op = EXPORTS.get(exported);
-    const [, key, ...rest] = call.arguments;
-    return key && (op === 'acquireLease' || op === 'withLock') ? { op, key, rest } : null;
+    const [, key] = call.arguments;
+    return key && (op === 'acquireLease' || op === 'withLock') ? { op, key } : null;
   }
   const callee = unwrap(call.callee);
   const op = callee.type === 'MemberExpression' && METHODS.get(propertyName(callee) ?? '');
-  const [key, ...rest] = call.arguments;
-  return op && key && clientOf(sourceCode, callee.object) === 'lockproof' ? { op, key, rest } : null;
+  const [key] = call.arguments;
+  return op && key && clientOf(sourceCode, callee.object) === 'lockproof' ? { op, key } : null;
 }
 
 /** The name of our export that a callee means; null for anything else. */
@@ -98,20 +96,9 @@ function exportedName(sourceCode: SourceCode, callee: Node): string | null {
 /** The key of the call that a lease comes from, or of the `withLock` that hands it to its work. */
 function keyOfLease(sourceCode: SourceCode, lease: Node): Node | null {
   const made = resolve(sourceCode, lease);
-  if (made.type === 'CallExpression') return acquireBy(sourceCode, made)?.key ?? null;
+  if (made.type === 'CallExpression') return decodeAcquire(sourceCode, made)?.key ?? null;
   const origin = originOf(sourceCode, made);
   const around = origin.kind === 'parameter' ? parentOf(origin.fn) : null;
-  const taking = around?.type === 'CallExpression' ? acquireBy(sourceCode, around) : null;
-  return taking?.op === 'withLock' ? taking.key : null;
-}
-
-/** `{ ttlMs, renew }`: what can't be read may be anything. */
-function optionsOf(sourceCode: SourceCode, { op, rest: [given] }: Sent): SetOptions {
-  const options = { ...NO_OPTIONS, nx: true };
-  const object = given && !isFunction(given) ? resolve(sourceCode, given) : null;
-  const ttl = object?.type === 'ObjectExpression' ? objectProperty(object, 'ttlMs')?.value : null;
-  if (object?.type !== 'ObjectExpression' || !ttl) return { ...options, hidden: true, renewed: true };
-  const renew = objectProperty(object, 'renew')?.value;
-  const told = renew ? renew.type !== 'Literal' || renew.value === true : op === 'withLock';
-  return { ...options, ttl: { node: ttl, unit: 'ms' }, renewed: told };
+  const acquire = around?.type === 'CallExpression' ? decodeAcquire(sourceCode, around) : null;
+  return acquire?.op === 'withLock' ? acquire.key : null;
 }

@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { canResolve, installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/project/packages.js';
+import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/project/packages.js';
 
 let folder: string;
 
@@ -64,45 +64,6 @@ describe('moduleTypeOf', () => {
   });
 });
 
-describe('canResolve', () => {
-  test('an installed package, from every folder below', () => {
-    manifest('node_modules/lockproof', { name: 'lockproof' });
-    expect(canResolve(at('src/deep/app.ts'), 'lockproof')).toBe(true);
-    expect(canResolve(at('src/deep/app.ts'), '@lockproof/other')).toBe(false);
-  });
-
-  test('a workspace linked into the root', () => {
-    manifest('packages/runtime', { name: 'lockproof' });
-    mkdirSync(at('node_modules'));
-    symlinkSync(at('packages/runtime'), at('node_modules/lockproof'), 'junction');
-    expect(canResolve(at('packages/service/app.ts'), 'lockproof')).toBe(true);
-  });
-
-  test('a link to nowhere', () => {
-    mkdirSync(at('node_modules'));
-    symlinkSync(at('gone'), at('node_modules/lockproof'), 'junction');
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
-  });
-
-  test('an empty folder of the name', () => {
-    mkdirSync(at('node_modules/lockproof'), { recursive: true });
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
-  });
-
-  test('the own name, when the package has exports', () => {
-    manifest('with', { name: 'lockproof', exports: './index.js' });
-    manifest('without', { name: 'lockproof' });
-    expect(canResolve(at('with/src/app.ts'), 'lockproof')).toBe(true);
-    expect(canResolve(at('without/src/app.ts'), 'lockproof')).toBe(false);
-  });
-
-  test('Yarn without node_modules can not be looked into', () => {
-    manifest('.', { dependencies: { lockproof: '*' } });
-    writeFileSync(at('.pnp.cjs'), '');
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
-  });
-});
-
 describe('installedMajor', () => {
   test('the nearest installed one', () => {
     manifest('node_modules/redis', { version: '5.12.1' });
@@ -151,14 +112,14 @@ describe('installedMajor', () => {
 describe('an editor sees changes', () => {
   test('within seconds, and asks no more than that', () => {
     vi.useFakeTimers({ toFake: ['performance'] });
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
-    manifest('node_modules/lockproof', {});
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
+    expect(installedMajor(at('app.ts'), 'redis')).toBe(null);
+    manifest('node_modules/redis', { version: '5.0.0' });
+    expect(installedMajor(at('app.ts'), 'redis')).toBe(null);
     vi.advanceTimersByTime(2_000);
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(true);
+    expect(installedMajor(at('app.ts'), 'redis')).toBe(5);
     rmSync(at('node_modules'), { recursive: true });
     vi.advanceTimersByTime(2_000);
-    expect(canResolve(at('app.ts'), 'lockproof')).toBe(false);
+    expect(installedMajor(at('app.ts'), 'redis')).toBe(null);
   });
 
   test('also where all files of packages have one date', () => {
@@ -187,7 +148,6 @@ describe.each([
 ])('the file name %j', (filename) => {
   test('tells nothing, and nothing is thrown', () => {
     expect(moduleTypeOf(filename)).toBe(null);
-    expect(canResolve(filename, 'lockproof')).toBe(false);
     expect(installedMajor(filename, 'redis')).toBe(null);
   });
 });
