@@ -47,7 +47,7 @@ export interface QuorumAdapter extends Connection {
 /** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
-export type SendScript = (
+type SendScript = (
   textOrSha: string,
   keys: readonly string[],
   args: readonly string[],

@@ -2,7 +2,7 @@
 import type { ObservedStep } from '../../testing/run.js';
 
 /** Each fault has a message in the catalog. */
-export type Fault =
+type Fault =
   | 'not taken'
   | 'taken twice'
   | 'never expires'
