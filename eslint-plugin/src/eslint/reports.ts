@@ -51,9 +51,9 @@ export function partsBehind(sourceCode: object, message: Message, filename: stri
 export function partsOfKey(sourceCode: object, pattern: string, filename: string): LockParts | null {
   const file = findLintedFile(sourceCode);
   if (!file) return null;
-  const { halves, locks } = file.locks();
+  const { unpaired, locks } = file.locks();
   const kept = locks.flatMap(({ acquire, releases }) => (acquire && releases.length === 0 ? [acquire] : []));
-  const acquire = [...halves.taken.map(({ act }) => act), ...kept].find((act) => act.pattern === pattern);
+  const acquire = [...unpaired.acquires.map(({ act }) => act), ...kept].find((act) => act.pattern === pattern);
   return acquire ? partsOfTaking(file.facts().sourceCode, filename, acquire) : null;
 }
 

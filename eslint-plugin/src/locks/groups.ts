@@ -6,7 +6,7 @@ import type { Act, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */
 export function groupCommands(
-  { locks, halves, verdict }: Locks,
+  { locks, unpaired, verdict: analysis }: Locks,
   reports: readonly Range[] = [],
 ): CommandGroup[] {
   const describe = (role: GroupedCommand['role'], act: Act, ttlMs: number | null = null): GroupedCommand => {
@@ -14,7 +14,7 @@ export function groupCommands(
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
     return { role, range: call.range, key, ttlMs, isUnsafe, compares, names, words };
   };
-  const unpaired = (role: GroupedCommand['role'], act: Act, ttlMs?: number): CommandGroup => ({
+  const describeUnpaired = (role: GroupedCommand['role'], act: Act, ttlMs?: number): CommandGroup => ({
     isLock: false,
     pattern: act.pattern,
     acts: [describe(role, act, ttlMs)],
@@ -29,9 +29,9 @@ export function groupCommands(
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
-    ...halves.taken.map(({ act, ttl }) => unpaired('acquire', act, ttl?.ms)),
-    ...halves.ended
-      .filter(({ command, trace }) => !isDeliberateRelease(command, trace, verdict.traces))
-      .map(({ act }) => unpaired('release', act)),
+    ...unpaired.acquires.map(({ act, ttl }) => describeUnpaired('acquire', act, ttl?.ms)),
+    ...unpaired.deletes
+      .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
+      .map(({ act }) => describeUnpaired('release', act)),
   ];
 }

@@ -71,9 +71,9 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt' | 'libraryOf'> {
   readonly locks: readonly Lock[];
   readonly undecided: readonly Lock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
-  readonly halves: {
-    readonly taken: readonly { readonly act: Act; readonly ttl: TimeToLive | null }[];
-    readonly ended: readonly (TracedCommand & { readonly act: Act })[];
+  readonly unpaired: {
+    readonly acquires: readonly { readonly act: Act; readonly ttl: TimeToLive | null }[];
+    readonly deletes: readonly (TracedCommand & { readonly act: Act })[];
   };
   /** Every traced command, on any key. */
   readonly commands: readonly TracedCommand[];
@@ -117,12 +117,12 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     verdict: analysis,
     locks,
     undecided: [...groupBy(analysis.undecided, startOf).values()].map(merge),
-    halves: {
-      taken: analysis.summary.acquiredOnly.map(({ keyState: { acquire, key }, ttl }) => ({
+    unpaired: {
+      acquires: analysis.summary.acquiredOnly.map(({ keyState: { acquire, key }, ttl }) => ({
         act: calls.describeCommand(acquire, blameSite(acquire, key)),
         ttl,
       })),
-      ended: analysis.summary.deletedOnly
+      deletes: analysis.summary.deletedOnly
         .flatMap((command) => byCommand.get(command)?.[0] ?? [])
         .map((traced) => ({ ...traced, act: calls.describeCommand(traced.command) })),
     },
