@@ -35,11 +35,15 @@ export function describeUses(file: OpenFile, commands: readonly TracedCommand[])
     command.callStack.map(({ range }) => range[1]).join();
   return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
     const blamed = blameSite(command, effect.key);
-    const site = fileOf(blamed)?.path === file.path ? blamed : localSite(command);
+    const checkedIn = fileOf(blamed)?.path ?? '';
+    const site = checkedIn === file.path ? blamed : localSite(command);
     const role = roleOf(command, effect);
     const isForced =
       role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
-    return createUse(site, isForced ? 'forceRelease' : role, command.callStack) ?? [];
+    const use = createUse(site, isForced ? 'forceRelease' : role, command.callStack);
+    const isLeftToHelper =
+      site !== blamed && (role === 'release' || role === 'renew') && !comparesToken(command);
+    return use && isLeftToHelper ? { ...use, checkedIn } : (use ?? []);
   });
 }
 

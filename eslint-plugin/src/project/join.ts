@@ -52,6 +52,7 @@ function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: S
   const explained = new Set(lock.gaps.map(idOfLocation));
   const isChecked = (use: Use): boolean => {
     const innermost = [...use.callStack, use]
+      .filter(({ path }) => use.checkedIn === undefined || path !== use.path)
       .map((call) => indexOf(summaryOf(call.path)).byUse.get(idOfLocation(call)))
       .find((owners) => owners !== undefined);
     return innermost?.some((owner) => owner.lock.confidence !== 'undecided') ?? false;

@@ -62,6 +62,8 @@ export interface Use extends Location {
   readonly role: Role;
   /** The name of the enclosing function. */
   readonly within: string | null;
+  /** For a release or renewal without an atomic comparison: the helper's file, if its defects are reported there. */
+  readonly checkedIn?: string;
   /** The call that sends the command, then its callers. */
   readonly callStack: readonly Location[];
 }

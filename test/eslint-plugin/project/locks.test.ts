@@ -157,6 +157,14 @@ test('summaries from another thread join to the same record', async () => {
   expect(await createProject({ root }).locks([posted])).toEqual(await locks());
 });
 
+test('a lock does not pass if its blind release is left to a helper that reports nothing', async () => {
+  const { locks } = setUp({
+    'drop.js': using('redis.del(id)', 'drop'),
+    'a.js': `import { drop } from './drop.js';${WRONG.replace('redis.del', 'drop')}`,
+  });
+  expect((await locks()).map(({ verdict }) => verdict)).toEqual([expect.stringMatching(/undecided|wrong/)]);
+});
+
 const throughHelper = (helper: string) =>
   setUp({
     'helper.js': helper.replace(KEY, 'id').replace('load', 'withLock'),
