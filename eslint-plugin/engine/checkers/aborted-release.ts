@@ -1,8 +1,12 @@
-/** Reports a release whose abort signal has already fired: it is never sent, and the lock stays held. */
+/** Reports a release whose signal or context is cancelled, or may be by then: it is never sent, and the lock stays held. */
 import { hasEffect, type LockContext } from '../explore/key-context.js';
 
 export function checkAbortedRelease({ uses, report }: LockContext): void {
-  for (const use of uses)
-    if (use.command.isAborted && hasEffect(use, 'delete'))
-      report({ defect: 'neverSent', site: use.command.site, related: use.command });
+  for (const { command } of uses.filter((use) => hasEffect(use, 'delete')))
+    if (command.isAborted || command.isCancellable)
+      report({
+        defect: command.isAborted ? 'neverSent' : 'cancellableRelease',
+        site: command.site,
+        related: command,
+      });
 }

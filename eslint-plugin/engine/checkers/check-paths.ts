@@ -7,6 +7,7 @@ import type { AnalysisContext } from '../explore/trace.js';
 import { FindingCollector } from './collector.js';
 import type { AnalysisResult } from './findings.js';
 import { runCheckers } from './index.js';
+import { checkOrdering } from './ordering/index.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './summary.js';
 
 /** What the verification of a fix takes over from the original program. */
@@ -26,7 +27,10 @@ export function checkPaths(
     withLockBudget(context, key.keyState, () => {
       runCheckers(collector.contextFor(key), key.evidence);
     });
-  const locks = describeLocks(keys.filter(isLock));
+  const locks = describeLocks([
+    ...keys.filter(isLock),
+    ...checkOrdering(keys, (key) => collector.contextFor(key)),
+  ]);
   const traces = paths.single.map(({ trace }) => trace);
   return {
     findings: collector.findings(locks),

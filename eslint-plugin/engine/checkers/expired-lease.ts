@@ -26,6 +26,7 @@ import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
+import { checkNonHolder } from './non-holder.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report } = lock;
@@ -177,7 +178,7 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
     isAcquireName(callerNames(command)[0]);
   if (storesNewToken) report({ defect: 'setWithoutNx', site, faultTrace });
   else if (!hasEffect(use, 'delete')) report({ defect: 'blindRenew', site, faultTrace });
-  else
+  else if (refusedRelease || !checkNonHolder(use, lock))
     report({
       defect: refusedRelease ? 'deleteAfterLost' : 'blindDelete',
       site,

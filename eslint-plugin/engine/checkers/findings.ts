@@ -4,7 +4,7 @@ import type { Gap } from '../explore/gaps.js';
 import type { KeyUse } from '../explore/key-context.js';
 import type { ReplyComparison } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
-import type { Defect } from '../knowledge/defects.js';
+import type { Defect, DefectDetails } from '../knowledge/defects.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 
@@ -27,6 +27,7 @@ export interface Finding {
   /** The path without and with the injected fault. */
   readonly baselineTrace: Trace;
   readonly faultTrace: Trace | null;
+  readonly details?: DefectDetails;
 }
 
 /** A constant TTL. */

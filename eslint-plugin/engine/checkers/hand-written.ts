@@ -8,6 +8,8 @@ import { isUnique, tokenSourcesOf } from './unique-token.js';
 /** Defects that do not break mutual exclusion. */
 const ADVICE: ReadonlySet<Defect> = new Set([
   'deafLoop',
+  'exitsLocked',
+  'floatingRelease',
   'leavesLocked',
   'loggedToken',
   'throwsLocked',

@@ -17,7 +17,6 @@ import { checkEndlessRenewal } from './endless-renewal.js';
 import { checkExpiredLease } from './expired-lease.js';
 import { checkExpiry } from './expiry.js';
 import { checkIgnoredLoss } from './ignored-loss.js';
-import { checkLockLeak } from './lock-leak.js';
 import { checkLoggedToken } from './logged-token.js';
 import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
 import { checkMissingMethod } from './missing-method.js';
@@ -26,7 +25,6 @@ import { checkReleaseAfterFailure } from './release-after-failure.js';
 import { checkSharedWatch } from './shared-watch.js';
 import { checkStaleHandle } from './stale-handle.js';
 import { checkTakeover } from './takeover.js';
-import { checkTtlUnit } from './time-to-live.js';
 import { checkUnguardedWrite } from './unguarded-write.js';
 import { checkUniqueToken } from './unique-token.js';
 
@@ -38,9 +36,7 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkNonAtomicAcquire,
   checkExpiry,
   checkIgnoredLoss,
-  checkLockLeak,
   checkLoggedToken,
-  checkTtlUnit,
   checkMissingMethod,
   checkStaleHandle,
   checkAbortedRelease,

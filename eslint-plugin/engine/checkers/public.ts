@@ -1,1 +1,3 @@
 export type { DefectDetails } from '../knowledge/defects.js';
+export { findTtlArguments } from './ordering/ttl-arguments.js';
+export { SHORTEST_TTL_MS } from './ordering/ttl-unit.js';

@@ -1,6 +1,6 @@
 /** Reports a database update under a lock that would also succeed after the lease has expired. */
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
-import { isUnconditionalUpdate } from '../models/databases.js';
+import { isUnconditionalUpdate } from '../models/databases/updates.js';
 
 export function checkUnguardedWrite({ baselineTrace, keyState, uses, report }: LockContext): void {
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;

@@ -58,4 +58,7 @@ export interface DefectDetails {
   readonly counterpart?: Node;
   /** The duration of a wait. */
   readonly ms?: number;
+  readonly ttlMs?: number;
+  /** How the lock reads a TTL in the wrong unit: 1000 for seconds, 1 for milliseconds. */
+  readonly msPerUnit?: number;
 }

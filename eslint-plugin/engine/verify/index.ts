@@ -30,8 +30,16 @@ interface FixedProgram {
   readonly hasNewSignature: (fn: Node) => boolean;
 }
 
-/** Defects that only show once a lock compares its token, or that depend on which paths were explored. */
+/** Defects that a fix of another one may uncover, or that depend on which paths were explored. */
 const FOLLOW_UP_DEFECTS: ReadonlySet<Defect> = new Set<Defect>([
+  'cancellableRelease',
+  'exitsLocked',
+  'floatingRelease',
+  'lockOrder',
+  'privateKey',
+  'releaseBeforeCommit',
+  'staleRead',
+  'waitExceedsTtl',
   'droppedRenewal',
   'handWritten',
   'leavesLocked',

@@ -1,10 +1,11 @@
 /** Reduces a finding's traces to the steps of its race. */
-import { localSite, type Command, type Defect, type Finding } from 'lockproof-engine';
+import { keyNamesOf, localSite, type Command, type Defect, type Finding } from 'lockproof-engine';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
-import { placeOf as surroundings } from '../syntax/place.js';
+
 import type { Node } from '../types.js';
 import type { Lock } from './index.js';
 import { outlineOf } from './outline.js';
+import { hasScenario, locateStep, scenarioRace } from './race-scenarios.js';
 
 /** The harmful step of each defect. Other defects, such as a logged token, have no race. */
 const HARM: Partial<Record<Defect, RaceDeed>> = {
@@ -37,19 +38,32 @@ const SAME_VALUE: ReadonlySet<Defect> = new Set(['businessValue', 'fixedValue', 
 
 /** Null where nothing can be drawn. */
 export function raceOf(finding: Finding, lock: Lock): LockRace | null {
-  const { defect, keyState } = finding;
+  const { defect, keyState, site, details } = finding;
+  const { key, ttlMs } = outlineOf(lock);
+  const name = defect === 'wrongUnit' ? (details?.msPerUnit === 1 ? 'tooShort' : 'tooLong') : defect;
+  // The scenarios of a leak end with the lock's expiry.
+  if (hasScenario(name) && (keyState.expiry || !HARM[defect]))
+    return scenarioRace(
+      name,
+      { site, acquire: lock.acquire?.call, ...details },
+      { key: keyOf(finding, lock), ttlMs: details?.ttlMs ?? ttlMs },
+    );
   const deed = defect === 'unguardedScript' ? deedInScript(finding) : HARM[defect];
   if (!deed) return null;
   const steps = stepsTo(deed, finding);
-  const { key, ttlMs } = outlineOf(lock);
-  return steps && { key, ttlMs, steps, cost: costOf(deed, keyState.expiry !== null) };
+  return steps && { key, ttlMs, steps, cost: costOf(deed) };
 }
 
-function costOf(deed: RaceDeed, expires: boolean): RaceCost {
+/** Through a wrapper, the caller's key says more than the name of the wrapper's parameter. */
+export function keyOf({ details, keyState }: Finding, lock: Lock): string {
+  const isWrapped = details && (details.acquire !== lock.acquire?.call || lock.acquire.isSentElsewhere);
+  return (isWrapped ? keyNamesOf(keyState.acquire).pattern : null) ?? outlineOf(lock).key;
+}
+
+function costOf(deed: RaceDeed): RaceCost {
   if (deed === 'deletes') return 'thirdEnters';
   if (deed === 'writes') return 'overwritten';
-  if (deed === 'dies') return 'lockedForever';
-  if (deed === 'leaves' || deed === 'throws') return expires ? 'lockedUntilExpiry' : 'lockedForever';
+  if (deed === 'dies' || deed === 'leaves' || deed === 'throws') return 'lockedForever';
   return 'bothWork';
 }
 
@@ -73,8 +87,8 @@ function leakSteps(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceSt
   const place = endOf(deed, finding);
   if (!place) return null;
   return [
-    commandStep('A', deed === 'dies' || !keyState.expiry ? 'takesForever' : 'takes', keyState.acquire, 'A'),
-    { ...at(place), who: 'A', deed, holder: 'A', isHarm: true },
+    commandStep('A', 'takesForever', keyState.acquire, 'A'),
+    { ...locateStep(place), who: 'A', deed, holder: 'A', isHarm: true },
     commandStep('B', 'isRefused', keyState.acquire, 'A'),
   ];
 }
@@ -82,7 +96,7 @@ function leakSteps(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceSt
 /** The last line that A executes or, after a crash, the first that it skips. */
 function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | null {
   if (deed === 'leaves') return finding.site;
-  if (deed === 'throws') return failureIn(finding);
+  if (deed === 'throws') return finding.details?.counterpart ?? null;
   const next = finding.related ?? releaseOf(finding);
   return next && siteOf(next);
 }
@@ -105,14 +119,14 @@ function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   const harm = isAlike ? releaseOf(finding) : commandAt(finding);
   if (!harm && deed !== 'writes') return null;
   const takeover = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
-  const read = related === keyState.acquire ? null : related;
-  const isEarly = !!read && read.number < takeover;
+  const read = isAlike ? ownerReadBefore(harm, finding) : related === keyState.acquire ? null : related;
+  const isEarly = !!read && !isAlike && read.number < takeover;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';
   return [
     commandStep('A', 'takes', keyState.acquire, 'A'),
     ...(read && isEarly ? [commandStep('A', 'reads', read, 'A')] : []),
     {
-      ...at(workBetween(finding, isEarly ? read : keyState.acquire, takeover)),
+      ...locateStep(workBetween(finding, isEarly ? read : keyState.acquire, takeover)),
       who: 'A',
       deed: 'outlives',
       holder: null,
@@ -124,9 +138,19 @@ function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   ];
 }
 
+const ownerReadBefore = (
+  release: Command | null,
+  { baselineTrace, keyState }: Finding,
+): Command | undefined =>
+  baselineTrace.commands
+    .slice(keyState.acquire.number + 1, release?.number)
+    .findLast(
+      ({ name, effects }) => name === 'get' && effects.some((effect) => effect.keyState === keyState),
+    );
+
 function harmStep(deed: RaceDeed, finding: Finding, command: Command | null): RaceStep {
   const { defect, site, range } = finding;
-  const place = SAME_VALUE.has(defect) && command ? at(siteOf(command)) : at(site);
+  const place = SAME_VALUE.has(defect) && command ? locateStep(siteOf(command)) : locateStep(site);
   return {
     ...place,
     ...(range && { range }),
@@ -174,14 +198,6 @@ function workBetween({ baselineTrace, site: late }: Finding, last: Command, take
   return work.at(-1)?.site ?? null;
 }
 
-/** The call that fails in the second run; null in another file. */
-function failureIn({ faultTrace }: Finding): Node | null {
-  const failed = faultTrace?.events.filter(({ kind }) => kind === 'call')[
-    (faultTrace.plan.failingCall ?? 0) - 1
-  ];
-  return failed && isHere(failed) ? failed.site : null;
-}
-
 const isHere = ({ scope }: Finding['baselineTrace']['events'][number]): boolean =>
   scope.activation.module.tag === '';
 
@@ -193,17 +209,11 @@ const commandStep = (
   command: Command,
   holder: RaceStep['holder'],
 ): RaceStep => ({
-  ...at(siteOf(command)),
+  ...locateStep(siteOf(command)),
   who,
   deed,
   holder,
   isHarm: false,
-});
-
-const at = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => ({
-  within: site ? (surroundings(site).names[0] ?? null) : null,
-  range: site?.range ?? null,
-  redis: null,
 });
 
 /** Null for a lock library, whose real commands are not modelled. */

@@ -6,7 +6,11 @@ import noDialectMismatch from './no-dialect-mismatch.js';
 import noGetThenDel from './no-get-then-del.js';
 import noGuessedTtl from './no-guessed-ttl.js';
 import noIgnoredLeaseLoss from './no-ignored-lease-loss.js';
+import noInvalidScript from './no-invalid-script.js';
+import noNestedAcquire from './no-nested-acquire.js';
+import noReleaseBeforeCommit from './no-release-before-commit.js';
 import noReleaseWithoutAcquire from './no-release-without-acquire.js';
+import noStaleRead from './no-stale-read.js';
 import noTokenInLogs from './no-token-in-logs.js';
 import noUncheckedAcquire from './no-unchecked-acquire.js';
 import noUncheckedRelease from './no-unchecked-release.js';
@@ -14,6 +18,7 @@ import noUnguardedScript from './no-unguarded-script.js';
 import preferRuntime from './prefer-runtime.js';
 import requireExpiry from './require-expiry.js';
 import requireRelease from './require-release.js';
+import requireSharedKey from './require-shared-key.js';
 import requireUniqueToken from './require-unique-token.js';
 import requireWriteGuard from './require-write-guard.js';
 
@@ -25,7 +30,11 @@ export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
   noGetThenDel,
   noGuessedTtl,
   noIgnoredLeaseLoss,
+  noInvalidScript,
+  noNestedAcquire,
+  noReleaseBeforeCommit,
   noReleaseWithoutAcquire,
+  noStaleRead,
   noTokenInLogs,
   noUncheckedAcquire,
   noUncheckedRelease,
@@ -33,6 +42,7 @@ export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
   preferRuntime,
   requireExpiry,
   requireRelease,
+  requireSharedKey,
   requireUniqueToken,
   requireWriteGuard,
 ];

@@ -1,18 +1,31 @@
-import type { TimeToLive } from 'lockproof-engine';
+import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
+import { distinct } from '../groups.js';
+import type { Locks } from '../locks/index.js';
+import { scenarioRace } from '../locks/race-scenarios.js';
 import { quote } from '../messages.js';
-import { isRuntimeCall } from '../syntax/runtime-calls.js';
 import type { Text } from '../text.js';
+import { orderingProblems } from './ordering.js';
 
-export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
+export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl'>({
   name: 'no-guessed-ttl',
   description: {
-    en: 'disallow TTLs in the wrong unit, too long without renewal, or below the measured P99',
-    zh: '禁止单位写错、无续期却过长、或低于实测 P99 的 TTL',
+    en: 'disallow TTLs in the wrong unit, too long without renewal, or shorter than the work',
+    zh: '禁止单位写错、无续期却过长、或短于业务耗时的 TTL',
   },
-  preset: 'strict',
+  preset: 'recommended',
+  level: 'warn',
+  strictLevel: 'error',
   fix: 'suggestion',
   options: {
+    checkLongTtl: {
+      schema: {
+        type: 'boolean',
+        description: 'Report a TTL above `maxTtlMs`. `recommended` turns this off.',
+      },
+      default: true,
+      recommended: false,
+    },
     maxTtlMs: {
       schema: {
         type: 'integer',
@@ -32,8 +45,12 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
   },
   messages: {
     wrongUnit: {
-      en: '{{ttl}} after {{unit}} is {{meant}}: {{consequence}}.',
-      zh: '{{unit}} 后面的 {{ttl}} 是{{meant}}：{{consequence}}。',
+      en: 'The lock reads {{ttl}} as {{meant}}: {{consequence}}.',
+      zh: '锁把 {{ttl}} 当作{{meant}}：{{consequence}}。',
+    },
+    waitExceedsTtl: {
+      en: 'This can wait {{ms}} ms, but {{key}} expires after {{ttl}} ms and is not renewed: B can acquire the lock while A still works. Renew the lease or raise the TTL.',
+      zh: '这里最长会等待 {{ms}} 毫秒，而 {{key}} 在 {{ttl}} 毫秒后过期且没有续期：A 还在执行时，B 就能加锁。请续期或加大 TTL。',
     },
     tooLong: {
       en: 'Nothing renews the lock on {{key}}: if its holder crashes, every other request waits up to {{ms}} ms. Use a short TTL and renew it, or set at most {{max}} ms.',
@@ -45,50 +62,67 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort'>({
     },
   },
   check({ sourceCode, locks, options, report }) {
-    const max = Number(options.maxTtlMs);
+    const wrongUnits = orderingProblems(locks, 'wrongUnit');
+    for (const problem of wrongUnits)
+      report({
+        ...problem,
+        data: { ttl: quote(sourceCode.getText(problem.node)), ...describeWrongUnit(problem.finding) },
+      });
+    for (const problem of orderingProblems(locks, 'waitExceedsTtl')) {
+      const { details } = problem.finding;
+      report({ ...problem, data: { ...problem.data, ms: String(details?.ms), ttl: String(details?.ttlMs) } });
+    }
+    const max = options.checkLongTtl ? Number(options.maxTtlMs) : Infinity;
     const p99 = Number(options.p99Ms);
-    const inWrongUnit = new Set(locks.told('wrongUnit').map(({ lock }) => lock));
-    for (const lock of locks.locks) {
-      const { acquire, ttl, isRenewed } = lock;
-      if (!acquire?.command || !ttl) continue;
-      const { site: node, ms } = ttl;
-      const data = { key: quote(acquire.key), ms: String(ms), max: String(max), p99: String(p99) };
-      if (inWrongUnit.has(lock)) {
-        const unit = isRuntimeCall(acquire.command) ? 'ttlMs' : ttl.unit;
-        report({
-          node,
-          lock,
-          messageId: 'wrongUnit',
-          data: { ...data, ttl: sourceCode.getText(node), unit, ...describeWrongUnit(ttl, unit) },
-        });
+    for (const { node, lock, acquire, ms } of listConstantTtls(locks)) {
+      const messageId = ms < p99 ? 'tooShort' : ms > max ? 'tooLong' : null;
+      if (
+        !messageId ||
+        (messageId === 'tooLong' && lock.isRenewed) ||
+        wrongUnits.some((problem) => problem.lock === lock)
+      )
         continue;
-      }
-      const messageId = p99 > 0 && ms < p99 ? 'tooShort' : ms > max && !isRenewed ? 'tooLong' : null;
-      if (messageId) report({ node, lock, messageId, data });
+      const data = { key: quote(acquire.key), ms: String(ms), max: String(max), p99: String(p99) };
+      const race = scenarioRace(
+        messageId,
+        { site: node, acquire: acquire.call },
+        { key: acquire.key, ttlMs: ms },
+      );
+      report({ node, lock, messageId, data, race });
     }
   },
 });
 
-/** The duration that a TTL in the wrong unit really has, and its consequence. */
-function describeWrongUnit({ unit, amount }: TimeToLive, option: string): { meant: Text; consequence: Text } {
-  if (unit === 'EX') {
-    const [hours, seconds] = [String(Math.round(amount / 360) / 10), String(amount / 1000)];
+/** Each is located where it is chosen: at the command, or at the outermost wrapper call that passes it. */
+function listConstantTtls(locks: Locks) {
+  const ttls = locks.verdict.locks.flatMap(({ keyState, ttl }) => {
+    if (!ttl) return [];
+    const lock = locks.locks.find(({ acquire }) => acquire?.call === localSite(keyState.acquire));
+    const isLocal = keyState.expiry?.activation.module.tag === '';
+    const node = findTtlArguments(keyState)[0]?.site ?? (isLocal ? ttl.site : null);
+    return node && lock?.acquire ? { node, lock, acquire: lock.acquire, ms: ttl.ms } : [];
+  });
+  return distinct(ttls, ({ node }) => node);
+}
+
+function describeWrongUnit({ details, keyState }: Finding): { meant: Text; consequence: Text } {
+  if (details?.msPerUnit !== 1)
     return {
-      meant: { en: `${hours} hours, not ${seconds} seconds`, zh: `${hours} 小时，不是 ${seconds} 秒` },
+      meant: { en: 'seconds, not milliseconds', zh: '秒，而不是毫秒' },
       consequence: {
-        en: 'if the holder crashes, every other request waits that long',
-        zh: '持有者崩溃后，其他请求都要等这么久',
+        en: 'if the holder crashes, other requests wait 1000 times longer than intended',
+        zh: '持有者崩溃后，其他请求的等待时间是预期的 1000 倍',
       },
     };
-  }
+  const isRejected =
+    keyState.acquire.library === 'lockproof' && (details.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
   return {
-    meant: { en: `${String(amount)} milliseconds, not seconds`, zh: `${String(amount)} 毫秒，不是秒` },
-    consequence:
-      option === 'PX'
-        ? { en: 'the lock is gone before any work is done', zh: '还没开始工作，锁就没了' }
-        : {
-            en: 'the runtime rejects so short a TTL, so every acquire fails',
-            zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
-          },
+    meant: { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
+    consequence: isRejected
+      ? {
+          en: 'the runtime rejects so short a TTL, so every acquire fails',
+          zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
+        }
+      : { en: 'it expires while the work still runs', zh: '任务还在执行，锁就过期了' },
   };
 }

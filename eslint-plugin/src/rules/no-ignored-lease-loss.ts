@@ -1,9 +1,13 @@
 import { defineRule } from '../define-rule.js';
+import { outlineOf } from '../locks/outline.js';
+import { scenarioRace } from '../locks/race-scenarios.js';
 import { lineOf, quote } from '../messages.js';
 import { workLeftBehind } from '../syntax/unawaited.js';
 import type { Node } from '../types.js';
+import { orderingProblems } from './ordering.js';
 
-type MessageId = 'droppedRenewal' | 'earlyRelease' | 'endlessRenewal' | 'swallowedLoss' | 'deafLoop';
+type MessageId =
+  'droppedRenewal' | 'earlyRelease' | 'endlessRenewal' | 'swallowedLoss' | 'deafLoop' | 'unawaitedWork';
 
 export default defineRule<MessageId>({
   name: 'no-ignored-lease-loss',
@@ -37,6 +41,10 @@ export default defineRule<MessageId>({
       en: '{{what}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
       zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{what}}：请求 B 可以拿到锁，同时工作。请写成 `return await`。',
     },
+    unawaitedWork: {
+      en: 'Nothing waits for this work before {{key}} is released on line {{line}}: B can acquire the lock while it still runs.',
+      zh: '第 {{line}} 行释放 {{key}} 之前，没有等待这项任务结束：它还在执行时，请求 B 就能加锁。',
+    },
     swallowedLoss: {
       en: 'The error that reports the loss of {{what}} is only logged: request A keeps working while B holds the lock.',
       zh: '{{what}} 丢失的错误只写进了日志：请求 A 继续工作，而锁已经归请求 B。',
@@ -53,7 +61,13 @@ export default defineRule<MessageId>({
     for (const { act, lock, finding } of locks.told('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    const reported = new Set<Node>();
+    const unawaited = orderingProblems(locks, 'unawaitedWork');
+    for (const problem of unawaited) {
+      const messageId = problem.node.parent?.type === 'ReturnStatement' ? 'earlyRelease' : 'unawaitedWork';
+      report({ ...problem, messageId, data: { ...problem.data, what: problem.data.key } });
+    }
+    // Types and syntax also show asynchronous work that no explored path reaches.
+    const reported = new Set<Node>(unawaited.map(({ node }) => node));
     for (const lock of locks.locks)
       for (const release of lock.releases)
         for (const work of workLeftBehind(sourceCode, release.call)) {
@@ -61,7 +75,12 @@ export default defineRule<MessageId>({
           if (reported.has(work)) continue;
           reported.add(work);
           const data = { what: quote(release.key), line: lineOf(release.call) };
-          report({ node: work, lock, messageId: 'earlyRelease', data });
+          const race = scenarioRace(
+            'unawaitedWork',
+            { site: work, acquire: lock.acquire?.call, release: release.call },
+            outlineOf(lock),
+          );
+          report({ node: work, lock, messageId: 'earlyRelease', data, race });
         }
     if (options.checkLoops !== true) return;
     for (const { act, lock, finding } of locks.told('deafLoop')) {

@@ -1,7 +1,8 @@
 import { defineRule } from '../define-rule.js';
 import { describeRelease } from '../messages.js';
+import { orderingProblems } from './ordering.js';
 
-export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing'>({
+export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releaseByNonHolder'>({
   name: 'no-release-without-acquire',
   description: {
     en: 'disallow releasing a lock that was not acquired, as in a `finally`',
@@ -10,6 +11,10 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing'>({
   preset: 'recommended',
   fix: 'suggestion',
   messages: {
+    releaseByNonHolder: {
+      en: "This deletes {{key}} without having acquired it. The request that acquires it on line {{acquire}} releases it itself, so this can only delete another request's lock.",
+      zh: '这里没有加锁就删除 {{key}}。第 {{acquire}} 行加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
+    },
     releaseWithoutAcquire: {
       en: "This release also runs when the acquire on line {{line}} did not get {{key}}: request A was refused, yet it deletes B's lock.",
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：请求 A 没拿到锁，却删掉了 B 的锁。',
@@ -20,6 +25,7 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing'>({
     },
   },
   check({ locks, report }) {
+    orderingProblems(locks, 'releaseByNonHolder').forEach(report);
     for (const { defect, act, lock, finding } of locks.told('releaseWithoutAcquire', 'releaseOfNothing')) {
       report({ node: act.call, lock, messageId: defect, data: describeRelease(lock, act), finding });
     }

@@ -7,13 +7,7 @@ import { attempt, Obstacle, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { openWorkspace } from './flow/workspace.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
-import {
-  acquireBeforeTry,
-  awaitWork,
-  releaseInFinally,
-  removeDelete,
-  throwWhenBusy,
-} from './local/control-flow.js';
+import { acquireBeforeTry, awaitWork, removeDelete, throwWhenBusy } from './local/control-flow.js';
 import { addExpiry, mergeExpiry } from './local/expiry.js';
 import {
   checkLeaseInLoop,
@@ -23,8 +17,9 @@ import {
   warnWhenLost,
 } from './local/lease-loss.js';
 import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
-import { addNx, correctUnit, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
+import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
 import { fixOwnership, swapInRuntime } from './lock/index.js';
+import { ORDERING_FIXERS } from './ordering/index.js';
 
 /** Messages whose fix rewrites the whole lock. */
 const OWNERSHIP = new Set([
@@ -54,8 +49,7 @@ const askAboutBusy = (): Obstacle => new Obstacle('whenBusy');
 const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
 const moveAcquire = ({ lock, act }: Located): Candidate =>
   (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
-const addFinally = ({ lock }: Located): Candidate =>
-  lock.acquire && releaseInFinally(lock.acquire, lock.releases);
+
 const fixExpiry = ({ act, other }: Located): Candidate =>
   other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
 
@@ -68,7 +62,6 @@ const FROM_TRACE: Fixers<Located> = {
   endlessRenewal: ({ act, lock }) => stopRenewal(act.call, lock.releases),
   handWritten: ({ lock }) => swapInRuntime(lock, 'useLease'),
   invertedReply: askAboutBusy,
-  leavesLocked: addFinally,
   missingExpiry: fixExpiry,
   missingMethod: ({ act, finding }) => renameMethod(act.call, finding.keyState.acquire.library ?? ''),
   nonAtomicExpiry: fixExpiry,
@@ -77,12 +70,12 @@ const FROM_TRACE: Fixers<Located> = {
   releaseWithoutAcquire: moveAcquire,
   setWithoutNx: ({ act }) => addNx(act) ?? askAboutBusy(),
   swallowedLoss: ({ act }) => rethrowLoss(act.call),
-  throwsLocked: addFinally,
   uncheckedAcquire: ({ act }) => throwWhenBusy(act) ?? askAboutBusy(),
   uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
 };
 
 const FROM_SYNTAX: Fixers<FixRequest> = {
+  ...ORDERING_FIXERS,
   earlyRelease: ({ node }) => awaitWork(node),
   loggedToken: ({ node }) => hashLoggedToken(node),
   onlyFirstKey({ file, node }) {
@@ -102,10 +95,6 @@ const FROM_SYNTAX: Fixers<FixRequest> = {
   tooLong: askAboutTtl,
   tooShort: askAboutTtl,
   unguardedWrite: () => new Obstacle('yourData'),
-  wrongUnit: ({ node, lock }) =>
-    lock?.ttl
-      ? correctUnit(node, lock.ttl.unit === 'EX' ? lock.ttl.amount / 1000 : lock.ttl.amount * 1000)
-      : null,
 };
 
 /** Lazily, best first. */

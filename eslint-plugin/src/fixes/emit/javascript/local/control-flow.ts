@@ -1,16 +1,14 @@
 /** Fixes for when the work and the release run. */
 import type { Act } from '../../../../locks/index.js';
-import { leaves, variableNamed } from '../../../../syntax/ast.js';
+import { variableNamed } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
-import type { Node, Statement } from '../../../../types.js';
+import type { Node } from '../../../../types.js';
 import type { Draft } from '../../../plan/draft.js';
 import { outcomeAt } from '../flow/replies.js';
 import { ancestorsOf, isWithin, sourceOf, textOf } from '../flow/workspace.js';
 import {
-  append,
   ifStatement,
   indentOf,
-  indentRange,
   lines,
   prepend,
   quote,
@@ -79,41 +77,4 @@ export function acquireBeforeTry(acquire: Act, release: Act): Draft | null {
     edits: [prepend(region, lines(moved, '')), replaceRange(first, [first.range[0], next], '')],
     caveats: [{ change: 'leavesTry' }],
   };
-}
-
-/** Only where the release is a statement beside the acquire, and nothing that the work declares is read after it. */
-export function releaseInFinally(acquire: Act, [release, another]: readonly Act[]): Draft | null {
-  const statement = release && replyNode(release.call).parent;
-  if (another || statement?.type !== 'ExpressionStatement' || statement.parent.type !== 'BlockStatement')
-    return null;
-  const { body } = statement.parent;
-  const work = body.slice(findStartOfWork(body, acquire), body.indexOf(statement));
-  const [first] = work;
-  const declared = work.flatMap((node) => sourceOf(node).getDeclaredVariables(node));
-  if (!first || first.loc.start.line === statement.loc.start.line) return null;
-  if (
-    declared.some(({ references }) =>
-      references.some(({ identifier }) => identifier.range[0] >= statement.range[0]),
-    )
-  )
-    return null;
-  return {
-    title: 'releaseInFinally',
-    edits: [
-      prepend(first, lines('try {', '\t')),
-      ...indentRange(statement.parent, [first.range[0], statement.range[0]]),
-      prepend(statement, lines('} finally {', '\t')),
-      append(statement, lines('', '}')),
-    ],
-    caveats: [{ change: 'releasesOnError' }],
-  };
-}
-
-/** The index after the test that leaves when the lock is busy; past the end if there is none. */
-function findStartOfWork(body: readonly Statement[], acquire: Act): number {
-  const start = body.findIndex((statement) => isWithin(acquire.call, statement));
-  const test = body
-    .slice(start, start + 2)
-    .findIndex((statement) => statement.type === 'IfStatement' && leaves(statement.consequent));
-  return start >= 0 && test >= 0 ? start + test + 1 : body.length;
 }

@@ -1,6 +1,5 @@
 /** Fixes for the options and arguments of one command. */
 import type { Act } from '../../../../locks/index.js';
-import { unwrap } from '../../../../syntax/ast.js';
 import type { RedisCommand } from '../../../../syntax/commands.js';
 import { SCRIPT_CALLS, type Mismatch } from '../../../../syntax/dialects.js';
 import type { Library } from '../../../../syntax/libraries.js';
@@ -90,7 +89,3 @@ export function addNx({ command, library, call }: Act): Draft | null {
 }
 
 /** Only for a literal: a constant may have other readers. */
-export const correctUnit = (ttl: Node, amount: number): Draft | null =>
-  unwrap(ttl).type === 'Literal'
-    ? { title: 'rightUnit', edits: [replace(ttl, String(amount))], caveats: [{ change: 'newTtl' }] }
-    : null;

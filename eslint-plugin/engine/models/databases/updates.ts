@@ -1,5 +1,5 @@
 /** Recognises database updates and their conditions, in ORMs and in SQL. */
-import type { Value } from '../interpreter/values.js';
+import type { Value } from '../../interpreter/values.js';
 
 export interface DatabaseCall {
   readonly name: string;
@@ -8,12 +8,12 @@ export interface DatabaseCall {
   readonly self: Value | null;
 }
 
-const optionOf = (value: Value | undefined, name: string): Value | undefined =>
+export const propertyIn = (value: Value | undefined, name: string): Value | undefined =>
   value?.kind === 'object' ? value.properties.get(name) : undefined;
 
 /** `update({ where, data })` of Prisma, `update(values, { where })` of Sequelize, `update(condition, values)` of TypeORM. */
 const conditionOfUpdate = ({ args: [first, second], self }: DatabaseCall): Value | undefined =>
-  optionOf(first, 'where') ?? optionOf(second, 'where') ?? (second ? first : conditionBefore(self));
+  propertyIn(first, 'where') ?? propertyIn(second, 'where') ?? (second ? first : conditionBefore(self));
 
 /** `where({ id }).update(values)` of Knex. */
 const conditionBefore = (self: Value | null): Value | undefined =>
@@ -58,7 +58,7 @@ export function isUnconditionalUpdate(call: DatabaseCall): boolean {
 }
 
 /** The text of a query, with `?` for interpolated values. */
-function sqlIn(query: Value | undefined): string | null {
+export function sqlIn(query: Value | undefined): string | null {
   switch (query?.kind) {
     case 'constant':
       return typeof query.value === 'string' ? query.value : null;

@@ -1,0 +1,45 @@
+/** Recognises a delete by a request that cannot be the holder, because every holder releases the lock itself. */
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import { tracesWithKey } from '../classify/trace-index.js';
+import { hasEffect, usesOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { isReleaseName } from '../knowledge/vocabulary.js';
+import { isSpecificPattern } from '../models/redis/keys.js';
+import { acquireSite } from './ordering/section.js';
+
+/** A shutdown hook releases the lock for a holder in its own process. */
+const mayActForHolder = (name = ''): boolean =>
+  isReleaseName(name) || /^_?stop|shutdown|destroy|clean_?up|^SIG/i.test(name);
+
+/** @returns true if it reported the delete */
+export function checkNonHolder(
+  { command, effect }: KeyUse,
+  { keyState, traces, report }: KeyContext,
+): boolean {
+  const { pattern } = keyState;
+  if (
+    !isAcquiredElsewhere(keyState) ||
+    !isSpecificPattern(pattern) ||
+    mayActForHolder(callerNames(command).at(-1))
+  )
+    return false;
+  const holds = tracesWithKey(traces, pattern).flatMap((trace) =>
+    trace.server.acquired.flatMap((held) =>
+      held.pattern === pattern ? { held, uses: usesOf(trace, held) } : [],
+    ),
+  );
+  const site = acquireSite({ acquire: command, key: effect.key });
+  const isSelfContained = holds.every(
+    ({ uses }) =>
+      uses.some((use) => hasEffect(use, 'delete')) &&
+      !uses.some((use) => use.command.callStack.includes(site)),
+  );
+  const [first] = holds;
+  if (!first || !isSelfContained) return false;
+  report({
+    defect: 'releaseByNonHolder',
+    site,
+    details: { acquire: acquireSite(first.held), release: site },
+  });
+  return true;
+}

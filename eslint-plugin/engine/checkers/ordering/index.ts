@@ -1,0 +1,70 @@
+/**
+ * Checks whether a lock protects its work. Each checker is a condition on the order of one trace's events. The work differs
+ * between the callers of a wrapper, so these checkers see every path, not one per lock.
+ */
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
+import { isLock, type ClassifiedKey } from '../../classify/index.js';
+import { keyOnPath } from '../../classify/key-on-path.js';
+import { annotationOf, matchesSetting } from '../../explore/candidates.js';
+import type { KeyContext } from '../../explore/key-context.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { checkFloatingRelease } from './floating-release.js';
+import { checkLockLeaks } from './lock-leak.js';
+import { checkLockOrder } from './lock-order.js';
+import { checkLongWait } from './long-wait.js';
+import { checkNestedAcquire } from './nested-acquire.js';
+import { checkPrivateKey } from './private-key.js';
+import { checkReleaseBeforeCommit } from './release-before-commit.js';
+import { openSection } from './section.js';
+import { checkStaleRead } from './stale-read.js';
+import { checkTtlUnit } from './ttl-unit.js';
+import { checkUnawaitedWork } from './unawaited-work.js';
+
+const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
+
+/** These need to know how the lock refuses, expires and fails, which an unreadable wrapper hides. */
+const FOR_READABLE_LOCK = [checkFloatingRelease, checkLongWait, checkNestedAcquire, checkTtlUnit];
+
+/** @returns the locks that have a finding and are not among `keys` */
+export function checkOrdering(
+  keys: readonly ClassifiedKey[],
+  contextFor: (key: ClassifiedKey) => KeyContext,
+): ClassifiedKey[] {
+  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
+  const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState)));
+  const reported = new Set<ClassifiedKey>();
+  const sections = [...locks, ...others].map((key) => {
+    const context = contextFor(key);
+    const report: KeyContext['report'] = (finding) => {
+      reported.add(key);
+      context.report(finding);
+    };
+    return openSection({ ...context, report });
+  });
+  const readable = sections.filter(({ keyState }) => keyState.acquire.library !== OPAQUE_WRAPPER);
+  for (const check of FOR_ANY_LOCK) sections.forEach(check);
+  for (const check of FOR_READABLE_LOCK) readable.forEach(check);
+  checkLockLeaks(readable);
+  checkLockOrder(sections);
+  return others.filter((key) => reported.has(key));
+}
+
+/** The classifier skips a path that repeats a lock's call sites. Such a path shares that lock's verdict. */
+function findOtherPaths(locks: readonly ClassifiedKey[], classified: ReadonlySet<KeyState>): ClassifiedKey[] {
+  const idOf = ({ acquire, pattern }: KeyState): string => `${acquire.site.range[0]} ${pattern}`;
+  const byKey = new Map(locks.map((lock) => [idOf(lock.keyState), lock]));
+  const bySite = new Map(locks.map((lock) => [lock.keyState.acquire.site, lock]));
+  const traces = locks[0]?.traces ?? [];
+  return traces.flatMap((trace) =>
+    trace.server.acquired.flatMap((keyState) => {
+      const { acquire, key } = keyState;
+      const isReleased = !trace.server.keyStates.includes(keyState);
+      const lock = byKey.get(idOf(keyState)) ?? (isReleased ? bySite.get(acquire.site) : undefined);
+      if (!lock || classified.has(keyState)) return [];
+      const isExcluded =
+        annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);
+      return isExcluded ? [] : { ...lock, ...keyOnPath(trace, keyState, traces) };
+    }),
+  );
+}

@@ -1,0 +1,85 @@
+/** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
+import { callStack } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { isSpecificPattern } from '../../models/redis/keys.js';
+import { isAcquiredInside } from './nested-acquire.js';
+import { acquireSite, reportOrder, type Section } from './section.js';
+
+interface Nesting {
+  readonly outer: Section;
+  readonly inner: Section;
+  /** The patterns of the locks that were acquired before both. */
+  readonly gates: readonly string[];
+}
+
+export function checkLockOrder(sections: readonly Section[]): void {
+  const nestings = findNestings(sections);
+  for (const nesting of nestings) {
+    const { outer, inner } = nesting;
+    const isOneFamily = outer.keyState.pattern === inner.keyState.pattern;
+    const opposite = isOneFamily
+      ? isSwappable(nesting) && nesting
+      : nestings.find((other) => isOpposite(nesting, other));
+    if (opposite)
+      reportOrder(
+        outer,
+        { defect: 'lockOrder', site: acquireSite(inner.keyState) },
+        { counterpart: acquireSite(opposite.inner.keyState) },
+      );
+  }
+}
+
+function findNestings(sections: readonly Section[]): Nesting[] {
+  const byTrace = new Map<Trace, Section[]>();
+  for (const section of sections)
+    if (section.release && isSpecificPattern(section.keyState.pattern))
+      byTrace.set(section.baselineTrace, [...(byTrace.get(section.baselineTrace) ?? []), section]);
+  return [...byTrace.values()]
+    .flatMap((group) =>
+      group.flatMap((inner) => {
+        const held = group.filter((outer) => isAcquiredInside(outer, inner.keyState.acquire));
+        return held.map((outer) => ({
+          outer,
+          inner,
+          gates: held.flatMap(({ start, keyState }) => (start < outer.start ? keyState.pattern : [])),
+        }));
+      }),
+    )
+    .filter((nesting) => !isSorted(nesting));
+}
+
+const isOpposite = (a: Nesting, b: Nesting): boolean =>
+  a.outer.keyState.pattern === b.inner.keyState.pattern &&
+  a.inner.keyState.pattern === b.outer.keyState.pattern &&
+  !a.gates.some((gate) => b.gates.includes(gate));
+
+const variablesOf = ({ keyState }: Section) =>
+  leavesOf(keyState.key).filter((leaf) => leaf.kind === 'unknown');
+
+/** Heuristic: the names show that `transfer(from, to)` is also called with its arguments swapped. */
+const isSwappable = ({ outer, inner, gates }: Nesting): boolean =>
+  gates.length === 0 &&
+  [outer, inner]
+    .flatMap(variablesOf)
+    .some(({ id, name }) =>
+      [id.replaceAll('‹', ''), name].some((text) => /^(?:get)?(?:from|source|src|sender|payer)/i.test(text)),
+    );
+
+function isSorted({ outer, inner }: Nesting): boolean {
+  const sorts = callStack(inner.keyState.acquire).some(
+    ({ fn }) =>
+      fn &&
+      [...identifiersIn(fn)].some((name) => /^(?:sort|toSorted|min$|localeCompare|compareTo)/i.test(name)),
+  );
+  return (
+    sorts ||
+    outer.baselineTrace.run.branches.some(
+      ({ condition }) =>
+        condition.kind === 'unknown' &&
+        /^[<>]/.test(condition.name) &&
+        [outer, inner].every((section) => variablesOf(section).some((part) => derivesFrom(condition, part))),
+    )
+  );
+}

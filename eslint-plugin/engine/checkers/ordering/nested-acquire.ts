@@ -1,0 +1,76 @@
+/** Reports the order acquire, acquire of the same key, release: a lock that is not re-entrant refuses its own holder. */
+import { callStack, creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
+import { derivesFrom } from '../../interpreter/values.js';
+import { completionOf } from '../../models/databases/transactions.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import { isWithin } from '../../syntax.js';
+import {
+  authorOf,
+  callsBelow,
+  commonCall,
+  isUnderLock,
+  reportOrder,
+  siteIn,
+  type Section,
+} from './section.js';
+
+export function checkNestedAcquire(section: Section): void {
+  const { keyState, uses, release, baselineTrace } = section;
+  const inner = uses.find(
+    (use) => isRefusal(use, section) && isAcquiredInside(section, use.command),
+  )?.command;
+  if (!inner || (!release && creationKind(keyState) !== 'acquire') || mayReenter(section, inner)) return;
+  // A key that stays set after a normal end is a marker, which is meant to refuse a repetition.
+  if (!release && !baselineTrace.stopped && !baselineTrace.stepResults.some(({ threw }) => threw)) return;
+  const author = authorOf(section, inner) ?? commonCall(keyState.acquire, inner);
+  const callback = callsBelow(author, inner).findLast(
+    ({ fn }) => fn && author?.fn && fn !== author.fn && isWithin(author.fn, fn),
+  );
+  reportOrder(section, { defect: 'nestedAcquire', site: siteIn(callback ?? author, inner) });
+}
+
+/** A script refuses by only reading the key. */
+const isRefusal = (use: KeyUse, { keyState: { acquire, symbolicKey } }: Section): boolean =>
+  symbolicKeyOf(use.effect.key) === symbolicKey &&
+  use.command.effects.every(({ kind }) => kind === 'read' || kind === 'refused') &&
+  (hasEffect(use, 'refused') ||
+    (use.command.site === acquire.site &&
+      use.command.args[0]?.id === acquire.args[0]?.id &&
+      use.command.reply?.id !== acquire.reply?.id));
+
+/** True if the holder sends another acquire. The next round of a loop and a parallel task do not count. */
+export function isAcquiredInside(section: Section, inner: Command): boolean {
+  const { acquire } = section.keyState;
+  if (!isUnderLock(section, inner, inner.eventIndex)) return false;
+  const common = commonCall(acquire, inner);
+  const [first, second] = [acquire, inner].map((command) => callsBelow(common, command).at(-1));
+  const isCallback = !first && second?.site === acquire.site;
+  const isRepetition = !isCallback && (first?.site ?? acquire.site) === (second?.site ?? inner.site);
+  const isParallel = !!first && !first.fn?.generator && completionOf(first) > inner.eventIndex;
+  return !isRepetition && !isParallel;
+}
+
+/** True if the wrapper looks for its own hold, in Redis or in a context that the analysis cannot evaluate. */
+function mayReenter({ baselineTrace, keyState, uses, start }: Section, inner: Command): boolean {
+  const outer = callStack(keyState.acquire);
+  const wrappers = callStack(inner).filter(
+    (call) => !outer.includes(call) && outer.some(({ fn }) => fn === call.fn),
+  );
+  const readsOwner = uses.some(
+    ({ command }) =>
+      command.name === 'get' && command.number === inner.number + 1 && wrappers.includes(command.activation),
+  );
+  return (
+    readsOwner ||
+    baselineTrace.run.branches.some(
+      ({ site, eventIndex, condition }) =>
+        eventIndex > start &&
+        eventIndex <= inner.eventIndex &&
+        wrappers.some(({ fn }) => fn && site && isWithin(fn, site)) &&
+        baselineTrace.events
+          .slice(start, eventIndex)
+          .some(({ result }) => result && derivesFrom(condition, result)),
+    )
+  );
+}

@@ -1,0 +1,74 @@
+/** Reports a key that contains a value which this request has just generated. No other request ever asks for that key. */
+import { somePart, type Fresh, type Value } from '../../interpreter/values.js';
+import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
+import { sharedPattern } from '../../models/redis/keys.js';
+import { ancestorsOf, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
+import { acquireSite, reportOrder, type Section } from './section.js';
+
+export function checkPrivateKey(section: Section): void {
+  const isPrivate = (part: Value): boolean =>
+    part.kind === 'fresh' && isGenerated(part, section) && !isPublished(part, section);
+  if (somePart(section.keyState.key, isPrivate, distinctInputs))
+    reportOrder(section, { defect: 'privateKey', site: acquireSite(section.keyState) });
+}
+
+const CONVERSION =
+  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|JSON\.stringify|join|hex|replace(?:All)?|to(?:Lower|Upper)Case)$/;
+const TRUNCATION = /^(?:slice|substring|substr)$/;
+
+/** Follows only operations that keep values distinct. Dividing, formatting or cutting a time makes a bucket. */
+function distinctInputs(value: Value): readonly Value[] | null {
+  if (value.kind === 'template') return value.parts;
+  if (value.kind === 'list') return value.items;
+  if (value.kind !== 'unknown') return null;
+  const isCutRandom =
+    TRUNCATION.test(value.name) &&
+    !someInput(value, (part) => part.kind === 'fresh' && part.source === 'clock');
+  return CONVERSION.test(value.name) || isCutRandom ? value.from : null;
+}
+
+/** Narrower than the platform model, which also treats `user.getUuid()` and `new ObjectId(id)` as fresh. */
+const GENERATOR =
+  /^(?:random(?:UUID|Bytes|String)?|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|createId|now|Date|hrtime|bigint)$/i;
+
+function isGenerated({ created, site, source }: Fresh, { keyState, baselineTrace }: Section): boolean {
+  if (created !== 'perRequest' || !site || !('callee' in site) || !GENERATOR.test(lastName(site.callee)))
+    return false;
+  if (site.arguments.some(({ type }) => source === 'clock' || type !== 'Literal')) return false;
+  // `date.setMinutes(0, 0, 0)` rounds in place.
+  if (
+    site.type === 'NewExpression' &&
+    [...baselineTrace.run.reachedCalls].some((call) =>
+      /^set(?:UTC)?(?:Hours|Minutes|Seconds)$/.test(lastName(call)),
+    )
+  )
+    return false;
+  return !isFallback(site, keyState.acquire.callStack);
+}
+
+/** In `requestId ?? randomUUID()`, requests without an id are meant not to contend. */
+function isFallback(site: Node, acquires: readonly Node[]): boolean {
+  const around = ancestorsOf(site);
+  return around
+    .slice(0, around.findIndex(isFunction))
+    .some(
+      (node) =>
+        /^(?:LogicalExpression|ConditionalExpression|IfStatement|AssignmentPattern)$/.test(node.type) &&
+        !acquires.some((call) => isWithin(node, call)),
+    );
+}
+
+/** True for the id of a new record, which later requests can look up and lock too. */
+function isPublished(fresh: Fresh, { baselineTrace, keyState, traces, start, release }: Section): boolean {
+  if (fresh.source === 'clock') return false;
+  const contains = (value: Value): boolean => someInput(value, ({ id }) => id === fresh.id);
+  const shared = sharedPattern(keyState.pattern);
+  return (
+    (!release && baselineTrace.stepResults.some(({ result }) => contains(result))) ||
+    queriesOf(baselineTrace.run).some(
+      (query) => query.index < start && isWrite(query) && query.args.some(contains),
+    ) ||
+    (queriesOf(baselineTrace.run).some((query) => isWrite(query) && query.args.some(contains)) &&
+      traces.some(({ server }) => server.acquired.some(({ pattern }) => pattern === shared)))
+  );
+}

@@ -1,0 +1,35 @@
+/** What the code around a call does with its result. */
+import { calledName, rejectionHandlerOf, unwrapExpression, type Node } from '../../syntax.js';
+
+/** `voided` is a deliberate `dropped`. `kept` stands for any use that cannot be followed. */
+export type PromiseUse = 'awaited' | 'returned' | 'caught' | 'dropped' | 'voided' | 'kept';
+
+export function promiseUseOf(node: Node): PromiseUse {
+  const { parent } = node;
+  switch (parent?.type) {
+    case 'AwaitExpression':
+    case 'YieldExpression':
+      return 'awaited';
+    case 'ReturnStatement':
+    case 'ArrowFunctionExpression':
+      return 'returned';
+    case 'ExpressionStatement':
+      return 'dropped';
+    case 'UnaryExpression':
+      return parent.operator === 'void' ? 'voided' : 'kept';
+    case 'LogicalExpression':
+    case 'ConditionalExpression':
+      return promiseUseOf(parent);
+    case 'MemberExpression': {
+      const call = parent.parent;
+      if (call.type !== 'CallExpression' || !/^(?:then|catch|finally)$/.test(calledName(call))) return 'kept';
+      return rejectionHandlerOf(call) ? 'caught' : promiseUseOf(call);
+    }
+    default:
+      return parent && unwrapExpression(parent) !== parent ? promiseUseOf(parent) : 'kept';
+  }
+}
+
+/** True for a call that is made only for its effect. */
+export const isDiscarded = (call: Node): boolean =>
+  promiseUseOf(call.parent?.type === 'AwaitExpression' ? call.parent : call) === 'dropped';

@@ -1,0 +1,131 @@
+/** A critical section: the part of one trace between an acquire and its release. */
+import { enclosingHandler } from '../../classify/behaviour.js';
+import {
+  callStack,
+  hasEffect,
+  stepIndexOf,
+  type KeyContext,
+  type Report,
+} from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import type { Activation } from '../../interpreter/scope.js';
+import type { DefectDetails } from '../../knowledge/defects.js';
+import { AFTER_COMMIT } from '../../knowledge/orms.js';
+import { queriesOf, type Query } from '../../models/databases/queries.js';
+import { isSuffixOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { isWithin, lastName, type Node } from '../../syntax.js';
+
+export interface Section extends KeyContext {
+  /** Null if this request does not release the lock. */
+  readonly release: Command | null;
+  /** The innermost call that both acquires and releases. */
+  readonly owner: Activation | null;
+  /** The event indexes of the acquire, and of the release or the end of the request. */
+  readonly start: number;
+  readonly end: number;
+}
+
+export type Located = Pick<Command, 'site' | 'activation'>;
+
+export function openSection(key: KeyContext): Section {
+  const { baselineTrace, keyState, uses } = key;
+  const { acquire } = keyState;
+  const step = stepIndexOf(baselineTrace, acquire);
+  const release =
+    uses.find(
+      (use) =>
+        hasEffect(use, 'delete') &&
+        stepIndexOf(baselineTrace, use.command) === step &&
+        !runsAfterCommit(use.command),
+    )?.command ?? null;
+  const end = release?.eventIndex ?? baselineTrace.stepResults[step]?.events[1] ?? Infinity;
+  return { ...key, release, owner: release && commonCall(acquire, release), start: acquire.eventIndex, end };
+}
+
+/** The interpreter runs such a callback at once, so its place in the trace is not its real one. */
+const runsAfterCommit = (command: Command): boolean =>
+  command.callStack.some((call) => AFTER_COMMIT.test(lastName(call)));
+
+export function commonCall(first: Located, second: Located): Activation | null {
+  const around = new Set(callStack(second));
+  return callStack(first).find((call) => around.has(call)) ?? null;
+}
+
+export const locate = ({ site, scope }: Pick<TraceEvent, 'site' | 'scope'>): Located => ({
+  site,
+  activation: scope.activation,
+});
+
+/** The calls between a site and one of its callers, innermost first. */
+export function callsBelow(caller: Activation | null, inner: Located): Activation[] {
+  const calls = callStack(inner);
+  return calls.slice(0, Math.max(0, caller ? calls.indexOf(caller) : 0));
+}
+
+/** The call through which a caller reaches a site, mapped into the analysed file. */
+export function siteIn(caller: Activation | null, inner: Located): Node {
+  const calls = callsBelow(caller, inner);
+  const { site, fn } = calls.at(-1) ?? {};
+  // An inline callback is part of the caller's own code.
+  if (site && fn && isWithin(site, fn)) return siteIn(calls.at(-1) ?? null, inner);
+  return localSite(site && caller?.fn ? { site, activation: caller } : inner);
+}
+
+/** The call that names the lock: the acquire itself, or the outermost wrapper call that receives its key. */
+export function acquireSite({ acquire, key }: Pick<KeyState, 'acquire' | 'key'>): Node {
+  const wrapper = callStack(acquire).findLast(
+    ({ args, caller }) =>
+      caller?.fn &&
+      args.some((arg) => arg.id === key.id || (arg.kind === 'template' && isSuffixOf(arg, key))),
+  );
+  return siteIn(wrapper?.caller ?? null, acquire);
+}
+
+/** The call whose code puts some work under the lock: the owner or, if that is a wrapper, the caller that wrote the callback. */
+export function authorOf({ owner }: Section, work: Located): Activation | null {
+  if (!owner) return null;
+  const running = new Set(callsBelow(owner, work).map(({ fn }) => fn));
+  const wrapper = callStack({ activation: owner }).findLast(
+    (call) =>
+      (call === owner && call.fn?.generator === true) ||
+      call.args.some((arg) => arg.kind === 'function' && running.has(arg.node)),
+  );
+  return wrapper?.caller ?? owner;
+}
+
+/** True if the holder runs this code itself, rather than a timer, a handler or a parallel task. */
+export function isRunByHolder({ keyState: { acquire }, release, owner }: Section, inner: Located): boolean {
+  if (enclosingHandler(inner) !== enclosingHandler(acquire)) return false;
+  const calls = callStack(inner);
+  // A library's `withLock` acquires and releases at one site.
+  if (release?.site === acquire.site && acquire.library)
+    return (
+      inner.site === acquire.site ||
+      calls.some(({ site, caller }) => site === acquire.site && caller === owner)
+    );
+  // The body of a `with` block runs in the caller of its generator.
+  const holder = owner && callStack({ activation: owner }).find(({ fn }) => !fn?.generator);
+  return !holder || calls.includes(holder);
+}
+
+export const isUnderLock = (section: Section, inner: Located, index: number): boolean =>
+  section.start < index && index <= section.end && isRunByHolder(section, inner);
+
+export const queriesUnderLock = (section: Section): Query[] =>
+  queriesOf(section.baselineTrace.run).filter(({ event, index }) =>
+    isUnderLock(section, locate(event), index),
+  );
+
+export function reportOrder(
+  { keyState, release, owner, report }: Section,
+  finding: Report,
+  details: Partial<DefectDetails> = {},
+): void {
+  report({
+    related: release,
+    ...finding,
+    details: { acquire: acquireSite(keyState), release: release && siteIn(owner, release), ...details },
+  });
+}

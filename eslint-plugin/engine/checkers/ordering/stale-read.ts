@@ -1,0 +1,140 @@
+/**
+ * Reports the order read, acquire, write on one record, where the write depends on the read and nothing reads the record again.
+ * The previous holder may have changed it in between.
+ */
+import { enclosingHandler } from '../../classify/behaviour.js';
+import { creationKind, entryOf, hasEffect, readsKey, usesOf } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { isBookkeepingName, isIdentityNoun, isStateNoun } from '../../knowledge/orms.js';
+import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
+import {
+  changesOf,
+  fieldsUsed,
+  isConditional,
+  isSameRecord,
+  isSameTable,
+  savesResultOf,
+  sharesId,
+} from '../../models/databases/records.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import {
+  commonCall,
+  isUnderLock,
+  locate,
+  queriesUnderLock,
+  reportOrder,
+  siteIn,
+  type Located,
+  type Section,
+} from './section.js';
+
+export function checkStaleRead(section: Section): void {
+  if (!section.release) return;
+  for (const [read, write] of [...findStaleQueries(section), ...findStaleKeys(section)]) {
+    const { acquire } = section.keyState;
+    const caller = commonCall(read, acquire);
+    reportOrder(
+      section,
+      { defect: 'staleRead', site: siteIn(caller, read) },
+      { acquire: siteIn(caller, acquire), counterpart: localSite(write) },
+    );
+  }
+}
+
+function* findStaleQueries(section: Section): Generator<[read: Located, write: Located]> {
+  const locked = queriesUnderLock(section);
+  const writes = locked.filter((query) => isWrite(query) && !query.nouns.some(isBookkeepingName));
+  if (writes.length === 0) return;
+  for (const read of queriesOf(section.baselineTrace.run)) {
+    if (read.operation !== 'read' || !isUnprotected(section, locate(read.event), read.index)) continue;
+    const write = writes.find((each) => isSameRecord(read, each));
+    if (!write || isConditional(write, read)) continue;
+    const earlier = locked.filter((query) => query.index < write.index && !isWrite(query));
+    if (!earlier.some((query) => readsAgain(query, read)) && dependsOn(write, read, earlier, section))
+      yield [locate(read.event), locate(write.event)];
+  }
+}
+
+/** The same for data in Redis: GET, acquire, SET of a value computed from the reply. */
+function* findStaleKeys(section: Section): Generator<[read: Located, write: Located]> {
+  const { commands } = section.baselineTrace;
+  for (const write of commands) {
+    const key = write.effects.find(
+      ({ kind, keyState, range }) => kind === 'write' && !range && keyState !== section.keyState,
+    )?.key;
+    if (!key || !isUnderLock(section, write, write.eventIndex)) continue;
+    const read = commands
+      .slice(0, write.number)
+      .findLast((command) => readsKey(command, { symbolicKey: symbolicKeyOf(key) }));
+    const reply = read?.reply;
+    if (
+      reply?.kind === 'unknown' &&
+      read &&
+      isUnprotected(section, read, read.eventIndex) &&
+      write.args.some((arg) => derivesFrom(arg, reply))
+    )
+      yield [read, write];
+  }
+}
+
+/** True if this request reads before the acquire, and under no other lock that it keeps until then. */
+function isUnprotected(
+  { baselineTrace, keyState: { acquire }, start }: Section,
+  read: Located,
+  index: number,
+): boolean {
+  if (
+    index > start ||
+    entryOf(read) !== entryOf(acquire) ||
+    enclosingHandler(read) !== enclosingHandler(acquire)
+  )
+    return false;
+  return !baselineTrace.server.acquired.some(
+    (other) =>
+      other.acquire.eventIndex < index &&
+      creationKind(other) === 'acquire' &&
+      usesOf(baselineTrace, other).some((use) => hasEffect(use, 'delete') && use.command.eventIndex > start),
+  );
+}
+
+function readsAgain(query: Query, read: Query): boolean {
+  if (query.operation === 'reload') return savesResultOf(query, read);
+  const isGetter = read.results.some(({ id }) => id === query.receiver?.id);
+  return (
+    query.operation === 'lockRow' || (query.operation === 'read' && !isGetter && isSameTable(query, read))
+  );
+}
+
+/** @param earlier the other calls under the lock before the write */
+function dependsOn(
+  write: Query,
+  read: Query,
+  earlier: readonly Query[],
+  { baselineTrace: { run } }: Section,
+): boolean {
+  const usedIn = (values: readonly Value[]): string[] =>
+    values.flatMap((value) => fieldsUsed(value, read)).filter((field) => !isIdentityNoun(field));
+  const conditions = run.branches.flatMap(({ condition, eventIndex }) =>
+    eventIndex <= write.index ? condition : [],
+  );
+  // Another query by the same id may repeat the test in a way that is not visible here.
+  const isRetested = earlier.some(
+    (query) =>
+      sharesId(read, query) && conditions.some((condition) => fieldsUsed(condition, query).length > 0),
+  );
+  const tested = isRetested ? [] : usedIn(conditions);
+  const { fields, values } = changesOf(write, read);
+  const computed = usedIn(values);
+  const isAbsent =
+    read.results.some((result) => run.truthOf(result) === false || run.isMissing(result)) ||
+    read.calls.some(({ name }) => /(?:\b|_)count/i.test(name));
+  if (write.operation === 'insert' || isAbsent) return tested.includes('') && (isAbsent || read.sql !== null);
+  if (fields.length === 0)
+    return (
+      (computed.length > 0 &&
+        (write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read))) ||
+      tested.some(isStateNoun)
+    );
+  return computed.includes('') || [...computed, ...tested].some((field) => fields.includes(field));
+}

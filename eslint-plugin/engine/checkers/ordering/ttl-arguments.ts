@@ -1,0 +1,70 @@
+/** Follows a lock's TTL from its command back through the wrappers that pass it on or convert it. */
+import { argumentNode } from '../../explore/arguments.js';
+import { callStack } from '../../explore/key-context.js';
+import { unwrapTemplate, type Value } from '../../interpreter/values.js';
+import type { KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+import { MS_PER_UNIT } from '../time-to-live.js';
+
+interface Duration {
+  readonly value: Value;
+  /** How the lock reads it: 1000 for seconds, 1 for milliseconds. */
+  readonly msPerUnit: number;
+}
+
+export interface TtlArgument extends Pick<Duration, 'msPerUnit'> {
+  readonly site: Node;
+  /** NaN unless it is a constant. */
+  readonly amount: number;
+}
+
+/** The expressions of the analysed file that supply the TTL, outermost first. */
+export function findTtlArguments({ expiry, ttl }: KeyState): TtlArgument[] {
+  const msPerUnit = ttl && MS_PER_UNIT[ttl.unit];
+  if (!expiry || !msPerUnit) return [];
+  const found: TtlArgument[] = [];
+  let current: Duration = { value: ttl.value, msPerUnit };
+  for (const { site: call, args, caller } of [
+    { site: expiry.site, args: expiry.written, caller: expiry.activation },
+    ...callStack(expiry),
+  ]) {
+    const source = findSource(current, args.flatMap(flatten));
+    if (!source || !call) continue;
+    current = source;
+    const site = caller?.module.tag === '' && argumentNode(expiry, source.value, call);
+    if (site) found.unshift({ site, msPerUnit: source.msPerUnit, amount: amountOf(source.value) });
+  }
+  return found;
+}
+
+const flatten = (value: Value): Value[] =>
+  (value.kind === 'object' ? [...value.properties.values()] : [value]).flatMap((part) =>
+    part.kind === 'list' ? part.items : part,
+  );
+
+const amountOf = (value: Value): number => (value.kind === 'constant' ? Number(value.value) : NaN);
+
+/** Constants are folded, so a converted one is recognised by its amount, provided that no other argument fits too. */
+function findSource(duration: Duration, args: readonly Value[]): Duration | undefined {
+  if (args.includes(duration.value)) return duration;
+  const inner = stripConversion(duration);
+  if (inner) return findSource(inner, args);
+  const ms = amountOf(duration.value) * duration.msPerUnit;
+  const [only, another] = args.flatMap((value) =>
+    Object.values(MS_PER_UNIT).flatMap((msPerUnit) =>
+      amountOf(value) * msPerUnit === ms ? { value, msPerUnit } : [],
+    ),
+  );
+  return another ? undefined : only;
+}
+
+function stripConversion({ value, msPerUnit }: Duration): Duration | undefined {
+  if (unwrapTemplate(value) !== value) return { value: unwrapTemplate(value), msPerUnit };
+  if (value.kind !== 'unknown' || value.origin !== 'computed') return undefined;
+  const input = value.from.find(({ kind }) => kind !== 'constant');
+  if (!input) return undefined;
+  if (/(?:ceil|floor|round|String|Number)$/.test(value.name)) return { value: input, msPerUnit };
+  const isConversion =
+    value.name === (msPerUnit === 1 ? '*' : '/') && value.from.some((part) => amountOf(part) === 1000);
+  return isConversion ? { value: input, msPerUnit: 1000 / msPerUnit } : undefined;
+}

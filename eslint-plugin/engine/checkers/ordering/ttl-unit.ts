@@ -1,0 +1,60 @@
+/** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
+import { localSite } from '../../explore/sites.js';
+import { isWithin, lastName, unwrapExpression } from '../../syntax.js';
+import { timeToLive } from '../time-to-live.js';
+import { reportOrder, type Section } from './section.js';
+import { findTtlArguments, type TtlArgument } from './ttl-arguments.js';
+
+/** No work fits into a shorter TTL. */
+export const SHORTEST_TTL_MS = 100;
+const HOUR_S = 3600;
+const DAY_S = 24 * HOUR_S;
+
+export function checkTtlUnit(section: Section): void {
+  const { keyState, clear } = section;
+  const found = findTtlArguments(keyState);
+  const [outermost = readFromCommand(section)] = found;
+  const misnamed = found.filter(
+    (argument) => (unitInName(argument) ?? argument.msPerUnit) !== argument.msPerUnit,
+  );
+  // A caller that passes 30000 as `ttlSeconds` to PX shows that only the name is wrong.
+  for (const { site } of misnamed.filter(fitsUnit)) clear({ defect: 'wrongUnit', site });
+  const wrong =
+    misnamed.findLast((argument) => !fitsUnit(argument)) ??
+    (outermost && hasWrongSize(outermost) ? outermost : null);
+  if (!wrong) return;
+  // The wrappers in between only pass the mistake on.
+  for (const inner of found.slice(found.indexOf(wrong) + 1)) clear({ defect: 'wrongUnit', site: inner.site });
+  const { site, amount, msPerUnit } = wrong;
+  reportOrder(
+    section,
+    { defect: 'wrongUnit', site, related: keyState.expiry },
+    { msPerUnit, ...(amount > 0 && { ttlMs: amount * msPerUnit }) },
+  );
+}
+
+/** For a TTL that is no argument of the acquire, such as an option of a library's constructor. */
+function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | undefined {
+  const ttl = timeToLive(baselineTrace, keyState);
+  if (!ttl || !isWithin(localSite(keyState.expiry ?? keyState.acquire), ttl.site)) return undefined;
+  return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
+}
+
+/** `THIRTY_SECONDS` names a duration, not a unit. */
+function unitInName({ site }: TtlArgument): number | null {
+  const node = unwrapExpression(site);
+  const name = node.type === 'CallExpression' ? '' : lastName(node).replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
+  if (/(?:^|_)(?:ms|msecs?|millis|milli_?seconds?)$/i.test(name)) return 1;
+  return /(?:^|(?<!\d|one|two|three|five|ten|teen|ty)_)(?:secs?|seconds)$|_s$/i.test(name) ? 1000 : null;
+}
+
+/** True if the amount is typical of the unit that it is read in. */
+const fitsUnit = ({ amount, msPerUnit }: TtlArgument): boolean =>
+  msPerUnit === 1 ? amount >= 1000 && amount % 500 === 0 : amount < 500;
+
+/** `PX 30` expires at once, and `EX 30000` lasts for hours. Whole hours and days are meant as written. */
+function hasWrongSize(argument: TtlArgument): boolean {
+  const { amount, msPerUnit } = argument;
+  if (msPerUnit === 1) return amount > 0 && amount < SHORTEST_TTL_MS;
+  return amount >= 5000 && amount % 1000 === 0 && amount % (amount < DAY_S ? HOUR_S : DAY_S) !== 0;
+}

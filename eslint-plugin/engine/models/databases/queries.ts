@@ -1,0 +1,145 @@
+/** Reads a run's external calls as database queries. A chain such as `knex('seats').where(…).update(…)` is one query. */
+import type { Run, TraceEvent } from '../../interpreter/run.js';
+import { somePart, type Value } from '../../interpreter/values.js';
+import {
+  isStoreName,
+  nounOf,
+  operationOfMethod,
+  operationOfSql,
+  type Operation,
+} from '../../knowledge/orms.js';
+import { memoizeByNode } from '../../memoize.js';
+import { calledName, receiverName, type Node } from '../../syntax.js';
+import { propertyIn, sqlIn } from './updates.js';
+
+export interface Query {
+  /** Undefined for a call that is not recognised. */
+  readonly operation: Operation | undefined;
+  /** The last call of the chain, and its index in the trace. */
+  readonly event: TraceEvent;
+  readonly index: number;
+  /** The chain, first call first. */
+  readonly calls: readonly TraceEvent[];
+  /** The value that the chain starts from. */
+  readonly receiver: Value | undefined;
+  readonly args: readonly Value[];
+  readonly results: readonly Value[];
+  readonly sql: string | null;
+  /** Candidate names of the table. */
+  readonly nouns: readonly string[];
+  /** True if more than the method's name shows that this is a database. */
+  readonly isCertain: boolean;
+}
+
+export const isWrite = ({ operation }: Query): boolean => operation === 'insert' || operation === 'update';
+
+export const methodOf = ({ site, name }: TraceEvent): string =>
+  (site.type === 'CallExpression' ? calledName(site) : '') || name.slice(name.lastIndexOf('.') + 1);
+
+export const queriesOf = memoizeByNode(({ events }: Run): Query[] => {
+  const chains = new Map<string, { calls: TraceEvent[]; event: TraceEvent; index: number }>();
+  for (const [index, event] of events.entries()) {
+    if (event.kind !== 'call' || !event.result || event.name.startsWith('new ')) continue;
+    const previous = event.self && isChained(event.site) ? chains.get(event.self.id) : undefined;
+    if (previous && event.self) chains.delete(event.self.id);
+    chains.set(event.result.id, { calls: [...(previous?.calls ?? []), event], event, index });
+  }
+  return [...chains.values()].map(describeChain);
+});
+
+/** The frontends await every link of a chain. */
+const isChained = (site: Node): boolean =>
+  site.type === 'CallExpression' &&
+  site.callee.type === 'MemberExpression' &&
+  /^(?:Call|Await)Expression$/.test(site.callee.object.type);
+
+/** A chain performs the first of these that it contains. */
+const PRECEDENCE: readonly Operation[] = [
+  'commit',
+  'rollback',
+  'begin',
+  'update',
+  'insert',
+  'lockRow',
+  'reload',
+  'read',
+];
+
+/** `createQueryBuilder()` inserts nothing, and `getRepository(Order)` reads nothing. */
+const isBuilder = (method: string): boolean =>
+  /(?:builder|runner|repository|query|connection|client|parameters?)$/i.test(method) &&
+  !/^query$/i.test(method);
+
+function describeChain({ calls, event, index }: Pick<Query, 'calls' | 'event' | 'index'>): Query {
+  const [first = event] = calls;
+  const receiver = first.self ?? first.callee;
+  const args = calls.flatMap(({ values }) => values);
+  const sql =
+    calls.map(({ values }) => sqlIn(values[0])).find((text) => text && operationOfSql(text)) ?? null;
+  const methods = calls.map(methodOf).filter((method) => !isBuilder(method));
+  const operations = sql ? [operationOfSql(sql)] : methods.map(operationOfMethod);
+  if (operations.includes('read') && args.some((arg) => propertyIn(arg, 'lock'))) operations.push('lockRow');
+  const owners = [
+    ...namesOf(first.self),
+    first.site.type === 'CallExpression' ? receiverName(first.site) : '',
+  ];
+  const names = sql
+    ? [/\b(?:from|into|update)\s+(?:\w+\.)?["`]?(\w+)/i.exec(sql)?.[1] ?? '']
+    : [
+        owners.find((name) => name && name !== 'objects') ?? '',
+        tableArgument(first),
+        ...methods.filter((method) => /[a-z][A-Z_]/.test(method) && operationOfMethod(method)),
+      ];
+  return {
+    operation: PRECEDENCE.find((operation) => operations.includes(operation)),
+    event,
+    index,
+    calls,
+    receiver,
+    args,
+    results: calls.flatMap(({ result }) => result ?? []),
+    sql,
+    nouns: names.map(nounOf).filter(Boolean),
+    isCertain:
+      sql !== null ||
+      [...owners, ...namesOf(receiver)].some(isStoreName) ||
+      args.some((arg) => propertyIn(arg, 'where')),
+  };
+}
+
+/** `seat` and `prisma` for `prisma.seat`. It stops at a call, whose result is data rather than a store. */
+const namesOf = (value: Value | null | undefined): string[] =>
+  value?.kind === 'unknown' && value.origin !== 'result' ? [value.name, ...namesOf(value.from[0])] : [];
+
+/** `knex('seats')`, `manager.findOne(Seat, …)` */
+function tableArgument({ values: [first] }: TraceEvent): string {
+  if (first?.kind === 'unknown' && first.origin === 'import') return first.name;
+  if (first?.kind === 'class') return first.node.id?.name ?? '';
+  return first?.kind === 'constant' && typeof first.value === 'string' && /^\w+$/.test(first.value)
+    ? first.value
+    : '';
+}
+
+const MAX_DEPTH = 10;
+
+/** Tests a value and everything that it was computed from, except the inputs of the values in `boundary`. */
+export const someInput = (
+  value: Value,
+  test: (input: Value) => boolean,
+  boundary: (input: Value) => boolean = () => false,
+): boolean => somePart(value, test, (part) => (boundary(part) ? null : inputsOf(part)), MAX_DEPTH);
+
+function inputsOf(value: Value): Iterable<Value> | null {
+  switch (value.kind) {
+    case 'unknown':
+      return value.origin === 'field' ? null : value.from;
+    case 'template':
+      return value.parts;
+    case 'list':
+      return value.items;
+    case 'object':
+      return [...value.properties.values(), ...(value.spread ? [value.spread] : [])];
+    default:
+      return null;
+  }
+}

@@ -1,0 +1,145 @@
+/** Relates two queries: whether they concern one record, and which of its fields they use and change. */
+import type { TraceEvent } from '../../interpreter/run.js';
+import { leavesOf, type Value } from '../../interpreter/values.js';
+import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.js';
+import { methodOf, someInput, type Query } from './queries.js';
+import { propertyIn } from './updates.js';
+
+/** Members and methods that lead from a result to its record. */
+const UNWRAPS = /^(?:\d*|item|rows|data|length|rowCount|get|orElse\w*|isPresent|isEmpty|toObject|toJSON)$/;
+
+/** True for the result of a query, or a row of it. */
+function isResultOf(value: Value | null | undefined, query: Query): boolean {
+  if (value?.kind !== 'unknown') return false;
+  if (query.results.some(({ id }) => id === value.id)) return true;
+  return (
+    value.origin !== 'computed' &&
+    (UNWRAPS.test(value.name) || value.id.endsWith(']›')) &&
+    isResultOf(value.from[0], query)
+  );
+}
+
+/** The fields of a query's result that a value depends on; `''` stands for the result as a whole. */
+export function fieldsUsed(value: Value, query: Query): string[] {
+  const fieldOf = (part: Value): string | null => {
+    if (isResultOf(part, query)) return '';
+    const isMember =
+      part.kind === 'unknown' && (part.origin === 'member' || /^(?:[gG]et|is)[A-Z]/.test(part.name));
+    return isMember && isResultOf(part.from[0], query) ? nounOf(part.name) || part.name : null;
+  };
+  const fields: string[] = [];
+  const collect = (part: Value): boolean => {
+    const field = fieldOf(part);
+    if (field !== null) fields.push(field);
+    return field !== null;
+  };
+  someInput(value, () => false, collect);
+  return fields;
+}
+
+export const isSameTable = (a: Query, b: Query): boolean =>
+  a.nouns.some((noun) => b.nouns.includes(noun)) ||
+  (a.nouns.length + b.nouns.length === 0 && a.receiver?.id === b.receiver?.id);
+
+/** `order.save()`, `orders.save(order)` */
+export const savesResultOf = (write: Query, read: Query): boolean =>
+  [write.receiver, ...write.args.map((arg) => (arg.kind === 'object' ? arg.spread : arg))].some((value) =>
+    isResultOf(value, read),
+  ) &&
+  write.calls.some((call) =>
+    /^(?:save|updates?|merge|reload|refresh|(?:in|de)crement)(?:$|By|And|_from)/i.test(methodOf(call)),
+  );
+
+export function sharesId(read: Query, other: Query): boolean {
+  const given = read.args.flatMap(leavesOf);
+  const variables = given.filter((leaf) => leaf.kind === 'unknown' && leaf.origin !== 'import');
+  const ids = new Set((variables.length > 0 ? variables : given).map(({ id }) => id));
+  return other.args
+    .flatMap(leavesOf)
+    .some((leaf) => ids.has(leaf.id) || isResultOf(leaf, read) || fieldsUsed(leaf, read).includes('id'));
+}
+
+export function isSameRecord(read: Query, write: Query): boolean {
+  if (savesResultOf(write, read)) return read.calls.length > 1 || read.args.length > 0;
+  return !isResultOf(write.receiver, read) && isSameTable(read, write) && sharesId(read, write);
+}
+
+const MAX_NESTING = 3;
+
+/** The property names in nested literals, such as `{ data: { stock: { decrement: 1 } } }`. */
+const keysIn = (value: Value, depth = MAX_NESTING): string[] =>
+  value.kind === 'object' && depth > 0
+    ? [...value.properties].flatMap(([name, item]) => [name, ...keysIn(item, depth - 1)])
+    : [];
+
+const columnsIn = (sql = ''): string[] =>
+  [...sql.matchAll(/(\w+)["`]?\s*(?:[=<>!]|\b(?:is|in)\b)/gi)].map(([, name = '']) => name);
+
+const isFilter = (call: TraceEvent): boolean =>
+  /^(?:(?:and)?where\w*|filter(?:_by)?|eq|gte?|ge)$/i.test(methodOf(call));
+
+/** The arguments that select the rows. */
+function filtersOf({ calls }: Query): Value[] {
+  return calls.flatMap((call) => {
+    const where = call.values.flatMap((value) => propertyIn(value, 'where') ?? []);
+    const objects = call.values.filter(({ kind }) => kind === 'object');
+    if (isFilter(call)) return call.values;
+    return where.length > 0
+      ? where
+      : objects.length > 1 && objects[0] === call.values[0]
+        ? objects.slice(0, 1)
+        : [];
+  });
+}
+
+const conditionFieldsOf = (query: Query): string[] =>
+  [
+    ...columnsIn(query.sql?.split(/\bwhere\b/i)[1]),
+    ...filtersOf(query).flatMap((filter) =>
+      filter.kind === 'constant' ? columnsIn(`${String(filter.value)}=`) : keysIn(filter),
+    ),
+  ].map(nounOf);
+
+/** True for a compare-and-set, which the database refuses if the record has changed. */
+export function isConditional(write: Query, read: Query): boolean {
+  const selectors = conditionFieldsOf(read);
+  return (
+    conditionFieldsOf(write).some(
+      (field) => field && !isIdentityNoun(field) && (isStateNoun(field) || !selectors.includes(field)),
+    ) ||
+    write.args.some((arg) => fieldsUsed(arg, read).includes('version')) ||
+    /\bon\s+(?:conflict|duplicate)/i.test(write.sql ?? '') ||
+    /If[A-Z]|_if_|or_?create/i.test(methodOf(write.event))
+  );
+}
+
+/** The fields that a write changes, where they are visible, and the values that it stores. */
+export function changesOf(write: Query, read: Query): { fields: string[]; values: Value[] } {
+  const filters = filtersOf(write);
+  const data = write.args
+    .map((arg) => propertyIn(arg, 'data') ?? arg)
+    .filter((arg) => !filters.includes(arg) && !propertyIn(arg, 'where') && !isResultOf(arg, read));
+  const isEntitySaved = [write.receiver, ...write.args].some((value) => isResultOf(value, read));
+  const assignments = write.event.scope.run.events
+    .slice(read.index + 1, write.index)
+    .filter((event) => isEntitySaved && assignsTo(event, read));
+  const names = [
+    ...columnsIn(write.sql?.split(/\bwhere\b/i)[0]),
+    ...data.flatMap((arg) => keysIn(arg)),
+    ...assignments.map((event) => (event.kind === 'write' ? event.name : methodOf(event))),
+  ];
+  // `stock.decrease(1)` computes the new state from the old one.
+  const mutated = assignments.flatMap((event) =>
+    event.self && !/^set/i.test(methodOf(event)) ? event.self : [],
+  );
+  return {
+    fields: names.map(nounOf).filter(Boolean),
+    values: [...data, ...mutated, ...assignments.flatMap(({ values }) => values)],
+  };
+}
+
+function assignsTo(event: TraceEvent, read: Query): boolean {
+  if (event.kind === 'write') return read.results.some(({ id }) => event.id.split('=')[0]?.includes(id));
+  const operation = isResultOf(event.self, read) && operationOfMethod(methodOf(event));
+  return operation === 'update' || operation === 'insert';
+}

@@ -1,0 +1,80 @@
+import { localSite, type Command } from 'lockproof-engine';
+import { analyzeScript } from 'lockproof-engine/lua';
+import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { defineRule } from '../define-rule.js';
+import { distinct } from '../groups.js';
+import type { Locks } from '../locks/index.js';
+import { outlineOf } from '../locks/outline.js';
+import { scenarioRace } from '../locks/race-scenarios.js';
+import { placeInText } from '../locks/scripts.js';
+import { quote } from '../messages.js';
+import { placeOf } from '../syntax/place.js';
+
+export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
+  name: 'no-invalid-script',
+  description: { en: 'disallow Lua lock scripts that cannot succeed', zh: '禁止必然失败的 Lua 锁脚本' },
+  preset: 'recommended',
+  level: 'warn',
+  fix: 'none',
+  messages: {
+    undefinedVariable: {
+      en: 'This lock script uses {{name}}, which it does not declare: Redis stops the script there with an error.',
+      zh: '这段锁脚本使用了未声明的变量 {{name}}：Redis 执行到这里会报错并中止脚本。',
+    },
+    missingArgument: {
+      en: 'The lock script needs {{name}}, which this call does not pass, so it cannot succeed. Check the number of keys and arguments.',
+      zh: '锁脚本需要 {{name}}，但这次调用没有传入，脚本不可能成功。请检查键和参数的个数。',
+    },
+    syntax: {
+      en: 'This lock script is not valid Lua, so every call fails: {{name}}.',
+      zh: '这段锁脚本不是合法的 Lua，每次调用都会失败：{{name}}。',
+    },
+  },
+  check({ sourceCode, file, locks, report }) {
+    const problems = findFailingScripts(locks).flatMap((command) => {
+      const [error] = command.scriptErrors;
+      const call = localSite(command);
+      const lock = locks.at(call) ?? undefined;
+      const script = file.commandOf.get(call)?.script;
+      if (!error || error.kind === 'runtime' || (call !== command.site && !script)) return [];
+
+      if (
+        !lock &&
+        !hasLockWord(
+          [placeOf(call).words, sourceCode.getText(call), ...command.args.map(({ id }) => id)].join(' '),
+        )
+      )
+        return [];
+      const isRelease = lock?.releases.some((release) => release.call === call);
+      return {
+        ...(script && error.kind !== 'missingArgument'
+          ? placeInText(sourceCode, script, error.range)
+          : { node: call }),
+        lock,
+        messageId: error.kind,
+        data: { name: quote(error.detail) },
+        race: scenarioRace(
+          isRelease ? 'invalidRelease' : 'invalidScript',
+          { site: call, acquire: lock?.acquire?.call },
+          lock ? outlineOf(lock) : { key: 'KEYS[1]', ttlMs: null },
+        ),
+      };
+    });
+    distinct(problems, ({ node }) => node).forEach(report);
+  },
+  checkLua({ text, filename, report }) {
+    // A fragment that is joined with others, as in BullMQ, takes names from them.
+    const isWholeScript = /\bKEYS\b/.test(text) && !/@include|\brequire\b/.test(text);
+    if (!isWholeScript || !hasLockWord(filename.split(/[/\\]/).slice(-2).join(' '))) return;
+    for (const { kind, detail, range } of distinct(analyzeScript(text).errors, ({ detail }) => detail))
+      if (kind === 'undefinedVariable') report({ range, messageId: kind, data: { name: quote(detail) } });
+  },
+});
+
+const findFailingScripts = ({ verdict, commands }: Locks): Command[] =>
+  [
+    ...new Set([
+      ...commands.map(({ command }) => command),
+      ...verdict.traces.flatMap((trace) => trace.commands),
+    ]),
+  ].filter(({ scriptErrors }) => scriptErrors.length > 0);

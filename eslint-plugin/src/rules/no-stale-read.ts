@@ -1,0 +1,22 @@
+import { defineRule } from '../define-rule.js';
+import { orderingProblems } from './ordering.js';
+
+export default defineRule<'staleRead'>({
+  name: 'no-stale-read',
+  description: {
+    en: 'disallow basing a write under a lock on a read from before the acquire',
+    zh: '禁止用加锁前读到的值决定锁内的写入',
+  },
+  preset: 'recommended',
+  level: 'warn',
+  fix: 'none',
+  messages: {
+    staleRead: {
+      en: 'This is read before {{key}} is acquired on line {{acquire}}, and decides the write on line {{counterpart}}: the previous holder may have changed the record in between. Read it again under the lock.',
+      zh: '这个值在第 {{acquire}} 行对 {{key}} 加锁之前读取，却决定了第 {{counterpart}} 行的写入：上一个持有者可能已经修改了这条记录。请在锁内重新读取。',
+    },
+  },
+  check({ locks, report }) {
+    orderingProblems(locks, 'staleRead').forEach(report);
+  },
+});

@@ -1,0 +1,36 @@
+/** Shared by the rules that report ordering defects, whose message ids are the defects' names. */
+import type { Defect, Finding } from 'lockproof-engine';
+import type { Lock, Locks } from '../locks/index.js';
+import { keyOf } from '../locks/race.js';
+import { lineOf, quote } from '../messages.js';
+import type { Node } from '../types.js';
+
+interface OrderingProblem<D extends Defect> {
+  readonly node: Node;
+  readonly messageId: D;
+  readonly lock: Lock;
+  readonly finding: Finding;
+  /** All but `key` are line numbers; `line` is that of the release. */
+  readonly data: Record<'key' | 'acquire' | 'line' | 'counterpart', string>;
+}
+
+export const orderingProblems = <D extends Defect>(
+  locks: Locks,
+  ...defects: readonly D[]
+): OrderingProblem<D>[] =>
+  locks.told(...defects).map(({ defect, finding, lock }) => ({
+    node: finding.site,
+    messageId: defect,
+    lock,
+    finding,
+    data: { key: quote(keyOf(finding, lock)), ...linesOf(finding) },
+  }));
+
+function linesOf({ details, site }: Finding): Record<'acquire' | 'line' | 'counterpart', string> {
+  const line = (node: Node | null | undefined): string => lineOf(node ?? site);
+  return {
+    acquire: line(details?.acquire),
+    line: line(details?.release),
+    counterpart: line(details?.counterpart),
+  };
+}

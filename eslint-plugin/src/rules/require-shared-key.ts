@@ -1,0 +1,22 @@
+import { defineRule } from '../define-rule.js';
+import { orderingProblems } from './ordering.js';
+
+export default defineRule<'privateKey'>({
+  name: 'require-shared-key',
+  description: {
+    en: 'require a lock key that competing requests share',
+    zh: '要求相互竞争的请求使用同一个锁键',
+  },
+  preset: 'recommended',
+  level: 'warn',
+  fix: 'none',
+  messages: {
+    privateKey: {
+      en: 'The key {{key}} contains a random value or timestamp that this request has just generated: A and B lock different keys and work at the same time. Build the key from the resource that it protects.',
+      zh: '键 {{key}} 含有本次请求刚生成的随机值或时间戳：A 和 B 锁的是不同的键，会同时执行。请用被保护资源的标识来构造键。',
+    },
+  },
+  check({ locks, report }) {
+    orderingProblems(locks, 'privateKey').forEach(report);
+  },
+});
