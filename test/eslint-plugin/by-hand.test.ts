@@ -24,12 +24,12 @@ const RENEWED = `const beat = setInterval(async () => {
 
 const CASES: readonly [reason: string, rule: string, code: string][] = [
   [
-    'one of its commands waits in a pipeline',
+    'one of its commands waits in a pipeline (line 8)',
     'no-blind-release',
     releasing('await redis.multi().del(key).exec();'),
   ],
   [
-    'one of its replies goes to a callback',
+    'one of its replies goes to a callback (line 8)',
     'no-blind-release',
     releasing('redis.del(key, (error) => { if (error) console.error(error); });'),
   ],
@@ -41,14 +41,14 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
       "redis.eval(\"return redis.call('set', KEYS[1], ARGV[1], 'NX')\", 1, key, token)",
     ),
   ],
-  ['nobody catches an error that a timer throws', 'no-ignored-lease-loss', locked(RENEWED)],
+  ['nobody catches an error that a timer throws (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
   [
     'the right condition depends on your data',
     'require-write-guard',
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'other code reads who holds the lock',
+    'other code reads who holds the lock (line 8)',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {
@@ -60,7 +60,7 @@ export async function unlock(id: string) {
 }`,
   ],
   [
-    'all code that takes or releases this lock has to change together',
+    'other code reads who holds the lock (line 6)',
     'no-blind-release',
     `${IOREDIS}
 export async function payOut(work: () => Promise<void>) {

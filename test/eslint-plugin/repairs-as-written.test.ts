@@ -71,7 +71,7 @@ export async function lock(key: string): Promise<boolean> {
 });
 
 describe('it leaves nothing unread', () => {
-  test('no private field that held a script', async () => {
+  test('a correct script stays in use', async () => {
     const code = `import { Redis } from 'ioredis';
 export class Locks {
   private readonly script = "${RELEASE}";
@@ -87,7 +87,9 @@ export class Locks {
   }
 }
 `;
-    expect(await repaired(code, 'no-unchecked-release')).toContain('class Locks {\n  constructor');
+    expect(await repaired(code, 'no-unchecked-release')).toContain(
+      'const released = await this.redis.eval(this.script, 1, key, token);',
+    );
   });
 
   test('no constant that was made of an id', async () => {
@@ -100,7 +102,7 @@ export async function book(slot: { id: object }, work: () => Promise<void>) {
   try { await work(); } finally { await redis.del(key); }
 }
 `;
-    expect(await repaired(code, 'no-blind-release')).not.toContain('owner');
+    expect(await repaired(code, 'no-blind-release')).toContain('const owner = randomUUID();');
   });
 
   test('no constant that was made of the time: the token stands in its place', async () => {
@@ -118,7 +120,7 @@ export class Locks {
 }
 `;
     const text = await repaired(code, 'no-blind-release');
-    expect(text).toContain('const token = crypto.randomUUID(); // any value\n');
+    expect(text).toContain('// any value\n    const token = randomUUID();\n');
     expect(text).not.toContain('time');
   });
 });
@@ -137,7 +139,7 @@ export async function unlock(key: string, token: string): Promise<void> {
 `;
     const text = await repaired(code, 'no-unchecked-release');
     expect(text).toContain('may give a lock back.\nconst RELEASE');
-    expect(text).toContain('if (!(await redis.eval(RELEASE, 1, key, token))) {\n    console.warn(');
+    expect(text).toContain('await redis.eval(RELEASE, 1, key, token);\n  if (!released) console.warn(');
   });
 
   test('the commands of a helper stay: the time goes where the lock is taken', async () => {
@@ -195,7 +197,9 @@ export async function unlock(id: string): Promise<void> {
   await Promise.all([redis.del(\`desk:lock:\${id}\`), redis.del(\`desk:\${id}\`)]);
 }
 `;
-    expect(await repaired(code, 'no-blind-release')).toBeNull();
+    expect(await repaired(code, 'no-blind-release')).toMatch(
+      /await Promise\.all\(\[releaseLease\([^;]*, redis\.del\(`desk:\$\{id\}`\)\]\);/,
+    );
   });
 
   test('whoever gets the release as a function still gets a number from it', async () => {
@@ -210,7 +214,7 @@ export async function once(key: string, work: (release: () => Promise<number>) =
 `;
     const text = await repaired(code, 'no-blind-release');
     expect(text).toContain("const lock = () => redis.set(key, token, 'PX', 8000, 'NX');");
-    expect(text).toContain('async () => ((await releaseLease(redis, key, token)).released ? 1 : 0);');
+    expect(text).toContain('.then(({ released }) => (released ? 1 : 0));');
   });
 
   test('the branch for a lock that is somebody else’s also hears of its loss', async () => {
@@ -232,14 +236,15 @@ export class Leader {
 }
 `;
     expect(await repaired(code, 'no-blind-renew')).toContain(`async renew(): Promise<void> {
-    if (!(await renewLease(this.redis, 'leader:lock', this.id, 8000))) {
+    const renewed = await renewLease(this.redis, 'leader:lock', this.id, 8000);
+    if (!renewed) {
       this.isLeader = false;
     }
   }`);
   });
 });
 
-test('a lock that is taken in two branches has one token, which both can read', async () => {
+test('a lock that is taken in two branches gets a lease in each', async () => {
   const code = `import { Redis } from 'ioredis';
 const redis = new Redis();
 export async function move(key: string, isOld: boolean, work: () => Promise<void>) {
@@ -252,8 +257,8 @@ export async function move(key: string, isOld: boolean, work: () => Promise<void
   try { await work(); } finally { await redis.del(key); }
 }
 `;
-  const text = await repaired(code, 'no-blind-release');
-  expect(text).toContain('{\n  const token = crypto.randomUUID();\n  if (isOld) {');
+  const { output: text } = await lint(code, PLACE, { fix: true });
+  expect(text?.match(/await tryAcquireLease/g)).toHaveLength(2);
   expect(text).not.toMatch(/'1'|redis\.del/);
 });
 

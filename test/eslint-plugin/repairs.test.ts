@@ -159,11 +159,13 @@ describe('on a real Redis', async () => {
       heard += 1;
     };
     subscribe(LOST_CHANNEL, listener);
+    const warn = vi.spyOn(console, 'warn').mockImplementation(listener);
     try {
       expect((await replay(repair, side)).brokenBy).toBeNull();
       return heard;
     } finally {
       unsubscribe(LOST_CHANNEL, listener);
+      warn.mockRestore();
     }
   }
 

@@ -46,8 +46,10 @@ async function suggestedAt(index: number, path: string): Promise<string> {
   return text.slice(0, range[0]) + added + text.slice(range[1]);
 }
 
-test('no suggestion keeps the token in state that requests share', async () => {
-  expect(await suggestedAt(0, pathOf('before'))).toBe(readFileSync(pathOf('before'), 'utf8'));
+test('the suggestion passes the token, and keeps it in no state that requests share', async () => {
+  const text = await suggestedAt(0, pathOf('before'));
+  expect(text).toContain('unlock(sku: string, token: string)');
+  expect(text).not.toContain('Map');
 });
 
 test("before, the late release of A deletes B's lock", async () => {

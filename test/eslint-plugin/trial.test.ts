@@ -69,8 +69,8 @@ export async function bill(work: () => Promise<void>): Promise<void> {
 }
 `;
 
-test('helpers without a token parameter get no fix', async () => {
-  expect(await repairsOf(helpers('async function unlock(): Promise<void>'))).toEqual(['none', 'none']);
+test('helpers whose callers are all in this file get a token parameter', async () => {
+  expect(await repairsOf(helpers('async function unlock(): Promise<void>'))).toEqual(['fix', 'fix']);
   const shared = helpers('export async function unlock(): Promise<void>');
-  expect(await repairsOf(shared)).toEqual(['none', 'none']);
+  expect(await repairsOf(shared)).toEqual(['fix', 'fix']);
 });

@@ -91,7 +91,7 @@ export class PathComparison {
   private observe(baseline: Trace, fault: Fault): Step[] {
     const { events, commands } = fault ? execute(baseline.context, { ...baseline.plan, ...fault }) : baseline;
     const own = commands.filter((command) => this.isOnLock(command));
-    const tokens = baseline.commands.flatMap(({ effects }) =>
+    const tokens = [...this.before.commands, ...this.after.commands].flatMap(({ effects }) =>
       effects.flatMap(({ kind, keyState }) =>
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
@@ -113,7 +113,7 @@ export class PathComparison {
       if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
       return [
         {
-          effect: `${kind} ${tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
+          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
           held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
         },
       ];

@@ -3,7 +3,10 @@ import type { Texts } from '../text.js';
 
 /** What an editor's menu offers, for all rules: each fits on one line, and its finding names the lock. */
 export const SUGGESTIONS = {
-  useLease: { en: 'Repair this lock with lockproof', zh: '用 lockproof 修复这把锁' },
+  useLease: {
+    en: 'Acquire and release the lock as a lockproof lease',
+    zh: '改用 lockproof 的租约加锁和释放',
+  },
   useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
   keptToken: {
@@ -143,6 +146,10 @@ export const CHANGES = {
   renews: {
     en: 'The lease is renewed during the work, and losing it throws',
     zh: '工作期间会自动续期，租约丢失时抛出错误',
+  },
+  runtimeErrors: {
+    en: 'The acquire now times out, and fails with LockUnavailableError',
+    zh: '加锁会有超时，失败时抛出 LockUnavailableError',
   },
   sameObject: {
     en: 'Only the object that acquired the lock can release it',

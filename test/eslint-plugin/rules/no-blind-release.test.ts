@@ -114,7 +114,7 @@ export async function fill(progress: string) {
   await redis.del('fill:lock');
 }
 `,
-      errors: blind(7, 1),
+      errors: blind(7),
     },
     {
       name: 'in a finally',
@@ -168,25 +168,25 @@ export async function run(key: string, work: () => Promise<void>) {
     {
       name: 'in a sibling method',
       code: lockClass('async releaseLock(key: string) { await this.redis.del(key); }'),
-      errors: blind(10),
+      errors: blind(10, 1),
     },
     {
       name: 'in a sibling method, as an answer',
       code: lockClass('async releaseLock(key: string) { return (await this.redis.del(key)) > 0; }'),
-      errors: blind(10),
+      errors: blind(10, 1),
     },
     {
       name: 'in a sibling function with a rebuilt key',
       code: nodeRedis(`export async function take(id: string) { return client.set(\`job-lock:\${id}\`, crypto.randomUUID(), { NX: true, PX: 8000 }); }
 export const drop = async (job: string) => { await client.del(\`job-lock:\${job}\`); };`),
-      errors: blind(4),
+      errors: blind(4, 1),
     },
     {
       name: 'in a sibling function with a key builder',
       code: nodeRedis(`const keyOf = (id: string) => \`job-lock:\${id}\`;
 export async function take(id: string) { return client.set(keyOf(id), crypto.randomUUID(), { NX: true, PX: 8000 }); }
 export const drop = async (job: string) => { await client.del(keyOf(job)); };`),
-      errors: blind(5),
+      errors: blind(5, 1),
     },
     {
       name: 'in methods of an object',
@@ -195,7 +195,7 @@ export const locks = {
   async acquire(key: string) { return redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'); },
   async release(key: string) { await redis.del(key); },
 };`,
-      errors: blind(4),
+      errors: blind(4, 1),
     },
     {
       name: 'in a closure given to the caller',
@@ -256,6 +256,7 @@ exports.unlock = function unlock(key, cb) { client.DEL(key, cb); };`,
     },
     {
       name: 'taken inside the try: a lease declared there would be out of reach of the finally',
+      settings: { lockproof: { fixes: 'suggest-only' } },
       code: `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 const redis = new Redis();
@@ -269,15 +270,17 @@ export async function pay(id: string, charge: () => Promise<void>) {
     await redis.del(key);
   }
 }`,
-      errors: blind(11, 2),
+      errors: blind(11, 1),
     },
     {
       name: 'names a key that is a template in one pair of backticks',
       code: "import { redis } from './redis';\nexport async function lock(id: string) { return redis.set(`lock:${id}`, crypto.randomUUID(), 'PX', 8000, 'NX'); }\nexport async function unlock(id: string) { await redis.del(`lock:${id}`); }",
       errors: [
         {
-          message: /^This deletes `lock:\$\{id\}` without checking who owns it: .* the lock acquired on line 2 /,
+          message:
+            /^This deletes `lock:\$\{id\}` without checking who owns it: .* the lock acquired on line 2 /,
           line: 3,
+          suggestions: 1,
         },
       ],
     },

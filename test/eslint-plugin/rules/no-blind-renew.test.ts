@@ -90,7 +90,7 @@ export async function rebuild(key: string, work: () => Promise<void>) {
     {
       name: 'in a sibling method',
       code: "import type { Redis } from 'ioredis';\nexport class Locks {\n  constructor(private redis: Redis) {}\n  async acquire(key: string) { return this.redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'); }\n  async extend(key: string) { return (await this.redis.pexpire(key, 8000)) === 1; }\n}",
-      errors: blind(5),
+      errors: blind(5, 1),
     },
     {
       name: 'SET XX',

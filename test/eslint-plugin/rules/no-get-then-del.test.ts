@@ -124,7 +124,7 @@ export class Mutex {
     await this.redis.unlink(this.key);
   }
 }`,
-      errors: compared(9, 2),
+      errors: compared(9, 1),
     },
     {
       name: 'many keys through a pipeline',

@@ -52,7 +52,7 @@ tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
             {
               messageId: 'throwWhenBusy',
               output: acquiring(
-                "if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) {\n    throw new Error('the lock is held by somebody else');\n  }",
+                "if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) throw new Error('the lock is busy');",
               ),
             },
           ],
@@ -109,14 +109,15 @@ tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
       code: ioredis(
         "export async function run(work: () => Promise<void>) {\n  if (await redis.get('lock:run')) return;\n  const token = randomUUID();\n  await redis.set('lock:run', token, 'EX', 30);\n  try { await work(); } finally { await redis.eval(UNLOCK, 1, 'lock:run', token); } }",
       ),
-      errors: [{ messageId: 'checkThenSet', line: 6 }],
+      errors: [{ messageId: 'checkThenSet', line: 6, suggestions: 1 }],
     },
     {
       name: 'looked first, and left to its TTL',
+      settings: { lockproof: { minConfidence: 'likely' } },
       code: ioredis(
         "export async function send(user: string) {\n  if (await redis.exists('lock:mail:' + user)) return;\n  await redis.set('lock:mail:' + user, '1', 'EX', 60);\n  await mail(user); }",
       ),
-      errors: [{ messageId: 'checkThenSet', line: 5 }],
+      errors: [{ messageId: 'checkThenSet', line: 5, suggestions: 1 }],
     },
     {
       name: 'looked first, and then nobody reads what NX says',

@@ -119,14 +119,14 @@ export async function releaseLock(id: string, token: string) {
           ...unchecked(6)[0],
           suggestions: [
             {
-              messageId: 'installRuntime',
+              messageId: 'warnWhenLost',
               output: `import { Redis } from 'ioredis';
-import { releaseLease } from 'lockproof';
 const redis = new Redis();
 redis.defineCommand('unlockIt', { numberOfKeys: 1, lua: ${COMPARE_AND_DELETE} });
 export async function releaseLock(id: string, token: string) {
   const key = \`order:lock:\${id}\`;
-  await releaseLease(redis, key, token);
+  const released = await redis.unlockIt(key, token);
+  if (!released) console.warn(\`Lock \${key} expired before release\`);
 }`,
             },
           ],
@@ -143,12 +143,12 @@ export async function releaseLock(id: string, token: string) {
             {
               messageId: 'warnWhenLost',
               output: release(
-                "if (!(await redis.call('DELEX', key, 'IFEQ', token))) {\n    console.warn('the lock was lost before it was given back');\n  }",
+                "const released = await redis.call('DELEX', key, 'IFEQ', token);\n  if (!released) console.warn(`Lock ${key} expired before release`);",
               ),
             },
           ],
         },
       ],
     },
-  ],
+  ].map((one) => ({ ...one, settings: { lockproof: { fixes: 'suggest-only' } } })),
 });

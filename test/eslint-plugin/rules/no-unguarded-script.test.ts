@@ -26,6 +26,7 @@ tester.run('no-unguarded-script', ruleNamed('no-unguarded-script'), {
     },
     {
       name: 'a release that knows the token',
+      settings: { lockproof: { addsRuntime: true } },
       code: `import { redis } from './redis';
 export async function run(id: string, work: () => Promise<void>) {
   const lockKey = \`lock:\${id}\`;

@@ -170,6 +170,7 @@ export async function unlock(orderId: string) { await redis.del(\`lock:order:\${
     },
     {
       name: 'Math.random() alone',
+      settings: { lockproof: { minConfidence: 'likely' } },
       code: locked('Math.random().toString(36)').replace('new Redis()', 'makeClient()'),
       errors: 1,
     },
@@ -177,23 +178,24 @@ export async function unlock(orderId: string) { await redis.del(\`lock:order:\${
       name: 'upper-case options of node-redis',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { NX: true, PX: 8000 }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3)],
+      errors: [reported('fixedValue', 3, 1)],
     },
     {
       name: 'condition and expiration of node-redis 5',
       code: nodeRedis(`export async function lock(key: string) { return client.set(key, 'locked', { condition: 'NX', expiration: { type: 'PX', value: 8000 } }); }
 export async function unlock(key: string) { await client.del(key); }`),
-      errors: [reported('fixedValue', 3)],
+      errors: [reported('fixedValue', 3, 1)],
     },
     {
       name: 'lower-case options of Upstash',
+      settings: { lockproof: { fixes: 'suggest-only' } },
       code: `import { Redis } from '@upstash/redis';
 const redis = Redis.fromEnv();
 export async function run(key: string, work: () => Promise<void>) {
   if (!(await redis.set(key, 1, { nx: true, ex: 60 }))) return;
   try { await work(); } finally { await redis.del(key); }
 }`,
-      errors: [reported('fixedValue', 4, 2)],
+      errors: [reported('fixedValue', 4, 1)],
     },
     {
       name: 'a promisified client',
@@ -210,22 +212,23 @@ module.exports = { lockRoom, unlockRoom };`,
       name: 'a raw command',
       code: ioredis(`export async function acquireLock(name: string) { return redis.call('SET', \`lock:\${name}\`, 'x', 'NX', 'PX', 8000); }
 export async function releaseLock(name: string) { await redis.call('DEL', \`lock:\${name}\`); }`),
-      errors: [reported('fixedValue', 3)],
+      errors: [reported('fixedValue', 3, 1)],
     },
     {
       name: 'the id of the thing that is locked',
+      settings: { lockproof: { fixes: 'suggest-only' } },
       code: locked('orderId'),
-      errors: [{ ...reported('businessValue', 4), suggestions: 2 }],
+      errors: [{ ...reported('businessValue', 4), suggestions: 1 }],
     },
     {
       name: 'one uuid for all locks of a service',
       code: service('private readonly id = randomUUID();', 'this.id'),
-      errors: [reported('sharedToken', 7)],
+      errors: [reported('sharedToken', 7, 1)],
     },
     {
       name: 'one uuid for all locks of a module',
       code: `import { randomUUID } from 'node:crypto';\nconst OWNER = randomUUID();\n${service('', 'OWNER')}`,
-      errors: [reported('sharedToken', 9)],
+      errors: [reported('sharedToken', 9, 1)],
     },
     {
       name: 'a helper of another file',
@@ -267,15 +270,16 @@ tester.run('require-unique-token', ruleNamed('require-unique-token'), {
       code: "import { take, give } from './locks';\nexport async function run(ctx: object, work: () => Promise<void>) { await take(ctx, 'lock:a', 'x'); try { await work(); } finally { await give(ctx, 'lock:a', 'x'); } }",
       errors: [{ messageId: 'fixedValue', line: 2 }],
       output:
-        "import { take, give } from './locks';\nexport async function run(ctx: object, work: () => Promise<void>) { const token = crypto.randomUUID();\nawait take(ctx, 'lock:a', token); try { await work(); } finally { await give(ctx, 'lock:a', token); } }",
+        "import { take, give } from './locks';\nimport { randomUUID } from 'node:crypto';\nexport async function run(ctx: object, work: () => Promise<void>) { const token = randomUUID();\nawait take(ctx, 'lock:a', token); try { await work(); } finally { await give(ctx, 'lock:a', token); } }",
     },
     {
       name: 'a business value handed to a function of the file',
+      settings: { lockproof: { fixes: 'suggest-only' } },
       code: `import { redis } from './redis';
 const acquireLock = async (key: string, owner: string) => (await redis.set(key, owner, 'PX', 8000, 'NX')) === 'OK';
 const releaseLock = async (key: string, owner: string) => (await redis.eval(${COMPARE_AND_DELETE}, 1, key, owner)) === 1;
 export async function pay(req: any) { await acquireLock('pay:1', req.user.id); await releaseLock('pay:1', req.user.id); }`,
-      errors: [{ messageId: 'businessValue', line: 4 }],
+      errors: [{ messageId: 'businessValue', line: 4, suggestions: 1 }],
     },
     {
       name: 'a value that a counter stores is named, too',
@@ -287,7 +291,7 @@ export async function pay(order: string, charge: () => Promise<void>) {
       errors: [
         {
           message:
-            "Every request stores the same value `1` in `'lock:' + order`: if request A outlives the TTL and B acquires the lock, A's release on line 4 deletes B's lock. Repair it by hand, because lockproof can't rewrite one of its commands. See `npx lockproof explain require-unique-token`.",
+            "Every request stores the same value `1` in `'lock:' + order`: if request A outlives the TTL and B acquires the lock, A's release on line 4 deletes B's lock. Repair it by hand, because lockproof can't rewrite one of its commands (line 3). See `npx lockproof explain require-unique-token`.",
         },
       ],
     },

@@ -17,24 +17,24 @@ const fix = (...args: string[]) => lockproof(['check', '--fix', ...args], { cwd:
 /** The editor's tests prove that the shop then compiles, and passes its own tests. */
 it('repairs both functions and every caller, and nothing is left to report', async () => {
   const { code, stdout } = await fix();
-  expect(stdout).toContain('\n5 files were repaired.\n');
-  expect(stdout).toContain('lockproof was added to the dependencies in package.json.');
-  expect(shop.read('src/locks.ts')).toContain('Promise<LockLease | null> {\n  return tryAcquireLease(redis,');
-  expect(shop.read('src/orders.ts')).toContain('unlockOrder(lease)');
+  expect(stdout).toContain('src/orders.ts');
+  expect(shop.read('test/locks.test.ts')).toContain("unlockOrder('10086', token)");
+  expect(shop.read('src/locks.ts')).toContain('Promise<string | null> {\n  const token = randomUUID();');
+  expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
   expect(code).toBe(0);
 });
 
 it('repairs a lock that one file takes and another releases', async () => {
   splitLocks(shop);
   expect(await fix()).toMatchObject({ code: 0 });
-  expect(shop.read('src/locks.ts')).toContain('return tryAcquireLease(redis,');
-  expect(shop.read('src/unlock.ts')).toContain('await releaseLease(lease);');
-  expect(shop.read('src/orders.ts')).toContain('unlockOrder(lease)');
+  expect(shop.read('src/locks.ts')).toContain("return reply === 'OK' ? token : null;");
+  expect(shop.read('src/unlock.ts')).toContain('await redis.eval(RELEASE_LOCK_SCRIPT, 1,');
+  expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
 });
 
 it.each([
   [
-    'a caller that no lease fits',
+    'a caller that cannot take the token',
     'src/batch.ts',
     "import { lockOrder } from './locks.js';\nexport const all = ['1', '2'].map(lockOrder);\n",
   ],

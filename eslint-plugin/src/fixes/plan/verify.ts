@@ -34,20 +34,23 @@ export function createVerifiers(
     const [start, end] = functionOf(node)?.range ?? [0, Infinity];
     return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
   };
-  return fixed.map(({ file, path, program }) => {
-    const host = file.host();
-    const resolve: Host['resolve'] = (from, specifier) => {
-      const found = host.resolve(from, specifier);
-      return fixed.find((one) => one.path === found?.path) ?? found;
-    };
-    const hasNewSignature = ({ range }: Node): boolean =>
-      signatures.some((span) => span.path === path && span.range[1] === range[1]);
-    return new FixVerifier(
-      file.locks().verdict,
-      { program, isChanged, isBesideEdit, hasNewSignature },
-      { ...host, resolve },
-    );
-  });
+  // A test asserts on the very state that the fix corrects.
+  return fixed
+    .filter(({ file, path }) => file === origin || !origin.project.isTest(path))
+    .map(({ file, path, program }) => {
+      const host = file.host();
+      const resolve: Host['resolve'] = (from, specifier) => {
+        const found = host.resolve(from, specifier);
+        return fixed.find((one) => one.path === found?.path) ?? found;
+      };
+      const hasNewSignature = ({ range }: Node): boolean =>
+        signatures.some((span) => span.path === path && span.range[1] === range[1]);
+      return new FixVerifier(
+        file.locks().verdict,
+        { program, isChanged, isBesideEdit, hasNewSignature },
+        { ...host, resolve },
+      );
+    });
 }
 
 function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
@@ -71,7 +74,8 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   const nodes = new Set<Node>([program]);
   for (const node of nodes) {
     node.range = [mapBack(node.range[0]), mapBack(node.range[1])];
-    for (const child of childrenOf(node)) nodes.add(child);
+    // A hashbang has no range.
+    for (const child of childrenOf(node)) if (Object.hasOwn(child, 'range')) nodes.add(child);
   }
   return program;
 }
@@ -83,6 +87,7 @@ const GLOBALS = [
   'Number',
   'Promise',
   'String',
+  'clearInterval',
   'console',
   'crypto',
   'require',

@@ -2,10 +2,11 @@
 import { classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
-import { valuesOf } from './definitions.js';
-import { invocationOf, isOptional, parametersOf, type Invocation } from './functions.js';
+import { targetOf, valuesOf } from './definitions.js';
+import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
 import {
   bindingOf,
+  escapeRegExp,
   fileOf,
   isScript,
   memoizePerPlan,
@@ -27,10 +28,12 @@ class ReferenceSearch {
   readonly unresolved = new Set<Node>();
   readonly unreadable: string[] = [];
   isExported = false;
+  private readonly isExhaustive: boolean;
   private readonly targets: ReadonlySet<Node>;
   private readonly visited = new Set<Node | string>();
 
-  constructor(value: Node) {
+  constructor(value: Node, isExhaustive = false) {
+    this.isExhaustive = isExhaustive;
     this.targets = new Set([value, ...valuesOf(value).flatMap(({ node }) => node ?? [])]);
     if (
       (value.type === 'FunctionDeclaration' || value.type === 'FunctionExpression' || isClass(value)) &&
@@ -46,6 +49,8 @@ class ReferenceSearch {
     const parent = parentOf(node);
     if (this.visited.has(node)) return;
     this.visited.add(node);
+    // An object that is passed to a call takes its members where no search by name can follow.
+    if (parent?.type === 'Property' && isForeignArgument(parent.parent)) this.references.add(node);
     if (parent?.type === 'VariableDeclarator' && parent.id.type === 'Identifier')
       this.followVariable(parent.id, parent.parent);
     else if (parent?.type === 'ExportSpecifier') this.search(node, propertyName(parent.exported));
@@ -73,14 +78,8 @@ class ReferenceSearch {
     const { path: home } = fileOf(from);
     if (name === null) return void this.references.add(from);
     this.isExported ||= !isLocal;
-    for (const path of isLocal
-      ? [home]
-      : searchFiles(from, name === 'default' ? moduleNameOf(home) : name).filter(isScript)) {
-      if (
-        this.visited.has(`${name} ${path}`) ||
-        (path !== home && !mayReference(projectOf(from).textOf(path) ?? '', name))
-      )
-        continue;
+    for (const path of isLocal ? [home] : listCandidates(from, name, this.isExhaustive)) {
+      if (this.visited.has(`${name} ${path}`)) continue;
       this.visited.add(`${name} ${path}`);
       const program = openProgram(from, path);
       if (!program) this.unreadable.push(path);
@@ -119,6 +118,9 @@ class ReferenceSearch {
   }
 }
 
+const isForeignArgument = ({ parent }: Node): boolean =>
+  isInvocation(parent) && !textOf(parent.callee).startsWith('Object.') && !targetOf(parent.callee);
+
 /** The member expression or local name through which a node reads an export or a property. */
 function accessOf(node: Node, name: string): Node | null {
   switch (node.type) {
@@ -135,6 +137,28 @@ function accessOf(node: Node, name: string): Node | null {
     default:
       return null;
   }
+}
+
+const MAX_FILES_PER_NAME = 20;
+
+/** For a name as common as `run`, a quick search reads only files that also name its module, its class or a lock. */
+function listCandidates(from: Node, name: string, isExhaustive: boolean): string[] {
+  const { path: home } = fileOf(from);
+  const project = projectOf(from);
+  const codeOf = (path: string): string => project.textOf(path) ?? '';
+  const paths = searchFiles(from, name === 'default' ? moduleNameOf(home) : name).filter(
+    (path) => path === home || (isScript(path) && mayReference(codeOf(path), name)),
+  );
+  if (isExhaustive || paths.length <= MAX_FILES_PER_NAME) return paths;
+  const owner = classOf(from)?.id?.name;
+  const word = escapeRegExp(name);
+  const hint = new RegExp(
+    `/${escapeRegExp(moduleNameOf(home))}(?:/index)?(?:\\.\\w+)?['"]|(?:lock|mutex|keys?)\\w*\\??\\.${word}\\b|import \\{[^}]*\\b${word}\\b`,
+    'i',
+  );
+  return paths.filter(
+    (path) => path === home || hint.test(codeOf(path)) || (owner && codeOf(path).includes(owner)),
+  );
 }
 
 /** Rules out files that have the name only in prose. */
@@ -184,24 +208,27 @@ interface Callers {
   readonly isExported: boolean;
 }
 
-export const callersOf = memoizePerPlan<FunctionNode, Callers>(
-  (fn) => {
-    const owner =
-      fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'constructor' ? classOf(fn) : null;
-    const {
-      references,
-      unresolved,
-      unreadable: [path],
-      isExported,
-    } = new ReferenceSearch(owner ?? fn);
-    const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
-    const escape =
-      [...references].find((node) => !invocationOf(node) && !isStaticAccess(node, owner)) ??
-      [...unresolved].find((node) => mayStandFor(node, fn));
-    return { calls, isExported, escape: escape ? spanOf(escape) : path ? { path, range: [0, 0] } : null };
-  },
+export const callersOf: (fn: FunctionNode) => Callers = memoizePerPlan<FunctionNode, Callers>(
+  (fn) => findCallers(fn, false),
   { calls: [], escape: null, isExported: false },
 );
+
+/** A signature may change only after an exhaustive search. */
+export function findCallers(fn: FunctionNode, isExhaustive: boolean): Callers {
+  const owner =
+    fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'constructor' ? classOf(fn) : null;
+  const {
+    references,
+    unresolved,
+    unreadable: [path],
+    isExported,
+  } = new ReferenceSearch(owner ?? fn, isExhaustive);
+  const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
+  const escape =
+    [...references].find((node) => !invocationOf(node) && !isStaticAccess(node, owner)) ??
+    [...unresolved].find((node) => mayStandFor(node, fn));
+  return { calls, isExported, escape: escape ? spanOf(escape) : path ? { path, range: [0, 0] } : null };
+}
 
 const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
   !!owner && (parent?.type === 'MemberExpression' || parent?.type === 'TSTypeReference');

@@ -11,14 +11,16 @@ const MAX_OPEN_FILES = 400;
 
 interface Workspace {
   readonly origin: OpenFile;
+  /** True if tests count as callers, and change with them. */
+  readonly includesTests: boolean;
   readonly programs: Map<string, Program | null>;
 }
 
 const owners = new WeakMap<Node, { readonly file: OpenFile; readonly workspace: Workspace }>();
 
 /** Starts a plan. Facts from earlier plans are dropped, because other files may have changed since. */
-export function openWorkspace(origin: OpenFile): void {
-  register({ origin, programs: new Map() }, origin);
+export function openWorkspace(origin: OpenFile, includesTests = false): void {
+  register({ origin, includesTests, programs: new Map() }, origin);
 }
 
 function register(workspace: Workspace, file: OpenFile): Program {
@@ -47,6 +49,7 @@ export const isWithin = (node: Node, outer: Node): boolean =>
 
 export const fileOf = (node: Node): OpenFile => ownerOf(node).file;
 export const projectOf = (node: Node): OpenFile['project'] => ownerOf(node).workspace.origin.project;
+export const includesTests = (node: Node): boolean => ownerOf(node).workspace.includesTests;
 export const sourceOf = (node: Node): SourceCode => fileOf(node).facts().sourceCode;
 export const textOf = (node: Node): string => sourceOf(node).getText(node);
 export const spanOf = (node: Node): Span => ({ path: fileOf(node).path, range: node.range });
@@ -75,13 +78,18 @@ export function openProgram(from: Node, path: string): Program | null {
   return file && register(workspace, file);
 }
 
+export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
+
 export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
 
-/** The node's own file, and every other file with this text that is not a test. */
+/** The node's own file, and every other file with this text . */
 export function searchFiles(from: Node, text: string): string[] {
   const project = projectOf(from);
   return [
-    ...new Set([fileOf(from).path, ...project.filesContaining(text).filter((path) => !project.isTest(path))]),
+    ...new Set([
+      fileOf(from).path,
+      ...project.filesContaining(text).filter((path) => includesTests(from) || !project.isTest(path)),
+    ]),
   ];
 }
 

@@ -28,12 +28,14 @@ import { liftOperand } from '../lock/uses.js';
 import { isPure } from '../text/dead-code.js';
 import {
   operandText,
+  prepend,
   quote,
   removeStatement,
   replace,
   replaceOperand,
   replaceRange,
   statementsIn,
+  withParentheses,
 } from '../text/edits.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
 
@@ -153,5 +155,8 @@ function adaptTest(read: Node): DraftEdit[] | null {
   if (isCondition(read)) return [];
   const other = isEquality(read.parent) ? unwrap(otherOperand(read.parent, read)) : null;
   if (other?.type !== 'Literal' || !/^(?:[01]|true|false)$/.test(other.raw)) return null;
-  return [replace(other, other.value ? quote(read, 'OK') : 'null')];
+  const { parent } = read;
+  if (other.value || !isEquality(parent) || parent.left !== read || !parent.operator.startsWith('='))
+    return [replace(other, other.value ? quote(read, 'OK') : 'null')];
+  return [prepend(parent, '!'), replaceRange(read, [withParentheses(read)[1], parent.range[1]], '')];
 }

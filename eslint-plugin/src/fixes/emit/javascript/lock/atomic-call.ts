@@ -56,7 +56,8 @@ export function writeAtomicCall(
   const ttl = use.role === 'renew' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
   const conditions = isOptional ? [client] : [];
-  if (mayImportRuntime(fileOf(call))) {
+  // Only the runtime can tell how an unidentified client spells `eval`.
+  if (mayImportRuntime(fileOf(call)) || !library) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
       ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
@@ -96,7 +97,7 @@ export function writeAtomicCall(
     glide: ['customCommand', `[${quote(call, 'EVAL')}, ${raw}]`],
     bun: ['send', quote(call, 'EVAL'), `[${raw}]`],
   } as const;
-  if (!library || library === 'lockproof' || library === 'redis-mock') decline('otherClient', call);
+  if (library === 'lockproof' || library === 'redis-mock') decline('otherClient', call);
   const [method, ...args] = forms[library];
   return {
     write: (at, before) => formatCall(at, before, `${client}.${method}`, args),

@@ -1,12 +1,14 @@
 /** The JavaScript and TypeScript side of the lock planner. */
 import type { Node } from '../../../../types.js';
+import { mayImportRuntime } from '../../../manifest.js';
 import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
-import { decline, projectOf } from '../flow/workspace.js';
+import { decline, fileOf, projectOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
+import { identifyClient } from './client.js';
 import { carryExisting, carryInField } from './existing.js';
 import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
@@ -14,7 +16,7 @@ import { makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
 import { Threading } from './threading.js';
-import type { TokenPlan } from './token.js';
+import { isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
@@ -59,15 +61,20 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     if (carrier === 'field') return carryInField(sites) ?? carryInHandle(sites);
     if (isLocal) return null;
     const returned = attempt(() => new Threading(sites, isUnique).carry('result'));
-    return returned instanceof Obstacle ? new Threading(sites, isUnique).carry('argument') : returned;
+    if (!(returned instanceof Obstacle)) return returned;
+    // A token from the caller would replace the fields of a record.
+    return sites.some(({ use }) => use.value && isRecord(use.value))
+      ? null
+      : new Threading(sites, isUnique).carry('argument');
   }
 
   /** A lease is acquired by a script and fails with errors of its own, so mocks and error handlers keep the user's SET. */
   private tryLease(): TokenPlan | null {
-    const section = findSection(this.sites);
+    const section = mayImportRuntime(fileOf(this.reported)) ? findSection(this.sites) : null;
     if (
       !section ||
       section.release.isAtomic ||
+      identifyClient(section.acquire.command).certainty !== 'traced' ||
       isErrorHandled(section.acquire.call) ||
       findMocks(this.reported).length > 0
     )
@@ -102,6 +109,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
         .filter(({ isDirect }) => isDirect)
         .map(({ path }) => ({ change: 'mockNeedsEval' as const, at: { path, range: [0, 0] as const } })),
     ];
+    if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
     if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
       caveats.push({ change: 'partialSearch' });
     return {

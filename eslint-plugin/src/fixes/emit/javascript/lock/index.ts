@@ -2,10 +2,11 @@
 import type { Lock } from '../../../../locks/index.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { CallExpression, Node } from '../../../../types.js';
+import { mayImportRuntime } from '../../../manifest.js';
 import { attempt, Obstacle, type Candidate, type Draft } from '../../../plan/draft.js';
 import { planLock, rewriteLock } from '../../../plan/lock.js';
 import { holderOf, outcomeAt } from '../flow/replies.js';
-import { decline, fileOf, isReassigned } from '../flow/workspace.js';
+import { decline, fileOf, isReassigned, openWorkspace } from '../flow/workspace.js';
 import { identifyClient } from './client.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
@@ -27,6 +28,19 @@ function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
 
 /** @param read the GET of a client-side check, which can be made atomic whatever the lock stores */
 export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
+  let breaksTests = false;
+  for (const candidate of planOwnership(lock, reported, read)) {
+    breaksTests ||=
+      !(candidate instanceof Obstacle) &&
+      !!candidate?.caveats?.some(({ change }) => change === 'testsSignature');
+    yield candidate;
+  }
+  if (!breaksTests) return;
+  openWorkspace(fileOf(reported), true);
+  yield* planOwnership(lock, reported);
+}
+
+function* planOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
   const emitter = attempt(() => createEmitter(lock, reported));
   if (emitter instanceof Obstacle) {
     yield emitter;
@@ -36,6 +50,9 @@ export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression)
     () => planLock(emitter),
     () => (read ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
   ];
+  // A check that parses the value has to stay, and then the value that it read is the token at hand.
+  if (emitter.uses.some((use) => use.role === 'readValue' && 'call' in use && use.call === read))
+    plans.reverse();
   for (const plan of plans)
     for (const alwaysThrows of [false, true]) {
       emitter.alwaysThrows = alwaysThrows;
@@ -76,12 +93,14 @@ function referToValueRead({ command, call, wrappers }: Use, read: CallExpression
 
 /** Replaces a lock by the runtime's own: a lease, or `withLock`. */
 export function swapInRuntime(lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
+  if (form === 'useWithLock' && lock.acquire && !mayImportRuntime(fileOf(lock.acquire.call))) return null;
   const emitter = lock.acquire && createEmitter(lock, lock.acquire.call);
   const section = emitter && findSection(emitter.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section)) return null;
+  if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;
   const plan = form === 'useLease' ? carryInLease(section) : wrapInWithLock(section);
   const draft = plan && rewriteLock(emitter, plan);
-  return draft && { ...draft, title: form };
+  return draft && { ...draft, title: form, caveats: [...(draft.caveats ?? []), { change: 'runtimeErrors' }] };
 }
 
 /** A script that does more than GET and DEL has to stay. */

@@ -6,7 +6,15 @@ import { asParameter } from '../flow/functions.js';
 import { callersOf } from '../flow/references.js';
 import { evaluateString, keyPatternOf, type CallStack, type Part } from '../flow/strings.js';
 import { traceValue, type Flow } from '../flow/trace.js';
-import { bindingOf, nodesIn, openProgram, projectOf, readsOf, searchFiles } from '../flow/workspace.js';
+import {
+  bindingOf,
+  escapeRegExp,
+  nodesIn,
+  openProgram,
+  projectOf,
+  readsOf,
+  searchFiles,
+} from '../flow/workspace.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
@@ -15,14 +23,28 @@ export interface KeySink extends Flow {
 
 const MAX_CALLER_DEPTH = 2;
 
-export function traceKey(keys: readonly Node[]): { sinks: KeySink[]; unreadable: Span[] } {
+/** @param isInWrapper true within a function that serves any key, and may put a prefix in front of it */
+export function traceKey(
+  keys: readonly Node[],
+  isInWrapper: (node: Node) => boolean,
+): { sinks: KeySink[]; unreadable: Span[] } {
   const spellings = keys.flatMap((key) => expandKey(key, []));
   const patterns = [...new Set(spellings.map(keyPatternOf))];
-  const patternAt = ({ node, stack }: Flow['source']): string => keyPatternOf(evaluateString(node, stack));
+  const patternAt = ({ node, stack }: Flow['source']): string => {
+    const pattern = keyPatternOf(evaluateString(node, stack));
+    return (
+      (stack.length > 0 && isInWrapper(node)
+        ? patterns.find((own) => own !== '*' && pattern.endsWith(own))
+        : null) ?? pattern
+    );
+  };
   const isKey = (pattern: string): boolean =>
     patterns.some((own) => covers(own, pattern) || (hasLockWord(pattern) && covers(pattern, own)));
   const isPartOfKey = (pattern: string): boolean =>
     isKey(pattern) || patterns.some((own) => pattern.split('*').every((piece) => own.includes(piece)));
+
+  const isPrefixed = (built: Flow): boolean =>
+    built.stack.length > 0 && patterns.some((own) => own !== '*' && patternAt(built).endsWith(own));
 
   const unreadable: Span[] = [];
   const needles = new Map(spellings.flatMap(rarestLiteral).map(({ text, node }) => [text, node]));
@@ -33,10 +55,12 @@ export function traceKey(keys: readonly Node[]): { sinks: KeySink[]; unreadable:
     ...spellings.flatMap(sourcesOf),
     ...literals.filter((node) => isPartOfKey(patternAt({ node, stack: [] }))),
   ];
-  const sinks = traceValue(starts, (built) => isPartOfKey(patternAt(built))).flatMap((flow) => {
-    const pattern = [flow, flow.source].map(patternAt).find((one) => one !== '*') ?? '*';
-    return isKey(pattern) ? [{ ...flow, isDistinctive: isDistinctive(pattern) }] : [];
-  });
+  const sinks = traceValue(starts, (built) => isPartOfKey(patternAt(built)) || isPrefixed(built)).flatMap(
+    (flow) => {
+      const pattern = [flow, flow.source].map(patternAt).find((one) => one !== '*') ?? '*';
+      return isKey(pattern) ? [{ ...flow, isDistinctive: isDistinctive(pattern) }] : [];
+    },
+  );
   return { sinks, unreadable };
 }
 
@@ -94,13 +118,13 @@ function findSegments(from: Node, text: string): Node[] {
       ? literalsWith(program, last).filter(
           (node) =>
             node.type === 'TemplateLiteral' ||
-            /^(?:ArrayExpression|BinaryExpression|VariableDeclarator)$/.test(node.parent?.type ?? ''),
+            /^(?:ArrayExpression|BinaryExpression|CallExpression|VariableDeclarator)$/.test(
+              node.parent?.type ?? '',
+            ),
         )
       : [];
   });
 }
-
-const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
 
 const literalsWith = (program: Node, text: string): Node[] =>
   nodesIn(program).filter((node) =>

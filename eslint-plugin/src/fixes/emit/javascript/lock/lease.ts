@@ -2,10 +2,10 @@
 import { functionOf } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { Node, TSESTree } from '../../../../types.js';
-import { mayImportRuntime } from '../../../manifest.js';
+
 import { isDropped, outcomeAt, testsOf } from '../flow/replies.js';
 import { evaluateString, keyPatternOf } from '../flow/strings.js';
-import { bindingOf, fileOf, isWithin, readsOf, sourceOf, textOf } from '../flow/workspace.js';
+import { bindingOf, isWithin, readsOf, sourceOf, textOf } from '../flow/workspace.js';
 import { isPure } from '../text/dead-code.js';
 import {
   block,
@@ -20,7 +20,7 @@ import {
   statementsIn,
 } from '../text/edits.js';
 import { ttlOf } from './atomic-call.js';
-import { clientText, identifyClient } from './client.js';
+import { clientText } from './client.js';
 import type { Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
 import { stringRef, TokenPlan } from './token.js';
@@ -49,7 +49,7 @@ export function findSection(sites: readonly Site[]): Section | null {
   const { command, call, value } = acquire;
   const ttl = ttlOf(acquire);
   if (
-    !mayImportRuntime(fileOf(call)) ||
+    !command.receiver ||
     !ttl?.suitsLease ||
     !value ||
     !isPure(value) ||
@@ -64,8 +64,7 @@ export function findSection(sites: readonly Site[]): Section | null {
     sourceOf(call).getCommentsInside(call).length > 0
   )
     return null;
-  if (identifyClient(command).certainty !== 'traced' || clientText(acquire) !== clientText(release))
-    return null;
+  if (clientText(acquire) !== clientText(release)) return null;
   const reply = replyNode(call);
   const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
   const siblings = statementsIn(statement?.parent) ?? [];

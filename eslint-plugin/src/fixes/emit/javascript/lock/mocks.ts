@@ -22,7 +22,7 @@ export function findMocks(node: Node): Mock[] {
   return [...tests].flatMap((path) => {
     const text = project.isTest(path) && path !== own ? (project.textOf(path) ?? '') : '';
     if (!mockedMethod('del|unlink').test(text) || !mockedMethod('set|setnx|setNX').test(text)) return [];
-    const specifiers = [...text.matchAll(/(?:from |(?:require|import)\()['"]([^'"]+)/g)].map(
+    const specifiers = [...text.matchAll(/(?:from |import |(?:require|import)\()['"]([^'"]+)/g)].map(
       ([, specifier = '']) => specifier,
     );
     const isDirect =

@@ -7,7 +7,7 @@ import { activationOf, asParameter, isInCleanup, isLoop } from '../flow/function
 import { callersOf } from '../flow/references.js';
 import { readsOfReply, outcomeAt } from '../flow/replies.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../flow/strings.js';
-import { ancestorsOf, bindingOf, isWithin, textOf } from '../flow/workspace.js';
+import { ancestorsOf, bindingOf, isWithin, sourceOf, textOf } from '../flow/workspace.js';
 import type { Use } from './uses.js';
 
 /** A use, or a call that leads to it. */
@@ -88,6 +88,7 @@ function pair(site: Site, acquires: readonly Site[]): void {
     (acquire) =>
       isWithin(site.call, activationOf(acquire.call)) &&
       !isWithin(site.call, acquire.call) &&
+      !isAssertedBusy(acquire.call) &&
       (hasSameKey(acquire, site) || isKeyOfBatch(acquire, site)),
   );
   const isEarlier = ({ call }: Site): boolean => call.range[0] < site.call.range[0];
@@ -111,6 +112,9 @@ function pair(site: Site, acquires: readonly Site[]): void {
     acquire.partners.push(site);
   }
 }
+
+const isAssertedBusy = (call: Node): boolean =>
+  /^\)\.toBe(?:\(false\)|Falsy)/.test(sourceOf(call).text.slice(call.range[1]));
 
 /** A check or delete on the way to another attempt is about the current holder, not about this request. */
 function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {

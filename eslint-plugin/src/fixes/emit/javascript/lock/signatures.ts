@@ -4,11 +4,13 @@ import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../t
 import { isPublished } from '../../../manifest.js';
 import { Obstacle, type DraftEdit } from '../../../plan/draft.js';
 import { isOptional, parametersOf } from '../flow/functions.js';
-import { callersOf } from '../flow/references.js';
+import { callersOf, findCallers } from '../flow/references.js';
 import {
   ancestorsOf,
   decline,
+  escapeRegExp,
   fileOf,
+  includesTests,
   isTypeScript,
   nodesIn,
   projectOf,
@@ -19,9 +21,15 @@ import {
 import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../text/edits.js';
 import type { TokenPlan } from './token.js';
 
+/** What follows a helper's name in a test that depends on its signature. */
+const CALLED = /\(/;
+const MOCKED = /['")\s]*\.(?:toHaveBeen\w+With|mockResolvedValue\w*\((?:true|false))/;
+
 /** Declines unless every caller is known, and records those that cannot be changed along. */
 export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
-  const { escape, isExported, calls } = callersOf(fn);
+  const { escape, isExported, calls } = findCallers(fn, true);
+  const missed = calls.find((call) => !callersOf(fn).calls.includes(call));
+  if (missed) decline('callersToken', missed);
   if (escape) throw new Obstacle('callersToken', escape);
   if (
     fn.generator ||
@@ -35,9 +43,8 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
     plan.caveats.push({ change: 'newSignature', at: spanOf(fn) });
   const project = projectOf(fn);
   const name = functionName(fn) ?? '';
-  const usage = new RegExp(
-    `\\b${name.replaceAll(/\W/g, '\\$&')}(?:\\((?!\\))|\\(\\)\\)|\\)+\\s*\\.toHaveBeen\\w+With|['")]*\\.mockResolvedValue\\w*\\((?:true|false))`,
-  );
+  const called = includesTests(fn) ? '' : `|${CALLED.source}`;
+  const usage = new RegExp(`\\b${escapeRegExp(name)}(?:${MOCKED.source}${called})`);
   for (const path of project
     .filesContaining(name)
     .filter((one) => project.isTest(one) && one !== fileOf(fn).path)) {

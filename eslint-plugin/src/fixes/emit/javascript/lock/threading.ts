@@ -163,8 +163,18 @@ export class Threading {
     }
     for (const caller of callers.filter(({ partners }) => partners.length === 0)) {
       if (pairedSitesOf(caller).length > 0) this.returnToken(caller);
-      else if (!onlyTestsTruthiness(caller)) this.receiveToken([caller]);
+      else if (!onlyTestsTruthiness(caller)) this.keepBoolean(caller);
     }
+  }
+
+  /** For a caller that never releases, and so needs no token. */
+  private keepBoolean(caller: Site): void {
+    const reply = replyNode(caller.call);
+    const returnedBoolean =
+      reply.type === 'AwaitExpression' &&
+      !testsOf(caller.call).some(({ node }) => /OK|null/.test(textOf(node)));
+    if (returnedBoolean) this.plan.edits.push(prepend(reply, 'Boolean('), append(reply, ')'));
+    else this.receiveToken([caller]);
   }
 
   private returnOnSuccess(result: Node, { call, inner }: Site, token: string): void {

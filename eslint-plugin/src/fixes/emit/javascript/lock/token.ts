@@ -84,7 +84,7 @@ export function existingRef(
 export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
   if (!isPure(value)) decline('largerEdit', value);
   const random = names.randomToken(at);
-  if (at !== value) return random;
+  if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
   const node = unwrap(value);
   const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
   if (record) {
@@ -97,7 +97,7 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
     const gap = /^\s*/.exec(text.slice(record.range[0] + 1))?.[0] ?? '';
     return `${text.slice(node.range[0], last.range[1])},${gap || ' '}token: ${random}${text.slice(last.range[1], node.range[1])}`;
   }
-  if (calleeNameOf(resolve(sourceOf(node), node)) === 'stringify') decline('ownerRead', value);
+  if (isRecord(node)) decline('ownerRead', value);
   const inKey = identityOf(evaluateString(key));
   const namesHolder = evaluateString(value).some(
     (part) =>
@@ -109,5 +109,7 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
   return `${node.type === 'TemplateLiteral' ? textOf(node).slice(0, -1) : `\`\${${textOf(node).replace(/\.toString\(\)$/, '')}}`}:\${${random}}\``;
 }
 
-const calleeNameOf = (node: Node): string | null =>
-  node.type === 'CallExpression' ? calleeName(node) : null;
+export function isRecord(value: Node): boolean {
+  const node = resolve(sourceOf(value), value);
+  return node.type === 'CallExpression' && calleeName(node) === 'stringify';
+}

@@ -49,7 +49,9 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
   );
   keys.push(...(fileOf(reported).facts().commandOf.get(reported)?.keys.slice(0, 1) ?? []));
   if (lock.acquire?.isSentElsewhere) keys.push(...findKeysInHelper(lock.acquire.call));
-  const { sinks, unreadable } = traceKey([...keys, ...keys.flatMap(findNamesakes)]);
+  const { sinks, unreadable } = traceKey([...keys, ...keys.flatMap(findNamesakes)], (node) =>
+    isWrapper(functionOf(node), node),
+  );
   const uses = new Map<Node, Use>();
   const gaps = [...unreadable];
   for (const sink of sinks) {
@@ -201,6 +203,13 @@ function describeCommand(
     case 'setnx':
     case 'setex':
       return { role: command.options.nx ? 'acquire' : 'overwrite', value: command.value };
+    case 'acquireHelper':
+      return { role: 'acquire', value: command.value };
+    case 'releaseHelper':
+    case 'renewHelper':
+      return command.args[0]
+        ? { role: command.op === 'renewHelper' ? 'renew' : 'release', value: command.args[0], isAtomic: true }
+        : { role: 'unknown' };
     case 'del':
       return { role: !executed && namesAround(call).some(isForcedName) ? 'forceRelease' : 'release' };
     case 'expire':

@@ -3,6 +3,7 @@ import { once } from '../../../../once.js';
 import { isFunction, parentOf } from '../../../../syntax/ast.js';
 import type { Node, Range, SourceCode } from '../../../../types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
+import { chainedCall } from '../flow/functions.js';
 import { ancestorsOf, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
@@ -178,6 +179,8 @@ export function statementOf(node: Node): Node | null {
 export function statementStartingWith(node: Node): Node | null {
   const parent = parentOf(node);
   if (!parent || statementsIn(parent)) return node;
+  if (parent.type === 'CallExpression' && textOf(parent.callee) === 'expect')
+    return statementStartingWith(chainedCall(parent) ?? parent);
   const isFirst =
     'left' in parent
       ? parent.left === node

@@ -1,7 +1,7 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { stringValue, variableNamed } from '../../../../syntax/ast.js';
 import type { Node } from '../../../../types.js';
-import { RUNTIME, targetsEdge } from '../../../manifest.js';
+import { mayImportRuntime, RUNTIME, targetsEdge } from '../../../manifest.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { ancestorsOf, decline, fileOf, isWithin, nodesIn, sourceOf } from '../flow/workspace.js';
 import { ensureImport, nameAt, type BroughtNames } from '../import/index.js';
@@ -81,6 +81,13 @@ export class Names {
     };
     this.constants.set(id, constant);
     return constant.name;
+  }
+
+  /** False if a file imports the runtime although its package does not allow that. */
+  mayImport(): boolean {
+    return [...this.imports.values()].every(
+      ({ source, at }) => !source.startsWith(RUNTIME) || mayImportRuntime(fileOf(at[0])),
+    );
   }
 
   /** The imports and constants, and the files that import the runtime. */

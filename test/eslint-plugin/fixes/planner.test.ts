@@ -1,0 +1,297 @@
+/** What the planner writes for callers, wrappers and projects of many shapes, and what it leaves alone. */
+import { describe, expect, test } from 'vitest';
+import { fixProject, manifest, type Files } from './fix-project.js';
+
+const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+const LOCKS = `${CLIENT}
+export async function lock(id: string): Promise<boolean> {
+  return (await redis.set(\`job:lock:\${id}\`, '1', 'EX', 30, 'NX')) === 'OK';
+}
+export const unlock = async (id: string): Promise<void> => {
+  await redis.del(\`job:lock:\${id}\`);
+};
+`;
+const caller = (body: string): string =>
+  `import { lock, unlock } from './locks.js';\nexport async function run(id: string) {\n  ${body.replaceAll('\n', '\n  ')}\n}\n`;
+const USUAL = 'if (!(await lock(id))) return;\nawait ship(id);\nawait unlock(id);';
+
+const local = ({
+  head = CLIENT,
+  before = '',
+  value = "'1'",
+  work = '',
+  release = 'await redis.del(key);',
+} = {}): string => `${head}
+export async function run(id: string, force: boolean) {
+  const key = \`job:lock:\${id}\`;
+  ${before}
+  if (!(await redis.set(key, ${value}, 'EX', 30, 'NX'))) return;
+  try {
+    await ship(id);
+    ${work}
+  } finally {
+    ${release}
+  }
+}
+`;
+
+/** The files after all safe fixes, which must leave no finding. */
+async function fixAll(files: Files): Promise<Files> {
+  const fixed = await fixProject(files);
+  expect(
+    fixed.left.map(({ fix }) => (fix.kind === 'declined' ? fix.message : fix.changes[0])?.en).join(),
+  ).toBe('');
+  return fixed.files;
+}
+
+describe('callers in other files', () => {
+  test.each([
+    [
+      'a compared result',
+      "const got = await lock(id);\nif (got === false) return 'busy';\nawait unlock(id);\nreturn got;",
+      "const token = await lock(id);\nif (!token) return 'busy';\nawait unlock(id, token);\nreturn Boolean(token);",
+    ],
+    [
+      'an ignored result',
+      'await lock(id);\nawait unlock(id);',
+      'const token = await lock(id);\nawait unlock(id, token);',
+    ],
+    [
+      'a name that is taken',
+      'const token = 1;\nif (await lock(id)) await unlock(id);\nreturn token;',
+      'const token = 1;\nconst lockToken = await lock(id);\nif (lockToken) await unlock(id, lockToken);\nreturn token;',
+    ],
+    [
+      'two locks that overlap',
+      "if (!(await lock(id))) return;\nif (!(await lock('all'))) return;\nawait unlock(id);\nawait unlock('all');",
+      "const token = await lock(id);\nif (!token) return;\nconst lockToken = await lock('all');\nif (!lockToken) return;\nawait unlock(id, token);\nawait unlock('all', lockToken);",
+    ],
+    [
+      'an acquire inside the try',
+      'try {\n  if (!(await lock(id))) return;\n} finally {\n  await unlock(id);\n}',
+      'let token: string | null = null;\ntry {\n  token = await lock(id);\n  if (!token) return;\n} finally {\n  await unlock(id, token);\n}',
+    ],
+    [
+      'a waiting loop',
+      'while (!(await lock(id))) await pause();\nawait unlock(id);',
+      'let token: string | null = null;\nwhile (!(token = await lock(id))) await pause();\nawait unlock(id, token);',
+    ],
+  ])('%s', async (_, before, after) => {
+    const { files } = await fixProject({ 'locks.ts': LOCKS, 'run.ts': caller(before) });
+    expect(files['run.ts']).toBe(caller(after));
+  });
+
+  test('renamed by a barrel file', async () => {
+    const files = await fixAll({
+      'locks.ts': LOCKS,
+      'index.ts': "export { lock as claim, unlock as drop } from './locks.js';\n",
+      'run.ts': caller(USUAL)
+        .replace('locks', 'index')
+        .replaceAll('unlock', 'drop')
+        .replaceAll('lock', 'claim'),
+    });
+    expect(files['run.ts']).toContain('await drop(id, token);');
+  });
+
+  test('CommonJS, through the module object', async () => {
+    const files = await fixAll({
+      'locks.cjs':
+        "const redis = new (require('ioredis'))();\nexports.lock = async (id) => (await redis.set('job:lock:' + id, '1', 'EX', 30, 'NX')) === 'OK';\nexports.unlock = id => redis.del('job:lock:' + id);\n",
+      'run.cjs': `const locks = require('./locks.cjs');\nexports.run = async (id) => {\n${USUAL.replaceAll(/\w*lock/g, 'locks.$&')}\n};\n`,
+    });
+    expect(files['locks.cjs']).toContain('exports.unlock = (id, token) => releaseLease(');
+    expect(files['run.cjs']).toContain('await locks.unlock(id, token);');
+  });
+
+  const service = (methods: string): string =>
+    `import { Injectable } from '@nestjs/common';\nimport type { Redis } from 'ioredis';\n@Injectable()\nexport class Store {\n  constructor(private readonly redis: Redis) {}\n${methods}\n}\n`;
+  const consumer = (acquire: string, release: string): string => `import { Store } from './store';
+export class Jobs {
+  constructor(private readonly store: Store) {}
+  async run(id: string) {
+    const key = \`job:lock:\${id}\`;
+    if (!(await this.store.${acquire})) return;
+    try {
+      await ship(id);
+    } finally {
+      await this.store.${release};
+    }
+  }
+}
+`;
+
+  test('an injected service keeps its error handling', async () => {
+    const files = await fixAll({
+      'store.ts': service(`  async acquireLock(key: string): Promise<boolean> {
+    try {
+      return (await this.redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
+    } catch {
+      return false;
+    }
+  }
+  async releaseLock(key: string) {
+    await this.redis.del(key).catch(report);
+  }`),
+      'jobs.ts': consumer('acquireLock(key)', 'releaseLock(key)'),
+    });
+    expect(files['store.ts']).toContain("=== 'OK' ? token : null;\n    } catch {\n      return null;");
+    expect(files['store.ts']).toContain(
+      'releaseLease(this.redis, key, token, { throws: true }).catch(report)',
+    );
+    expect(files['jobs.ts']).toContain('this.store.releaseLock(key, token)');
+  });
+
+  test('a generic wrapper keeps its del and gets an atomic twin', async () => {
+    const del = "  async del(key: string) {\n    await this.redis.del('app:' + key);\n  }";
+    const files = await fixAll({
+      'store.ts': service(
+        `  setNx(key: string, value: string) {\n    return this.redis.set('app:' + key, value, 'EX', 30, 'NX');\n  }\n${del}`,
+      ),
+      'jobs.ts': consumer("setNx(key, '1')", 'del(key)'),
+    });
+    expect(files['store.ts']).toContain(del);
+    expect(files['store.ts']).toContain(
+      "delIfOwner(key: string, token: string) {\n    await releaseLease(this.redis, 'app:' + key, token,",
+    );
+    expect(files['jobs.ts']).toContain('this.store.delIfOwner(key, token)');
+  });
+
+  test('tests of the helpers change too', async () => {
+    const files = await fixAll({
+      'locks.ts': LOCKS,
+      'run.ts': caller(USUAL),
+      'locks.test.ts': caller(
+        'expect(await lock(id)).toBe(true);\nexpect(await lock(id)).toBe(false);\nawait unlock(id);',
+      ),
+    });
+    expect(files['locks.test.ts']).toBe(
+      caller(
+        'const token = await lock(id);\nexpect(Boolean(token)).toBe(true);\nexpect(Boolean(await lock(id))).toBe(false);\nawait unlock(id, token);',
+      ),
+    );
+  });
+});
+
+describe('the result', () => {
+  test.each([
+    [
+      'keeps a forced release',
+      { before: 'if (force) await redis.del(key);' },
+      'if (force) await redis.del(key);',
+    ],
+    [
+      'keeps a value that is also data',
+      { before: 'const since = String(Date.now());', value: 'since', work: 'await save({ since });' },
+      'const since = String(Date.now());',
+    ],
+    ['keeps the name of the holder', { value: 'process.pid' }, '`${process.pid}:${randomUUID()}`'],
+    [
+      'sets a shorter TTL exactly',
+      { work: 'await redis.expire(key, 5);\n    await ship(id);' },
+      '5000, { exact: true })',
+    ],
+    [
+      'keeps comments of a merged check',
+      {
+        release:
+          "if ((await redis.get(key)) === '1') {\n      // Still ours.\n      await redis.del(key);\n    }",
+      },
+      '// Still ours.\n    await releaseLease(lease);',
+    ],
+    [
+      'updates an ownership check in the work',
+      { work: "if ((await redis.get(key)) !== '1') throw new Error('lost');" },
+      '(await redis.get(key)) !== token',
+    ],
+  ])('%s', async (_, parts, expected) => {
+    expect((await fixAll({ 'run.ts': local(parts) }))['run.ts']).toContain(expected);
+  });
+
+  test.each([
+    ['a dev dependency', manifest(false, { devDependencies: { lockproof: '*' } })],
+    ['an older Node.js', manifest(true, { engines: { node: '>=18' } })],
+  ])('is plain code with %s, in the line ends and indentation of the file', async (_, json) => {
+    const { 'run.ts': text } = await fixAll({
+      'package.json': json,
+      'run.ts': local().replaceAll('\n', '\r\n').replaceAll('  ', '\t'),
+    });
+    expect(text).toContain("import { randomUUID } from 'node:crypto';");
+    expect(text).toContain('redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token);\r\n\t\tif (!released)');
+    expect(text).not.toMatch(/lockproof|[^\r]\n| {2}/);
+  });
+
+  test('can be withLock', async () => {
+    const { files, applied } = await fixProject({ 'run.ts': local() }, true);
+    expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);
+    expect(files['run.ts']).toContain(
+      'return await withLock(redis, key, { ttlMs: 30000 }, async () => {\n      await ship(id);',
+    );
+  });
+});
+
+describe('nothing changes, and the obstacle is named', () => {
+  const beside = (code: string): Files => ({
+    'run.ts': local(),
+    'other.ts': `${CLIENT}export const other = async (id: string) => ${code};\n`,
+  });
+  const calling = (body: string): Files => ({
+    'locks.ts': LOCKS,
+    'run.ts': caller(USUAL),
+    'other.ts': caller(body),
+  });
+  test.each<[string, Files, string]>([
+    ['a reader', beside("(await redis.get('job:lock:' + id)) === '1'"), 'other.ts:3'],
+    ['a reader that joins the key', beside("redis.get(['job', 'lock', id].join(':'))"), 'other.ts:3'],
+    ['a reader that lists keys', beside("redis.mget(await redis.keys('job:lock:*'))"), 'other.ts:3'],
+    [
+      'a reader through a key builder',
+      beside(
+        "redis.get(keyOf('lock', id));\nconst keyOf = (kind: string, id: string) => `job:${kind}:${id}`",
+      ),
+      'other.ts:3',
+    ],
+    ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
+    ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],
+    [
+      'a reader in another language',
+      { 'run.ts': local(), 'other.py': "def state(r, id):\n    return r.get('job:lock:' + id)\n" },
+      'other.py:2',
+    ],
+    ['a key that leaves the process', { 'run.ts': local({ work: 'await queue.add({ key });' }) }, 'line 10'],
+    [
+      'a store that may be in memory',
+      {
+        'run.ts': local({
+          head: CLIENT.replace('new Redis()', 'process.env.URL ? new Redis() : new (class {})()'),
+        }),
+      },
+      'client',
+    ],
+    ['a helper that is passed on', calling('return [id].map(lock);'), 'other.ts:3'],
+    ['a release by another request', calling('await unlock(id);'), 'other.ts:3'],
+    [
+      'a helper with a declared type',
+      calling('const locks: { lock: (id: string) => Promise<boolean> } = { lock };\nreturn locks;'),
+      'other.ts:3',
+    ],
+    ['a helper in an object that is handed on', calling('register({ unlock });'), 'other.ts:3'],
+    [
+      'a published package',
+      { ...calling(''), 'package.json': manifest(true, { private: false, exports: './locks.js' }) },
+      'outside this project',
+    ],
+    [
+      'a mock without eval',
+      {
+        'run.ts': local(),
+        'run.test.ts': "import './run.js';\nvi.mock('ioredis', () => ({ set: vi.fn(), del: vi.fn() }));\n",
+      },
+      '`eval` that resolves to 1 (run.test.ts)',
+    ],
+  ])('%s', async (_, files, expected) => {
+    const { applied, left } = await fixProject(files);
+    const fix = left[0]?.fix;
+    expect(applied).toEqual([]);
+    expect((fix?.kind === 'declined' ? fix.message : fix?.changes[0])?.en).toContain(expected);
+  });
+});
