@@ -33,6 +33,7 @@ export const WORDS = {
 
 /** The Chinese of the descriptions in the options' schemas, which are English. */
 export const OPTIONS_ZH = {
+  checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。`recommended` 会关闭此项。',
   checkSharedWatch: '在与他人共用的连接上执行的 WATCH、GET、MULTI、DEL、EXEC 也要报告。',
   maxTtlMs: '不续期的锁允许的最长字面量 TTL，单位毫秒。',
   p99Ms: '实测的业务耗时 P99，单位毫秒；没有测过则为 0。',
