@@ -2,7 +2,7 @@
 import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
-import { branchesToFlip } from '../explore/index.js';
+import { branchesToFlip } from '../explore/flips.js';
 import { creationKind, hasEffect, usesOf } from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
@@ -50,7 +50,7 @@ export function* findPreheldKeys(
     const isUnlock = isUnlockFunction(trace, traces);
     if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
     const accesses = foreignAccesses(trace).filter(
-      ({ command, key }) => command.library !== OPAQUE_WRAPPER && !trace.server.releasedAt(key),
+      ({ command, key }) => command.library !== OPAQUE_WRAPPER && !precedesOwnAcquire(command, key, trace),
     );
     const unpaired = accesses.filter(({ key }) => isUnlock || !setHere.has(patternOf(key)));
     const access =
@@ -120,6 +120,10 @@ const foreignAccesses = ({ commands }: Trace): Access[] =>
       !keyState && (kind === 'miss' || kind === 'read') ? { command, key } : [],
     ),
   );
+
+/** True for the test before a path's own acquire and release, which is classified with them. */
+const precedesOwnAcquire = ({ number }: Command, key: Value, { server }: Trace): boolean =>
+  number < (server.releasedAt(key)?.acquire.number ?? -1);
 
 const replayAsHolder = ({ context, plan }: Trace, { command, key }: Access): HeldKey | null =>
   preheldKeyOf(execute(context, { ...plan, preheld: { at: command.number, key } }));

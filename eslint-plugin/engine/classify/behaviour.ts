@@ -1,5 +1,5 @@
 /** Behavioural evidence: what a request does with a key, and what it does when the key is already held. */
-import { runContended, type ContendedRun } from '../explore/contended-run.js';
+import { eventIds, runContended, type ContendedRun } from '../explore/contended-run.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
@@ -133,3 +133,7 @@ export const isCheckedFlag = (facts: Facts): boolean =>
   (storesFlag(facts.keyState) || derivesFrom(facts.keyState.key, facts.keyState.value)) &&
   isCheckedBeforeWork(facts) &&
   backsOff(facts);
+
+/** True if a refusal changes nothing, not even the log: a marker may only throttle a log line. */
+export const isRefusalInvisible = ({ baselineTrace, contended }: Facts): boolean =>
+  eventIds(baselineTrace.events).join() === eventIds(contended.trace.events).join();

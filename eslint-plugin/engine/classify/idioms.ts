@@ -8,6 +8,7 @@ import {
   hasSeparateExpiry,
   isCheckedBeforeWork,
   isCheckedFlag,
+  isRefusalInvisible,
   isRespectedElsewhere,
   noticesContention,
 } from './behaviour.js';
@@ -116,7 +117,7 @@ export const isCheckThenSetFlag = (facts: Facts): boolean =>
 export const isFaultyWithoutRelease = (facts: Facts): boolean =>
   (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
   (isRespectedElsewhere(facts) ||
-    (facts.checksReply && !facts.contended.changesBehaviour) ||
+    (facts.checksReply && isRefusalInvisible(facts)) ||
     hasSeparateExpiry(facts.keyState));
 
 export const hasAnySignOfLock = (facts: Facts): boolean =>

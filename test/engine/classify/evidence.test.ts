@@ -58,6 +58,13 @@ test.each([
     `${request("if (await redis.get(key)) throw new Error('wait'); await redis.set(key, '1', 'EX', 9);")}
   export const arrive = (id) => redis.del('crate:' + id);`,
   ],
+  [
+    'undecided noReleaseFound',
+    request(
+      "if ((await redis.set(key, '1', 'EX', 9, 'NX')) === 'OK') console.warn(id); await pack(id);",
+      'lock',
+    ),
+  ],
   ['undecided noAcquireFound', request('await pack(id); await redis.del(key);', 'lock')],
   ['notALock leftToExpire', request(`${ACQUIRE} await pack(id);`)],
   ['notALock releasedOnlyOnFailure', request(UNDONE_ON_FAILURE)],
