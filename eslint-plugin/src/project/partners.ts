@@ -1,19 +1,20 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
 import { sep } from 'node:path';
 import type { CrossFileFacts } from 'lockproof-engine';
-import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../locks/groups.js';
 import type { OpenFile } from '../open-file.js';
 import { maySendAcquire } from '../prefilter.js';
 import { attempt } from './errors.js';
 import { foldersAbove } from './files.js';
-import { findKeyFiles, findLiteralFiles } from './key-search.js';
+import { findKeyFiles, findLiteralFiles, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
 import { pairGroups, type FileGroup, type Partners } from './pairing.js';
 import type { TextFilter } from './text-index.js';
 
 /** Maximum files with a key's literal text that are analysed for its other half. */
 const MAX_CANDIDATES = 12;
+const NEAR_CHARS = 1_000;
 
 export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFileFacts | null {
   const { path, settings } = file;
@@ -25,23 +26,50 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
   };
 }
 
-const findPartners = (model: ProjectModel, file: OpenFile): Partners | null =>
-  pairGroups(ownGroups(model, file), (pattern, group) => findCandidates(model, pattern, group));
+function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
+  const groups = ownGroups(model, file);
+  // The engine already pairs a command with a complete lock of the same file.
+  const complete = new Set(
+    file
+      .localLocks()
+      .locks.flatMap(({ confidence, acquire, releases }) =>
+        confidence === 'confirmed' && acquire && releases.length > 0 ? [acquire.pattern] : [],
+      ),
+  );
+  return pairGroups(groups, (pattern, group) =>
+    (complete.has(pattern) ? [] : findCandidates(model, pattern, group))
+      .filter((path) => path !== file.path && model.mayContainLock(path))
+      .flatMap((path) => readGroups(model, path).filter((other) => other.pattern === pattern)),
+  );
+}
 
-function findCandidates(model: ProjectModel, pattern: string, { file, acts }: FileGroup): FileGroup[] {
-  const spelling = (filter?: TextFilter): string[] =>
+function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
+  const search = (filter?: TextFilter): string[] =>
     takeNearest(model, findLiteralFiles(model, pattern, file, filter), file);
-  const literalFiles = spelling();
+  const isLockLike =
+    isLock ||
+    acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName));
+  // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
+  if (!isLockLike) return search(acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern));
+  const literalFiles = search();
   // Many files may delete a key that only one acquires.
   const acquirers =
-    literalFiles.length < MAX_CANDIDATES ? [] : spelling({ id: 'acquire', test: maySendAcquire });
-  // Most unpaired commands are cache deletes, which do not justify following a key through constants.
-  const isLockLike = acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')));
-  const files = isLockLike ? findKeyFiles(model, pattern, file, literalFiles) : literalFiles;
-  return [...new Set([...files, ...acquirers])]
-    .filter((path) => path !== file && model.mayContainLock(path))
-    .flatMap((path) => readGroups(model, path).filter((group) => group.pattern === pattern));
+    literalFiles.length < MAX_CANDIDATES ? [] : search({ id: 'acquire', test: maySendAcquire });
+  return [...new Set([...findKeyFiles(model, pattern, file, literalFiles), ...acquirers])];
 }
+
+/** Heuristic: a conditional write stands close to the key's literal text. */
+const acquiresNear = (pattern: string): TextFilter => ({
+  id: 'acquiresNear',
+  test: (text) =>
+    text
+      .split(literalPartsOf(pattern)[0] ?? pattern)
+      .some(
+        (part, index, parts) =>
+          index > 0 &&
+          maySendAcquire(`${parts[index - 1]?.slice(-NEAR_CHARS) ?? ''} ${part.slice(0, NEAR_CHARS)}`),
+      ),
+});
 
 function takeNearest(model: ProjectModel, paths: readonly string[], from: string): string[] {
   const nearest = new Set<string>();
