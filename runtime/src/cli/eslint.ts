@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as EslintModule from 'eslint';
+import { readOrEmpty } from './paths.js';
 import { findPackage } from './project.js';
 
 /** In ESLint's order of precedence. */
@@ -15,7 +16,7 @@ export function findEslintConfig(folder: string, kind: ConfigKind): string | und
   const file = (kind === 'flat' ? FLAT : ESLINTRC).map((name) => join(folder, name)).find(existsSync);
   if (file !== undefined || kind === 'flat') return file;
   const manifest = join(folder, 'package.json');
-  return existsSync(manifest) && readFileSync(manifest, 'utf8').includes('"eslintConfig"')
+  return readOrEmpty(manifest).includes('"eslintConfig"')
     ? manifest
     : undefined;
 }

@@ -1,7 +1,6 @@
 /** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
-import { existsSync, readFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { ancestorsOf, relativePath } from './paths.js';
+import { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 
 const RUNTIME = 'lockproof';
 const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;
@@ -19,7 +18,7 @@ export const manifestFor = (file: string): string | null =>
   ancestorsOf(dirname(file))
     .map((folder) => join(folder, 'package.json'))
     .find(
-      (path) => existsSync(path) && /"(?:name|\w*[dD]ependencies)"\s*:/.test(readFileSync(path, 'utf8')),
+      (path) => /"(?:name|\w*[dD]ependencies)"\s*:/.test(readOrEmpty(path)),
     ) ?? null;
 
 /**
@@ -41,7 +40,7 @@ export function findRuntimeSpec(manifest: string): string | null {
 
 function readRuntimeSpec(path: string): string | undefined {
   try {
-    const manifest = parseManifest(readFileSync(path, 'utf8'));
+    const manifest = parseManifest(readOrEmpty(path) || '{}');
     return SECTIONS.map((section) => manifest[section]?.[RUNTIME]).find(Boolean);
   } catch {
     return undefined;

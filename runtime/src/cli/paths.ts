@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs';
+/** Helpers for looking around the file system. */
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
 /** A folder and its ancestors, nearest first, ending at `last` or at the root of the file system. */
@@ -12,3 +13,12 @@ export const findRepository = (folder: string): string | null =>
 /** A relative path with forward slashes, as reports and stored files spell it. */
 export const relativePath = (path: string, from: string = process.cwd()): string =>
   relative(from, path).replaceAll(sep, '/');
+
+/** Reads a file that is only a hint, so that a missing or unreadable one cannot end a run. */
+export function readOrEmpty(path: string): string {
+  try {
+    return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  } catch {
+    return '';
+  }
+}

@@ -38,11 +38,13 @@ const isCommand = (name: string): name is CommandName => Object.hasOwn(COMMANDS,
  * @returns the exit code
  */
 export async function run(args: readonly string[], terminal: Terminal, life: Life): Promise<number> {
-  const [name = '--help', ...rest] = args;
+  // `--lang` may precede the command.
+  const start = args[0] === '--lang' ? 2 : args[0]?.startsWith('--lang=') ? 1 : 0;
+  const [name = '--help', ...rest] = args.slice(start);
   let texts = textsFor(process.env);
   try {
     texts = selectTexts(args, texts);
-    if (/^(?:--help|-h|--lang(?:=.*)?)$/.test(name)) {
+    if (name === '--help' || name === '-h') {
       terminal.say(generalHelp(texts, terminal));
       return EXIT.fine;
     }

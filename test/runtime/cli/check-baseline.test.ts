@@ -49,7 +49,7 @@ describe.each([
 
 test.each([
   ['{ "version": 3, "findings": [] }', 'needs a newer Lockproof'],
-  ['{ "findings": [null] }', 'is not a baseline'],
+  ['{ "findings": [null] }', 'entry 1 of known.json needs'],
   ['null', 'is not a baseline'],
 ])('%s is refused', async (text, message) => {
   const { code, stderr } = await check(project(LINTER, { 'known.json': text }), '--baseline', 'known.json');

@@ -65,6 +65,11 @@ test.each([
   expect(await checkJson(folder, 'a.js', path)).toMatchObject({ code, wrongFiles: ['a.js'] });
 });
 
+test('an unreadable package.json does not end the run', async () => {
+  const folder = project(LINTER, { 'api/package.json/empty': '', 'api/a.js': WRONG });
+  expect(await checkJson(folder)).toMatchObject({ code: 1, wrongFiles: ['api/a.js'] });
+});
+
 test('--since reports changed and new files, and the unchanged half of their locks', async () => {
   const client = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
   const folder = project(LINTER, {

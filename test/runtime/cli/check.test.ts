@@ -138,7 +138,7 @@ test('a warning fails the run, except with --fail-on error', async () => {
 
 test('the findings are in the language of the command', async () => {
   const folder = project(LINTER, { 'a.js': WRONG });
-  const { stdout } = await check(folder, '--lang', 'zh-CN', '--json');
+  const { stdout } = await lockproofHere(['--lang', 'zh-CN', 'check', '--json'], { cwd: folder });
   const { findings } = JSON.parse(stdout) as { findings: { message: string; suggestions: string[] }[] };
   expect(findings).toHaveLength(2);
   for (const { message } of findings) expect(message).toMatch(/请求 A/);

@@ -56,7 +56,10 @@ export function readBaseline(file: string, { decode }: Model, { check }: Texts):
   }
   const { version = 1, findings } = stored ?? {};
   if (version > VERSION) throw new Problem(check.newerBaseline(file, version));
-  if (!Array.isArray(findings) || !findings.every(isEntry)) throw new Problem(check.noBaseline(file));
+  if (!Array.isArray(findings)) throw new Problem(check.noBaseline(file));
+  if (!findings.every(isEntry)) {
+throw new Problem(check.invalidEntry(file, findings.findIndex((entry) => !isEntry(entry)) + 1));
+}
   const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
   return findings.map((entry) => ({ ...entry, file: realPathOf(resolve(base, entry.file)) }));
 }

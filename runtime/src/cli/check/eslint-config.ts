@@ -1,5 +1,4 @@
 /** Reads `settings.lockproof` and the levels of our rules from the project's ESLint configuration. */
-import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ESLint, Linter } from 'eslint';
@@ -11,7 +10,7 @@ import {
   readsEslintrc,
   type ConfigKind,
 } from '../eslint.js';
-import { ancestorsOf } from '../paths.js';
+import { ancestorsOf, readOrEmpty } from '../paths.js';
 import { PLUGIN } from '../plugin.js';
 import { findPackage } from '../project.js';
 import type { Texts } from '../texts/index.js';
@@ -120,12 +119,4 @@ function listCandidates(specifier: string, folder: string): string[] {
   );
   const entry = specifier.includes('config') ? findPackage(specifier, folder) : null;
   return entry === null ? manifests : [...manifests, fileURLToPath(entry)];
-}
-
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -20,17 +20,20 @@ export class Fixer {
     this.#isExcluded = isExcluded;
   }
 
-  async fixFiles(
-    files: readonly SourceFile[],
-    kinds: readonly Rewrite['kind'][],
-    progress: Progress,
-  ): Promise<void> {
-    for (const [done, file] of files.entries()) {
-      await progress.step(done, files.length, file.path);
-      let budget = (await this.#listFindings(file)).length * MAX_FIXES_PER_FINDING;
-      while (budget-- > 0 && (await this.#fixNext(file, kinds)))
-        await progress.step(done, files.length, file.path);
-    }
+  /** Repeats while fixes apply, because a fix in one file can unblock one in an earlier file. */
+  async fixFiles(files: readonly SourceFile[], kinds: readonly Rewrite['kind'][], progress: Progress): Promise<void> {
+    const budgets = new Map<SourceFile, number>();
+    let appliedBefore: number;
+    do {
+      appliedBefore = this.applied.length;
+      for (const [done, file] of files.entries()) {
+        const step = (): Promise<void> => progress.step(done, files.length, file.path);
+        await step();
+        let budget = budgets.get(file) ?? (await this.#listFindings(file)).length * MAX_FIXES_PER_FINDING;
+        while (budget > 0 && (await this.#fixNext(file, kinds, step))) budget -= 1;
+        budgets.set(file, budget);
+      }
+    } while (this.applied.length > appliedBefore);
   }
 
   /** Returns the project to the texts on disk. */
@@ -38,8 +41,9 @@ export class Fixer {
     for (const path of this.changes.keys()) this.#analyzer.project.setText(path, null);
   }
 
-  async #fixNext(file: SourceFile, kinds: readonly Rewrite['kind'][]): Promise<boolean> {
+  async #fixNext(file: SourceFile, kinds: readonly Rewrite['kind'][], step: () => Promise<void>): Promise<boolean> {
     for (const finding of await this.#listFindings(file)) {
+      await step();
       const fix = await this.#analyzer.project.planFix(finding);
       if (fix.kind === 'declined' || !kinds.includes(fix.kind)) continue;
       if (fix.files.some(({ path }) => this.#isExcluded(path))) continue;

@@ -186,6 +186,8 @@ export const catalog = {
     en: (file: string) => `${file} is not a baseline. Name a new file to create one`,
     zh: (file) => `${file} 不是基线文件。要创建基线，请指定一个新文件名`,
   }),
+invalidEntry: message({
+en: (file: string, entry: number) => `entry ${entry} of ${file} needs the strings "file", "rule" and "code", and an integer "count"`, zh: (file, entry) => `${file} 的第 ${entry} 项必须包含字符串 "file"、"rule"、"code" 和整数 "count"` }),
   newerBaseline: message({
     en: (file: string, version: number) =>
       `${file} has format version ${version}, which needs a newer Lockproof`,
