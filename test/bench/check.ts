@@ -1,15 +1,35 @@
 /**
- * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [PROJECT…]`
+ * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [PROJECT…]`
  *
- * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. The default project is this repository.
+ * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches ten labelled
+ * repositories into `--checkouts`.
  */
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { checkOut } from '../../scripts/quality/checkout.js';
+import { readLabels } from '../../scripts/quality/sample.js';
 import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
 
+const REPOSITORIES = [
+  'woruz/multi-tenant-backend',
+  'fcanmekikoglu/nest-distributed-lock-redis',
+  'buildvector/reaction-duel',
+  'lupppig/fx-exchange',
+  'SotheriaHq/WEAZ_Backend',
+  'DarKnight1346/AI-Engine',
+  'tariqjamal057/localtalent_backend',
+  'Steward-Fi/steward',
+  'JackforJacks/gridworld',
+  'MinhDuyDEV/ather-labs_booking-system',
+];
+
 const { values, positionals } = parseArgs({
-  options: { against: { type: 'string' }, rounds: { type: 'string', default: '3' } },
+  options: {
+    against: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+    checkouts: { type: 'string', default: join(root, 'node_modules/.cache/bench-check') },
+  },
   allowPositionals: true,
 });
 const against = values.against && resolve(values.against);
@@ -19,6 +39,13 @@ const TOOLS = [
   { name: 'oxlint', checkout: root, args: [join(root, 'node_modules/oxlint/bin/oxlint'), '--silent'] },
   ...(against ? [{ name: basename(against), checkout: against, args: checkCommand(against) }] : []),
 ];
+
+function fetchRepositories(): string[] {
+  const labelled = readLabels('javascript');
+  return REPOSITORIES.flatMap((name) => labelled.find((each) => each.name === name) ?? []).map((repository) =>
+    checkOut(repository, values.checkouts),
+  );
+}
 
 function median(numbers: readonly number[]): number {
   const sorted = numbers.toSorted((a, b) => a - b);
@@ -41,7 +68,7 @@ const measure = (project: string): (Timing & { name: string })[] =>
       });
   });
 
-const results = (positionals.length > 0 ? positionals : [root]).map((project) => {
+const results = (positionals.length > 0 ? positionals : fetchRepositories()).map((project) => {
   const timings = measure(project);
   const seconds = (tool: string, clock: 'wall' | 'cpu'): number =>
     median(timings.filter(({ name }) => name === tool).map((timing) => timing[clock]));

@@ -16,9 +16,7 @@ export function findEslintConfig(folder: string, kind: ConfigKind): string | und
   const file = (kind === 'flat' ? FLAT : ESLINTRC).map((name) => join(folder, name)).find(existsSync);
   if (file !== undefined || kind === 'flat') return file;
   const manifest = join(folder, 'package.json');
-  return readOrEmpty(manifest).includes('"eslintConfig"')
-    ? manifest
-    : undefined;
+  return readOrEmpty(manifest).includes('"eslintConfig"') ? manifest : undefined;
 }
 
 /** ESLint 10 no longer reads `.eslintrc` files. */

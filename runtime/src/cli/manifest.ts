@@ -17,9 +17,7 @@ export const parseManifest = (text: string): Manifest =>
 export const manifestFor = (file: string): string | null =>
   ancestorsOf(dirname(file))
     .map((folder) => join(folder, 'package.json'))
-    .find(
-      (path) => /"(?:name|\w*[dD]ependencies)"\s*:/.test(readOrEmpty(path)),
-    ) ?? null;
+    .find((path) => /"(?:name|\w*[dD]ependencies)"\s*:/.test(readOrEmpty(path))) ?? null;
 
 /**
  * Finds an installable source of the runtime: the one that this package or its workspace already declares. A version range of our

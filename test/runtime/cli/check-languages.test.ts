@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { checkJson, lockproofHere } from './lockproof.js';
 
 const JAVA = `package com.shop;
-
+import org.springframework.data.redis.core.StringRedisTemplate;
 public class OrderService {
   @Autowired private StringRedisTemplate redis;
 

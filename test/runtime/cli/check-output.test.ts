@@ -55,6 +55,23 @@ test('an undecided lock fails only on request, and shows the comment that settle
   expect(await check(folder, '--fail-on', 'undecided')).toMatchObject({ code: 0 });
 });
 
+test('a race between a read and the acquire is printed step by step', async () => {
+  const text = `import { Redis } from 'ioredis';
+import { PrismaClient } from '@prisma/client';
+import { createLocks } from 'lockproof';
+const locks = createLocks(new Redis());
+const prisma = new PrismaClient();
+export async function sell(id) {
+  const item = await prisma.item.findUnique({ where: { id } });
+  await locks.withLock('item:' + id, { ttlMs: 3000 }, async () => {
+    await prisma.item.update({ where: { id }, data: { stock: item.stock - 1 } });
+  });
+}
+`;
+  const { stdout } = await check(project(LINTER, { 'a.js': text }), '--preset', 'strict');
+  expect(stdout).toMatch(/no-stale-read[^]*\n {4}1\. A .* \(line 7\)\n {4}2\. B /);
+});
+
 test('--format github escapes its annotations, and starts paths at the repository', async () => {
   const folder = project(LINTER, { '.git/HEAD': '', 'api/a,b.js': WRONG.replace('locked', '100%') });
   const { stdout } = await check(join(folder, 'api'), '--format', 'github');

@@ -58,8 +58,8 @@ export function readBaseline(file: string, { decode }: Model, { check }: Texts):
   if (version > VERSION) throw new Problem(check.newerBaseline(file, version));
   if (!Array.isArray(findings)) throw new Problem(check.noBaseline(file));
   if (!findings.every(isEntry)) {
-throw new Problem(check.invalidEntry(file, findings.findIndex((entry) => !isEntry(entry)) + 1));
-}
+    throw new Problem(check.invalidEntry(file, findings.findIndex((entry) => !isEntry(entry)) + 1));
+  }
   const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
   return findings.map((entry) => ({ ...entry, file: realPathOf(resolve(base, entry.file)) }));
 }

@@ -21,7 +21,11 @@ export class Fixer {
   }
 
   /** Repeats while fixes apply, because a fix in one file can unblock one in an earlier file. */
-  async fixFiles(files: readonly SourceFile[], kinds: readonly Rewrite['kind'][], progress: Progress): Promise<void> {
+  async fixFiles(
+    files: readonly SourceFile[],
+    kinds: readonly Rewrite['kind'][],
+    progress: Progress,
+  ): Promise<void> {
     const budgets = new Map<SourceFile, number>();
     let appliedBefore: number;
     do {
@@ -41,7 +45,11 @@ export class Fixer {
     for (const path of this.changes.keys()) this.#analyzer.project.setText(path, null);
   }
 
-  async #fixNext(file: SourceFile, kinds: readonly Rewrite['kind'][], step: () => Promise<void>): Promise<boolean> {
+  async #fixNext(
+    file: SourceFile,
+    kinds: readonly Rewrite['kind'][],
+    step: () => Promise<void>,
+  ): Promise<boolean> {
     for (const finding of await this.#listFindings(file)) {
       await step();
       const fix = await this.#analyzer.project.planFix(finding);

@@ -114,6 +114,10 @@ export const catalog = {
     likely: { en: 'probably a lock', zh: '很可能是锁' },
     undecided: { en: 'may be a lock', zh: '可能是锁' },
   },
+  atLine: message({
+    en: (line: number) => ` (line ${line})`,
+    zh: (line) => `（第 ${line} 行）`,
+  }),
   unknownTtl: { en: 'no known TTL', zh: 'TTL 未知' },
   roles: {
     acquire: { en: 'acquire', zh: '加锁' },
@@ -129,12 +133,16 @@ export const catalog = {
   next: {
     fix: { en: 'lockproof check --fix repairs it', zh: 'lockproof check --fix 可以自动修复' },
     unsafeFix: message({
-      en: (title: string, topic: string) => `${title} (--fix --unsafe-fixes); see lockproof explain ${topic}`,
-      zh: (title, topic) => `${title}（--fix --unsafe-fixes）；见 lockproof explain ${topic}`,
+      en: (title: string) => `${title} (--fix --unsafe-fixes)`,
+      zh: (title) => `${title}（--fix --unsafe-fixes）`,
     }),
     byHand: message({
-      en: (reason: string, topic: string) => `by hand, because ${reason}; see lockproof explain ${topic}`,
-      zh: (reason, topic) => `请手动修复，因为${reason}；见 lockproof explain ${topic}`,
+      en: (reason: string) => `by hand, because ${reason}`,
+      zh: (reason) => `请手动修复，因为${reason}`,
+    }),
+    withHelp: message({
+      en: (step: string, command: string) => `${step}; see ${command}`,
+      zh: (step, command) => `${step}；见 ${command}`,
     }),
     notApplied: {
       en: 'the fix was not applied: it also edits a file that this run leaves out',
@@ -186,8 +194,11 @@ export const catalog = {
     en: (file: string) => `${file} is not a baseline. Name a new file to create one`,
     zh: (file) => `${file} 不是基线文件。要创建基线，请指定一个新文件名`,
   }),
-invalidEntry: message({
-en: (file: string, entry: number) => `entry ${entry} of ${file} needs the strings "file", "rule" and "code", and an integer "count"`, zh: (file, entry) => `${file} 的第 ${entry} 项必须包含字符串 "file"、"rule"、"code" 和整数 "count"` }),
+  invalidEntry: message({
+    en: (file: string, entry: number) =>
+      `entry ${entry} of ${file} needs the strings "file", "rule" and "code", and an integer "count"`,
+    zh: (file, entry) => `${file} 的第 ${entry} 项必须包含字符串 "file"、"rule"、"code" 和整数 "count"`,
+  }),
   newerBaseline: message({
     en: (file: string, version: number) =>
       `${file} has format version ${version}, which needs a newer Lockproof`,

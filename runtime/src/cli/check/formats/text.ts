@@ -5,7 +5,7 @@ import { findingId, listUndecided, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { drawFrame } from './frame.js';
 import { printSummary } from './summary.js';
-import { describeNextStep, describeSettling, formatPosition, nameLock } from './wording.js';
+import { describeFix, describeSettling, formatExplainCommand, formatPosition, nameLock } from './wording.js';
 
 const COLORS = { pass: 'green', wrong: 'red', undecided: 'yellow', error: 'red', warning: 'yellow' } as const;
 /** A shared helper can have hundreds of callers; `--locks` lists them all. */
@@ -99,14 +99,32 @@ function formatFindings(findings: readonly ReportedFinding[], run: Run): string[
   const lines = findings.flatMap((finding) => {
     const { severity, rule, message, fix } = finding;
     const changes = fix.kind === 'unsafe' ? fix.changes.map((change) => `! ${change}`) : [];
+    const help = fix.kind === 'safe' ? [] : [`→ ${formatExplainCommand(finding, run)}`];
     steps.set(JSON.stringify(fix.kind === 'safe' || fix), [
-      `→ ${describeNextStep(finding, run)}`,
+      `→ ${describeFix(finding, run)}`,
       ...changes,
+      ...help,
     ]);
     const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
-    return [`${formatPosition(finding)}  ${level}  ${terminal.styled('dim', rule)}`, paragraph(message, run)];
+    return [
+      `${formatPosition(finding)}  ${level}  ${terminal.styled('dim', rule)}`,
+      paragraph(message, run),
+      ...formatRace(finding, run),
+    ];
   });
   return [...lines, ...[...steps.values()].flat().map((step) => paragraph(step, run))];
+}
+
+/** The steps of a race that the finding's one sentence cannot spell out. */
+function formatRace({ race, path }: ReportedFinding, { analyzer, terminal, texts }: Run): string[] {
+  if (!race?.costText) return [];
+  const { language } = analyzer.setup;
+  const source = analyzer.project.read(path)?.text ?? '';
+  const steps = race.steps.map(({ who, text, range }, index) => {
+    const place = range ? texts.check.atLine(source.slice(0, range[0]).split('\n').length) : '';
+    return `${index + 1}. ${who} ${text?.[language] ?? ''}${place}`;
+  });
+  return [...steps, race.costText[language]].map((line) => wrapped(line, '    ', terminal.width));
 }
 
 const paragraph = (text: string, { terminal }: Run): string => wrapped(text, '  ', terminal.width);

@@ -18,14 +18,24 @@ export const nameLock = ({ keyPattern, key }: Lock): string => (keyPattern ?? ke
 
 export const locateLock = ({ uses, gaps }: Lock): Location | undefined => uses[0] ?? gaps[0];
 
-export function describeNextStep(finding: ReportedFinding, { model, texts, options }: Run): string {
-  const { fix } = finding;
+export function describeFix({ fix }: ReportedFinding, { texts, options }: Run): string {
   const { next } = texts.check;
-  const language = model.languageOfFile(finding.path);
-  const topic = ruleName(finding) + (model.needsFrontend(language) ? ` ${language}` : '');
-  if (fix.kind === 'declined') return next.byHand(fix.reason, topic);
-  if (fix.kind === 'unsafe') return next.unsafeFix(fix.title, topic);
+  if (fix.kind === 'declined') return next.byHand(fix.reason);
+  if (fix.kind === 'unsafe') return next.unsafeFix(fix.title);
   return options.fix === 'write' ? next.notApplied : next.fix;
+}
+
+export function formatExplainCommand(finding: ReportedFinding, { model }: Run): string {
+  const language = model.languageOfFile(finding.path);
+  return `lockproof explain ${ruleName(finding)}${model.needsFrontend(language) ? ` ${language}` : ''}`;
+}
+
+/** The fix and, unless it is automatic, where to read more, on one line. */
+export function describeNextStep(finding: ReportedFinding, run: Run): string {
+  const step = describeFix(finding, run);
+  return finding.fix.kind === 'safe'
+    ? step
+    : run.texts.check.next.withHelp(step, formatExplainCommand(finding, run));
 }
 
 /** A confirmed lock is undecided only because of its gaps, which no comment closes. */
