@@ -65,8 +65,8 @@ export const withRuntime = (text: string, version: string): string | null => add
 
 /** Sets a top-level field, with the file's indentation and line endings. */
 function withField(text: string, field: string, value: Packages): string {
-  const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  const indent = /\n([\t ]+)/.exec(text)?.[1] ?? '  ';
+  const newline = /\r?\n/.exec(text.trim())?.[0] ?? '';
+  const indent = /\n([\t ]+)/.exec(text)?.[1] ?? '';
   const json = JSON.stringify(value, null, indent).replaceAll('\n', newline + indent);
   const found = findObject(text, field);
   if (found) return text.slice(0, found[0]) + json + text.slice(found[1]);
