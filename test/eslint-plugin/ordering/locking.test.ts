@@ -1,4 +1,6 @@
 /** Keys, nesting, releases, TTLs and scripts that keep a lock from doing its job. */
+import { expect, test } from 'vitest';
+import { setUp } from '../project/support.js';
 import { expectReports } from './support.js';
 
 expectReports('require-shared-key', {
@@ -44,7 +46,7 @@ expectReports('no-nested-acquire', {
     await locks.withLock(key, () => locks.withLock(key, { reentrant: true }, () => wallets.charge(id)));`,
   're-entrant by a context of its own': `
     async function enter(work) {
-      if (mail.context.getStore()?.has(key)) return work();
+      if (mail.context.getStore() === key) return work();
       return await locks.withLock(key, work);
     }
     await enter(() => enter(() => wallets.charge(id)));`,
@@ -195,4 +197,11 @@ expectReports('no-invalid-script', {
   'an optional argument': releasing(
     `"if redis.call('get', KEYS[1]) == (ARGV[2] or ARGV[1]) then return redis.call('del', KEYS[1]) end", 1, key, token`,
   ),
+});
+
+test('reports an undeclared variable in a Lua file, unless an include may declare it', async () => {
+  const script = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', key) end";
+  const { findings } = setUp({ 'unlock.lua': script, 'jobs/unlock.lua': `--- @include "keys"\n${script}` });
+  expect(await findings('unlock.lua')).toContain('1 undefinedVariable');
+  expect(await findings('jobs/unlock.lua')).not.toContain('2 undefinedVariable');
 });

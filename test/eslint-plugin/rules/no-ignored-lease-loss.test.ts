@@ -32,7 +32,7 @@ tester.run('no-ignored-lease-loss', ruleNamed('no-ignored-lease-loss'), {
     {
       name: 'a loop that asks',
       options: [{ checkLoops: true }],
-      code: "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => { for (const row of rows) { lease.throwIfLost(); await save(row); } });",
+      code: "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => { for (const row of rows) {\n  lease.throwIfLost();\n  await save(row);\n} });",
     },
     {
       name: 'a loop, by default',
@@ -134,7 +134,7 @@ tester.run('no-ignored-lease-loss', ruleNamed('no-ignored-lease-loss'), {
             {
               messageId: 'stopWhenLost',
               output:
-                "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => { for (const row of rows) { lease.throwIfLost(); await save(row); } });",
+                "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => { for (const row of rows) {\n  lease.throwIfLost();\n  await save(row);\n} });",
             },
           ],
         },
@@ -171,7 +171,7 @@ tester.run('no-ignored-lease-loss', ruleNamed('no-ignored-lease-loss'), {
             {
               messageId: 'stopWhenLost',
               output: locked(
-                `await work();\n  if (!(await redis.eval(${COMPARE_AND_EXTEND}, 1, key, token, 8000))) {\n    throw new Error('the lock was lost');\n  }\n  await work();`,
+                `await work();\n  const renewed = await redis.eval(${COMPARE_AND_EXTEND}, 1, key, token, 8000);\n  if (!renewed) throw new Error('the lock was lost');\n  await work();`,
               ),
             },
           ],
