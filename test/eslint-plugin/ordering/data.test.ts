@@ -133,6 +133,10 @@ expectReports('no-ignored-lease-loss', {
     await locked(key, 8000, async () => {
       amount.parts.forEach(async (part) => { await wallets.charge(id, part); }); // ! unawaitedWork
     });`,
+  'an awaited forEach': `
+    await locks.withLock(key, async () => {
+      await amount.parts.forEach(async (part) => { await wallets.charge(id, part); }); // ! unawaitedWork
+    });`,
   'an async function': `
     const charge = async () => { await wallets.charge(id); };
     await locks.withLock(key, () => { charge(); }); // ! unawaitedWork`,

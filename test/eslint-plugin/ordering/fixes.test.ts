@@ -14,23 +14,76 @@ async function planFor(messageId: string, lines: readonly string[]) {
 }
 
 test.each([
-  ['floatingRelease', [ACQUIRE, 'try { await mail.send(); } finally { lock.release(); }'], 'await lock.release().catch(console.warn);'],
-  ['unawaitedWork', [ACQUIRE, 'Wallet.update({ amount }, { where: { id } });', 'await lock.release();'], 'await Wallet.update('],
-  ['earlyRelease', [ACQUIRE, 'try { return Wallet.destroy({ where: { id } }); } finally { await lock.release(); }'], 'return await Wallet'],
-  ['leavesLocked', [SET, 'if (!amount) return;', 'await mail.send();', RELEASE], '  try {\n    if (!amount) return;\n    await mail.send();\n  } finally {\n'],
+  [
+    'floatingRelease',
+    [ACQUIRE, 'try { await mail.send(); } finally { lock.release(); }'],
+    'await lock.release().catch(console.warn);',
+  ],
+  [
+    'unawaitedWork',
+    [ACQUIRE, 'Wallet.update({ amount }, { where: { id } });', 'await lock.release();'],
+    'await Wallet.update(',
+  ],
+  [
+    'earlyRelease',
+    [ACQUIRE, 'try { return Wallet.destroy({ where: { id } }); } finally { await lock.release(); }'],
+    'return await Wallet',
+  ],
+  [
+    'leavesLocked',
+    [SET, 'if (!amount) return;', 'await mail.send();', RELEASE],
+    '  try {\n    if (!amount) return;\n    await mail.send();\n  } finally {\n',
+  ],
   ['wrongUnit', [SET.replace("'PX', 8000", "'EX', 30 * 1000"), RELEASE], "'EX', 30,"],
-  ['wrongUnit', [SET.replace("'PX', 8000", "'EX', amount.ttlMs"), RELEASE], "'EX', Math.ceil(amount.ttlMs / 1000),"],
-  ['waitExceedsTtl', [SET, 'try {', '  await mail.sleep(9000);', '} finally {', `  ${RELEASE}`, '}'], 'withLock(redis, key'],
-  ['releaseBeforeCommit', ['const trx = await knex.transaction();', ACQUIRE, "await trx('wallets').insert({ id });", 'await lock.release();', 'await trx.commit();'], 'await trx.commit();\n  await lock.release();'],
+  [
+    'wrongUnit',
+    [SET.replace("'PX', 8000", "'EX', amount.ttlMs"), RELEASE],
+    "'EX', Math.ceil(amount.ttlMs / 1000),",
+  ],
+  [
+    'waitExceedsTtl',
+    [SET, 'try {', '  await mail.sleep(9000);', '} finally {', `  ${RELEASE}`, '}'],
+    'withLock(redis, key',
+  ],
+  [
+    'releaseBeforeCommit',
+    [
+      'const trx = await knex.transaction();',
+      ACQUIRE,
+      "await trx('wallets').insert({ id });",
+      'await lock.release();',
+      'await trx.commit();',
+    ],
+    'await trx.commit();\n  await lock.release();',
+  ],
 ])('suggests a fix for %s', async (messageId, lines, expected) => {
-  expect(await planFor(messageId, lines)).toMatchObject({ kind: 'unsafe', files: [{ after: expect.stringContaining(expected) as string }] });
+  expect(await planFor(messageId, lines)).toMatchObject({
+    kind: 'unsafe',
+    files: [{ after: expect.stringContaining(expected) as string }],
+  });
 });
 
 test.each([
-  ['an async forEach', 'unawaitedWork', [ACQUIRE, 'amount.forEach(async (part) => { await mail.send(part); });', 'await lock.release();']],
-  ['a variable that is read after the release', 'throwsLocked', [ACQUIRE, 'const sent = await mail.send();', 'await lock.release();', 'console.log(sent);']],
-  ['a second release', 'throwsLocked', [ACQUIRE, 'if (!amount) return lock.release();', 'await mail.send();', 'await lock.release();']],
-  ['a key that needs the transaction', 'releaseBeforeCommit', ['await prisma.$transaction((tx) => locks.withLock(key + tx.name, () => tx.wallet.create({ id })));']],
+  [
+    'an async forEach',
+    'unawaitedWork',
+    [ACQUIRE, 'amount.forEach(async (part) => { await mail.send(part); });', 'await lock.release();'],
+  ],
+  [
+    'a variable that is read after the release',
+    'throwsLocked',
+    [ACQUIRE, 'const sent = await mail.send();', 'await lock.release();', 'console.log(sent);'],
+  ],
+  [
+    'a second release',
+    'throwsLocked',
+    [ACQUIRE, 'if (!amount) return lock.release();', 'await mail.send();', 'await lock.release();'],
+  ],
+  [
+    'a key that needs the transaction',
+    'releaseBeforeCommit',
+    ['await prisma.$transaction((tx) => locks.withLock(key + tx.name, () => tx.wallet.create({ id })));'],
+  ],
 ])('declines %s', async (_, messageId, lines) => {
   expect(await planFor(messageId, lines)).toMatchObject({ kind: 'declined' });
 });

@@ -130,6 +130,14 @@ expectReports('no-guessed-ttl', {
     await locked(key, TTL_SECONDS, () => wallets.charge(id)); // ! wrongUnit`,
   'seconds by size': `
     await locked(key, 30, () => wallets.charge(id)); // ! wrongUnit`,
+  'an option of a constructor': `
+    import { Mutex } from 'redis-semaphore';
+    const TTL_SECONDS = 600;
+    export async function pay(id) {
+      const mutex = new Mutex(redis, id, { lockTimeout: TTL_SECONDS }); // ! wrongUnit
+      await mutex.acquire();
+      try { await wallets.charge(id); } finally { await mutex.release(); }
+    }`,
   'a setting': `
     await locked(key, mail.config.ttlSec, () => wallets.charge(id)); // ! wrongUnit`,
   'converted, or only misnamed': `

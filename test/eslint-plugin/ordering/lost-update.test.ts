@@ -23,27 +23,63 @@ const STATEMENTS: Readonly<Record<string, string>> = {
 /** `reached` lets the test pause a request after any step. */
 const programOf = (order: string): string => `import type { Locks } from 'lockproof';
 export async function addCoin(locks: Locks, client, id, reached) {
-  ${order.split(' ').map((step) => `${STATEMENTS[step] ?? ''} await reached('${step}');`).join('\n')}
+  ${order
+    .split(' ')
+    .map((step) => `${STATEMENTS[step] ?? ''} await reached('${step}');`)
+    .join('\n')}
 }`;
 
 type Reached = (step: string) => Promise<void> | void;
-interface Program { addCoin: (locks: Locks, client: unknown, id: string, reached: Reached) => Promise<void> }
+interface Program {
+  addCoin: (locks: Locks, client: unknown, id: string, reached: Reached) => Promise<void>;
+}
 
 test.each([
-  { order: 'begin read acquire write commit release', pauseA: 'read', untilB: 'release', found: ['staleRead'], coins: 1 },
-  { order: 'begin acquire read write commit release', pauseA: 'begin', untilB: 'release', found: [], coins: 2 },
-  { order: 'begin acquire read write release commit', pauseA: 'release', untilB: 'read', found: ['releaseBeforeCommit'], coins: 1 },
-  { order: 'acquire begin read write commit release', pauseA: 'release', untilB: 'read', found: [], coins: 2 },
+  {
+    order: 'begin read acquire write commit release',
+    pauseA: 'read',
+    untilB: 'release',
+    found: ['staleRead'],
+    coins: 1,
+  },
+  {
+    order: 'begin acquire read write commit release',
+    pauseA: 'begin',
+    untilB: 'release',
+    found: [],
+    coins: 2,
+  },
+  {
+    order: 'begin acquire read write release commit',
+    pauseA: 'release',
+    untilB: 'read',
+    found: ['releaseBeforeCommit'],
+    coins: 1,
+  },
+  {
+    order: 'acquire begin read write commit release',
+    pauseA: 'release',
+    untilB: 'read',
+    found: [],
+    coins: 2,
+  },
 ])('$order: two requests add $coins', async ({ order, pauseA, untilB, found, coins }) => {
   const code = programOf(order);
-  const { summarize, at } = setUp({ 'jar.ts': code, 'jar.mjs': code.replace(/^import.*/, '').replace(': Locks', '') });
+  const { summarize, at } = setUp({
+    'jar.ts': code,
+    'jar.mjs': code.replace(/^import.*/, '').replace(': Locks', ''),
+  });
   const { findings } = await summarize('jar.ts');
-  expect(findings.filter(({ rule }) => rule !== 'lockproof/require-release').map(({ messageId }) => messageId)).toEqual(found);
+  expect(
+    findings.filter(({ rule }) => rule !== 'lockproof/require-release').map(({ messageId }) => messageId),
+  ).toEqual(found);
 
   const { addCoin } = (await import(pathToFileURL(at('jar.mjs')).href)) as Program;
   const request = async (reached: Reached): Promise<void> => {
     const client = await pool.connect();
-    onTestFinished(() => { client.release(); });
+    onTestFinished(() => {
+      client.release();
+    });
     await addCoin(createLocks(redis), client, order, reached);
   };
   await pool.query('INSERT INTO jars VALUES ($1, 0)', [order]);
@@ -51,7 +87,9 @@ test.each([
   await request(async (stepOfA) => {
     if (stepOfA !== pauseA) return;
     await new Promise<void>((resume) => {
-      requestB = request((stepOfB) => { if (stepOfB === untilB) resume(); });
+      requestB = request((stepOfB) => {
+        if (stepOfB === untilB) resume();
+      });
     });
   });
   await requestB;

@@ -13,7 +13,7 @@ export function checkPrivateKey(section: Section): void {
 }
 
 const CONVERSION =
-  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|JSON\.stringify|join|hex|replace(?:All)?|to(?:Lower|Upper)Case)$/;
+  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|Unix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|replace(?:All)?|to(?:Lower|Upper)Case)$/;
 const TRUNCATION = /^(?:slice|substring|substr)$/;
 
 /** Follows only operations that keep values distinct. Dividing, formatting or cutting a time makes a bucket. */

@@ -50,7 +50,11 @@ function changesData(query: Query, { isHandle, begin }: Transaction, all: readon
       (isTracked && isDiscarded(event.site) && !VALIDATES.test(methodOf(event)))
     );
   }
-  if (isCertain) return isWrite(query) || isCommand;
+  const isService =
+    receiver?.kind === 'unknown' &&
+    /service$/i.test(receiver.name) &&
+    !/redis|mail|sms|message|mq/i.test(receiver.name);
+  if (isCertain || isService) return isWrite(query) || isCommand;
   return isWrite(query) && !IN_MEMORY.test(methodOf(event)) && !/redis|cache/i.test(receiver?.id ?? '');
 }
 

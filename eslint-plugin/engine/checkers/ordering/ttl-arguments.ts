@@ -2,8 +2,9 @@
 import { argumentNode } from '../../explore/arguments.js';
 import { callStack } from '../../explore/key-context.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
-import type { KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
+import { LIBRARIES } from '../../knowledge/libraries.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { childrenOf, propertyName, type Node } from '../../syntax.js';
 import { MS_PER_UNIT } from '../time-to-live.js';
 
 interface Duration {
@@ -34,7 +35,37 @@ export function findTtlArguments({ expiry, ttl }: KeyState): TtlArgument[] {
     const site = caller?.module.tag === '' && argumentNode(expiry, source.value, call);
     if (site) found.unshift({ site, msPerUnit: source.msPerUnit, amount: amountOf(source.value) });
   }
-  return found;
+  const option = found.length === 0 && findOption(expiry);
+  if (option) found.push({ site: option, msPerUnit, amount: amountOf(ttl.value) });
+  return found.map(withScaledOperand);
+}
+
+/** The TTL option of a library's constructor, if the acquiring function spells it exactly once. */
+function findOption({ library, activation: { fn, module } }: Command): Node | undefined {
+  const { ttl } = LIBRARIES.find(({ name }) => name === library) ?? {};
+  if (!fn || module.tag !== '' || !ttl || !('option' in ttl)) return undefined;
+  const search = (node: Node): Node[] =>
+    node.type === 'Property' &&
+    propertyName(node) === ttl.option &&
+    node.parent.parent.type === 'NewExpression'
+      ? [node.value]
+      : childrenOf(node).flatMap(search);
+  const [only, another] = search(fn);
+  return another ? undefined : only;
+}
+
+/** In `ttl * 1000` given as milliseconds, `ttl` is read as seconds. */
+function withScaledOperand(argument: TtlArgument): TtlArgument {
+  const { site, amount, msPerUnit } = argument;
+  const isScaled =
+    msPerUnit === 1 &&
+    site.type === 'BinaryExpression' &&
+    site.operator === '*' &&
+    site.right.type === 'Literal' &&
+    site.right.value === 1000;
+  return isScaled && site.left.type !== 'BinaryExpression'
+    ? { site: site.left, amount: amount / 1000, msPerUnit: 1000 }
+    : argument;
 }
 
 const flatten = (value: Value): Value[] =>

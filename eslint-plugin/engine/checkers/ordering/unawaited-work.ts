@@ -93,8 +93,10 @@ function isProtectedWork(site: Node, work: readonly Query[], finished: readonly 
   const use = promiseUseOf(site);
   if (use === 'returned') return true;
   const name = site.type === 'CallExpression' ? calledName(site) : '';
-  if (use === 'voided' || use === 'awaited' || isBookkeepingName(name)) return false;
+  // Awaiting the result of `forEach` or `map` does not wait for their callbacks.
+  const isIteration = name === 'forEach' || name === 'map';
+  if (use === 'voided' || (use === 'awaited' && !isIteration) || isBookkeepingName(name)) return false;
   const writes = work.some((query) => isWrite(query) && !query.nouns.some(isBookkeepingName));
   if (use === 'caught' || name === '') return writes && finished.length === 0;
-  return writes || name === 'forEach' || finished.every(({ operation }) => operation === 'read');
+  return writes || isIteration || finished.every(({ operation }) => operation === 'read');
 }

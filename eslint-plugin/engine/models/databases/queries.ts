@@ -31,20 +31,24 @@ export interface Query {
   readonly isCertain: boolean;
 }
 
+type Chain = Pick<Query, 'calls' | 'event' | 'index'>;
+
 export const isWrite = ({ operation }: Query): boolean => operation === 'insert' || operation === 'update';
 
 export const methodOf = ({ site, name }: TraceEvent): string =>
   (site.type === 'CallExpression' ? calledName(site) : '') || name.slice(name.lastIndexOf('.') + 1);
 
 export const queriesOf = memoizeByNode(({ events }: Run): Query[] => {
-  const chains = new Map<string, { calls: TraceEvent[]; event: TraceEvent; index: number }>();
+  const chains: Chain[] = [];
   for (const [index, event] of events.entries()) {
     if (event.kind !== 'call' || !event.result || event.name.startsWith('new ')) continue;
-    const previous = event.self && isChained(event.site) ? chains.get(event.self.id) : undefined;
-    if (previous && event.self) chains.delete(event.self.id);
-    chains.set(event.result.id, { calls: [...(previous?.calls ?? []), event], event, index });
+    const at = isChained(event.site)
+      ? chains.findLastIndex((chain) => chain.event.result === event.self)
+      : -1;
+    const [previous] = at < 0 ? [] : chains.splice(at, 1);
+    chains.push({ calls: [...(previous?.calls ?? []), event], event, index });
   }
-  return [...chains.values()].map(describeChain);
+  return chains.map(describeChain);
 });
 
 /** The frontends await every link of a chain. */
@@ -70,7 +74,7 @@ const isBuilder = (method: string): boolean =>
   /(?:builder|runner|repository|query|connection|client|parameters?)$/i.test(method) &&
   !/^query$/i.test(method);
 
-function describeChain({ calls, event, index }: Pick<Query, 'calls' | 'event' | 'index'>): Query {
+function describeChain({ calls, event, index }: Chain): Query {
   const [first = event] = calls;
   const receiver = first.self ?? first.callee;
   const args = calls.flatMap(({ values }) => values);

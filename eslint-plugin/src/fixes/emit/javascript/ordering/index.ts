@@ -1,5 +1,6 @@
 /** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
-import { functionOf, unwrap } from '../../../../syntax/ast.js';
+import { functionOf, propertyName, unwrap } from '../../../../syntax/ast.js';
+import type { Node } from '../../../../types.js';
 import { Obstacle, type Candidate } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { textOf } from '../flow/workspace.js';
@@ -22,8 +23,14 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
   wrongUnit: correctUnit,
 };
 
+/** These return no promise of their callbacks. */
+const isIteration = (node: Node): boolean =>
+  node.type === 'CallExpression' && /^(?:forEach|map)$/.test(propertyName(node.callee) ?? '');
+
 const canAwait = ({ node }: FixRequest): boolean =>
-  functionOf(node)?.async === true && /^(?:Expression|Return)Statement$/.test(node.parent?.type ?? '');
+  functionOf(node)?.async === true &&
+  !isIteration(node) &&
+  /^(?:Expression|Return)Statement$/.test(node.parent?.type ?? '');
 
 /** A bare `await` would let a failed release replace the result of finished work. */
 function awaitRelease(request: FixRequest): Candidate {
