@@ -157,3 +157,19 @@ test('the file of an injected dependency is read only if the lock uses it', () =
   analyzeFiles({ main }, { resolve, mayProvideLock: () => false });
   expect(resolved).toEqual(['./stock']);
 });
+
+test('a conditional write of any name is paired with a function that is named as a release', () => {
+  const main = `export const create = (key, value) => redis.set(key, value, 'EX', 9, 'NX');
+    export const drop = (key) => redis.del(key);`;
+  const { findings } = analyzeFiles({ main }, { isConfirmedByCaller: () => true });
+  expect(findings.map(({ defect }) => defect)).toContain('blindDelete');
+});
+
+test("the callback of a library's critical section runs once", () => {
+  const main = inFunction("await redlock.using([key], ms, () => redis.incr('shipped'))");
+  expect(commandsOf(main).flatMap(({ effects }) => effects.map(({ kind }) => kind))).toEqual([
+    'acquire',
+    'increment',
+    'delete',
+  ]);
+});

@@ -225,12 +225,13 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
       const hasLockName = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
       if (isSpecificPattern(keyState.pattern) !== isSpecificPattern(pattern) && !hasLockName) return false;
       if (keyState.pattern === pattern && isSpecificPattern(pattern)) return true;
-      // Matches `del(job.data.lockKey)` and compare-and-delete scripts.
+      // Matches `drop(key)`, `del(job.data.lockKey)` and compare-and-delete scripts.
       const isRelease =
         kind === 'miss' &&
         (comparesToken(command)
           ? isToken(keyState.value)
-          : isCalledLockKey(command) && hasLockWord(keyState.pattern));
+          : (pattern === keyState.pattern && isReleaseName(b)) ||
+            (isCalledLockKey(command) && hasLockWord(keyState.pattern)));
       return (
         namesFormPair(acquirerName, name) ||
         (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))

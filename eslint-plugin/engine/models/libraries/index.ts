@@ -187,7 +187,8 @@ export class Libraries {
     }
     whenReady(run, work, (state, value) => {
       lease.noteListeners();
-      const released = lease.perform('delete', call);
+      // The last argument is the work, which must not be taken for a Node-style callback.
+      const released = lease.perform('delete', { ...call, args: [] });
       if (state === 'rejected') reject(run, end, value);
       else if (lease.isLost) resolve(run, end, fail('throws', call));
       else
