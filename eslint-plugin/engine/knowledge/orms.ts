@@ -65,7 +65,8 @@ const ORMS: Readonly<Record<string, Methods>> = {
     read: 'First Take Last Scan',
     update: 'Updates FirstOrCreate',
   },
-  'Redis hashes and counters': { read: 'hget hmget hgetall', update: 'hset hmset hincrby incrby decrby' },
+  'common helpers': { begin: 'inTransaction withTx inTx runTransaction transactional' },
+'Redis hashes and counters': { read: 'hget hmget hgetall', update: 'hset hmset hincrby incrby decrby' },
 };
 
 /** Heuristic: the first word of a method, which also covers a project's own repositories. */

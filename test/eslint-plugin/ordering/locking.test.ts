@@ -50,7 +50,12 @@ expectReports('no-nested-acquire', {
       return await locks.withLock(key, work);
     }
     await enter(() => enter(() => wallets.charge(id)));`,
-  'opposite orders': `
+  'a task that is not awaited': `
+    await locked(key, 8000, async () => {
+      await wallets.charge(id);
+      locked(key, 8000, () => mail.send(id)).catch(console.error);
+    });`,
+'opposite orders': `
     export const pay = (cart, user) => locked('cart:lock:' + cart, 8000, () =>
       locked('user:lock:' + user, 8000, () => wallets.charge(user))); // ! lockOrder
     export const close = (cart, user) => locked('user:lock:' + user, 8000, () =>

@@ -8,7 +8,7 @@ import { propertyIn } from '../../models/databases/updates.js';
 import { ancestorsOf, isFunction, lastName } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { promiseUseOf } from './promise-use.js';
-import { callsBelow, isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
+import { callsBelow, isSideTask, isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
 import { SHORTEST_TTL_MS } from './ttl-unit.js';
 
 export function checkLongWait(section: Section): void {
@@ -26,7 +26,7 @@ export function checkLongWait(section: Section): void {
   if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
   for (const wait of waits) {
     const ms = wait.ms.kind === 'constant' ? Number(wait.ms.value) : 0;
-    if (!(ms > ttl.ms) || !isUnderLock(section, locate(wait), wait.eventIndex) || isRenewed(section))
+    if (!(ms > ttl.ms) || !isUnderLock(section, locate(wait), wait.eventIndex) || isSideTask(section, locate(wait)) || isRenewed(section))
       continue;
     const helper = callsBelow(owner, locate(wait)).findLast(({ args }) => args.includes(wait.ms));
     const site = helper ? siteIn(helper.caller, locate(wait)) : localSite(locate(wait));
@@ -43,7 +43,7 @@ function delaysWork({ site, endedAt }: Run['delays'][number], end: number): bool
   const aborts =
     !!callback &&
     isFunction(callback) &&
-    ['abort', 'reject'].some((name) => identifiersIn(callback).has(name));
+    [...identifiersIn(callback)].some((name) => /^(?:abort|rej(?:ect)?)$/.test(name));
   return aborts || (isSleep && (endedAt ?? Infinity) <= end);
 }
 

@@ -5,10 +5,11 @@ import { completionOf } from '../../models/databases/transactions.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import { isWithin } from '../../syntax.js';
+import { isDetached } from './promise-use.js';
 import {
   authorOf,
   callsBelow,
-  commonCall,
+  commonCall, isSideTask,
   isUnderLock,
   reportOrder,
   siteIn,
@@ -42,7 +43,8 @@ const isRefusal = (use: KeyUse, { keyState: { acquire, symbolicKey } }: Section)
 /** True if the holder sends another acquire. The next round of a loop and a parallel task do not count. */
 export function isAcquiredInside(section: Section, inner: Command): boolean {
   const { acquire } = section.keyState;
-  if (!isUnderLock(section, inner, inner.eventIndex)) return false;
+  if (!isUnderLock(section, inner, inner.eventIndex) || isSideTask(section, inner)) return false;
+if (inner.library && isDetached(inner.site)) return false;
   const common = commonCall(acquire, inner);
   const [first, second] = [acquire, inner].map((command) => callsBelow(common, command).at(-1));
   const isCallback = !first && second?.site === acquire.site;

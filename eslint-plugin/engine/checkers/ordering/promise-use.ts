@@ -33,3 +33,10 @@ export function promiseUseOf(node: Node): PromiseUse {
 /** True for a call that is made only for its effect. */
 export const isDiscarded = (call: Node): boolean =>
   promiseUseOf(call.parent?.type === 'AwaitExpression' ? call.parent : call) === 'dropped';
+
+/** True if the caller goes on without waiting for the call, whether or not it handles a failure. */
+export function isDetached(call: Node): boolean {
+ const use = promiseUseOf(call);
+ const chained = call.parent?.type === 'MemberExpression' ? call.parent.parent : call.parent;
+ return use === 'caught' && chained ? isDetached(chained) : use === 'dropped' || use === 'voided';
+}

@@ -16,6 +16,7 @@ import { queriesOf, type Query } from '../../models/databases/queries.js';
 import { isSuffixOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isWithin, lastName, type Node } from '../../syntax.js';
+import { isDetached } from './promise-use.js';
 
 export interface Section extends KeyContext {
   /** Null if this request does not release the lock. */
@@ -112,6 +113,12 @@ export function isRunByHolder({ keyState: { acquire }, release, owner }: Section
 
 export const isUnderLock = (section: Section, inner: Located, index: number): boolean =>
   section.start < index && index <= section.end && isRunByHolder(section, inner);
+
+/** True if the holder starts a call as a task of its own, which does not hold up the release. */
+export function isSideTask({ keyState, release }: Section, inner: Located): boolean {
+ const calls = callsBelow(commonCall(keyState.acquire, inner), inner).filter(({ fn, site }) => fn?.async && site !== keyState.acquire.site);
+ return calls.some((call) => isDetached(call.here) && !(release && callStack(release).includes(call)));
+}
 
 export const queriesUnderLock = (section: Section): Query[] =>
   queriesOf(section.baselineTrace.run).filter(({ event, index }) =>

@@ -6,6 +6,7 @@ import { enclosingHandler } from '../../classify/behaviour.js';
 import { creationKind, entryOf, hasEffect, readsKey, usesOf } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { commandSpec } from '../../knowledge/commands.js';
 import { isBookkeepingName, isIdentityNoun, isStateNoun } from '../../knowledge/orms.js';
 import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
 import {
@@ -17,7 +18,7 @@ import {
   savesResultOf,
   sharesId,
 } from '../../models/databases/records.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
+import { isDiscarded } from './promise-use.js';
 import {
   commonCall,
   isUnderLock,
@@ -56,26 +57,21 @@ function* findStaleQueries(section: Section): Generator<[read: Located, write: L
   }
 }
 
-/** The same for data in Redis: GET, acquire, SET of a value computed from the reply. */
+/** The same for data in Redis: a SET of a value computed from an earlier GET, or a counter change after a limit test. */
 function* findStaleKeys(section: Section): Generator<[read: Located, write: Located]> {
-  const { commands } = section.baselineTrace;
-  for (const write of commands) {
-    const key = write.effects.find(
-      ({ kind, keyState, range }) => kind === 'write' && !range && keyState !== section.keyState,
-    )?.key;
-    if (!key || !isUnderLock(section, write, write.eventIndex)) continue;
-    const read = commands
-      .slice(0, write.number)
-      .findLast((command) => readsKey(command, { symbolicKey: symbolicKeyOf(key) }));
-    const reply = read?.reply;
-    if (
-      reply?.kind === 'unknown' &&
-      read &&
-      isUnprotected(section, read, read.eventIndex) &&
-      write.args.some((arg) => derivesFrom(arg, reply))
-    )
-      yield [read, write];
-  }
+ const { commands, events, run } = section.baselineTrace;
+ for (const read of commands.slice(0, section.keyState.acquire.number)) {
+  const { name, reply, args: [key] } = read;
+  if (name !== 'get' || !key || reply?.kind !== 'unknown' || readsKey(read, section.keyState)) continue;
+  const index = events.findIndex(({ kind, values: [first] }, at) => at > read.eventIndex && kind !== 'log' && first?.id === key.id);
+  const next = events[index];
+  if (!next || !isUnderLock(section, locate(next), index) || !isUnprotected(section, read, read.eventIndex)) continue;
+  const isLimitTested = run.branches.some(({ condition }) => condition.kind === 'unknown' && /^[<>]/.test(condition.name) && derivesFrom(condition, reply));
+  const isStale = /(?:in|de)cr(?:by)?$/i.test(next.name)
+   ? isLimitTested && isDiscarded(next.site)
+   : commandSpec(next.name)?.kind === 'write' && next.values.some((value) => derivesFrom(value, reply));
+  if (isStale) yield [read, locate(next)];
+ }
 }
 
 /** True if this request reads before the acquire, and under no other lock that it keeps until then. */
@@ -130,11 +126,9 @@ function dependsOn(
     read.results.some((result) => run.truthOf(result) === false || run.isMissing(result)) ||
     read.calls.some(({ name }) => /(?:\b|_)count/i.test(name));
   if (write.operation === 'insert' || isAbsent) return tested.includes('') && (isAbsent || read.sql !== null);
-  if (fields.length === 0)
-    return (
-      (computed.length > 0 &&
-        (write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read))) ||
-      tested.some(isStateNoun)
-    );
+  if (fields.length === 0) {
+ const isSameStore = write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read);
+ return (computed.length > 0 && isSameStore) || tested.some((field) => isStateNoun(field) || write.nouns.includes(field));
+}
   return computed.includes('') || [...computed, ...tested].some((field) => fields.includes(field));
 }

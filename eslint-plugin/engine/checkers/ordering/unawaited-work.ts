@@ -6,8 +6,8 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
 import { isWrite, methodOf, queriesOf, type Query } from '../../models/databases/queries.js';
-import { calledName, isWithin, type Node } from '../../syntax.js';
-import { promiseUseOf } from './promise-use.js';
+import { calledName, isWithin, lastName, type Node } from '../../syntax.js';
+import { isDetached, promiseUseOf } from './promise-use.js';
 import { callsBelow, isRunByHolder, locate, reportOrder, type Located, type Section } from './section.js';
 
 export function checkUnawaitedWork(section: Section): void {
@@ -38,7 +38,8 @@ export function checkUnawaitedWork(section: Section): void {
     const work = task
       ? queries.filter(({ event }) => callsBelow(owner, locate(event)).includes(task))
       : [query];
-    if (isProtectedWork(site, work, finished)) reportOrder(section, { defect: 'unawaitedWork', site });
+    const isOnlyWork = finished.length === 0 && release.number === keyState.acquire.number + 1 && isDetached(site);
+if (isOnlyWork || isProtectedWork(site, work, finished)) reportOrder(section, { defect: 'unawaitedWork', site });
   }
 }
 
@@ -59,7 +60,7 @@ function returnsPromise(query: Query, others: readonly Query[]): boolean {
   const { parent } = event.site;
   if (
     isWorkCallback(query) ||
-    (parent?.type === 'MemberExpression' && identifiersIn(parent.property).has('then'))
+    (parent?.type === 'MemberExpression' && /^(?:then|catch)$/.test(lastName(parent)))
   )
     return true;
   // TypeORM's `create` and the `add` or `persist` of a unit of work only change memory.
@@ -69,8 +70,8 @@ function returnsPromise(query: Query, others: readonly Query[]): boolean {
     /^(?:set|add|persist|merge|mark|run$)/i.test(methodOf(event))
   )
     return false;
-  return (
-    isCertain ||
+  const isReturnedUpdate = !!event.self && promiseUseOf(event.site) === 'returned' && /^(?:update|upsert|insert|save)/.test(methodOf(event));
+return (isCertain || isReturnedUpdate ||
     others.some(
       (other) => other.receiver?.id === receiver?.id && promiseUseOf(other.event.site) === 'awaited',
     )
