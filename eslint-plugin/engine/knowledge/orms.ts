@@ -66,7 +66,7 @@ const ORMS: Readonly<Record<string, Methods>> = {
     update: 'Updates FirstOrCreate',
   },
   'common helpers': { begin: 'inTransaction withTx inTx runTransaction transactional' },
-'Redis hashes and counters': { read: 'hget hmget hgetall', update: 'hset hmset hincrby incrby decrby' },
+  'Redis hashes and counters': { read: 'hget hmget hgetall', update: 'hset hmset hincrby incrby decrby' },
 };
 
 /** Heuristic: the first word of a method, which also covers a project's own repositories. */

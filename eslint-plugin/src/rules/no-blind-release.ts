@@ -5,14 +5,14 @@ export default defineRule<'blindDelete'>({
   name: 'no-blind-release',
   description: {
     en: 'disallow DEL or UNLINK of a lock without an ownership check',
-    zh: '禁止不检查归属就对锁执行 DEL 或 UNLINK',
+    zh: '禁止不校验持有者就对锁执行 DEL 或 UNLINK',
   },
   preset: 'recommended',
   fix: 'fix',
   messages: {
     blindDelete: {
       en: "This deletes {{key}} without checking who owns it: if request A outlives the TTL of {{lock}} and B acquires it, A deletes B's lock here.",
-      zh: '这里没有检查归属就删除 {{key}}：如果请求 A 的执行时间超过{{lock}}的 TTL，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
+      zh: '这里没有校验持有者就删除 {{key}}：如果请求 A 的执行时间超过{{lock}}的 TTL，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
     },
   },
   check({ locks, report }) {

@@ -11,11 +11,11 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
   fix: 'suggestion',
   messages: {
     blindRenew: {
-      en: "This extends {{key}} without checking who owns it: if request A has lost the lock to B, A keeps B's lock alive here and both work at the same time.",
-      zh: '这里没有检查归属就给 {{key}} 续期：如果请求 A 的锁已经丢失并归 B 所有，A 续的就是 B 的锁，两个请求会同时工作。',
+      en: "This renews {{key}} without checking who owns it: if request A has lost the lock to B, A keeps B's lock alive here and both work at the same time.",
+      zh: '这里没有校验持有者就给 {{key}} 续期：如果请求 A 的锁已经丢失并归 B 所有，A 续的就是 B 的锁，两个请求会同时执行。',
     },
     compareThenRenew: {
-      en: "{{key}} can change hands between the GET on line {{get}} and this renewal: request A has seen its own token, but extends B's lock.",
+      en: "{{key}} can change hands between the GET on line {{get}} and this renewal: request A has seen its own token, but renews B's lock.",
       zh: '在第 {{get}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
     },
   },

@@ -58,7 +58,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
     },
     tooShort: {
       en: 'The TTL of {{key}} is {{ms}} ms, but the P99 of the work is {{p99}} ms: more than one request in a hundred keeps working after it has lost the lock.',
-      zh: '{{key}} 的 TTL 是 {{ms}} 毫秒，而业务耗时的 P99 是 {{p99}} 毫秒：每一百个请求里，就有一个以上会在丢锁之后继续工作。',
+      zh: '{{key}} 的 TTL 是 {{ms}} 毫秒，而业务耗时的 P99 是 {{p99}} 毫秒：每一百个请求里，就有一个以上会在丢锁之后继续执行。',
     },
   },
   check({ sourceCode, locks, options, report }) {

@@ -12,8 +12,8 @@ type MessageId =
 export default defineRule<MessageId>({
   name: 'no-ignored-lease-loss',
   description: {
-    en: "require work to stop when its lease can't be renewed",
-    zh: '要求续期失败时停止工作',
+    en: 'disallow work that continues after its lock is lost or released',
+    zh: '禁止任务在锁丢失或释放之后继续执行',
   },
   preset: 'recommended',
   fix: 'suggestion',
@@ -31,7 +31,7 @@ export default defineRule<MessageId>({
   messages: {
     droppedRenewal: {
       en: 'A failed renewal of {{what}} goes unnoticed: request A keeps working after it has lost the lock, while B holds it.',
-      zh: '{{what}} 续期失败时没有任何处理：请求 A 丢了锁还在继续工作，而锁已经归请求 B。',
+      zh: '{{what}} 续期失败时没有任何处理：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
     },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',
@@ -39,7 +39,7 @@ export default defineRule<MessageId>({
     },
     earlyRelease: {
       en: '{{what}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
-      zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{what}}：请求 B 可以拿到锁，同时工作。请写成 `return await`。',
+      zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{what}}：请求 B 可以拿到锁，同时执行。请写成 `return await`。',
     },
     unawaitedWork: {
       en: 'Nothing waits for this work before {{key}} is released on line {{line}}: B can acquire the lock while it still runs.',
@@ -47,7 +47,7 @@ export default defineRule<MessageId>({
     },
     swallowedLoss: {
       en: 'The error that reports the loss of {{what}} is only logged: request A keeps working while B holds the lock.',
-      zh: '{{what}} 丢失的错误只写进了日志：请求 A 继续工作，而锁已经归请求 B。',
+      zh: '{{what}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
     },
     deafLoop: {
       en: 'This loop writes under a lock that can be lost, but never checks `signal` or `throwIfLost()`: after a loss it keeps writing at the same time as the next holder.',

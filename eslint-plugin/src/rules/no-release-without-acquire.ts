@@ -6,7 +6,7 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releas
   name: 'no-release-without-acquire',
   description: {
     en: 'disallow releasing a lock that was not acquired, as in a `finally`',
-    zh: '禁止在没有拿到锁时也会执行释放的 finally',
+    zh: '禁止释放没有获取到的锁（常见于 `finally`）',
   },
   preset: 'recommended',
   fix: 'suggestion',
@@ -16,11 +16,11 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releas
       zh: '这里没有加锁就删除 {{key}}。第 {{acquire}} 行加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
     },
     releaseWithoutAcquire: {
-      en: "This release also runs when the acquire on line {{line}} did not get {{key}}: request A was refused, yet it deletes B's lock.",
+      en: "This release also runs when the acquire on line {{line}} failed to lock {{key}}: request A was refused, yet it deletes B's lock.",
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：请求 A 没拿到锁，却删掉了 B 的锁。',
     },
     releaseOfNothing: {
-      en: 'This release also runs when the acquire on line {{line}} did not get {{key}}: then it throws, because there is nothing to release.',
+      en: 'This release also runs when the acquire on line {{line}} failed to lock {{key}}: then it throws, because there is nothing to release.',
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：没有锁可以释放，它会抛出异常。',
     },
   },

@@ -19,11 +19,11 @@ export default defineRule<MessageId>({
   messages: {
     uncheckedAcquire: {
       en: 'The result of this acquire of {{key}} is ignored: if request B holds the lock, A works anyway{{harm}}.',
-      zh: '这里对 {{key}} 加锁的结果被忽略了：锁在请求 B 手里时，A 照样工作{{harm}}。',
+      zh: '这里对 {{key}} 加锁的结果被忽略了：请求 B 持有锁时，A 仍会执行{{harm}}。',
     },
     cannotFail: {
       en: "This check can't tell whether {{key}} was acquired (line {{line}}): {{reason}}.",
-      zh: '这个判断分不出是否拿到了 {{key}}（第 {{line}} 行）：{{reason}}。',
+      zh: '这个条件无法判断是否拿到了 {{key}}（第 {{line}} 行）：{{reason}}。',
     },
     checkThenSet: {
       en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Check and set in one command, with NX.',
@@ -35,7 +35,7 @@ export default defineRule<MessageId>({
     },
     setWithoutNx: {
       en: 'Without NX, this SET always succeeds: request B acquires {{key}} while A still holds it.',
-      zh: '这条 SET 没有带 NX，对谁都会成功：A 还在工作时，请求 B 也能拿到 {{key}}。',
+      zh: '这条 SET 没有带 NX，总是会成功：A 还在执行时，请求 B 也能拿到 {{key}}。',
     },
   },
   check({ language, locks, report }) {

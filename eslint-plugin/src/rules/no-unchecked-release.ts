@@ -14,7 +14,7 @@ export default defineRule<'uncheckedRelease'>({
   messages: {
     uncheckedRelease: {
       en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost before the work ended, so another request may have worked at the same time. Record it.',
-      zh: '释放 {{key}} 的结果被忽略了：返回 0 表示工作结束前锁就已丢失，可能有别的请求同时在工作。请把它记录下来。',
+      zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。请把它记录下来。',
     },
   },
   check({ sourceCode, locks, report }) {

@@ -11,8 +11,8 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   fix: 'fix',
   messages: {
     missingExpiry: {
-      en: '{{key}} is locked without a TTL: if the process crashes before the release on line {{line}}, the lock is held forever.',
-      zh: '{{key}} 加锁时没有设置 TTL：进程如果在第 {{line}} 行释放之前崩溃，这把锁就永远不会释放。',
+      en: '{{key}} is locked without a TTL: if the process crashes before the release, the lock is held forever.',
+      zh: '{{key}} 加锁时没有设置 TTL：进程如果在释放之前崩溃，这把锁就永远不会释放。',
     },
     nonAtomicExpiry: {
       en: '{{key}} is locked here, but gets its TTL from a separate command on line {{line}}: if the process crashes in between, the lock is held forever.',
@@ -26,7 +26,7 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
         lock,
         range: [act.call.range[0], Math.max(act.call.range[1], otherAt?.range[1] ?? 0)],
         messageId: defect === 'nonAtomicExpiry' ? 'nonAtomicExpiry' : 'missingExpiry',
-        data: { key: quote(act.key), line: lineOf(otherAt ?? (lock.releases[0] ?? act).call) },
+        data: { key: quote(act.key), line: lineOf(otherAt ?? act.call) },
         finding,
       });
     }

@@ -1,8 +1,7 @@
 import { defineRule } from '../define-rule.js';
 import { releaseIn } from '../locks/race.js';
-import { describeAcquire, lineOf, quote } from '../messages.js';
+import { describeAcquire, quote } from '../messages.js';
 import { unwrap } from '../syntax/ast.js';
-import { resolve } from '../syntax/values.js';
 import { tokenOf, type KeyState, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../text.js';
 
@@ -11,7 +10,7 @@ type MessageId = (typeof DEFECTS)[number];
 const DEFECTS = ['fixedValue', 'businessValue', 'weakToken', 'sharedToken'] as const;
 
 const SOURCE: Texts<NonNullable<Token['weak']>> = {
-  clock: { en: 'the time of day', zh: '当前时间' },
+  clock: { en: 'the current time', zh: '当前时间' },
   pid: { en: 'the process id', zh: '进程号' },
   host: { en: 'the host name', zh: '主机名' },
   random: { en: 'a short random number', zh: '较短的随机数' },
@@ -26,7 +25,7 @@ export default defineRule<MessageId>({
   name: 'require-unique-token',
   description: {
     en: 'require a new random token for each acquisition of a lock',
-    zh: '要求每次加锁使用自己的随机令牌',
+    zh: '要求每次加锁使用新生成的随机令牌',
   },
   preset: 'recommended',
   fix: 'fix',
@@ -44,14 +43,13 @@ export default defineRule<MessageId>({
       zh: '{{value}} 来自{{source}}，两个请求可能把同一个值写进 {{key}}，其中一个在{{release}}释放时会删掉另一个的锁。',
     },
     sharedToken: {
-      en: "{{value}} is created once, on line {{made}}, and reused for every acquisition of {{key}}: all requests of one process count as the same owner, and A's release {{release}} deletes B's lock.",
-      zh: '{{value}} 只在第 {{made}} 行生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
+      en: "{{value}} is created once and reused for every acquisition of {{key}}: all requests of one process count as the same owner, and A's release {{release}} deletes B's lock.",
+      zh: '{{value}} 只生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
     },
   },
   check({ sourceCode, locks, report }) {
     for (const { defect, act, lock, finding } of locks.told(...DEFECTS)) {
       const value = finding.part ?? act.command?.value;
-      const made = value && resolve(sourceCode, value);
       const release = releaseIn(finding);
       // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);
@@ -67,7 +65,6 @@ export default defineRule<MessageId>({
           ),
           value: value ? quote(sourceCode.getText(unwrap(value))) : valueInScript(finding.keyState.value),
           source: weak ? SOURCE[weak] : '',
-          made: made ? lineOf(made) : '',
         },
         finding,
       });

@@ -104,19 +104,19 @@ expectReports('no-stale-read', {
   'a counter in Redis': `
     if (Number(await redis.get('left:' + id)) < 1) return; // ! staleRead
     await locks.withLock(key, async () => { await redis.decr('left:' + id); });`,
-'a counter whose new value is tested': `
+  'a counter whose new value is tested': `
     if (Number(await redis.get('left:' + id)) < 1) return;
     await locks.withLock(key, async () => { if ((await redis.decr('left:' + id)) >= 0) await mail.send(id); });`,
-'a flag that the write is named after': `
+  'a flag that the write is named after': `
     if ((await wallets.find(id)).frozen) return; // ! staleRead
     await locks.withLock(key, () => wallets.markFrozen(id));`,
-'a copy of the record': `
+  'a copy of the record': `
     const wallet = await getWallet(id); // ! staleRead
     await locks.withLock(key, () => saveWallet({ ...wallet, balance: wallet.balance + 1 }));`,
-'Drizzle': `
+  Drizzle: `
     const [row] = await db.select().from(wallets).where(eq(wallets.id, id)); // ! staleRead
     await locks.withLock(key, () => db.update(wallets).set({ balance: row.balance + 1 }).where(eq(wallets.id, id)));`,
-'a cache fill': `
+  'a cache fill': `
     if (await redis.get('page:' + id)) return;
     await locks.withLock(key, async () => redis.set('page:' + id, await mail.render(id)));`,
   'a read that only finds the record and its owner': `
@@ -182,7 +182,7 @@ expectReports('no-ignored-lease-loss', {
     await locks.withLock(key, () => prisma.$transaction([prisma.wallet.delete({ where: { id } })]));`,
   'the only work': `
     await locked(key, 8000, async () => { wallets.charge(id).catch(console.error); }); // ! unawaitedWork`,
-'a side task': `
+  'a side task': `
     const notify = async () => { await mail.send(id); };
     await locked(key, 8000, async () => { await wallets.update(id, amount); notify(); void notify(); });`,
   'a promise chain': `

@@ -55,7 +55,7 @@ expectReports('no-nested-acquire', {
       await wallets.charge(id);
       locked(key, 8000, () => mail.send(id)).catch(console.error);
     });`,
-'opposite orders': `
+  'opposite orders': `
     export const pay = (cart, user) => locked('cart:lock:' + cart, 8000, () =>
       locked('user:lock:' + user, 8000, () => wallets.charge(user))); // ! lockOrder
     export const close = (cart, user) => locked('user:lock:' + user, 8000, () =>

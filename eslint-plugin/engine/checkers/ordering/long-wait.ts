@@ -26,7 +26,12 @@ export function checkLongWait(section: Section): void {
   if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
   for (const wait of waits) {
     const ms = wait.ms.kind === 'constant' ? Number(wait.ms.value) : 0;
-    if (!(ms > ttl.ms) || !isUnderLock(section, locate(wait), wait.eventIndex) || isSideTask(section, locate(wait)) || isRenewed(section))
+    if (
+      !(ms > ttl.ms) ||
+      !isUnderLock(section, locate(wait), wait.eventIndex) ||
+      isSideTask(section, locate(wait)) ||
+      isRenewed(section)
+    )
       continue;
     const helper = callsBelow(owner, locate(wait)).findLast(({ args }) => args.includes(wait.ms));
     const site = helper ? siteIn(helper.caller, locate(wait)) : localSite(locate(wait));

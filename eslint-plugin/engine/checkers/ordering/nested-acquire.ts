@@ -9,7 +9,8 @@ import { isDetached } from './promise-use.js';
 import {
   authorOf,
   callsBelow,
-  commonCall, isSideTask,
+  commonCall,
+  isSideTask,
   isUnderLock,
   reportOrder,
   siteIn,
@@ -44,7 +45,7 @@ const isRefusal = (use: KeyUse, { keyState: { acquire, symbolicKey } }: Section)
 export function isAcquiredInside(section: Section, inner: Command): boolean {
   const { acquire } = section.keyState;
   if (!isUnderLock(section, inner, inner.eventIndex) || isSideTask(section, inner)) return false;
-if (inner.library && isDetached(inner.site)) return false;
+  if (inner.library && isDetached(inner.site)) return false;
   const common = commonCall(acquire, inner);
   const [first, second] = [acquire, inner].map((command) => callsBelow(common, command).at(-1));
   const isCallback = !first && second?.site === acquire.site;

@@ -36,7 +36,7 @@ export const isDiscarded = (call: Node): boolean =>
 
 /** True if the caller goes on without waiting for the call, whether or not it handles a failure. */
 export function isDetached(call: Node): boolean {
- const use = promiseUseOf(call);
- const chained = call.parent?.type === 'MemberExpression' ? call.parent.parent : call.parent;
- return use === 'caught' && chained ? isDetached(chained) : use === 'dropped' || use === 'voided';
+  const use = promiseUseOf(call);
+  const chained = call.parent?.type === 'MemberExpression' ? call.parent.parent : call.parent;
+  return use === 'caught' && chained ? isDetached(chained) : use === 'dropped' || use === 'voided';
 }

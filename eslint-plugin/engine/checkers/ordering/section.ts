@@ -116,8 +116,10 @@ export const isUnderLock = (section: Section, inner: Located, index: number): bo
 
 /** True if the holder starts a call as a task of its own, which does not hold up the release. */
 export function isSideTask({ keyState, release }: Section, inner: Located): boolean {
- const calls = callsBelow(commonCall(keyState.acquire, inner), inner).filter(({ fn, site }) => fn?.async && site !== keyState.acquire.site);
- return calls.some((call) => isDetached(call.here) && !(release && callStack(release).includes(call)));
+  const calls = callsBelow(commonCall(keyState.acquire, inner), inner).filter(
+    ({ fn, site }) => fn?.async && site !== keyState.acquire.site,
+  );
+  return calls.some((call) => isDetached(call.here) && !(release && callStack(release).includes(call)));
 }
 
 export const queriesUnderLock = (section: Section): Query[] =>

@@ -59,19 +59,29 @@ function* findStaleQueries(section: Section): Generator<[read: Located, write: L
 
 /** The same for data in Redis: a SET of a value computed from an earlier GET, or a counter change after a limit test. */
 function* findStaleKeys(section: Section): Generator<[read: Located, write: Located]> {
- const { commands, events, run } = section.baselineTrace;
- for (const read of commands.slice(0, section.keyState.acquire.number)) {
-  const { name, reply, args: [key] } = read;
-  if (name !== 'get' || !key || reply?.kind !== 'unknown' || readsKey(read, section.keyState)) continue;
-  const index = events.findIndex(({ kind, values: [first] }, at) => at > read.eventIndex && kind !== 'log' && first?.id === key.id);
-  const next = events[index];
-  if (!next || !isUnderLock(section, locate(next), index) || !isUnprotected(section, read, read.eventIndex)) continue;
-  const isLimitTested = run.branches.some(({ condition }) => condition.kind === 'unknown' && /^[<>]/.test(condition.name) && derivesFrom(condition, reply));
-  const isStale = /(?:in|de)cr(?:by)?$/i.test(next.name)
-   ? isLimitTested && isDiscarded(next.site)
-   : commandSpec(next.name)?.kind === 'write' && next.values.some((value) => derivesFrom(value, reply));
-  if (isStale) yield [read, locate(next)];
- }
+  const { commands, events, run } = section.baselineTrace;
+  for (const read of commands.slice(0, section.keyState.acquire.number)) {
+    const {
+      name,
+      reply,
+      args: [key],
+    } = read;
+    if (name !== 'get' || !key || reply?.kind !== 'unknown' || readsKey(read, section.keyState)) continue;
+    const index = events.findIndex(
+      ({ kind, values: [first] }, at) => at > read.eventIndex && kind !== 'log' && first?.id === key.id,
+    );
+    const next = events[index];
+    if (!next || !isUnderLock(section, locate(next), index) || !isUnprotected(section, read, read.eventIndex))
+      continue;
+    const isLimitTested = run.branches.some(
+      ({ condition }) =>
+        condition.kind === 'unknown' && /^[<>]/.test(condition.name) && derivesFrom(condition, reply),
+    );
+    const isStale = /(?:in|de)cr(?:by)?$/i.test(next.name)
+      ? isLimitTested && isDiscarded(next.site)
+      : commandSpec(next.name)?.kind === 'write' && next.values.some((value) => derivesFrom(value, reply));
+    if (isStale) yield [read, locate(next)];
+  }
 }
 
 /** True if this request reads before the acquire, and under no other lock that it keeps until then. */
@@ -127,8 +137,12 @@ function dependsOn(
     read.calls.some(({ name }) => /(?:\b|_)count/i.test(name));
   if (write.operation === 'insert' || isAbsent) return tested.includes('') && (isAbsent || read.sql !== null);
   if (fields.length === 0) {
- const isSameStore = write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read);
- return (computed.length > 0 && isSameStore) || tested.some((field) => isStateNoun(field) || write.nouns.includes(field));
-}
+    const isSameStore =
+      write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read);
+    return (
+      (computed.length > 0 && isSameStore) ||
+      tested.some((field) => isStateNoun(field) || write.nouns.includes(field))
+    );
+  }
   return computed.includes('') || [...computed, ...tested].some((field) => fields.includes(field));
 }

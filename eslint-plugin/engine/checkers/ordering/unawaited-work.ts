@@ -38,8 +38,10 @@ export function checkUnawaitedWork(section: Section): void {
     const work = task
       ? queries.filter(({ event }) => callsBelow(owner, locate(event)).includes(task))
       : [query];
-    const isOnlyWork = finished.length === 0 && release.number === keyState.acquire.number + 1 && isDetached(site);
-if (isOnlyWork || isProtectedWork(site, work, finished)) reportOrder(section, { defect: 'unawaitedWork', site });
+    const isOnlyWork =
+      finished.length === 0 && release.number === keyState.acquire.number + 1 && isDetached(site);
+    if (isOnlyWork || isProtectedWork(site, work, finished))
+      reportOrder(section, { defect: 'unawaitedWork', site });
   }
 }
 
@@ -70,8 +72,13 @@ function returnsPromise(query: Query, others: readonly Query[]): boolean {
     /^(?:set|add|persist|merge|mark|run$)/i.test(methodOf(event))
   )
     return false;
-  const isReturnedUpdate = !!event.self && promiseUseOf(event.site) === 'returned' && /^(?:update|upsert|insert|save)/.test(methodOf(event));
-return (isCertain || isReturnedUpdate ||
+  const isReturnedUpdate =
+    !!event.self &&
+    promiseUseOf(event.site) === 'returned' &&
+    /^(?:update|upsert|insert|save)/.test(methodOf(event));
+  return (
+    isCertain ||
+    isReturnedUpdate ||
     others.some(
       (other) => other.receiver?.id === receiver?.id && promiseUseOf(other.event.site) === 'awaited',
     )

@@ -91,7 +91,9 @@ function describeChain({ calls, event, index }: Chain): Query {
     ? [/\b(?:from|into|update)\s+(?:\w+\.)?["`]?(\w+)/i.exec(sql)?.[1] ?? '']
     : [
         owners.find((name) => name && name !== 'objects') ?? '',
-        ...calls.filter((call) => call === first || /^(?:from|into)$/.test(methodOf(call))).map(tableArgument),
+        ...calls
+          .filter((call) => call === first || /^(?:from|into)$/.test(methodOf(call)))
+          .map(tableArgument),
         ...methods.filter((method) => /[a-z][A-Z_]/.test(method) && operationOfMethod(method)),
       ];
   return {

@@ -52,14 +52,16 @@ export const savesResultOf = (write: Query, read: Query): boolean =>
 
 /** Also looks into a spread, and into conditions such as Drizzle's `eq(seats.id, id)`. */
 const operandsOf = (value: Value): Value[] =>
- [...leavesOf(value), ...(value.kind === 'object' && value.spread ? [value.spread] : [])].flatMap((leaf) =>
- leaf.kind === 'unknown' && /^(?:eq|and)$/.test(leaf.name) ? leaf.from.flatMap(operandsOf) : leaf);
+  [...leavesOf(value), ...(value.kind === 'object' && value.spread ? [value.spread] : [])].flatMap((leaf) =>
+    leaf.kind === 'unknown' && /^(?:eq|and)$/.test(leaf.name) ? leaf.from.flatMap(operandsOf) : leaf,
+  );
 
 export function sharesId(read: Query, other: Query): boolean {
   const given = read.args.flatMap(operandsOf);
   const variables = given.filter((leaf) => leaf.kind === 'unknown' && leaf.path.length === 0);
   const ids = new Set((variables.length > 0 ? variables : given).map(({ id }) => id));
-  return other.args.flatMap(operandsOf)
+  return other.args
+    .flatMap(operandsOf)
     .some((leaf) => ids.has(leaf.id) || isResultOf(leaf, read) || fieldsUsed(leaf, read).includes('id'));
 }
 
@@ -98,17 +100,19 @@ function filtersOf({ calls }: Query): Value[] {
 
 /** `version` for `and(…, eq(seats.version, 3))`. */
 function columnsOfOperator(value: Value): string[] {
- if (value.kind !== 'unknown' || value.origin !== 'result') return [];
- const [column] = value.from;
- if (value.name === 'and') return value.from.flatMap(columnsOfOperator);
- return /^(?:eq|ne|[gl]te?|isNull)$/.test(value.name) && column?.kind === 'unknown' ? [column.name] : [];
+  if (value.kind !== 'unknown' || value.origin !== 'result') return [];
+  const [column] = value.from;
+  if (value.name === 'and') return value.from.flatMap(columnsOfOperator);
+  return /^(?:eq|ne|[gl]te?|isNull)$/.test(value.name) && column?.kind === 'unknown' ? [column.name] : [];
 }
 
 const conditionFieldsOf = (query: Query): string[] =>
   [
     ...columnsIn(query.sql?.split(/\bwhere\b/i)[1]),
     ...filtersOf(query).flatMap((filter) =>
-      filter.kind === 'constant' ? columnsIn(`${String(filter.value)}=`) : [...keysIn(filter), ...columnsOfOperator(filter)],
+      filter.kind === 'constant'
+        ? columnsIn(`${String(filter.value)}=`)
+        : [...keysIn(filter), ...columnsOfOperator(filter)],
     ),
   ].map(nounOf);
 
