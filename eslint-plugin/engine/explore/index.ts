@@ -104,5 +104,3 @@ const rankOf = ({ node }: Entry, acquireCalls: readonly Node[]): number =>
   nodesBetween(acquireCalls, ...node.range).length > 0 ? 0 : 1;
 
 const sizeOf = ({ node: { range } }: Entry): number => range[1] - range[0];
-
-export { branchesToFlip } from './flips.js';

@@ -17,6 +17,7 @@ import {
   endsWithThrow,
   functionName,
   isFunction,
+  isWithin,
   nodesBetween,
   nodesWithin,
   type ClassNode,
@@ -66,9 +67,9 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
-  shouldEnter(fn: Function, caller: Scope): boolean {
+  shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
     const { tag, program } = fn.scope.activation.module;
-    if (isWarmUp(fn) || isDistantSection(fn, caller)) return false;
+    if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
     return (
       tag === '' ||
       this.reachesLock(fn) ||
@@ -204,9 +205,11 @@ function opaquePartOf(
   return isOpaque ? callee : undefined;
 }
 
-/** True for asynchronous work that a singleton's constructor starts, such as filling a cache. It would repeat in every run. */
-const isWarmUp = (fn: Function): boolean =>
+/** True for work that a singleton's constructor starts without awaiting it, such as filling a cache. It would repeat in every run. */
+const isWarmUp = (fn: Function, site: Node): boolean =>
   fn.scope.run.starting &&
+  site.parent?.type === 'ExpressionStatement' &&
+  !isWithin(site, fn.node) &&
   fn.node.async &&
   writesOnlyLocals(fn) &&
   !prescan(fn.scope.activation.module.program).suspectFunctions.has(fn.node);

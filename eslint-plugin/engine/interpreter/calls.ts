@@ -153,7 +153,7 @@ export function callValue(
           args,
           isNew: false,
         });
-      if (!scope.run.externals.shouldEnter(callee, scope)) return skip();
+      if (!scope.run.externals.shouldEnter(callee, scope, site)) return skip();
       const call = (): Value =>
         callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
       return callWithinBudget(callee, args, { site, scope }, call, skip);

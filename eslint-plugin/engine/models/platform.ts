@@ -140,7 +140,7 @@ export class Platform {
     if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
       for (const fn of handlers)
         // Another file's handlers are skipped unless they lead to a lock.
-        if (run.externals.shouldEnter(fn, scope)) callLater(fn, site, scope);
+        if (run.externals.shouldEnter(fn, scope, site)) callLater(fn, site, scope);
       return call.self ?? unknown(activation.idAt(site), 'member', { name, from: args });
     }
     // `process.off('SIGTERM', close)` calls nothing.
@@ -223,7 +223,7 @@ function watchesConnection(
   if (!EVENTS.test(name) || event?.kind !== 'constant' || externals.reachesLock(handler)) return false;
   if (!loading && packageOf(self) === null) return false;
   const isUp = /^(?:connect|ready)$/.test(String(event.value));
-  if (isUp && externals.shouldEnter(handler, scope))
+  if (isUp && externals.shouldEnter(handler, scope, site))
     ignoreThrown(() => callValue(handler, null, [], site, scope, BACKGROUND));
   return isUp || /^(?:error|end|close|reconnecting)$/.test(String(event.value));
 }
