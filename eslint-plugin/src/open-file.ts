@@ -86,11 +86,7 @@ export function createOpenFile(model: ProjectModel, parsed: ParsedFile, reads: S
   return file;
 }
 
-function createHost(
-  model: ProjectModel,
-  { path, traits, calls }: ParsedFile,
-  settings: LockproofSettings,
-): Host {
+function createHost(model: ProjectModel, { path, traits }: ParsedFile, settings: LockproofSettings): Host {
   // Client versions come from the manifests, so a change to one must invalidate the analysis.
   for (const folder of foldersAbove(path)) model.workspace.store.exists(join(folder, 'package.json'));
   return {
@@ -99,7 +95,6 @@ function createHost(
     isUnresolved: (from, specifier) => settings.imports && model.isUnresolved(from, specifier),
     mayProvideLock: (from, specifier) =>
       settings.imports && model.workspace.providers.mayProvideLock(from, specifier),
-    ...{ calls },
     names: settings,
     throws: traits.throws,
     majors: traits.language ? {} : majorsFor(path),

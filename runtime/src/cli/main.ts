@@ -1,5 +1,4 @@
 /** The `lockproof` process: signals, clean-up and exit. */
-import { setFlagsFromString } from 'node:v8';
 import { EXIT } from './command.js';
 import { run } from './run.js';
 import { Terminal } from './terminal.js';
@@ -50,9 +49,6 @@ for (const stream of [process.stdout, process.stderr]) {
 }
 
 const args = process.argv.slice(2);
-// Node 20 optimises functions sooner than a check of a few seconds repays. Later versions do not have this flag.
-if (args[0] === 'check' && process.versions.node.startsWith('20.'))
-  setFlagsFromString('--interrupt-budget=1500000');
 const terminal = new Terminal(args.includes('--json'));
 const code = await run(args, terminal, {
   atEnd: (cleanup) => cleanups.push(cleanup),

@@ -1,5 +1,6 @@
 /** `lockproof check`: finds, and with `--fix` repairs, the wrong locks of a project. */
 import { existsSync } from 'node:fs';
+import { setFlagsFromString } from 'node:v8';
 import { defineCommand } from '../command.js';
 import { loadModel, type Model } from '../plugin.js';
 import { writeInto } from '../project.js';
@@ -21,6 +22,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   const { paths, values, terminal, texts } = call;
   const options = readOptions(paths, values, texts);
   const model = await loadModel(texts);
+  tuneCompiler();
   if (options.format === 'text') printHeader(model, options, call);
   const run = await runCheck(model, options, call);
   if (terminal.json) terminal.result(toJson(run));
@@ -30,6 +32,14 @@ export const command = defineCommand(FLAGS, async (call) => {
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
   return exitCodeOf(run.result, options);
 });
+
+/**
+ * Node 20 optimises functions sooner than a run of a few seconds repays; later versions do not have this flag. Setting a flag
+ * invalidates the code cache of Node's own modules, so it comes after the imports.
+ */
+function tuneCompiler(): void {
+  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1500000');
+}
 
 function printHeader(model: Model, options: CheckOptions, { terminal, texts }: Session): void {
   const { paths, fix, baseline, requiresBaseline, sarif, gitlab } = options;
