@@ -4,7 +4,7 @@ import { once } from '../once.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import type { FileSummary, Gap, Lock, LockFragment, Role, Use } from './records.js';
+import type { FileSummary, Gap, Location, Lock, LockFragment, Role, Use } from './records.js';
 import { createGap, isAdvisory } from './texts.js';
 
 type SummaryOf = (path: string) => FileSummary;
@@ -78,17 +78,37 @@ function inheritFromHelpers({ uses }: LockFragment, summaryOf: SummaryOf): Pick<
   };
 }
 
-/** A helper that receives its key is no lock of its own if its callers' locks cover it and it has nothing to report. */
+const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
+const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');
+
+/**
+ * Counts a lock once, however many layers of helpers it goes through. A record without a key pattern is dropped if other records
+ * have its commands and its findings, and it has no gap to show.
+ */
 export function omitHelpers(locks: readonly Lock[]): Lock[] {
-  const named = locks.filter(({ keyPattern }) => keyPattern !== null);
-  const covered = new Set(
-    named.flatMap(({ uses }) => uses.flatMap(({ callStack }) => callStack.map(idOfLocation))),
+  const byCall = groupBy(
+    locks.flatMap((lock) => listCalls(lock).map((call) => ({ call, lock }))),
+    ({ call }) => idOfLocation(call),
   );
-  return locks.filter(
-    ({ keyPattern, findings, uses, gaps }) =>
-      keyPattern !== null ||
-      findings.length > 0 ||
-      gaps.some(({ kind }) => !isAdvisory(kind)) ||
-      !uses.every((use) => covered.has(idOfLocation(use))),
+  const kept = new Set(locks);
+  const omitIfCovered = (lock: Lock, calls: readonly Location[]): void => {
+    const covers = ({ lock: other }: { lock: Lock }): boolean =>
+      other !== lock &&
+      kept.has(other) &&
+      (other.keyPattern !== null || lock.verdict !== 'undecided') &&
+      lock.findings.every((finding) => other.findings.includes(finding));
+    if (calls.every((call) => byCall.get(idOfLocation(call))?.some(covers))) kept.delete(lock);
+  };
+  const candidates = locks.filter(
+    ({ keyPattern, gaps }) => keyPattern === null && gaps.every(({ kind }) => isAdvisory(kind)),
   );
+  // A caller that only releases is covered by the helper, and the helper then by the callers that acquire.
+  for (const lock of candidates.filter((each) => listAcquires(each).length === 0))
+    omitIfCovered(
+      lock,
+      lock.verdict === 'undecided' ? lock.uses : lock.uses.map((use) => use.callStack[0] ?? use),
+    );
+  for (const lock of candidates.filter((each) => listAcquires(each).length > 0))
+    omitIfCovered(lock, lock.verdict === 'undecided' ? lock.uses : listAcquires(lock));
+  return [...kept];
 }

@@ -185,6 +185,12 @@ test('a correct helper is not counted beside the locks of its callers', async ()
   ]);
 });
 
+test('a wrong helper is counted once, with the lock of its caller', async () => {
+  expect(await throughHelper(WRONG).locks()).toMatchObject([
+    { keyPattern: 'ship:lock:*', verdict: 'wrong', findings: [{ line: 5 }] },
+  ]);
+});
+
 test('a lock whose defect only `strict` reports does not pass', async () => {
   const files = { 'a.js': CORRECT.replace('crypto.randomUUID()', 'Math.random().toString(36).slice(2, 6)') };
   expect(await setUp(files).locks()).toMatchObject([

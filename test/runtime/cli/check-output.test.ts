@@ -33,6 +33,16 @@ test('a wrong lock is one entry, with frames for its acquire and release and one
   expect(stdout).toMatch(/\n3 locks: 1 pass, 1 wrong, 1 undecided\n$/);
 });
 
+test('a finding in a helper is shown with its code, under the lock of its caller', async () => {
+  const folder = project(LINTER, {
+    'lock.js': WRONG.replace('run', 'withLock'),
+    'ship.js':
+      "import { withLock } from './lock.js';\nexport const ship = (work) => withLock('ship:lock', work);",
+  });
+  expect((await check(folder)).stdout).toMatch(/no-blind-release\n +6 \| .*redis\.del[^]*\n1 lock: /);
+  expect((await checkJson(folder)).findings.map(({ lockId }) => lockId)).toEqual(['ship:lock', 'ship:lock']);
+});
+
 test('--locks and --json list every lock with its evidence', async () => {
   const folder = project([...LINTER, 'lockproof'], FILES);
   expect((await check(folder, '--locks')).stdout).toMatch(

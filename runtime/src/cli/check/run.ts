@@ -12,7 +12,7 @@ import { Fixer } from './fixer.js';
 import type { CheckOptions } from './options.js';
 import { analyzeFiles, type Pool } from './pool.js';
 import { Progress, type Session } from './progress.js';
-import { findingId, type CheckResult, type FileOutcome } from './result.js';
+import { findingId, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 
 /** A finished run, with everything that the output formats need. */
@@ -89,7 +89,9 @@ async function analyzeSelection(
   );
   return {
     locks,
-    findings: [...reports.flatMap(({ findings }) => findings), ...relatedFindings].sort(byPath),
+    findings: assignLocks([...reports.flatMap(({ findings }) => findings), ...relatedFindings], locks).sort(
+      byPath,
+    ),
     gaps: reports.flatMap(({ gaps }) => gaps),
     analysed: reports.filter(({ outcome }) => outcome.status === 'analysed').map(({ path }) => path),
     outcomes: [
@@ -99,6 +101,17 @@ async function analyzeSelection(
     ].sort(byPath),
     unmatched: selection.unmatched,
   };
+}
+
+/** A helper has no record beside those of its callers, so its findings name the first lock that goes through it. */
+function assignLocks(findings: readonly ReportedFinding[], locks: CheckResult['locks']): ReportedFinding[] {
+  const listed = new Set<string | null>(locks.map(({ id }) => id));
+  const owners = new Map(
+    locks.toReversed().flatMap((lock) => lock.findings.map((finding) => [findingId(finding), lock.id])),
+  );
+  return findings.map((finding) =>
+    listed.has(finding.lockId) ? finding : { ...finding, lockId: owners.get(findingId(finding)) ?? null },
+  );
 }
 
 /** A named file in an unsupported language fails if it looks like it holds a lock: exit code 0 would vouch for it. */

@@ -1,5 +1,5 @@
 /** The default output: one entry per lock. */
-import type { Lock } from 'eslint-plugin-lockproof/project';
+import type { Location, Lock, Use } from 'eslint-plugin-lockproof/project';
 import { wrapped } from '../../terminal.js';
 import { findingId, listUndecided, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
@@ -35,16 +35,14 @@ function printWrongLocks(run: Run): void {
     const printed = new Set(findings.filter((finding) => !pending.has(finding)).map(formatPosition));
     const lines = formatFindings(
       findings.filter((finding) => pending.delete(finding)),
+      [...selectFramedUses(lock)],
       run,
     );
     if (printed.size > 0)
       lines.push(paragraph(`→ ${texts.check.next.seeAbove([...printed].join(', '))}`, run));
     printLock(lock, lines, run);
   }
-  for (const finding of pending) {
-    const [heading, ...rest] = formatFindings([finding], run);
-    terminal.say([heading, ...drawFrame(finding, run), ...rest, ''].join('\n'));
-  }
+  for (const finding of pending) terminal.say([...formatFindings([finding], [], run), ''].join('\n'));
 }
 
 function printLock(lock: Lock, conclusion: readonly string[], run: Run): void {
@@ -56,7 +54,9 @@ function printLock(lock: Lock, conclusion: readonly string[], run: Run): void {
   const { verdict, ttlMs, confidence } = lock;
   const facts = [
     ttlMs === null ? options.listsLocks && check.unknownTtl : `TTL ${ttlMs} ms`,
-    confidence !== 'confirmed' && check.confidence[confidence],
+    confidence !== 'confirmed' &&
+      (verdict !== 'wrong' || confidence === 'likely') &&
+      check.confidence[confidence],
   ];
   const heading = [
     terminal.styled(COLORS[verdict], check.verdicts[verdict]),
@@ -69,14 +69,19 @@ function printLock(lock: Lock, conclusion: readonly string[], run: Run): void {
   );
 }
 
-function formatUses({ uses, verdict }: Lock, run: Run): string[] {
+function selectFramedUses({ uses, verdict }: Lock): Set<Use> {
   const framed = new Set(
     (verdict === 'wrong' ? ['acquire', 'compareOwner', 'renew', 'release'] : []).flatMap((wanted) =>
       uses.filter(({ role }) => role === wanted).slice(0, MAX_FRAMES_PER_ROLE),
     ),
   );
   if (verdict !== 'pass' && uses[0]) framed.add(uses[0]);
-  return uses
+  return framed;
+}
+
+function formatUses(lock: Lock, run: Run): string[] {
+  const framed = selectFramedUses(lock);
+  return lock.uses
     .filter((use) => run.options.listsLocks || framed.has(use))
     .flatMap((use) => [
       `  ${run.texts.check.roles[use.role]}  ${formatPosition(use)}`,
@@ -92,27 +97,40 @@ function formatReasons({ evidence, gaps }: Lock, run: Run): string[] {
   return [...new Set(lines)].map((line) => paragraph(line, run));
 }
 
-/** Each finding starts with `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. */
-function formatFindings(findings: readonly ReportedFinding[], run: Run): string[] {
+/**
+ * Each finding starts with `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. Consecutive findings with the
+ * same fix share their next step.
+ *
+ * @param framed the code that the entry shows already
+ */
+function formatFindings(
+  findings: readonly ReportedFinding[],
+  framed: readonly Location[],
+  run: Run,
+): string[] {
   const { terminal, texts } = run;
-  const steps = new Map<string, string[]>();
-  const lines = findings.flatMap((finding) => {
-    const { severity, rule, message, fix } = finding;
-    const changes = fix.kind === 'unsafe' ? fix.changes.map((change) => `! ${change}`) : [];
-    const help = fix.kind === 'safe' ? [] : [`→ ${formatExplainCommand(finding, run)}`];
-    steps.set(JSON.stringify(fix.kind === 'safe' || fix), [
-      `→ ${describeFix(finding, run)}`,
-      ...changes,
-      ...help,
-    ]);
+  const fixIds = findings.map(({ fix }) => JSON.stringify(fix.kind === 'safe' || fix));
+  return findings.flatMap((finding, index) => {
+    const { severity, rule, message } = finding;
     const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
+    const isFramed = [...framed, findings[index - 1]].some(
+      (other) => other?.path === finding.path && other.line === finding.line,
+    );
     return [
       `${formatPosition(finding)}  ${level}  ${terminal.styled('dim', rule)}`,
+      ...(isFramed ? [] : drawFrame(finding, run)),
       paragraph(message, run),
       ...formatRace(finding, run),
+      ...(fixIds[index] === fixIds[index + 1] ? [] : formatNextStep(finding, run)),
     ];
   });
-  return [...lines, ...[...steps.values()].flat().map((step) => paragraph(step, run))];
+}
+
+function formatNextStep(finding: ReportedFinding, run: Run): string[] {
+  const { fix } = finding;
+  const changes = fix.kind === 'unsafe' ? fix.changes.map((change) => `! ${change}`) : [];
+  const help = fix.kind === 'safe' ? [] : [`→ ${formatExplainCommand(finding, run)}`];
+  return [`→ ${describeFix(finding, run)}`, ...changes, ...help].map((line) => paragraph(line, run));
 }
 
 /** The steps of a race that the finding's one sentence cannot spell out. */
