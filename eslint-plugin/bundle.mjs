@@ -15,6 +15,9 @@ const options = {
   format: 'esm',
   platform: 'node',
   target: 'node20',
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 200,
   // What users install, and the doors to what is loaded late.
   external: [
     ...Object.keys(dependencies),

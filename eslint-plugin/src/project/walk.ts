@@ -8,7 +8,7 @@ import vendor from './vendor.cjs';
 
 const MANIFESTS = ['package.json', 'go.mod', 'pom.xml', 'build.gradle', 'pyproject.toml', 'requirements.txt'];
 const INSTALLED =
-  /^(?:node_modules|site-packages|__pycache__|\.(?:git|hg|svn|yarn|venv|next|nuxt|output|cache))$/;
+  /^(?:node_modules|bower_components|site-packages|__pycache__|\.(?:git|hg|svn|npm|pnpm-store|yarn|venv|tox|next|nuxt|svelte-kit|output|cache))$/;
 /** Build output if it stands beside a manifest; `src/build/` is source. */
 const OUTPUT = /^(?:dist|build|out|coverage|vendor|target|venv)$/;
 const MAX_FILES = 50_000;

@@ -62,9 +62,9 @@ export const COMMON = {
   help: { type: 'boolean', short: 'h' },
 } as const satisfies Options;
 
-/** A user's mistake. It is printed without a stack trace, so its message names the cause and the remedy. */
+/** An expected failure. It is printed without a stack trace, so its message names the cause and the remedy. */
 export class Problem extends Error {
-  override readonly name = 'Problem';
+  override name = 'Problem';
 }
 
 /** The command stopped early because of a signal. */

@@ -61,8 +61,6 @@ export function addRuntime(text: string, spec: string): string | null {
   return withField(moved, 'dependencies', Object.fromEntries(entries));
 }
 
-export const withRuntime = (text: string, version: string): string | null => addRuntime(text, `^${version}`);
-
 /** Sets a top-level field, with the file's indentation and line endings. */
 function withField(text: string, field: string, value: Packages): string {
   const newline = /\r?\n/.exec(text.trim())?.[0] ?? '';

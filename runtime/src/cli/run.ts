@@ -13,8 +13,6 @@ import {
 } from './command.js';
 import { version } from './project.js';
 import { commandHelp, generalHelp, type CommandName } from './help.js';
-import { NoConnectionError } from './redis/connection.js';
-import { ReplyError } from './redis/resp.js';
 import type { Terminal } from './terminal.js';
 import { LANGUAGES, textsFor, type Texts } from './texts/index.js';
 
@@ -73,8 +71,7 @@ function describeError(error: unknown, texts: Texts): string {
   // ConfigError is matched by name, because its class lives in the lazily loaded plugin.
   if (error.name === 'ConfigError')
     return (error as Error & Pick<ConfigError, 'text'>).text[languageOf(texts.language)];
-  const isKnown =
-    'syscall' in error || [Problem, NoConnectionError, ReplyError].some((Kind) => error instanceof Kind);
+  const isKnown = 'syscall' in error || error instanceof Problem;
   return isKnown ? error.message : (error.stack ?? error.message);
 }
 

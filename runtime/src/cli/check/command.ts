@@ -6,9 +6,7 @@ import { loadModel, type Model } from '../plugin.js';
 import { writeInto } from '../project.js';
 import { printForAgent } from './formats/agent.js';
 import { printForGithub } from './formats/github.js';
-import { toGitlab } from './formats/gitlab.js';
 import { toJson } from './formats/json.js';
-import { toSarif } from './formats/sarif.js';
 import { printText } from './formats/text.js';
 import { FLAGS, readOptions, type CheckOptions } from './options.js';
 import type { Session } from './progress.js';
@@ -27,8 +25,10 @@ export const command = defineCommand(FLAGS, async (call) => {
   const run = await runCheck(model, options, call);
   if (terminal.json) terminal.result(toJson(run));
   else PRINTERS[options.format](run);
-  if (options.sarif !== undefined) writeJson(options.sarif, toSarif(run));
-  if (options.gitlab !== undefined) writeJson(options.gitlab, toGitlab(run));
+  if (options.sarif !== undefined)
+    writeJson(options.sarif, (await import('./formats/sarif.js')).toSarif(run));
+  if (options.gitlab !== undefined)
+    writeJson(options.gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
   return exitCodeOf(run.result, options);
 });

@@ -1,6 +1,6 @@
 /** Analyses files on the main thread, and adds worker threads once a run proves long enough to repay their start. */
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { packageFolder } from '../project.js';
 import type { Analyzer, AnalyzerSetup, FileReport } from './analyzer.js';
 import type { SourceFile } from './discover.js';
@@ -61,7 +61,9 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   }
 }
 
-const startWorker = (job: Job, reports: Map<string, FileReport>): Worker =>
-  new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job })
+function startWorker(job: Job, reports: Map<string, FileReport>): Worker {
+  const { Worker } = process.getBuiltinModule('node:worker_threads');
+  return new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job })
     .on('message', (report: FileReport) => reports.set(report.path, report))
     .on('error', () => undefined);
+}

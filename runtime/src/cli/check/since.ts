@@ -1,11 +1,12 @@
 /** `--since REF`: the files that differ from where the current branch left REF. */
-import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Problem } from '../command.js';
 import type { Texts } from '../texts/index.js';
 
 /** Includes staged, unstaged and untracked files. A changed submodule appears as its folder. */
 export function listChangedPaths(ref: string, root: string, { check }: Texts): Set<string> {
+  // Loaded here, because most runs have no `--since`.
+  const { spawnSync } = process.getBuiltinModule('node:child_process');
   const git = (...args: string[]): string => {
     const { status, stdout, stderr, error } = spawnSync('git', args, {
       cwd: root,

@@ -1,6 +1,7 @@
 /** A minimal Redis connection, so that the commands need no client library. */
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { Problem } from '../command.js';
 import type { Address } from './address.js';
 import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.js';
 
@@ -8,7 +9,7 @@ import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from '.
 const TIMEOUT_MS = 5_000;
 
 /** The server can't be reached, or does not answer. The message names it, without its password. */
-export class NoConnectionError extends Error {
+export class NoConnectionError extends Problem {
   constructor(server: string, reason: string) {
     super(`${server}: ${reason}`);
     this.name = 'NoConnectionError';

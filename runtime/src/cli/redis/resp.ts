@@ -1,7 +1,8 @@
 /** Encodes commands and parses replies in RESP2: https://redis.io/docs/latest/develop/reference/protocol-spec/ */
+import { Problem } from '../command.js';
 
 /** Redis refused a command. */
-export class ReplyError extends Error {
+export class ReplyError extends Problem {
   /** The first word, such as `NOPERM` or `MOVED`. */
   readonly kind: string;
 
