@@ -71,12 +71,12 @@ test('TypeScript, Lua and CommonJS are read, and told of by the names of the fil
       'export ',
       '',
     ),
-    'release.lua': "return redis.call('del', KEYS[1])\n",
+    'unlock.lua': "return redis.call('del', KEYS[1])\n",
     ...Object.fromEntries(more.map((name) => [name, WRONG])),
   });
   const { findings } = JSON.parse((await check(folder, '--json')).stdout) as CheckJson;
   const files = [...new Set(findings.map(({ file }) => file))];
-  expect(files).toEqual(['a.ts', 'b.cjs', ...more, 'release.lua']);
+  expect(files).toEqual(['a.ts', 'b.cjs', ...more, 'unlock.lua']);
 });
 
 test('TypeScript is read without ESLint or a parser in the project', async () => {

@@ -248,7 +248,7 @@ test('the command reports while it watches, and sums up at Ctrl-C', async () => 
     },
   });
   expect(code).toBe(1);
-  expect(stdout).toMatch(/✗ surely {2}DEL order:lock:1 by stock-2 deleted the lock that orders-1 took/i);
+  expect(stdout).toMatch(/✗ surely {2}DEL order:lock:1 by stock-2 deleted the lock that orders-1 acquired/i);
   expect(stdout).toMatch(/! · ┃ {3}– {4}the key is gone \(expected: B\)/);
   expect(stdout).toMatch(/^order:lock:\* .*lost 2 times[^]*1 accident/m);
   await until('the server has no MONITOR', async () => (await monitorsOf(orders)) === 0);

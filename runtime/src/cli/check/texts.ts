@@ -134,7 +134,7 @@ export const catalog = {
     fix: { en: 'lockproof check --fix repairs it', zh: 'lockproof check --fix 可以自动修复' },
     unsafeFix: message({
       en: (title: string) => `${title} (--fix --unsafe-fixes)`,
-      zh: (title) => `${title}（--fix --unsafe-fixes）`,
+      zh: (title) => `${title}（运行 --fix --unsafe-fixes）`,
     }),
     byHand: message({
       en: (reason: string) => `by hand, because ${reason}`,

@@ -20,6 +20,7 @@ const PARTS = {
   description: /<!-- rule:start -->\n\n(.+)/,
   why: /^## .+\n\n(.+)/m,
   right: /^```\w+ right.*\n([^]*?)^```$/m,
+  fixed: /^```\w+ (?:fixed|suggested).*\n([^]*?)^```$/m,
 };
 
 export function parseExplanation(page: string): Explanation {
@@ -28,6 +29,6 @@ export function parseExplanation(page: string): Explanation {
     rule: text(PARTS.rule),
     description: text(PARTS.description),
     why: text(PARTS.why),
-    right: text(PARTS.right),
+    right: text(PARTS.right) || text(PARTS.fixed),
   };
 }

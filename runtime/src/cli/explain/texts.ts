@@ -20,7 +20,7 @@ export const catalog = {
   }),
   noRule: message({
     en: (name: string, names: string) => `there is no rule ${name}; there are ${names}`,
-    zh: (name, names) => `没有规则 ${name}；现有：${names}`,
+    zh: (name, names) => `未知规则 ${name}；可选：${names}`,
   }),
   right: { en: 'Right:', zh: '正确写法：' },
   more: message({

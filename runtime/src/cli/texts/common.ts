@@ -17,11 +17,11 @@ export const catalog = {
   },
   common: {
     json: { en: 'print one JSON object and nothing else', zh: '只输出一个 JSON 对象' },
-    lang: { en: 'the language; by default that of LANG', zh: '语言；默认看 LANG' },
+    lang: { en: 'the language; by default that of LANG', zh: '输出语言；默认取自 LANG' },
     help: { en: 'show this help', zh: '显示本帮助' },
     arg: {
       en: 'a value for a parameter, as text or JSON, once for each: --arg date=2026-01-01',
-      zh: '一个参数的值，写成文本或 JSON，每个参数写一次：--arg date=2026-01-01',
+      zh: '指定参数值（文本或 JSON），可多次使用：--arg date=2026-01-01',
     },
   },
 
@@ -33,11 +33,11 @@ export const catalog = {
 
   unknownCommand: message({
     en: (name: string) => `there is no command ${name}; lockproof --help lists them`,
-    zh: (name) => `没有命令 ${name}；用 lockproof --help 查看全部命令`,
+    zh: (name) => `未知命令 ${name}；用 lockproof --help 查看全部命令`,
   }),
   unknownOption: message({
     en: (name: string) => `unknown option ${name}; --help lists them`,
-    zh: (name) => `没有选项 ${name}；用 --help 查看全部选项`,
+    zh: (name) => `未知选项 ${name}；用 --help 查看全部选项`,
   }),
   missingValue: message({
     en: (name: string, value: string) => `${name} needs a value: ${name} ${value}`,
@@ -49,7 +49,7 @@ export const catalog = {
   }),
   unknownLanguage: message({
     en: (name: string) => `there is no language ${name}; write en or zh-CN`,
-    zh: (name) => `没有语言 ${name}；请写 en 或 zh-CN`,
+    zh: (name) => `不支持语言 ${name}；请使用 en 或 zh-CN`,
   }),
   wrongArg: message({
     en: (text: string) =>
@@ -68,11 +68,11 @@ export const catalog = {
   }),
   noFile: message({
     en: (path: string) => `there is no file ${path}`,
-    zh: (path) => `没有文件 ${path}`,
+    zh: (path) => `文件 ${path} 不存在`,
   }),
   notOneFile: message({
     en: (what: string) => `name one ${what}`,
-    zh: (what) => `请给出一个 ${what}`,
+    zh: (what) => `请指定一个 ${what}`,
   }),
   noAddress: message({
     en: (option: string) => `${option} needs the address of a Redis server, such as redis://127.0.0.1:6379`,

@@ -105,13 +105,13 @@ export const catalog = {
   faults: {
     deleted: message({
       en: (finding: Finding) =>
-        `${finding.command} ${finding.key} by ${finding.by} deleted the lock that ${finding.holder} took ${age(finding)} ago`,
+        `${finding.command} ${finding.key} by ${finding.by} deleted the lock that ${finding.holder} acquired ${age(finding)} ago`,
       zh: (finding) =>
         `${finding.by} 执行 ${finding.command} ${finding.key}，误删了 ${finding.holder} 在 ${age(finding)} 前加的锁`,
     }),
     extended: message({
       en: (finding: Finding) =>
-        `${finding.command} ${finding.key} by ${finding.by} extended the lock that ${finding.holder} took ${age(finding)} ago`,
+        `${finding.command} ${finding.key} by ${finding.by} renewed the lock that ${finding.holder} acquired ${age(finding)} ago`,
       zh: (finding) =>
         `${finding.by} 执行 ${finding.command} ${finding.key}，误给 ${finding.holder} 在 ${age(finding)} 前加的锁续期`,
     }),
