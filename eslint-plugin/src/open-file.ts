@@ -14,6 +14,7 @@ import type { ParsedFile } from './project/parse/index.js';
 import { findCrossFileFacts } from './project/partners.js';
 import type { LockFragment } from './project/records.js';
 import type { FileStore } from './project/store.js';
+import type { TextFilter } from './project/text-index.js';
 import type { LockproofSettings } from './settings.js';
 import { readFile, type FileFacts } from './syntax/file.js';
 import type { Program } from './types.js';
@@ -43,7 +44,7 @@ interface ProjectView {
   readonly textOf: (path: string) => string | null;
   readonly resolve: (from: string, specifier: string) => string | null;
   /** Includes tests. `text` must not start or end in the middle of a word. */
-  readonly filesContaining: (text: string) => string[];
+  readonly filesContaining: (text: string, filter?: TextFilter) => string[];
   readonly isIndexComplete: () => boolean;
   readonly isTest: (path: string) => boolean;
 }
@@ -110,7 +111,7 @@ function createView(model: ProjectModel, from: string): ProjectView {
     files: workspace.store,
     textOf: workspace.store.readText,
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
-    filesContaining: (text) => workspace.search(from, [text]),
+    filesContaining: (text, filter) => workspace.search(from, [text], filter),
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),
   };
