@@ -13,6 +13,9 @@ interface Manifest {
 /** Reaches the options of a method of an exported type, as in `Locks.withLock(1).ttlMs`. */
 const MAX_DEPTH = 3;
 
+/** Ends a name that exists, but that a new release does not promise. */
+export const INTERNAL = ' @internal';
+
 export function listExports(folder: string): string[] {
   const { name, exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
   const entries = Object.entries(exports).map(([subpath, target]) => ({
@@ -66,11 +69,11 @@ function listType(checker: ts.TypeChecker, type: ts.Type, path: string, depth: n
       .getProperties()
       .filter(isOwnPublicMember)
       .flatMap((member) => listChild(member, `.${checker.symbolToString(member)}`)),
-    ...[...type.getCallSignatures(), ...type.getConstructSignatures()]
-      .filter(isPublicSignature)
-      .flatMap(({ parameters }) =>
-        parameters.flatMap((parameter, index) => listChild(parameter, `(${index})`)),
-      ),
+    ...[...type.getCallSignatures(), ...type.getConstructSignatures()].flatMap((signature) =>
+      signature.parameters
+        .flatMap((parameter, index) => listChild(parameter, `(${index})`))
+        .map((name) => (isPublicSignature(signature) ? name : name + INTERNAL)),
+    ),
   ];
 }
 

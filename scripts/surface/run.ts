@@ -6,6 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { INTERNAL } from './exports.js';
 import { listSurface } from './list.js';
 
 const RELEASED = join(import.meta.dirname, 'released.txt');
@@ -16,10 +17,11 @@ const { values, positionals } = parseArgs({
 });
 const surface = await listSurface(resolve(positionals[0] ?? join(import.meta.dirname, '../..')));
 const released = readFileSync(RELEASED, 'utf8').split('\n').filter(Boolean);
-const lost = released.filter((name) => !surface.has(name));
+const lost = released.filter((name) => !surface.has(name) && !surface.has(name + INTERNAL));
 
 if (values.record) {
-  writeFileSync(RELEASED, `${[...new Set([...released, ...surface])].sort().join('\n')}\n`);
+  const promised = [...surface].filter((name) => !name.endsWith(INTERNAL));
+  writeFileSync(RELEASED, `${[...new Set([...released, ...promised])].sort().join('\n')}\n`);
 } else if (lost.length > 0) {
   console.error(`Released names are missing. Keep each as a deprecated alias:\n${lost.join('\n')}`);
   process.exitCode = 1;
