@@ -136,6 +136,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     prefix: 'mutex:',
     semaphores: /Semaphore$/,
     ttl: { option: 'lockTimeout' },
+    renewOption: 'refreshInterval',
     releases: ['release'],
     extends: [],
     lost: 'nothing',

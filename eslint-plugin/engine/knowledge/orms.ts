@@ -41,8 +41,9 @@ const ORMS: Readonly<Record<string, Methods>> = {
     rollback: 'abortTransaction',
     update: 'findOneAndUpdate findByIdAndUpdate findOneAndDelete findByIdAndDelete replaceOne bulkWrite',
   },
+  'pg-promise': { begin: 'tx txIf' },
   mysql2: { begin: 'beginTransaction', commit: 'commit', rollback: 'rollback' },
-  Spring: { commit: 'commit', rollback: 'rollback', reload: 'refresh', insert: 'persist', update: 'merge' },
+  Spring: { commit: 'commit', rollback: 'rollback', reload: 'refresh', update: 'merge' },
   Django: {
     read: 'first aggregate',
     reload: 'refresh_from_db',
@@ -72,7 +73,7 @@ const ORMS: Readonly<Record<string, Methods>> = {
 /** Heuristic: the first word of a method, which also covers a project's own repositories. */
 const VERBS: Methods = {
   read: 'find get select load fetch read query count exists list lookup',
-  insert: 'create insert add',
+  insert: 'create insert add persist',
   update:
     'update upsert save set put write store delete remove destroy mark ' +
     'increment decrement incr decr increase decrease deduct reduce debit credit',
@@ -141,7 +142,7 @@ export const isBookkeepingName = (name: string): boolean =>
 /** The entity or field that a name refers to: `order` for `orderRepository`, `Orders` and `findOrderById`. */
 export const nounOf = memoizeByName((name) => {
   const words = wordsIn(name);
-  const end = words.findIndex((word) => /^(?:by|or|for|with)$/.test(word));
+  const end = words.findIndex((word) => /^(?:by|of|or|for|with)$/.test(word));
   return words
     .slice(
       words.length > 1 && (BY_VERB.has(words[0] ?? '') || words[0] === 'is') ? 1 : 0,

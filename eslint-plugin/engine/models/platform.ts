@@ -70,6 +70,7 @@ const classifyCallee = memoizeByName((path) => ({
   isLog: LOG.test(path) && !DATABASE.test(path),
   isPure: PURE.test(path) && !DATABASE.test(path),
   asserts: ASSERTS.test(path),
+  exits: /^(?:node:)?process\.(?:default\.)?exit$/.test(path),
   waits: WAITS.test(path),
   source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null),
 }));
@@ -105,7 +106,7 @@ export class Platform {
     // `timer.unref()`
     if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
     const path = (isNew ? 'new ' : '') + calleePath(callee, name);
-    const { timing, isLog, isPure, asserts, waits, source } = classifyCallee(path);
+    const { timing, isLog, isPure, asserts, exits, waits, source } = classifyCallee(path);
     const timer = timing && this.timer(call, timing);
     if (timer) return timer;
     const { run, activation } = scope;
@@ -120,8 +121,8 @@ export class Platform {
       return unknown(activation.idAt(site), 'member', { name, path: path.split('.') });
     }
     // The process ends, and so do its timers.
-    if (path === 'process.exit' || path === 'process.kill') run.activeIntervals.clear();
-    if (path === 'process.exit') {
+    if (exits || path === 'process.kill') run.activeIntervals.clear();
+    if (exits) {
       run.exit ??= { site, scope, eventIndex: run.events.length };
       raise(unknown('process.exit', 'global', { name: 'exit' }));
     }

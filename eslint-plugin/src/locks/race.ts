@@ -56,6 +56,7 @@ export function raceOf(finding: Finding, lock: Lock): LockRace | null {
 
 /** Through a wrapper, the caller's key says more than the name of the wrapper's parameter. */
 export function keyOf({ details, keyState }: Finding, lock: Lock): string {
+  if (details && !lock.acquire) return keyState.pattern;
   const isWrapped = details && (details.acquire !== lock.acquire?.call || lock.acquire.isSentElsewhere);
   return (isWrapped ? keyNamesOf(keyState.acquire).pattern : null) ?? outlineOf(lock).key;
 }

@@ -37,14 +37,7 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
       const lock = locks.at(call) ?? undefined;
       const script = file.commandOf.get(call)?.script;
       if (!error || error.kind === 'runtime' || (call !== command.site && !script)) return [];
-
-      if (
-        !lock &&
-        !hasLockWord(
-          [placeOf(call).words, sourceCode.getText(call), ...command.args.map(({ id }) => id)].join(' '),
-        )
-      )
-        return [];
+      if (!lock && !isLockScript(command, `${placeOf(call).words} ${sourceCode.getText(call)}`)) return [];
       const isRelease = lock?.releases.some((release) => release.call === call);
       return {
         ...(script && error.kind !== 'missingArgument'
@@ -78,3 +71,10 @@ const findFailingScripts = ({ verdict, commands }: Locks): Command[] =>
       ...verdict.traces.flatMap((trace) => trace.commands),
     ]),
   ].filter(({ scriptErrors }) => scriptErrors.length > 0);
+
+const LOCK_IDIOM = /\bget\W+\w+\[\d\]\s*\)\s*[=~]=|\bset\W.*\Wnx\W/i;
+
+/** A script that fails leaves no lock in the trace, so names, an owner comparison or SET NX have to show its purpose. */
+const isLockScript = ({ args, written: [script] }: Command, context: string): boolean =>
+  hasLockWord([context, ...args.map(({ id }) => id)].join(' ')) ||
+  (script?.kind === 'constant' && LOCK_IDIOM.test(String(script.value)));

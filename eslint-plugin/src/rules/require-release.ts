@@ -1,4 +1,4 @@
-import type { Finding } from 'lockproof-engine';
+import { isInErrorHandler, type Finding } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
 import type { Text } from '../text.js';
 import { orderingProblems } from './ordering.js';
@@ -15,6 +15,17 @@ export default defineRule<
   level: 'warn',
   strictLevel: 'error',
   fix: 'suggestion',
+  options: {
+    checkBackOff: {
+      schema: {
+        type: 'boolean',
+        description:
+          'Also report a hand-written lock with a TTL that is released only if its work succeeds. `recommended` turns this off.',
+      },
+      default: true,
+      recommended: false,
+    },
+  },
   messages: {
     cancellableRelease: {
       en: 'This release of {{key}} uses a context that can be cancelled during the work. It then never reaches Redis, and {{consequence}}. Use `context.WithoutCancel`.',
@@ -41,7 +52,7 @@ export default defineRule<
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请把该调用放进 `try`，在 `finally` 中释放锁。',
     },
   },
-  check({ locks, language, report }) {
+  check({ locks, language, options, report }) {
     const leaks = orderingProblems(
       locks,
       'cancellableRelease',
@@ -51,7 +62,8 @@ export default defineRule<
       'throwsLocked',
     );
     for (const leak of leaks)
-      report({ ...leak, data: { ...leak.data, consequence: describeLeak(leak.finding) } });
+      if (options.checkBackOff || !mayBeBackOff(leak.finding))
+        report({ ...leak, data: { ...leak.data, consequence: describeLeak(leak.finding) } });
     // Only JavaScript has unhandled rejections.
     if (!language) orderingProblems(locks, 'floatingRelease').forEach(report);
   },
@@ -60,10 +72,17 @@ export default defineRule<
 function describeLeak({ defect, keyState }: Finding): Text {
   if (keyState.renews && defect !== 'exitsLocked')
     return {
-      en: 'the lock is renewed for as long as the process runs',
-      zh: '只要进程还在运行，锁就会一直续期',
+      en: 'the lock stays held for as long as it is renewed',
+      zh: '只要自动续期不停止，锁就会一直被占用',
     };
   return keyState.expiry
     ? { en: 'other requests have to wait for the TTL', zh: '其他请求要等到 TTL 到期才能加锁' }
     : { en: 'the lock stays held', zh: '锁会一直被占用' };
 }
+
+/** A key that is left to expire after a failure also delays the retry. A release in a `finally` shows that this is not meant. */
+const mayBeBackOff = ({ defect, keyState, related }: Finding): boolean =>
+  defect === 'throwsLocked' &&
+  keyState.expiry !== null &&
+  !keyState.acquire.library &&
+  !related?.callStack.some(isInErrorHandler);

@@ -9,6 +9,7 @@ import { annotationOf, matchesSetting } from '../../explore/candidates.js';
 import type { KeyContext } from '../../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
+import { exploreErrorHandlers } from './failing-work.js';
 import { checkFloatingRelease } from './floating-release.js';
 import { checkLockLeaks } from './lock-leak.js';
 import { checkLockOrder } from './lock-order.js';
@@ -24,7 +25,7 @@ import { checkUnawaitedWork } from './unawaited-work.js';
 const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
 
 /** These need to know how the lock refuses, expires and fails, which an unreadable wrapper hides. */
-const FOR_READABLE_LOCK = [checkFloatingRelease, checkLongWait, checkNestedAcquire, checkTtlUnit];
+const FOR_READABLE_LOCK = [checkFloatingRelease, checkLongWait, checkTtlUnit];
 
 /** @returns the locks that have a finding and are not among `keys` */
 export function checkOrdering(
@@ -45,7 +46,9 @@ export function checkOrdering(
   const readable = sections.filter(({ keyState }) => keyState.acquire.library !== OPAQUE_WRAPPER);
   for (const check of FOR_ANY_LOCK) sections.forEach(check);
   for (const check of FOR_READABLE_LOCK) readable.forEach(check);
-  checkLockLeaks(readable);
+  const withFailures = [...readable, ...exploreErrorHandlers(readable)];
+  withFailures.forEach(checkNestedAcquire);
+  checkLockLeaks(withFailures);
   checkLockOrder(sections);
   return others.filter((key) => reported.has(key));
 }

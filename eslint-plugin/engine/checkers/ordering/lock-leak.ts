@@ -2,24 +2,16 @@
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
+import { catchAround } from '../../explore/failures.js';
 import { callStack, hasEffect, usesOf } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
-import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { leavesOf, truth, type Value } from '../../interpreter/values.js';
-import { methodOf } from '../../models/databases/queries.js';
+import { isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, isFunction, isWithin, type Node } from '../../syntax.js';
-import {
-  callsBelow,
-  isUnderLock,
-  locate,
-  openSection,
-  reportOrder,
-  siteIn,
-  type Section,
-} from './section.js';
+import { ancestorsOf, isWithin, type Node } from '../../syntax.js';
+import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
+import { isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
 
 export function checkLockLeaks(sections: readonly Section[]): void {
   const checked = new Set<Node>();
@@ -34,7 +26,7 @@ export function checkLockLeaks(sections: readonly Section[]): void {
       continue;
     checked.add(siteIn(owner, release));
     withLockBudget(baselineTrace.context, keyState, () => {
-      if (!checkEarlyExits(section, owner)) checkFailingWork(section, owner, release);
+      if (!checkEarlyExits(section, owner)) checkFailingWork(section, owner);
     });
   }
 }
@@ -54,30 +46,54 @@ function checkEarlyExits(section: Section, owner: Activation): boolean {
     // A generated token is never empty, although a path may assume so.
     const site =
       held && faultTrace.run.truthOf(held.value) !== false && findOtherExit(faultTrace, held, owner);
-    return site && !isLeftToCaller(faultTrace, held, section) ? { site, faultTrace } : [];
+    const isLeak =
+      site &&
+      !isKeptOnSuccess(faultTrace, site, section) &&
+      !storesResult(faultTrace, held) &&
+      !isLeftToCaller(faultTrace, held, section) &&
+      excludesOthers(section);
+    return isLeak ? { site, faultTrace } : [];
   });
   for (const leak of leaks) reportOrder(section, { defect: 'leavesLocked', ...leak });
   return leaks.length > 0;
 }
 
 /** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */
-function findOtherExit({ run }: Trace, { acquire }: KeyState, owner: Activation): Node | undefined {
+function findOtherExit(
+  { run, stepResults }: Trace,
+  { acquire }: KeyState,
+  owner: Activation,
+): Node | undefined {
   const call = matchingCall(owner, acquire);
   if (!call) return undefined;
   if (call.exit && call.exit !== owner.exit) return call.exit;
-  const loop = loopAround(siteIn(call, acquire));
-  return run.branches
+  const taken = run.branches
     .flatMap(({ site, value, eventIndex }) =>
-      site?.type === 'IfStatement' &&
-      value &&
-      eventIndex > acquire.eventIndex &&
-      site.range[0] > siteIn(call, acquire).range[1]
-        ? site.consequent
-        : [],
+      site?.type === 'IfStatement' && value && eventIndex > acquire.eventIndex ? site.consequent : [],
     )
-    .flatMap((taken) => (taken.type === 'BlockStatement' ? taken.body : taken))
-    .find((statement) => statement.type === 'ContinueStatement' && loopAround(statement) === loop);
+    .flatMap((branch) => (branch.type === 'BlockStatement' ? branch.body : branch));
+  const last = taken.at(-1);
+  // The `throw` of a function that the owner calls.
+  if (last?.type === 'ThrowStatement' && !call.exit && stepResults.at(-1)?.threw) return last;
+  const site = siteIn(call, acquire);
+  return taken.find(
+    (jump) =>
+      /^(?:Break|Continue)Statement$/.test(jump.type) &&
+      jump.range[0] > site.range[1] &&
+      loopAround(jump) === loopAround(site),
+  );
 }
+
+/** True if the release only backs out early, and the path that goes on to do the work keeps the key. */
+const isKeptOnSuccess = ({ run }: Trace, exit: Node, { baselineTrace, owner }: Section): boolean =>
+  !!owner?.exit &&
+  exit.type === 'ReturnStatement' &&
+  exit.parent === owner.fn?.body &&
+  run.settledAt.size > baselineTrace.run.settledAt.size;
+
+/** An idempotency key ends its time as a lock when the result replaces the token. */
+const storesResult = (trace: Trace, held: KeyState): boolean =>
+  usesOf(trace, held).some((use) => hasEffect(use, 'write') && !use.command.activation.background);
 
 const loopAround = (node: Node): Node | undefined =>
   ancestorsOf(node).find(({ type }) => /^(?:For|While|Do)/.test(type));
@@ -107,6 +123,7 @@ function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean
     !!refused &&
     !held.threw &&
     truth(held.result) === true &&
+    !isUndefined(refused.result) &&
     released?.result.id === refused.result.id;
   return signalsOwnership || isOwnershipPassedOn(trace, left);
 }
@@ -124,59 +141,39 @@ function isOwnershipPassedOn({ events, run }: Trace, { acquire, value }: KeyStat
     .some(({ kind, values }) => (kind === 'return' || kind === 'write') && values.some(releases));
 }
 
-/** Makes the first and the last awaited call of the critical section fail. */
-function checkFailingWork(section: Section, owner: Activation, release: Command): void {
-  const { baselineTrace, keyState, skips, replay } = section;
-  const { context, events } = baselineTrace;
-  if (
-    context.throws === false ||
-    skips.has('throwsLocked') ||
-    !isWithin(context.program, owner.fn ?? context.program)
-  )
-    return;
-  const calls = events.flatMap((event, index) => (event.kind === 'call' ? { event, index } : []));
-  const helpers = new Set(
-    [release, keyState.acquire].flatMap((command) =>
-      callsBelow(owner, command).filter(({ fn }) => fn?.parent.type !== 'CallExpression'),
-    ),
-  );
-  const work = calls.filter(
-    ({ event, index }) =>
-      mayFail(event) &&
-      isUnderLock(section, locate(event), index) &&
-      !isCleaningUp(event.site) &&
-      !callsBelow(owner, locate(event)).some((call) => helpers.has(call) || isCleaningUp(call.here)),
-  );
-  for (const call of new Set([...work.slice(0, 1), ...work.slice(-1)])) {
-    const failed = replay({ failingCall: calls.indexOf(call) + 1 });
-    const held = failed.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
-    if (!held || failed.stopped) continue;
-    const uses = usesOf(failed, held);
-    if (failed.run.exit) checkExit(openSection({ ...section, baselineTrace: failed, keyState: held, uses }));
-    else if (!uses.some((use) => hasEffect(use, 'delete')) && !isOwnershipPassedOn(failed, held))
-      reportOrder(
-        section,
-        { defect: 'throwsLocked', site: siteIn(owner, keyState.acquire), faultTrace: failed },
-        { counterpart: localSite(locate(call.event)) },
-      );
+const MAX_FAILING_CALLS = 4;
+
+/** Makes one call fail in each region of the critical section that has its own error handling. */
+function checkFailingWork(section: Section, owner: Activation): void {
+  const { baselineTrace, keyState, skips } = section;
+  const { program } = baselineTrace.context;
+  if (skips.has('throwsLocked') || !isWithin(program, owner.fn ?? program)) return;
+  const calls = listFallibleCalls(section);
+  const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locate(call))));
+  const chosen = calls.filter((_, index) => regions.indexOf(regions[index]) === index);
+  for (const call of chosen.slice(0, MAX_FAILING_CALLS)) {
+    const failed = replayWithFailure(section, call);
+    if (!failed || failed.baselineTrace.stopped) continue;
+    const { baselineTrace: faultTrace, keyState: held, uses } = failed;
+    checkExit(failed);
+    if (
+      faultTrace.run.exit ||
+      uses.some((use) => hasEffect(use, 'delete')) ||
+      isOwnershipPassedOn(faultTrace, held) ||
+      !excludesOthers(section)
+    )
+      continue;
+    const exit = matchingCall(owner, held.acquire)?.exit;
+    const leak =
+      exit?.type === 'ReturnStatement' && isInErrorHandler(exit)
+        ? { defect: 'leavesLocked' as const, site: exit }
+        : { defect: 'throwsLocked' as const, site: siteIn(owner, keyState.acquire) };
+    reportOrder(section, { ...leak, faultTrace }, { counterpart: siteIn(owner, locate(call)) });
   }
 }
 
-/** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
-function mayFail(event: TraceEvent): boolean {
-  const { scope, result, values } = event;
-  const method = methodOf(event);
-  const isTrivial =
-    method.startsWith('schedule') || (values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method));
-  return !isTrivial && scope.run.settledAt.has(result?.id ?? '');
-}
+const tryAround = (node: Node): Node | undefined =>
+  ancestorsOf(node).find(({ type }) => type === 'TryStatement');
 
-/** True inside a `catch` or `finally`. */
-function isCleaningUp(site: Node): boolean {
-  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
-    const { parent }: { parent?: Node } = node;
-    if (parent?.type === 'CatchClause') return true;
-    if (parent?.type === 'TryStatement' && parent.finalizer === node) return true;
-  }
-  return false;
-}
+/** A leak blocks no request if the acquire cannot refuse, or its refusal is ignored. */
+const excludesOthers = (section: Section): boolean => runContended(section).changesBehaviour;

@@ -19,9 +19,11 @@ export function checkLockOrder(sections: readonly Section[]): void {
   for (const nesting of nestings) {
     const { outer, inner } = nesting;
     const isOneFamily = outer.keyState.pattern === inner.keyState.pattern;
-    const opposite = isOneFamily
-      ? isSwappable(nesting) && nesting
-      : nestings.find((other) => isOpposite(nesting, other));
+    const identity = isOneFamily ? 'symbolicKey' : 'pattern';
+    if (outer.keyState.symbolicKey === inner.keyState.symbolicKey) continue;
+    const opposite =
+      nestings.find((other) => isOpposite(nesting, other, identity)) ??
+      (isOneFamily && isSwappable(nesting) && nesting);
     if (opposite)
       reportOrder(
         outer,
@@ -50,9 +52,9 @@ function findNestings(sections: readonly Section[]): Nesting[] {
     .filter((nesting) => !isSorted(nesting));
 }
 
-const isOpposite = (a: Nesting, b: Nesting): boolean =>
-  a.outer.keyState.pattern === b.inner.keyState.pattern &&
-  a.inner.keyState.pattern === b.outer.keyState.pattern &&
+const isOpposite = (a: Nesting, b: Nesting, identity: 'pattern' | 'symbolicKey'): boolean =>
+  a.outer.keyState[identity] === b.inner.keyState[identity] &&
+  a.inner.keyState[identity] === b.outer.keyState[identity] &&
   !a.gates.some((gate) => b.gates.includes(gate));
 
 const variablesOf = ({ keyState }: Section) =>

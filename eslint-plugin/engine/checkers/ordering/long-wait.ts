@@ -7,15 +7,27 @@ import type { Value } from '../../interpreter/values.js';
 import { propertyIn } from '../../models/databases/updates.js';
 import { ancestorsOf, isFunction, lastName } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
+import { combinatorAround, isIteration } from './async-calls.js';
 import { promiseUseOf } from './promise-use.js';
-import { callsBelow, isSideTask, isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
+import {
+  callsBelow,
+  isSideTask,
+  isUnderLock,
+  locate,
+  reportOrder,
+  siteIn,
+  type Located,
+  type Section,
+} from './section.js';
 import { SHORTEST_TTL_MS } from './ttl-unit.js';
 
 export function checkLongWait(section: Section): void {
   const { baselineTrace, keyState, release, owner, start, end } = section;
   if (!release || keyState.renews) return;
+  const { delays } = baselineTrace.run;
+  const sleeps = delays.filter((delay) => isSleep(delay) && (delay.endedAt ?? Infinity) <= end);
   const waits = [
-    ...baselineTrace.run.delays.filter((delay) => delaysWork(delay, end)),
+    ...delays.filter((delay) => sleeps.includes(delay) || abortsWork(delay)),
     ...baselineTrace.events
       .slice(start, end)
       .flatMap((event, offset) =>
@@ -24,33 +36,49 @@ export function checkLongWait(section: Section): void {
   ];
   const ttl = waits.length > 0 ? timeToLive(baselineTrace, keyState) : null;
   if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
+  let sleptMs = 0;
   for (const wait of waits) {
-    const ms = wait.ms.kind === 'constant' ? Number(wait.ms.value) : 0;
     if (
-      !(ms > ttl.ms) ||
+      wait.ms.kind !== 'constant' ||
       !isUnderLock(section, locate(wait), wait.eventIndex) ||
-      isSideTask(section, locate(wait)) ||
-      isRenewed(section)
+      isSideTask(section, locate(wait))
     )
       continue;
+    const ownMs = Number(wait.ms.value) || 0;
+    // Sleeps in sequence add up. The one that passes the TTL is reported.
+    const addsUp =
+      sleptMs <= ttl.ms && sleeps.some((sleep) => sleep === wait) && !isConcurrent(section, locate(wait));
+    if (addsUp) sleptMs += ownMs;
+    const ms = addsUp ? sleptMs : ownMs;
+    if (ms <= ttl.ms || isRenewed(section)) continue;
     const helper = callsBelow(owner, locate(wait)).findLast(({ args }) => args.includes(wait.ms));
     const site = helper ? siteIn(helper.caller, locate(wait)) : localSite(locate(wait));
     reportOrder(section, { defect: 'waitExceedsTtl', site }, { ms, ttlMs: ttl.ms });
   }
 }
 
-/** True for a sleep that ends before the release, and for a timer that aborts the work. */
-function delaysWork({ site, endedAt }: Run['delays'][number], end: number): boolean {
-  const isSleep =
-    promiseUseOf(site) === 'awaited' ||
-    ancestorsOf(site).some((node) => node.type === 'NewExpression' && lastName(node.callee) === 'Promise');
+type Delay = Run['delays'][number];
+
+const isSleep = ({ site }: Delay): boolean =>
+  promiseUseOf(site) === 'awaited' ||
+  ancestorsOf(site).some((node) => node.type === 'NewExpression' && lastName(node.callee) === 'Promise');
+
+function abortsWork({ site }: Delay): boolean {
   const [callback] = 'arguments' in site ? site.arguments : [];
-  const aborts =
+  return (
     !!callback &&
     isFunction(callback) &&
-    [...identifiersIn(callback)].some((name) => /^(?:abort|rej(?:ect)?)$/.test(name));
-  return aborts || (isSleep && (endedAt ?? Infinity) <= end);
+    [...identifiersIn(callback)].some((name) => /^(?:abort|rej(?:ect)?)$/.test(name))
+  );
 }
+
+const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
+  [wait.site, ...callsBelow(owner, wait).map(({ here }) => here)].some(
+    (call) =>
+      isIteration(call) ||
+      combinatorAround(call) !== undefined ||
+      (call !== wait.site && promiseUseOf(call) === 'kept'),
+  );
 
 /** The timeout of a queued job or a cache entry does not bound the call that creates it. */
 function timeoutsOf({ kind, name, values }: TraceEvent): readonly Value[] {

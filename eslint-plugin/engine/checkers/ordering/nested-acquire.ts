@@ -67,10 +67,10 @@ function mayReenter({ baselineTrace, keyState, uses, start }: Section, inner: Co
   return (
     readsOwner ||
     baselineTrace.run.branches.some(
-      ({ site, eventIndex, condition }) =>
+      ({ site, eventIndex, condition }, index) =>
         eventIndex > start &&
         eventIndex <= inner.eventIndex &&
-        wrappers.some(({ fn }) => fn && site && isWithin(fn, site)) &&
+        wrappers.some(({ fn, branchCount }) => index >= branchCount && fn && site && isWithin(fn, site)) &&
         baselineTrace.events
           .slice(start, eventIndex)
           .some(({ result }) => result && derivesFrom(condition, result)),

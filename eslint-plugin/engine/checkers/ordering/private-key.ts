@@ -1,5 +1,5 @@
 /** Reports a key that contains a value which this request has just generated. No other request ever asks for that key. */
-import { somePart, type Fresh, type Value } from '../../interpreter/values.js';
+import { somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { sharedPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
@@ -13,23 +13,30 @@ export function checkPrivateKey(section: Section): void {
 }
 
 const CONVERSION =
-  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|Unix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|replace(?:All)?|to(?:Lower|Upper)Case)$/;
-const TRUNCATION = /^(?:slice|substring|substr)$/;
+  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|Unix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|update|(?:hex)?digest|md5|sha\d+|to(?:Lower|Upper)Case)$/;
+const TRUNCATION = /^(?:slice|substring|substr|replace(?:All)?|(?:Math\.)?(?:floor|round))$/;
+
+/** A random number from a smaller range picks a shard. */
+const MIN_RANDOM_RANGE = 10_000;
 
 /** Follows only operations that keep values distinct. Dividing, formatting or cutting a time makes a bucket. */
 function distinctInputs(value: Value): readonly Value[] | null {
   if (value.kind === 'template') return value.parts;
   if (value.kind === 'list') return value.items;
   if (value.kind !== 'unknown') return null;
+  const isScaled =
+    value.name === '*' &&
+    value.from.some((factor) => factor.kind === 'constant' && Number(factor.value) >= MIN_RANDOM_RANGE);
   const isCutRandom =
-    TRUNCATION.test(value.name) &&
+    (isScaled || TRUNCATION.test(value.name)) &&
     !someInput(value, (part) => part.kind === 'fresh' && part.source === 'clock');
-  return CONVERSION.test(value.name) || isCutRandom ? value.from : null;
+  const isUnaryPlus = value.id === unknown(`+${value.from[0]?.id ?? ''}`, 'computed').id;
+  return CONVERSION.test(value.name) || isUnaryPlus || isCutRandom ? value.from : null;
 }
 
 /** Narrower than the platform model, which also treats `user.getUuid()` and `new ObjectId(id)` as fresh. */
 const GENERATOR =
-  /^(?:random(?:UUID|Bytes|String)?|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|createId|now|Date|hrtime|bigint)$/i;
+  /^(?:random(?:UUID|Bytes|String)?|(?:gen|make|new|create)\w*id|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|now|Date|hrtime|bigint)$/i;
 
 function isGenerated({ created, site, source }: Fresh, { keyState, baselineTrace }: Section): boolean {
   if (created !== 'perRequest' || !site || !('callee' in site) || !GENERATOR.test(lastName(site.callee)))
@@ -60,8 +67,11 @@ function isFallback(site: Node, acquires: readonly Node[]): boolean {
 
 /** True for the id of a new record, which later requests can look up and lock too. */
 function isPublished(fresh: Fresh, { baselineTrace, keyState, traces, start, release }: Section): boolean {
-  if (fresh.source === 'clock') return false;
-  const contains = (value: Value): boolean => someInput(value, ({ id }) => id === fresh.id);
+  const isFresh = ({ id }: Value): boolean => id === fresh.id;
+  // A stored time is an id only as part of a string.
+  const isId = (part: Value): boolean =>
+    fresh.source === 'clock' ? part.kind === 'template' && someInput(part, isFresh) : isFresh(part);
+  const contains = (value: Value): boolean => someInput(value, isId);
   const shared = sharedPattern(keyState.pattern);
   return (
     (!release && baselineTrace.stepResults.some(({ result }) => contains(result))) ||

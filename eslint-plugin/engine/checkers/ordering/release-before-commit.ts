@@ -16,16 +16,24 @@ export function checkReleaseBeforeCommit(section: Section): void {
     if (query.operation && query.operation !== 'read' && !isWrite(query)) continue;
     const transaction = transactionOf(query);
     if (!transaction || transaction.end <= end || !changesData(query, transaction, all)) continue;
+    // The holder has not awaited its own transaction, which is reported as unawaited work.
+    const { start, begin, commit } = transaction;
+    if (
+      start > section.start &&
+      commit.site === begin?.event.site &&
+      !release.callStack.includes(commit.site)
+    )
+      continue;
     // A row lock lasts until the commit, so the next holder waits for it.
     const locksRow = all.some(
-      ({ operation, index }) => operation === 'lockRow' && index > transaction.start && index < end,
+      ({ operation, index }) => operation === 'lockRow' && index > start && index < end,
     );
     if (locksRow || isSerializable(transaction)) return;
     const site = siteIn(authorOf(section, locate(query.event)), release);
     reportOrder(
       section,
       { defect: 'releaseBeforeCommit', site },
-      { release: site, counterpart: localSite(transaction.commit) },
+      { release: site, counterpart: localSite(commit) },
     );
     return;
   }

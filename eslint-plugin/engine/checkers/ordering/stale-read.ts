@@ -7,8 +7,15 @@ import { creationKind, entryOf, hasEffect, readsKey, usesOf } from '../../explor
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
-import { isBookkeepingName, isIdentityNoun, isStateNoun } from '../../knowledge/orms.js';
-import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
+import { isBookkeepingName, isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.js';
+import {
+  isWrite,
+  methodOf,
+  queriesOf,
+  readsAmong,
+  someInput,
+  type Query,
+} from '../../models/databases/queries.js';
 import {
   changesOf,
   fieldsUsed,
@@ -47,15 +54,31 @@ function* findStaleQueries(section: Section): Generator<[read: Located, write: L
   const locked = queriesUnderLock(section);
   const writes = locked.filter((query) => isWrite(query) && !query.nouns.some(isBookkeepingName));
   if (writes.length === 0) return;
-  for (const read of queriesOf(section.baselineTrace.run)) {
-    if (read.operation !== 'read' || !isUnprotected(section, locate(read.event), read.index)) continue;
-    const write = writes.find((each) => isSameRecord(read, each));
-    if (!write || isConditional(write, read)) continue;
-    const earlier = locked.filter((query) => query.index < write.index && !isWrite(query));
-    if (!earlier.some((query) => readsAgain(query, read)) && dependsOn(write, read, earlier, section))
-      yield [locate(read.event), locate(write.event)];
+  const { commands, run } = section.baselineTrace;
+  const gets = readsAmong(commands, run);
+  locked.push(...gets.filter(({ index }) => index > section.start));
+  for (const read of [...queriesOf(run), ...gets]) {
+    if (!isFetched(read) || !isUnprotected(section, locate(read.event), read.index)) continue;
+    const related = writes.filter(
+      (write) => (read.operation === 'read' || isGetterFor(read, write)) && isSameRecord(read, write),
+    );
+    for (const write of related) {
+      // `findStaleKeys` handles a GET and a SET, which may only fill a cache.
+      if (gets.includes(read) && /^(?:set|put)/.test(methodOf(write.event)) && read.nouns.length === 0) break;
+      const earlier = locked.filter((query) => query.index < write.index && !isWrite(query));
+      if (isConditional(write, read) || earlier.some((query) => readsAgain(query, read))) break;
+      if (dependsOn(write, read, earlier, section)) yield [locate(read.event), locate(write.event)];
+    }
   }
 }
+
+/** A getter that is not awaited, such as `request.getUser()`, reads memory. */
+const isFetched = ({ isCertain, event: { kind, scope, result } }: Query): boolean =>
+  isCertain || kind === 'command' || scope.run.settledAt.has(result?.id ?? '');
+
+/** `balanceOf` for `setBalance`, `isPaid` for `markPaid`. */
+const isGetterFor = (read: Query, write: Query): boolean =>
+  !read.operation && write.nouns.includes(nounOf(methodOf(read.event)));
 
 /** The same for data in Redis: a SET of a value computed from an earlier GET, or a counter change after a limit test. */
 function* findStaleKeys(section: Section): Generator<[read: Located, write: Located]> {
@@ -106,6 +129,13 @@ function isUnprotected(
 
 function readsAgain(query: Query, read: Query): boolean {
   if (query.operation === 'reload') return savesResultOf(query, read);
+  const isSameCall = methodOf(query.event) === methodOf(read.event) && isSameTable(query, read);
+  if (isSameCall)
+    return (
+      read.args.length === 0 ||
+      sharesId(read, query) ||
+      query.args.some((arg) => fieldsUsed(arg, read).length > 0)
+    );
   const isGetter = read.results.some(({ id }) => id === query.receiver?.id);
   return (
     query.operation === 'lockRow' || (query.operation === 'read' && !isGetter && isSameTable(query, read))
@@ -135,6 +165,10 @@ function dependsOn(
   const isAbsent =
     read.results.some((result) => run.truthOf(result) === false || run.isMissing(result)) ||
     read.calls.some(({ name }) => /(?:\b|_)count/i.test(name));
+  // The next number of a sequence, from its last row.
+  const isIncremented = (value: Value): boolean =>
+    value.kind === 'unknown' && value.name === '+' && usedIn([value]).some((field) => fields.includes(field));
+  if (values.some((value) => someInput(value, isIncremented))) return true;
   if (write.operation === 'insert' || isAbsent) return tested.includes('') && (isAbsent || read.sql !== null);
   if (fields.length === 0) {
     const isSameStore =

@@ -20,7 +20,7 @@ export interface TtlArgument extends Pick<Duration, 'msPerUnit'> {
 }
 
 /** The expressions of the analysed file that supply the TTL, outermost first. */
-export function findTtlArguments({ expiry, ttl }: KeyState): TtlArgument[] {
+export function findTtlArguments({ expiry, ttl }: Pick<KeyState, 'expiry' | 'ttl'>): TtlArgument[] {
   const msPerUnit = ttl && MS_PER_UNIT[ttl.unit];
   if (!expiry || !msPerUnit) return [];
   const found: TtlArgument[] = [];

@@ -1,6 +1,17 @@
 /** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
+import { hasEffect } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { isWithin, lastName, unwrapExpression } from '../../syntax.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import {
+  ancestorsOf,
+  boundNames,
+  isFunction,
+  isWithin,
+  lastName,
+  unwrapExpression,
+  type Node,
+} from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { reportOrder, type Section } from './section.js';
 import { findTtlArguments, type TtlArgument } from './ttl-arguments.js';
@@ -11,11 +22,34 @@ const HOUR_S = 3600;
 const DAY_S = 24 * HOUR_S;
 
 export function checkTtlUnit(section: Section): void {
-  const { keyState, clear } = section;
+  const { keyState, uses } = section;
   const found = findTtlArguments(keyState);
-  const [outermost = readFromCommand(section)] = found;
+  checkArguments(section, found, found[0] ?? readFromCommand(section));
+  for (const use of uses) {
+    if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
+    // A TTL of 1 ms is a way to release.
+    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use.command) }).filter(
+      ({ amount }) => amount !== 1,
+    );
+    checkArguments(section, renewal, renewal[0]);
+  }
+}
+
+function ttlOfRenewal({ name, args, library, written }: Command): KeyState['ttl'] {
+  const { at, unit } = commandSpec(name)?.ttl ?? {};
+  const value = library?.endsWith('redlock') ? written.at(-1) : args[at ?? -1];
+  return value ? { value, unit: unit ?? 'PX' } : null;
+}
+
+function checkArguments(
+  section: Section,
+  found: readonly TtlArgument[],
+  outermost: TtlArgument | undefined,
+): void {
+  const { keyState, clear } = section;
   const misnamed = found.filter(
-    (argument) => (unitInName(argument) ?? argument.msPerUnit) !== argument.msPerUnit,
+    (argument) =>
+      (sourcesOf(argument.site).map(unitInName).find(Boolean) ?? argument.msPerUnit) !== argument.msPerUnit,
   );
   // A caller that passes 30000 as `ttlSeconds` to PX shows that only the name is wrong.
   for (const { site } of misnamed.filter(fitsUnit)) clear({ defect: 'wrongUnit', site });
@@ -40,9 +74,39 @@ function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | un
   return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
 }
 
-/** `THIRTY_SECONDS` names a duration, not a unit. */
-function unitInName({ site }: TtlArgument): number | null {
+const MAX_SOURCES = 5;
+
+/** An expression, followed by those that it takes its unit from. */
+function sourcesOf(site: Node, limit = MAX_SOURCES): Node[] {
   const node = unwrapExpression(site);
+  const source = limit > 1 && sourceOf(node);
+  return source ? [node, ...sourcesOf(source, limit - 1)] : [node];
+}
+
+/** `ttl` for `ttl ?? 30`, `ttl + 5`, `Number(ttl)` and a constant that is initialised with it. */
+function sourceOf(node: Node): Node | null | undefined {
+  if (node.type === 'LogicalExpression') return node.operator === '&&' ? node.right : node.left;
+  if (node.type === 'BinaryExpression')
+    return /^[+-]$/.test(node.operator) && node.right.type === 'Literal' ? node.left : null;
+  if (node.type === 'CallExpression')
+    return /^(?:Number|parseInt)$/.test(lastName(node)) ? node.arguments[0] : null;
+  if (node.type !== 'Identifier') return null;
+  for (const scope of ancestorsOf(node)) {
+    if (isFunction(scope) && scope.params.flatMap(boundNames).includes(node.name)) break;
+    const statements: readonly Node[] =
+      scope.type === 'Program' || scope.type === 'BlockStatement' ? scope.body : [];
+    for (const statement of statements) {
+      if (statement.type !== 'VariableDeclaration') continue;
+      const declared = statement.declarations.find(({ id }) => boundNames(id).includes(node.name));
+      if (declared)
+        return statement.kind === 'const' && declared.id.type === 'Identifier' ? declared.init : null;
+    }
+  }
+  return null;
+}
+
+/** `THIRTY_SECONDS` names a duration, not a unit. */
+function unitInName(node: Node): number | null {
   const name = node.type === 'CallExpression' ? '' : lastName(node).replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
   if (/(?:^|_)(?:ms|msecs?|millis|milli_?seconds?)$/i.test(name)) return 1;
   return /(?:^|(?<!\d|one|two|three|five|ten|teen|ty)_)(?:secs?|seconds)$|_s$/i.test(name) ? 1000 : null;
@@ -55,6 +119,17 @@ const fitsUnit = ({ amount, msPerUnit }: TtlArgument): boolean =>
 /** `PX 30` expires at once, and `EX 30000` lasts for hours. Whole hours and days are meant as written. */
 function hasWrongSize(argument: TtlArgument): boolean {
   const { amount, msPerUnit } = argument;
-  if (msPerUnit === 1) return amount > 0 && amount < SHORTEST_TTL_MS;
+  if (msPerUnit === 1) return amount > 0 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
   return amount >= 5000 && amount % 1000 === 0 && amount % (amount < DAY_S ? HOUR_S : DAY_S) !== 0;
 }
+
+/** `5 * 60`, and the seconds of an hour or a day. */
+const countsSeconds = (argument: TtlArgument): boolean =>
+  [HOUR_S, DAY_S].includes(argument.amount) ||
+  (!fitsUnit(argument) &&
+    sourcesOf(argument.site).some(
+      (node) =>
+        node.type === 'BinaryExpression' &&
+        node.operator === '*' &&
+        [node.left, node.right].some((factor) => factor.type === 'Literal' && factor.value === 60),
+    ));

@@ -10,6 +10,7 @@ import {
 } from '../../knowledge/orms.js';
 import { memoizeByNode } from '../../memoize.js';
 import { calledName, receiverName, type Node } from '../../syntax.js';
+import type { Command } from '../redis/server.js';
 import { propertyIn, sqlIn } from './updates.js';
 
 export interface Query {
@@ -50,6 +51,17 @@ export const queriesOf = memoizeByNode(({ events }: Run): Query[] => {
   }
   return chains.map(describeChain);
 });
+
+/** The Redis model takes any `get(id)` for a GET, although its receiver may be a repository. */
+export function readsAmong(commands: readonly Command[], { events }: Run): Query[] {
+  return commands.flatMap(({ name, reply, eventIndex: index }) => {
+    const sent = events[index];
+    if (name !== 'get' || reply?.kind !== 'unknown' || !sent) return [];
+    const event = { ...sent, result: reply };
+    const query = describeChain({ calls: [event], event, index });
+    return query.nouns.some((noun) => /redis|valkey|kv/.test(noun)) ? [] : query;
+  });
+}
 
 /** The frontends await every link of a chain. */
 const isChained = (site: Node): boolean =>

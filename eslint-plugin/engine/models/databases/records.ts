@@ -142,7 +142,11 @@ export function changesOf(write: Query, read: Query): { fields: string[]; values
   const names = [
     ...columnsIn(write.sql?.split(/\bwhere\b/i)[0]),
     ...data.flatMap((arg) => keysIn(arg)),
-    ...assignments.map((event) => (event.kind === 'write' ? event.name : methodOf(event))),
+    ...assignments.flatMap((event) =>
+      event.kind === 'write'
+        ? event.name
+        : [methodOf(event), ...(event.self ? fieldsUsed(event.self, read) : [])],
+    ),
   ];
   // `stock.decrease(1)` computes the new state from the old one.
   const mutated = assignments.flatMap((event) =>
@@ -156,6 +160,8 @@ export function changesOf(write: Query, read: Query): { fields: string[]; values
 
 function assignsTo(event: TraceEvent, read: Query): boolean {
   if (event.kind === 'write') return read.results.some(({ id }) => event.id.split('=')[0]?.includes(id));
+  if (event.self && /^(?:push|append|splice)$/.test(methodOf(event)))
+    return fieldsUsed(event.self, read).length > 0;
   const operation = isResultOf(event.self, read) && operationOfMethod(methodOf(event));
   return operation === 'update' || operation === 'insert';
 }

@@ -249,10 +249,12 @@ function keyOf(library: LockLibrary, call: ExternalCall): Value {
 }
 
 /** Unknown options are assumed to enable renewal. */
-function isRenewed({ renewOption }: LockLibrary, { renews }: AcquireMethod, { args }: ExternalCall): boolean {
-  const option = renewOption === null ? undefined : optionOf(renewOption, args);
-  if (option) return !(option.kind === 'constant' && !option.value);
-  return renews || args.slice(1).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
+function isRenewed(library: LockLibrary, { renews }: AcquireMethod, call: ExternalCall): boolean {
+  if (library.renewOption === null) return renews;
+  const option = read({ option: library.renewOption }, library, call);
+  if (option) return truth(option) !== false;
+  const afterKey = call.args.slice(library.clientFirst && !call.self ? 2 : 1);
+  return renews || afterKey.some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
 }
 
 /** True if the holder of a key may acquire it again. An unknown option is assumed to allow it. */

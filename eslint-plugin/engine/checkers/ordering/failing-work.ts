@@ -1,0 +1,90 @@
+/** Replays a critical section with one of its calls failing. */
+import { withLockBudget } from '../../explore/budget.js';
+import { catchAround } from '../../explore/failures.js';
+import { usesOf } from '../../explore/key-context.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { methodOf } from '../../models/databases/queries.js';
+import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
+import { promiseUseOf } from './promise-use.js';
+import { acquireSite, callsBelow, isUnderLock, locate, openSection, type Section } from './section.js';
+
+/** The calls under the lock that can fail, except for those of the lock's own helpers and of clean-up code. */
+export function listFallibleCalls(section: Section): TraceEvent[] {
+  const { baselineTrace, keyState, owner, release, start, end } = section;
+  if (!release || baselineTrace.context.throws === false || baselineTrace.plan.failingCall) return [];
+  const helpers = new Set(
+    [release, keyState.acquire].flatMap((command) =>
+      callsBelow(owner, command).filter(({ fn }) => fn?.parent.type !== 'CallExpression'),
+    ),
+  );
+  return baselineTrace.events
+    .slice(start, end)
+    .filter(
+      (event, offset) =>
+        mayFail(event) &&
+        isUnderLock(section, locate(event), start + offset) &&
+        !isInErrorHandler(event.site) &&
+        !callsBelow(owner, locate(event)).some((call) => helpers.has(call) || isInErrorHandler(call.here)),
+    );
+}
+
+/** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
+function mayFail(event: TraceEvent): boolean {
+  const { scope, site, result, values } = event;
+  if (!result || !scope.run.settledAt.has(result.id)) return false;
+  const method = methodOf(event);
+  const isAccessor = values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method);
+  const isSynchronous = promiseUseOf(site) === 'kept' && !scope.activation.fn?.async;
+  return !isAccessor && !isSynchronous && !method.startsWith('schedule');
+}
+
+export function replayWithFailure(section: Section, call: TraceEvent): Section | null {
+  const calls = section.baselineTrace.events.filter(({ kind }) => kind === 'call');
+  const trace = section.replay({ failingCall: calls.indexOf(call) + 1 });
+  const keyState = trace.server.acquired.find(
+    ({ acquire }) => acquire.number === section.keyState.acquire.number,
+  );
+  return keyState
+    ? openSection({ ...section, baselineTrace: trace, keyState, uses: usesOf(trace, keyState) })
+    : null;
+}
+
+/** The paths through those error handlers under a lock that name `exit` or a function that acquires a lock. */
+export function exploreErrorHandlers(sections: readonly Section[]): Section[] {
+  const names = new Set(['exit', ...sections.flatMap(namesOfAcquire)]);
+  const visited = new Set<Node>();
+  return sections.flatMap((section) =>
+    listFallibleCalls(section).flatMap((call) => {
+      const handler = catchAround(call.site);
+      if (!handler || visited.has(handler)) return [];
+      visited.add(handler);
+      if (![...identifiersIn(handler)].some((name) => names.has(name))) return [];
+      return (
+        withLockBudget(section.baselineTrace.context, section.keyState, () =>
+          replayWithFailure(section, call),
+        ) ?? []
+      );
+    }),
+  );
+}
+
+function namesOfAcquire({ keyState }: Section): string[] {
+  const site = acquireSite(keyState);
+  return [
+    lastName(site),
+    ...ancestorsOf(site)
+      .filter(isFunction)
+      .flatMap((fn) => functionName(fn) ?? []),
+  ];
+}
+
+/** True inside a `catch` or `finally`. */
+export function isInErrorHandler(site: Node): boolean {
+  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
+    const { parent }: { parent?: Node } = node;
+    if (parent?.type === 'CatchClause') return true;
+    if (parent?.type === 'TryStatement' && parent.finalizer === node) return true;
+  }
+  return false;
+}
