@@ -18,8 +18,11 @@ const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */
 const READ_THEN_SET = /\.get\(([^,()\n]{1,80})\)[^]{0,400}?\.(?:set|p?set[eE]x)\(\s*\1,/g;
 
+/** Faster than `includes`, which stops at every `f`. */
+const FINALLY = /finally\b/;
+
 const guardsWithFlag = (text: string): boolean =>
-  text.includes('finally') &&
+  FINALLY.test(text) &&
   [...text.matchAll(READ_THEN_SET)].some(
     ([, key = '']) => text.includes(`.del(${key})`) || text.includes(`.unlink(${key})`),
   );

@@ -89,7 +89,8 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
   const lockCalls = new Set(
     callsWhere(
       ({ node, name, role }) =>
-        role === 'acquire' && (declarations.roles.has(name) || isVisibleAcquire(node, name)),
+        role === 'acquire' &&
+        ((declarations.roles.has(name) && !MAP_METHODS.has(name)) || isVisibleAcquire(node, name)),
     ),
   );
   return {
@@ -151,7 +152,8 @@ function findHelpers(
   const releasing = regionsReaching(graph, releases);
   const add = ({ node, name }: Region, role: CallRole): void => {
     if (node.parent?.type === 'ExportDefaultDeclaration' || name === 'exports') helpers.set('default', role);
-    else if (name && !commandSpec(canonicalName(name)) && !MAP_METHODS.has(name)) helpers.set(name, role);
+    else if (name && !commandSpec(canonicalName(name)) && (name === 'add' || !MAP_METHODS.has(name)))
+      helpers.set(name, role);
   };
   for (const region of acquiring)
     if (!releasing.has(region) || lendsLock(region)) add(region, 'acquire');
