@@ -10,15 +10,13 @@ import {
   type KeyUse,
   type LockContext,
 } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
 import { replySites } from '../explore/reply-flow.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
-import { derivesFrom, type Value } from '../interpreter/values.js';
-import { isMarkerWord } from '../knowledge/vocabulary.js';
+import { derivesFrom } from '../interpreter/values.js';
 import { errorAt } from '../models/libraries/lease.js';
-import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { isReentry } from './non-atomic-acquire.js';
 import {
@@ -135,40 +133,6 @@ function branchesOnHolder({ baselineTrace, uses, keyState, contended: { trace } 
   return trace.run.branches.some(({ condition }) => stored.some((value) => derivesFrom(condition, value)));
 }
 
-/**
- * Stampede protection: a refused request looks for the holder's result, and computes it only on a miss. That is intended,
- * unless the work must happen once.
- */
-function fallsBackAfterCacheMiss({
-  baselineTrace,
-  keyState,
-  contended: { trace, changesBehaviour },
-}: LockContext): boolean {
-  if ([keyState.pattern, ...callerNames(keyState.acquire)].some(isMarkerWord)) return false;
-  const readEarlier = baselineTrace.commands.slice(0, keyState.acquire.number);
-  const isSecondCheck = (key: Value): boolean =>
-    changesBehaviour && readEarlier.some((read) => readsKey(read, { symbolicKey: symbolicKeyOf(key) }));
-  const callPathOf = ({ site, activation }: Command): string => `${activation.callPath}>${site.range[0]}`;
-  const done = new Set(baselineTrace.commands.map(callPathOf));
-  const stored = new Set(
-    baselineTrace.commands
-      .filter(({ number }) => number > keyState.acquire.number)
-      .flatMap(({ effects }) =>
-        effects.flatMap(({ kind, key }) => (kind === 'write' ? [symbolicKeyOf(key)] : [])),
-      ),
-  );
-  return trace.commands.some(
-    (command) =>
-      command.number > keyState.acquire.number &&
-      command.effects.some(
-        ({ kind, key }) =>
-          kind === 'read' &&
-          (!done.has(callPathOf(command)) || isSecondCheck(key)) &&
-          stored.has(symbolicKeyOf(key)),
-      ),
-  );
-}
-
 /** What the refused request does to B's lock. */
 function findDamage({ baselineTrace, keyState, contended: { trace } }: LockContext): KeyUse[] {
   const attempt = trace.commands[contentionPoint(baselineTrace, keyState)];
@@ -181,6 +145,7 @@ function findDamage({ baselineTrace, keyState, contended: { trace } }: LockConte
 const hasDefect = (lock: LockContext): boolean =>
   worksWithoutLock(lock) || findDamage(lock).length > 0 || !!findThrowingRelease(lock);
 
+/** From each end of the run: a polling loop may put many conditions before the one that decides. */
 const MAX_FLIPS = 4;
 
 /** True if the defect disappears when a condition that only refused requests meet, such as `if (offline)`, is flipped. */
@@ -193,7 +158,7 @@ function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => bool
     ({ id, loading, condition }) =>
       !loading && !known.has(id) && !replies.some((reply) => derivesFrom(condition, reply)),
   );
-  return guessed.slice(0, MAX_FLIPS).some((branch) => {
+  return [...guessed.slice(0, MAX_FLIPS), ...guessed.slice(MAX_FLIPS).slice(-MAX_FLIPS)].some((branch) => {
     const plan = flipBranch(baselineTrace.plan, branch);
     const other = {
       ...lock,
@@ -203,10 +168,7 @@ function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => bool
         replay: (change) => replay({ ...plan, ...change }),
       }),
     };
-    // `if (cached) return cached` is a cache hit, and a miss is just as real.
-    const isCacheHit = other.contended.trace.stepResults.some(({ result }) =>
-      derivesFrom(result, branch.condition),
-    );
-    return !isWrong(other) && !(isCacheHit && isWrong === hasDefect);
+    // A cache miss is no guess: it is as real as a hit.
+    return !isWrong(other) && !(isWrong === hasDefect && isCacheHit(branch, other.contended.trace));
   });
 }

@@ -8,6 +8,7 @@ import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
   comparesToken,
+  creationKind,
   damageToCompetitor,
   earlierRefusedRelease,
   entryOf,
@@ -194,7 +195,8 @@ const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): bo
   );
 
 /** The GET with which an acquiring helper tests whether the key is free guards no command outside that helper. */
-const isAcquireCheck = (read: Command, command: Command, { keyState: { acquire } }: KeyContext): boolean =>
-  acquire.number >= 0 &&
-  read.activation.fn === acquire.activation.fn &&
+const isAcquireCheck = (read: Command, command: Command, { keyState }: KeyContext): boolean =>
+  keyState.acquire.number >= 0 &&
+  creationKind(keyState) === 'write' &&
+  read.activation.fn === keyState.acquire.activation.fn &&
   !callStack(command).includes(read.activation);

@@ -1,7 +1,6 @@
 /** Decides whether a command is meant to remove a lock whoever holds it. Such a command needs no owner check. */
 import { guardsCommand } from '../explore/control-dependence.js';
 import {
-  callStack,
   comparesToken,
   creationKind,
   entryOf,
@@ -25,11 +24,12 @@ import {
 } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
-import { functionName, isWithin, type Node } from '../syntax.js';
+import { isWithin } from '../syntax.js';
 import { hasCall } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
 import { releaserName } from './names.js';
+import { isOperatorScript } from './operator-script.js';
 import { tracesWithKey } from './trace-index.js';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
@@ -120,36 +120,4 @@ function hasGuardedRelease(command: Command, traces: readonly Trace[]): boolean 
         comparesToken(other) &&
         other.effects.some(({ key, kind }) => kind !== 'acquire' && patterns.includes(patternOf(key))),
     );
-}
-
-/** A file that acquires nothing, and is in `scripts/` or deletes the key as soon as it is run. */
-function isOperatorScript(command: Command, { context, events }: Trace, traces: readonly Trace[]): boolean {
-  if (traces.some(({ server }) => server.acquired.length > 0)) return false;
-  if (/[\\/]scripts[\\/][^\\/]+$/.test(context.path)) return true;
-  const main = callStack(command).findLast(({ fn }) => fn)?.fn;
-  const name = main && functionName(main);
-  const hasWorked = events
-    .slice(0, command.eventIndex)
-    .some(
-      ({ kind, site, values }) =>
-        kind === 'call' && values.length > 0 && site.parent?.type === 'AwaitExpression',
-    );
-  return (
-    !hasWorked &&
-    (!main ||
-      context.program.body.some((statement) => {
-        const callee = statement.type === 'ExpressionStatement' && firstCallee(statement.expression);
-        return callee && (callee === main || (callee.type === 'Identifier' && callee.name === name));
-      }))
-  );
-}
-
-/** The `main` of `void main().catch(…)`. */
-function firstCallee(node: Node): Node {
-  if (node.type === 'CallExpression') return firstCallee(node.callee);
-  if (node.type === 'MemberExpression' && node.object.type === 'CallExpression')
-    return firstCallee(node.object);
-  return node.type === 'AwaitExpression' || node.type === 'UnaryExpression'
-    ? firstCallee(node.argument)
-    : node;
 }

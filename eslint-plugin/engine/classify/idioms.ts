@@ -1,7 +1,9 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
 import { readsReply, storesCallResult } from '../explore/candidates.js';
-import { initialValue } from '../explore/key-context.js';
-import { namesLockKey } from '../knowledge/vocabulary.js';
+import { readsValue } from '../explore/control-dependence.js';
+import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { hasLockSegment, isAttemptName, namesLockKey } from '../knowledge/vocabulary.js';
 import {
   backsOff,
   hasCall,
@@ -14,7 +16,7 @@ import {
 } from './behaviour.js';
 import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
 import type { Facts } from './facts.js';
-import { isKeyPassedOn } from './look-alikes.js';
+import { isDocument, isKeyPassedOn, isReplacedByResult } from './look-alikes.js';
 import { hasLockingCaller, isReadAsLock, isSetByLockFunction } from './names.js';
 import {
   containsFreshRandom,
@@ -23,7 +25,12 @@ import {
   storesOwner,
   storesUnreadToken,
 } from './stored-value.js';
-import { isDeletedOnlyInCatch, isKeptAfterWork, isReleasedAfterWork } from './success-path.js';
+import {
+  isDeletedInFinally,
+  isDeletedOnlyInCatch,
+  isKeptAfterWork,
+  isReleasedAfterWork,
+} from './success-path.js';
 
 /** One request stores a fresh token with NX and later compares it. */
 export const isOwnedByRequest = (facts: Facts): boolean =>
@@ -40,9 +47,29 @@ export const isCriticalSection = (facts: Facts): boolean =>
 export const isFlagAroundWork = (facts: Facts): boolean =>
   storesFlag(facts.keyState) &&
   (facts.creation === 'acquire' ||
-    (facts.creation === 'write' && readsReply(facts.keyState)) ||
+    (facts.creation === 'write' && readsReply(facts.keyState) && !isProbe(facts)) ||
     (facts.contended.skipsWork && !facts.contended.overwrites)) &&
   isReleasedAfterWork(facts);
+
+/** A health check reads its own value back, and deletes the key whatever it finds. */
+const isProbe = (facts: Facts): boolean =>
+  facts.uses.some(({ command }) => readsValue(command)) && !facts.comparesOwner;
+
+/** Test, set, work, and delete in a `finally`. Whatever the key stores, it lives only to exclude other requests. */
+export const isScopedCheckThenSet = (facts: Facts): boolean =>
+  facts.creation === 'write' &&
+  isDeletedInFinally(facts) &&
+  isCheckedBeforeWork(facts) &&
+  facts.contended.skipsWork &&
+  backsOff(facts) &&
+  isReleasedAfterWork(facts);
+
+/** A record that outlives its request, and that a timer or an event removes. */
+export const isTimedRecord = (facts: Facts): boolean =>
+  isDocument(facts) &&
+  !facts.names.lock &&
+  !containsFreshRandom(facts.keyState.value) &&
+  facts.mutations.every(({ command }) => command.activation.background);
 
 export const ignoresContention = (facts: Facts): boolean =>
   !noticesContention(facts) && !(facts.comparesOwner && storesOwner(facts.keyState)) && !facts.names.lock;
@@ -117,8 +144,31 @@ export const isCheckThenSetFlag = (facts: Facts): boolean =>
 export const isFaultyWithoutRelease = (facts: Facts): boolean =>
   (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
   (isRespectedElsewhere(facts) ||
-    (facts.checksReply && isRefusalInvisible(facts)) ||
+    ((facts.checksReply || worksAfterAttempt(facts)) && isRefusalInvisible(facts)) ||
     hasSeparateExpiry(facts.keyState));
+
+const worksAfterAttempt = ({ keyState, contended }: Facts): boolean =>
+  callerNames(keyState.acquire).slice(0, -1).some(isAttemptName) && hasCall(contended.eventsIfRefused);
+
+/** One caller of an `acquire()` respects its refusal, and this one does not. */
+export const ignoresRespectedAcquire = (facts: Facts): boolean =>
+  facts.names.acquire && !facts.names.marker && isRespectedElsewhere(facts);
+
+/** An expiring claim that its result replaces, and that only its owner may abandon. */
+export const isOwnedClaim = (facts: Facts): boolean =>
+  facts.creation === 'acquire' &&
+  !!facts.keyState.expiry &&
+  storesOwner({ ...facts.keyState, value: initialValue(facts.keyState) }) &&
+  facts.mutations.some((use) => hasEffect(use, 'delete') && !comparesToken(use.command)) &&
+  isReplacedByResult(facts) &&
+  facts.comparesOwner;
+
+/** The key is named as a lock, and is acquired or deleted like one. */
+export const isPresentedAsLock = ({ names, keyState, creation, deletes }: Facts): boolean =>
+  (creation === 'acquire' ||
+    (creation === 'write' &&
+      (deletes || readsReply(keyState) || isAttemptName(callerNames(keyState.acquire)[0])))) &&
+  ((names.lockKey && hasLockSegment(keyState.pattern)) || isSetByLockFunction(keyState));
 
 export const hasAnySignOfLock = (facts: Facts): boolean =>
   facts.names.lock || facts.names.acquire || facts.names.busyKey || storesUnreadToken(facts);
@@ -137,6 +187,6 @@ export const isScratchKey = (facts: Facts): boolean =>
 export const guardsWorkWithoutNx = (facts: Facts): boolean =>
   facts.creation === 'write' &&
   !facts.names.marker &&
-  (facts.names.lockKey || isReadAsLock(facts)) &&
+  ((facts.names.lockKey && hasLockSegment(facts.keyState.pattern)) || isReadAsLock(facts)) &&
   isCheckedFlag(facts) &&
   facts.contended.skipsWork;

@@ -19,6 +19,7 @@ import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isLockedState, isSendName, isTokenName } from '../knowledge/vocabulary.js';
+import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf } from '../syntax.js';
@@ -97,6 +98,7 @@ export const isReplacedByResult = ({ keyState, traces }: Facts): boolean =>
       const { effects, activation } = command;
       // A write from a timer is a renewal.
       if (activation.background) return false;
+      if (effects.some(({ ttl }) => ttl && isImmediate(ttl))) return false;
       // `if redis.call('GET', key) == token then redis.call('SET', key, token, 'PX', ttl)`
       if (comparesToken(command) && readsKey(command, keyState)) return false;
       const value = valueArgument(command);

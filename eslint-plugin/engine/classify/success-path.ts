@@ -9,7 +9,7 @@ import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
 
-const isInFinally = (site: Node): boolean =>
+export const isInFinally = (site: Node): boolean =>
   ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
 
 const isInCatch = (site: Node): boolean => ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);

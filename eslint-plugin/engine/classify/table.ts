@@ -27,6 +27,7 @@ import {
   guardsWorkWithoutNx,
   hasAnySignOfLock,
   ignoresContention,
+  ignoresRespectedAcquire,
   isBusyFlag,
   isCacheFill,
   isCheckThenSetFlag,
@@ -40,8 +41,12 @@ import {
   isNamedAsAcquire,
   isNamedAsMarker,
   isOwnedByRequest,
+  isOwnedClaim,
+  isPresentedAsLock,
   isRefusableLockFunction,
+  isScopedCheckThenSet,
   isScratchKey,
+  isTimedRecord,
   isUndoneInCatch,
   recordsHolder,
   resemblesCriticalSection,
@@ -96,11 +101,14 @@ const PAIRED: readonly Row[] = [
   ['notALock', 'privateKey', isScratchKey],
   ['notALock', 'counter', isCounter],
   ['notALock', 'storesData', isInitialValue],
+  ['notALock', 'storesData', isTimedRecord],
   ['confirmed', 'ownerCompared', isOwnedByRequest],
+  ['confirmed', 'ownerCompared', isOwnedClaim],
   ['notALock', 'replacedByResult', isReplacedByResult],
   ['confirmed', 'releasedAfterWork', isCriticalSection],
   ['notALock', 'writtenUnderLock', isWrittenUnderLock],
   ['confirmed', 'releasedAfterWork', isFlagAroundWork],
+  ['confirmed', 'releasedAfterWork', isScopedCheckThenSet],
   ['notALock', 'excludesNoRequest', ignoresContention],
   ['notALock', 'storesData', isCacheFill],
   ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],
@@ -183,6 +191,7 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
     ['confirmed', 'lockLibrary', (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library)],
     ['confirmed', 'excludesCompetitor', isFaultyWithoutRelease],
+    ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
     ['undecided', 'noReleaseFound', hasAnySignOfLock],
@@ -221,9 +230,21 @@ const AT_RELEASE: ReadonlySet<EvidenceName> = new Set<EvidenceName>([
   'unclearDelete',
 ]);
 
+/** Heuristics against a lock. If the code calls the key a lock all the same, the user has to decide. */
+const DISPUTABLE: ReadonlySet<EvidenceName> = new Set<EvidenceName>([
+  'counter',
+  'excludesNoRequest',
+  'markerName',
+  'releasedOnlyOnFailure',
+  'replacedByResult',
+  'storesData',
+  'unconditionalWrite',
+]);
+
 export function classify(facts: Facts): Classification {
   const { rows, otherwise } = sectionFor(facts);
-  const [verdict, reason] = [...DECLARED, ...rows].find(([, , applies]) => applies(facts)) ?? otherwise;
+  const [decided, reason] = [...DECLARED, ...rows].find(([, , applies]) => applies(facts)) ?? otherwise;
+  const verdict = DISPUTABLE.has(reason) && isPresentedAsLock(facts) ? 'undecided' : decided;
   const reasons = new Set([reason]);
   if (verdict !== 'notALock' && facts.creation === 'acquire') reasons.add('conditionalAcquire');
   if (verdict !== 'notALock' && facts.names.lock) reasons.add('lockName');

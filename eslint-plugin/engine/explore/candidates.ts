@@ -1,6 +1,6 @@
 /** Selects the keys worth exploring: those that the user declares to be locks, and those that are not plainly caches. */
 import { leavesOf, type Value } from '../interpreter/values.js';
-import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
+import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.js';
 import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
@@ -12,7 +12,9 @@ import type { Trace } from './trace.js';
 export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {
   if (creationKind(keyState) !== 'write' || isDeclaredLock(keyState.acquire, keyState.key, baselineTrace))
     return true;
-  if (storesCallResult(keyState)) return false;
+  // A lock may get its token from an external call, as a cache gets its data.
+  if (storesCallResult(keyState))
+    return isLockFunctionName(callerNames(keyState.acquire)[0]) || isCalledLockKey(keyState.acquire);
   const names = [...entryNames(baselineTrace), ...callerNames(keyState.acquire)];
   const hasLockName =
     names.some(isAcquireName) ||

@@ -53,6 +53,11 @@ export const namesLockKey: NameTest = (name) => hasLockNoun(name) && !hasLockout
 
 export const isLockKeyName: NameTest = (name) => namesLockKey(name) && !isMarkerWord(name);
 
+const isLockPhrase = words('^(?:locks?|mutex)|(?:locks?|mutex|lease|leader)(?: key)?$');
+
+/** True for `job:lock:7` and `sync_lock`, but not for `lease_reminder:7`, where the word only qualifies another noun. */
+export const hasLockSegment: NameTest = (pattern) => !!pattern?.split(/[:*/]/).some(isLockPhrase);
+
 /** A variable that holds a lock's key or a part of it, such as `lockName`, but not `lockPeriod`. */
 export const isLockKeyPart: NameTest = words(
   `(?:${LOCK_NOUN})(?:$|.* (?:keys?|names?|id|prefix|suffix|path|resource))`,
@@ -111,6 +116,9 @@ const startsWithAcquireVerb = words('^(?:try|acquire|lock)');
 
 /** A function whose only job is to acquire, such as `tryLock` or `lockSeats`. */
 export const isLockFunctionName: NameTest = (name) => startsWithAcquireVerb(name) && isLockKeyName(name);
+
+/** A function that says by its name that it can be refused, unlike `lockAccount`. */
+export const isAttemptName: NameTest = words('^(?:try|ac?quire|obtain)');
 
 /** A function whose only job is to release. */
 export const isUnlockName: NameTest = words('^(?:unlock|release (?:redis |distributed )?lock)$');

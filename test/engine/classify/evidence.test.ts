@@ -48,6 +48,40 @@ test.each([
     'confirmed excludesCompetitor',
     request("if (await redis.get(key)) return; await redis.set(key, '1', 'EX', 9); await pack(id);", 'lock'),
   ],
+  [
+    'confirmed releasedAfterWork',
+    request(
+      'if (await redis.get(key)) return; await redis.setex(key, 9, input.user); try { await pack(id); } finally { await redis.del(key); }',
+    ),
+  ],
+  [
+    'confirmed pairedRelease',
+    pair('acquire', 'release').replace("del('crate:' + id)", "set('crate:' + id, '0', 'PX', 1)"),
+  ],
+  [
+    'likely nonAtomicAcquire',
+    request(
+      "if (await redis.get(key)) return; await redis.setex(key, 9, '1'); await pack(id);",
+      'lease_reminder',
+    ),
+  ],
+  [
+    'undecided releasedOnlyOnFailure',
+    request(`${ACQUIRE} try { await pack(id); } catch (e) { await redis.del(key); throw e; }`, 'lock'),
+  ],
+  ['undecided unconditionalWrite', request(`${ACQUIRE.replace(", 'NX'", '')} await pack(id);`, 'lock')],
+  [
+    'notALock excludesNoRequest',
+    request(
+      "const ok = await redis.setex(key, 9, '1'); const read = await redis.get(key); await pack(id); await redis.del(key); return [ok, read];",
+    ),
+  ],
+  [
+    'notALock storesData',
+    request(
+      `${ACQUIRE.replace("'1'", 'JSON.stringify(input)')} await pack(id); setTimeout(() => redis.del(key), 5000);`,
+    ),
+  ],
   ['likely keptOnSuccess', request(UNDONE_ON_FAILURE, 'lock')],
   ['likely lockName', request('try { await pack(id); } finally { await redis.del(key); }', 'lock')],
   ['undecided unclearDelete', pair('board', 'alight')],
@@ -166,6 +200,17 @@ expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew', 'uncheckedAc
     async function undo(key, mine) { if ((await redis.get(key)) === mine) await redis.del(key); } // ! compareInClient
     ${request(`const mine = randomUUID(); ${ACQUIRE.replace("'1'", 'mine')}
       try { await redis.set(key, await pack(id)); } catch { await undo(key, mine); }`)}`,
+  'an owned claim that one function completes and another abandons': `${START}
+    export const begin = (id, owner) => redis.set('quote:' + id, owner, 'EX', 9, 'NX');
+    export const complete = (id) => redis.set('quote:' + id, 'done', 'EX', 900);
+    export async function abandon(id, owner) { if ((await redis.get('quote:' + id)) === owner) await redis.del('quote:' + id); } // ! compareInClient`,
+  'a lock without NX whose token comes from an external function': `${START}
+    export async function acquireLock(id) { const token = makeId(); if (await redis.exists('crate:' + id)) return null; await redis.setex('crate:' + id, 9, token); return token; }
+    export async function releaseLock(id, token) { if ((await redis.get('crate:' + id)) === token) await redis.del('crate:' + id); } // ! compareInClient`,
+  'a refused request polls the cache before it computes the value itself': `${START}
+    ${request(`const mine = randomUUID(), won = await redis.set(key, mine, 'EX', 9, 'NX');
+      if (!won) { const hit = await redis.get('price:' + id); if (hit) return hit; }
+      try { return await computeAndStore(id); } finally { if (won && !(await redis.eval(UNLOCK, 1, key, mine))) console.warn(key); }`)}`,
   "the acquire's own GET does not guard the release": `${START}
     export async function lock(id) { if ((await redis.get('lock:' + id)) !== 'on') await redis.setex('lock:' + id, 9, 'on'); }
     export async function ship(id) { await lock(id); await pack(id); await redis.del('lock:' + id); } // ! blindDelete`,

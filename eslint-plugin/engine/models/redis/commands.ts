@@ -134,7 +134,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
 
 const IMMEDIATE_MS = 10;
 
-const isImmediate = ({ unit, value }: Ttl): boolean =>
+export const isImmediate = ({ unit, value }: Ttl): boolean =>
   unit === 'PX' && value.kind === 'constant' && Number(value.value) <= IMMEDIATE_MS;
 
 /** Recognises `SET key 'free' PX 1`, which lets a lock that this run acquired expire at once. */
