@@ -1,15 +1,15 @@
-/** The repair of a lock that one function takes and another gives back, with all their callers: for editors and the command line. */
+/** The released entry for fixing a split lock and its callers. `createProject(…).planFix` replaces it. */
 import { Worker } from 'node:worker_threads';
 import type { LockParts } from '../outline.js';
 
 export interface Order {
-  /** The path of TypeScript's module, version 6 or older. */
+  /** Ignored: the fix does not need TypeScript. */
   readonly typescript: string;
-  /** All sources below it are looked at. */
+  /** The project's root. */
   readonly folder: string;
-  /** Of the file that it is reported in, and of the one that takes it, where that is another. */
+  /** The reported file first, then the file with the acquire if that is another. */
   readonly parts: readonly [LockParts, ...LockParts[]];
-  /** Of files that differ from the disk, by path; without byte order marks. */
+  /** Unsaved texts, by path; without byte order marks. */
   readonly texts: ReadonlyMap<string, string>;
 }
 
@@ -19,11 +19,10 @@ export type Outcome =
   /** What can't be changed: a file, a line from 1 when it is known, and the code there or an error. */
   | { readonly file: string; readonly line: number | null; readonly what: string };
 
-/** A large project takes a while to read; nobody waits for longer. */
 const TIMEOUT_MS = 300_000;
 
 /**
- * Works in a thread of its own, which ends with it: TypeScript's view of a whole project is large.
+ * Plans the fix in a worker thread.
  *
  * @param module where `eslint-plugin-lockproof/over-files/worker` is
  * @param signal ends the work

@@ -6,8 +6,13 @@ const LONG_LINE = 500;
 /** Minified code has a statement or a block at least this often; a long constant does not. */
 const MAX_CHARS_PER_STATEMENT = 200;
 
+/** Other formats with the extension `.ts`: MPEG video, whose 188-byte packets start with `G`, and Qt's translations. */
+const NOT_TYPESCRIPT = /^(?:G[^]{187}){3}G|^<\?xml /;
+
 export const isGenerated = (path: string, text: string): boolean =>
-  /\.[cm]?js$/.test(path) && (/\.min\.\w+$/.test(path) || BUNDLER_RUNTIME.test(text) || isMinified(text));
+  path.endsWith('.ts')
+    ? NOT_TYPESCRIPT.test(text)
+    : /\.[cm]?js$/.test(path) && (/\.min\.\w+$/.test(path) || BUNDLER_RUNTIME.test(text) || isMinified(text));
 
 function isMinified(text: string): boolean {
   const minified = text.split('\n').filter((line) => {

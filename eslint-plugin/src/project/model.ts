@@ -72,9 +72,12 @@ export class ProjectModel {
     return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path)));
   }
 
+  /** Stricter than `parse`, because the edit may have caused a grammar error. */
   parseEdited(path: string, text: string): Program | null {
     const parsed = this.parseText(path, text);
-    return parsed instanceof Error ? null : parsed.sourceCode.ast;
+    return parsed instanceof Error || 'hasGrammarErrors' in parsed.sourceCode.ast
+      ? null
+      : parsed.sourceCode.ast;
   }
 
   open(path: string): OpenFile | null {

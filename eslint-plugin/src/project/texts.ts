@@ -5,7 +5,7 @@ import type { FailureReason, Gap, Location, SkipReason } from './records.js';
 export const OUTCOMES: Texts<FailureReason | SkipReason> = {
   encoding: { en: 'The file is neither UTF-8 nor UTF-16 text', zh: '文件不是 UTF-8 或 UTF-16 文本' },
   excluded: { en: 'Excluded by lockproof.config.json', zh: '已被 lockproof.config.json 排除' },
-  generated: { en: 'Written by a bundler or minifier', zh: '由打包或压缩工具生成' },
+  generated: { en: 'Written by a bundler, minifier or other tool', zh: '由打包、压缩等工具生成' },
   internal: {
     en: 'Lockproof could not analyse this file: {{detail}}',
     zh: 'Lockproof 无法分析该文件：{{detail}}',

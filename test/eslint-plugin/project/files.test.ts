@@ -18,6 +18,8 @@ test.each<[string, string, string | Buffer]>([
   ['sloppy CommonJS', 'a.js', `${COMMONJS}var package = 0644; with (Math) {} if (package) return;`],
   ['decorators in JavaScript', 'a.js', `${WRONG}@Service() export class A { constructor(@Inject() b) {} }`],
   ['Flow annotations', 'a.js', `/* @flow */${WRONG.replace('(id,', '(id: string,')}`],
+  ['a grammar error that transpilers accept', 'a.ts', WRONG.replace('(id,', '(id?: string,')],
+  ['a type assertion in a component', 'a.vue', `<script lang="ts">${WRONG}const a = <string>b;</script>`],
   ['an import assertion', 'a.js', `${WRONG}import data from './a.json' assert { type: 'json' };`],
   ['one long constant', 'a.js', `${WRONG}const LOGO = '${'A;'.repeat(9_000)}';`],
   [
@@ -45,6 +47,12 @@ test.each<[string, string, string | Buffer]>([
 
 test.each<[string, string | Buffer, object]>([
   ['broken.js', `${WRONG}const = 1;`, { status: 'failed', reason: 'syntax', line: 7 }],
+  ['merge.ts', `${WRONG}<<<<<<< HEAD\na();\n=======\nb();\n>>>>>>> main\n`, { status: 'failed', line: 7 }],
+  ['comment.ts', `a(); /* ${WRONG}`, { status: 'failed', reason: 'syntax' }],
+  ['character.ts', `a(); \u001A ${WRONG}`, { status: 'failed', reason: 'syntax' }],
+  ['string.ts', `a(); 'b\n${WRONG}`, { status: 'failed', reason: 'syntax' }],
+  ['regex.ts', `a = /b\n${WRONG}`, { status: 'failed', reason: 'syntax' }],
+  ['video.ts', 'G@ nx '.padEnd(188, '#').repeat(5), { status: 'skipped', reason: 'generated' }],
   ['broken-without-lock.js', 'const = 1;', { status: 'analysed' }],
   ['unlock.lua', "redis.call('del', KEYS[1]", { status: 'failed', reason: 'syntax' }],
   ['brackets.js', `${WRONG}a = ${'['.repeat(20_000)}${']'.repeat(20_000)}`, { status: 'failed' }],

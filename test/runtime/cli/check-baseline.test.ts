@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format } from 'prettier';
 import { describe, expect, test } from 'vitest';
@@ -55,4 +55,10 @@ test.each([
   const { code, stderr } = await check(project(LINTER, { 'known.json': text }), '--baseline', 'known.json');
   expect(stderr).toContain(message);
   expect(code).toBe(2);
+});
+
+test('a mistyped path creates no baseline', async () => {
+  const folder = project(LINTER, { 'src/a.js': WRONG });
+  expect(await check(folder, 'scr', '--baseline', 'known.json')).toMatchObject({ code: 2 });
+  expect(existsSync(join(folder, 'known.json'))).toBe(false);
 });

@@ -4,7 +4,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { WRONG as WRONG_GO } from '../../support/wrong-go.js';
-import { check, checkJson } from './lockproof.js';
+import { check, checkJson, lockproof } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
 const wrongAt = (...names: string[]): Record<string, string> =>
@@ -24,6 +24,8 @@ test.each([
 ])('%j selects %j', async (args, expected) => {
   const folder = project(LINTER, {
     '.gitignore': 'built/\n',
+    '.git/info/exclude': 'scratch.js\n',
+    'api/scratch.js': WRONG,
     'api/.gitignore': '\uFEFFgen\r\n',
     'web/.gitignore': '!built/\n',
     'bin/sweep': `#!/usr/bin/env node\n${WRONG}`,
@@ -38,6 +40,16 @@ test.each([
     ),
   });
   expect((await checkJson(folder, ...args)).wrongFiles).toEqual(expected);
+});
+
+test('a file that would exhaust the heap fails alone', async () => {
+  const cwd = project(LINTER, { 'a.js': WRONG, 'b.js': WRONG + 'f([1, 2, 3]);\n'.repeat(100_000) });
+  const { code, stdout } = await lockproof(['check'], {
+    cwd,
+    env: { NODE_OPTIONS: '--max-old-space-size=128' },
+  });
+  expect(stdout).toMatch(/b\.js: not analysed: .*not enough memory[^]*1 wrong/);
+  expect(code).toBe(2);
 });
 
 test('every file has an outcome, and a failure gives exit code 2 after the other findings', async () => {

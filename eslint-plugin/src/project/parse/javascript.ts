@@ -1,10 +1,10 @@
 /** Parses JavaScript and TypeScript with oxc, accepting the dialects that projects really contain. */
-import type { OxcError, ParserOptions } from 'oxc-parser';
+import type { ParseResult, ParserOptions } from 'oxc-parser';
 import { lazy } from '../../once.js';
 import type { Program } from '../../types.js';
 import { ParseError } from '../errors.js';
 import vendor from '../vendor.cjs';
-import { isTooDeep } from './depth.js';
+import { exceedsHeap, isTooDeep } from './limits.js';
 import { LineMap } from './lines.js';
 
 const loadOxc = lazy(() => {
@@ -15,7 +15,7 @@ const loadOxc = lazy(() => {
   }
 });
 
-/** The TypeScript grammar also reads most Flow annotations in a `.js` file. */
+/** The TypeScript grammar also reads typed component scripts, and most Flow annotations in a `.js` file. */
 const dialectsOf = (path: string): NonNullable<ParserOptions['lang']>[] =>
   /\.d\.[cm]?ts$/i.test(path)
     ? ['dts']
@@ -23,25 +23,37 @@ const dialectsOf = (path: string): NonNullable<ParserOptions['lang']>[] =>
       ? ['ts', 'tsx']
       : /\.tsx$/i.test(path)
         ? ['tsx', 'ts']
-        : ['jsx', 'tsx'];
+        : ['jsx', 'tsx', 'ts'];
 
 export function parseJavaScript(text: string, path: string): Program {
   const oxc = loadOxc();
   if (oxc instanceof Error) throw oxc;
   if (isTooDeep(text)) throw new ParseError('The code is nested too deeply', null);
-  let firstError: OxcError | undefined;
+  if (exceedsHeap(text))
+    throw new RangeError('not enough memory; raise --max-old-space-size in NODE_OPTIONS');
+  const failures: ParseResult[] = [];
+  const toProgram = ({ program, comments }: ParseResult, sourceType: string): Program =>
+    Object.assign(program, {
+      comments,
+      sourceType: /\.c[jt]s$/i.test(path) ? 'commonjs' : sourceType,
+      range: [0, text.length],
+    }) as unknown as Program;
   for (const lang of dialectsOf(path))
     for (const sourceType of ['module', 'commonjs'] as const) {
       const result = oxc.parseSync(path, text, { lang, sourceType, astType: 'ts', preserveParens: false });
-      const [error] = result.errors;
-      firstError ??= error;
-      if (error) continue;
-      return Object.assign(result.program, {
-        comments: result.comments,
-        sourceType: /\.c[jt]s$/i.test(path) ? 'commonjs' : sourceType,
-        range: [0, text.length],
-      }) as unknown as Program;
+      if (result.errors.length === 0) return toProgram(result, sourceType);
+      failures.push(result);
     }
-  const { line } = new LineMap(text).positionAt(firstError?.labels[0]?.start ?? 0);
-  throw new ParseError(firstError?.message ?? '', line);
+  const [first] = failures;
+  // Transpilers accept grammar errors such as a required parameter after an optional one.
+  if (first && /\.[cm]?tsx?$/i.test(path) && isComplete(first))
+    return Object.assign(toProgram(first, 'module'), { hasGrammarErrors: true });
+  const error = first?.errors[0];
+  throw new ParseError(error?.message ?? '', new LineMap(text).positionAt(error?.labels[0]?.start ?? 0).line);
+}
+
+/** A fatal error empties the tree, and a lexical one ends it early, so a complete tree continues beyond every error. */
+function isComplete({ program, errors }: ParseResult): boolean {
+  const end = program.body.at(-1)?.end ?? 0;
+  return errors.every(({ labels }) => labels.length > 0 && labels.every((label) => label.end < end));
 }

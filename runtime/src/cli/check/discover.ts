@@ -112,11 +112,14 @@ export class Discovery {
   #readOuterIgnores(folder: string): Matchers {
     const root = findRepository(folder) ?? (relativePath(folder).startsWith('..') ? folder : process.cwd());
     const above = ancestorsOf(folder, root).slice(1);
-    return above.flatMap((ancestor) => this.#readIgnores(ancestor));
+    return [
+      ...above.flatMap((ancestor) => this.#readIgnores(ancestor)),
+      ...this.#readIgnores(root, '.git/info/exclude'),
+    ];
   }
 
-  #readIgnores(folder: string): Matchers {
-    const path = join(folder, '.gitignore');
+  #readIgnores(folder: string, file = '.gitignore'): Matchers {
+    const path = join(folder, file);
     if (!existsSync(path)) return [];
     try {
       return [this.#model.compilePatterns(folder, this.#model.decode(readFileSync(path))?.text ?? '')];

@@ -128,6 +128,8 @@ function applyBaseline(
   entries: ReturnType<typeof readBaseline>,
 ): CheckResult {
   const { findings, analysed } = result;
+  // A mistyped path would leave an incomplete baseline that later runs never replace.
+  if (!entries && result.unmatched.length > 0) return result;
   if (!entries) return { ...result, findings: [], baseline: writeBaseline(file, findings) };
   const { fresh, repaired } = subtractBaseline(findings, entries, new Set(analysed));
   return {

@@ -1,4 +1,4 @@
-/** oxc recurses on the native stack, where an overflow ends the process. This rejects such input before it is parsed. */
+/** Recognises input that would end the process: oxc recurses on the native stack, and a full heap cannot be caught. */
 
 /** About 800 open brackets, or a chain of 8,000 operators. */
 const MAX_DEPTH = 8_000;
@@ -34,4 +34,14 @@ export function isTooDeep(text: string): boolean {
     if (depth > MAX_DEPTH) return true;
   }
   return false;
+}
+
+/** The tree, its scopes and its analysis take about this much for each match of `TOKEN`. */
+const BYTES_PER_TOKEN = 1_200;
+const ALWAYS_FITS_CHARS = 200_000;
+
+export function exceedsHeap(text: string): boolean {
+  if (text.length < ALWAYS_FITS_CHARS) return false;
+  const { heap_size_limit: limit } = process.getBuiltinModule('node:v8').getHeapStatistics();
+  return (text.match(TOKEN)?.length ?? 0) * BYTES_PER_TOKEN > limit;
 }
