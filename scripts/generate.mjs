@@ -7,7 +7,7 @@ import { accidents } from './generate/accidents/page.mjs';
 import { apiPage } from './generate/api.mjs';
 import { manifest, manifestTexts, settingsTable } from './generate/extension.mjs';
 import { PAGES, pageName } from './generate/page-name.mjs';
-import { ruleFacts, ruleOptions } from './generate/page.mjs';
+import { fillRulePage } from './generate/page.mjs';
 import { drawRace } from './generate/race/draw.mjs';
 import { handWritten, play, runtime } from './generate/race/play.mjs';
 import { rulesTable } from './generate/rules-table.mjs';
@@ -20,8 +20,7 @@ const RULE_TEXTS = LANGUAGES.flatMap((language) => {
     { path: `eslint-plugin/${readme}`, fill: (text) => between(text, 'rules', rulesTable(language)) },
     ...Object.keys(plugin.rules).map((rule) => ({
       path: `${PAGES}/${pageName(rule, language)}`,
-      fill: (text) =>
-        between(between(text, 'rule', ruleFacts(rule, language)), 'options', ruleOptions(rule, language)),
+      fill: (text) => fillRulePage(text, rule, language),
     })),
   ];
 });

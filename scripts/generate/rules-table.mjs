@@ -3,29 +3,30 @@ import plugin from 'eslint-plugin-lockproof';
 import { pageName } from './page-name.mjs';
 import { table, WORDS } from './texts.mjs';
 
-const CONFIGS = ['recommended', 'strict', 'all'];
-
 export const describe = ({ docs }, language) => (language === 'zh' ? docs.descriptionZh : docs.description);
 
-export const configsOf = ({ docs }) =>
-  CONFIGS.slice(CONFIGS.indexOf(docs.config))
-    .map((config) => `\`${config}\``)
-    .join(' ');
+/** The first preset that has the rule, and its level there. */
+export function presetOf(name, language) {
+  const { config } = plugin.rules[name].meta.docs;
+  const [level] = [plugin.configs[config].rules[`lockproof/${name}`]].flat();
+  return `\`${config}\`${level === 'warn' ? WORDS[language].warning : ''}`;
+}
 
 export function repairOf(meta, language) {
   const { fix, suggestion } = WORDS[language];
-  return [meta.fixable ? fix : '', meta.hasSuggestions ? suggestion : ''].filter(Boolean).join(', ');
+  if (meta.fixable) return fix;
+  return meta.hasSuggestions ? suggestion : '';
 }
 
 /** Each rule with a link to its page. */
 export function rulesTable(language) {
-  const { overview, levels } = WORDS[language];
+  const { overview } = WORDS[language];
   const rows = Object.entries(plugin.rules)
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([name, { meta }]) => [
       `[\`${name}\`](docs/rules/${pageName(name, language)})`,
       describe(meta, language),
-      meta.docs.level === 'warn' ? `${configsOf(meta)} (${levels.warn})` : configsOf(meta),
+      presetOf(name, language),
       repairOf(meta, language),
     ]);
   return table(overview, rows);

@@ -4,28 +4,26 @@ export const LANGUAGES = ['en', 'zh'];
 
 export const WORDS = {
   en: {
-    overview: ['rule', 'what it does', 'configs', 'repair'],
-    facts: ['configs', 'level', 'repair', 'options'],
+    overview: ['rule', 'what it does', 'preset', 'ESLint fix'],
+    facts: (preset, fix) => `Preset: ${preset}. ESLint fix: ${fix}.`,
     options: ['option', 'what it does', 'default', 'in `strict` and `all`'],
     settings: ['setting', 'what it does', 'default'],
-    levels: { error: 'error', warn: 'warning' },
-    fix: 'fix',
+    warning: ' (warning)',
+    fix: 'automatic',
     suggestion: 'suggestion',
     none: 'none',
-    noOptions: 'The rule has no options.',
     otherLanguage: '简体中文',
     allRules: 'all rules',
   },
   zh: {
-    overview: ['规则', '作用', '配置', '修复'],
-    facts: ['配置', '级别', '修复', '选项'],
+    overview: ['规则', '作用', '预设', 'ESLint 修复'],
+    facts: (preset, fix) => `预设：${preset}。ESLint 修复：${fix}。`,
     options: ['选项', '作用', '默认值', '`strict` 和 `all` 中的值'],
     settings: ['设置', '作用', '默认值'],
-    levels: { error: '错误', warn: '警告' },
-    fix: '自动修复',
+    warning: '（警告）',
+    fix: '自动',
     suggestion: '建议',
     none: '无',
-    noOptions: '本规则没有选项。',
     otherLanguage: 'English',
     allRules: '所有规则',
   },
@@ -33,11 +31,12 @@ export const WORDS = {
 
 /** The Chinese of the descriptions in the options' schemas, which are English. */
 export const OPTIONS_ZH = {
+  checkBackOff: '同时报告带 TTL、且只在任务成功时才释放的手写锁。`recommended` 会关闭此项。',
   checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。`recommended` 会关闭此项。',
-  checkSharedWatch: '在与他人共用的连接上执行的 WATCH、GET、MULTI、DEL、EXEC 也要报告。',
+  checkSharedWatch: '同时报告在共用连接上执行的 WATCH、GET、MULTI、DEL、EXEC。',
   maxTtlMs: '不续期的锁允许的最长字面量 TTL，单位毫秒。',
   p99Ms: '实测的业务耗时 P99，单位毫秒；没有测过则为 0。',
-  checkLoops: '锁内的工作在循环里写数据、却从不查看 `signal` 或 `throwIfLost()` 的，也要报告。',
+  checkLoops: '同时报告持锁期间循环写入、却不检查 `signal` 或 `throwIfLost()` 的代码。',
 };
 
 /** A Markdown table; Prettier aligns it. */

@@ -1,7 +1,7 @@
 /** What the pages of the runtime show is so, in both languages. */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
@@ -49,18 +49,6 @@ const english = pages.filter((page) => !isChinese(page) && !ENGLISH_ONLY.include
 
 test.each(english)('$file has the same headings, code and links in Chinese', (page) => {
   expect(shapeOf(fileOf(inChinese(page.file)))).toEqual(shapeOf(page));
-});
-
-test.each(pages)('every link to a file leads to one, and to a heading in it: $file', ({ file, links }) => {
-  const leadsNowhere = (link: string): boolean => {
-    const [path = '', anchor] = link.split('#');
-    const target = path === '' ? file : join(dirname(file), path);
-    if (!existsSync(join(root, target))) return true;
-    const page = pages.find((each) => each.file === target);
-    return anchor !== undefined && page?.anchors.has(decodeURIComponent(anchor)) === false;
-  };
-  expect(links).not.toEqual([]);
-  expect(links.filter(leadsNowhere)).toEqual([]);
 });
 
 test.each(['runtime/README.md', 'runtime/README.zh-CN.md'])(

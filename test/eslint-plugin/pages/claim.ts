@@ -1,8 +1,8 @@
 /** What the fence of a block claims, held against the plugin. */
 import { expect } from 'vitest';
+import { applyDiff } from './diff.js';
 import { fixedBy, messagesOf, nameOf, suggestedBy } from './lint-block.js';
 import type { Block } from './page.js';
-import { tokensOf } from './shape.js';
 
 /** `blindDelete@7` on the page of `no-blind-release` is `no-blind-release/blindDelete@7`. */
 export const reportNamed = (claim: string, rule: string): string =>
@@ -32,16 +32,15 @@ const CLAIMS: Record<Block['kind'], (block: Block, rule: string) => void> = {
   },
   fixed(block, rule) {
     const origin = originOf(block);
-    expect(fixedBy(origin, rule)).toBe(block.code);
-    expect(messagesOf(origin, rule, block.code).map(nameOf)).toEqual([]);
+    const patched = applyDiff(origin.code, block.code);
+    expect(fixedBy(origin, rule)).toBe(patched);
+    expect(messagesOf(origin, rule, patched).map(nameOf)).toEqual([]);
   },
   suggested(block, rule) {
     const origin = originOf(block);
-    expect(suggestedBy(origin, rule, Number(block.claims[0] ?? 1))).toBe(block.code);
-    expect(messagesOf(origin, rule, block.code).filter(({ fatal }) => fatal)).toEqual([]);
-  },
-  config(block) {
-    expect(() => tokensOf(block)).not.toThrow();
+    const patched = applyDiff(origin.code, block.code);
+    expect(suggestedBy(origin, rule)).toBe(patched);
+    expect(messagesOf(origin, rule, patched).filter(({ fatal }) => fatal)).toEqual([]);
   },
 };
 

@@ -28,7 +28,10 @@ function configOf(block: Block, rule: string): Linter.Config[] {
       plugins: { lockproof: plugin },
       ...(block.language === 'lua' ? { language: 'lockproof/lua' } : {}),
       ...(parser ? { languageOptions: { parser } } : {}),
-      settings: { lockproof: block.settings },
+      // A report must hold for confirmed locks alone, and silence for likely ones too.
+      settings: {
+        lockproof: { minConfidence: block.kind === 'wrong' ? 'confirmed' : 'likely', ...block.settings },
+      },
       rules: Object.fromEntries(names.map((name) => [`lockproof/${name}`, 'error'])),
     },
     ...(block.options ? [{ files, rules: { [`lockproof/${rule}`]: ['error', block.options] } }] : []),
@@ -49,9 +52,9 @@ export const nameOf = ({ ruleId, messageId, message }: Linter.LintMessage): stri
     ? `${ruleId.slice('lockproof/'.length)}/${messageId}`
     : message;
 
-/** A block after the n-th suggestion of the first report of the page's rule. */
-export function suggestedBy(block: Block, rule: string, n: number): string | null {
+/** A block after the first suggestion of the first report of the page's rule. */
+export function suggestedBy(block: Block, rule: string): string | null {
   const message = messagesOf(block, rule).find(({ ruleId }) => ruleId === `lockproof/${rule}`);
-  const fix = message?.suggestions?.[n - 1]?.fix;
+  const fix = message?.suggestions?.[0]?.fix;
   return fix ? `${block.code.slice(0, fix.range[0])}${fix.text}${block.code.slice(fix.range[1])}` : null;
 }

@@ -34,7 +34,7 @@ export function readPages(): Page[] {
       .filter((name) => name.endsWith('.md'))
       .map((name) => `${folder}/${name}`),
   );
-  return files.map((file) => readPage(file, readFileSync(join(root, file), 'utf8')));
+  return files.map((file) => readPage(file));
 }
 
 export const isChinese = ({ file }: Page): boolean => file.endsWith(CHINESE);
@@ -42,8 +42,8 @@ export const isChinese = ({ file }: Page): boolean => file.endsWith(CHINESE);
 /** The file of the same page in the other language. */
 export const inChinese = (file: string): string => file.replace(/\.md$/, CHINESE);
 
-function readPage(file: string, text: string): Page {
-  const { headings, fences, prose } = readMarkdown(file, text);
+export function readPage(file: string): Page {
+  const { headings, fences, prose } = readMarkdown(file, readFileSync(join(root, file), 'utf8'));
   const blocks = fences.map(({ line, language, code }) => ({
     name: `${file}:${String(line)}`,
     language,

@@ -1,0 +1,20 @@
+/** Every relative link in the manual leads to a file, and to a heading in it. */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readPage, root } from './runtime/pages/page.js';
+
+const files = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
+const pages = new Map(files.map((file) => [file, readPage(file)]));
+
+function isBroken(file: string, link: string): boolean {
+  const [path, anchor] = link.split('#');
+  const target = path ? join(dirname(file), path) : file;
+  if (!existsSync(join(root, target))) return true;
+  return anchor !== undefined && pages.get(target)?.anchors.has(decodeURIComponent(anchor)) === false;
+}
+
+test.each([...pages.values()].filter(({ links }) => links.length > 0))('$file', ({ file, links }) => {
+  expect(links.filter((link) => isBroken(file, link))).toEqual([]);
+});
