@@ -1,10 +1,9 @@
-// Writes what is made from the code's own data: tables in READMEs and rule pages, the page of the runtime's exports, and the
+// Writes what is made from the code's own data: tables in READMEs and rule pages, and the
 // extension's manifest with its texts. `--check` only compares.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import plugin from 'eslint-plugin-lockproof';
 import { format, resolveConfig } from 'prettier';
 import { accidents } from './generate/accidents/page.mjs';
-import { apiPage } from './generate/api.mjs';
 import { manifest, manifestTexts, settingsTable } from './generate/extension.mjs';
 import { PAGES, pageName } from './generate/page-name.mjs';
 import { fillRulePage } from './generate/page.mjs';
@@ -44,13 +43,7 @@ const PICTURES = LANGUAGES.flatMap((language) => {
     { path: `extension/media/repaired${end}`, fill: draw(runtime) },
   ];
 });
-const TEXTS = [
-  ...RULE_TEXTS,
-  { path: 'runtime/docs/api.md', fill: apiPage },
-  ...EXTENSION_TEXTS,
-  ...ACCIDENT_PAGES,
-  ...PICTURES,
-];
+const TEXTS = [...RULE_TEXTS, ...EXTENSION_TEXTS, ...ACCIDENT_PAGES, ...PICTURES];
 
 const check = process.argv.includes('--check');
 const stale = [];

@@ -1,6 +1,6 @@
 /** What the pages of the runtime show is so, in both languages. */
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
@@ -17,14 +17,8 @@ const fileOf = (file: string): Page => {
   return page;
 };
 
-/** Generated from docstrings, which are English. */
-const ENGLISH_ONLY = ['runtime/docs/api.md'];
-
 const blocksIn = (...languages: string[]): Page['blocks'] =>
-  pages
-    .filter(({ file }) => !ENGLISH_ONLY.includes(file))
-    .flatMap(({ blocks }) => blocks)
-    .filter(({ language }) => languages.includes(language));
+  pages.flatMap(({ blocks }) => blocks).filter(({ language }) => languages.includes(language));
 
 describe('code', () => {
   const typed = typeErrors(blocksIn('ts'));
@@ -45,10 +39,21 @@ describe('code', () => {
   });
 });
 
-const english = pages.filter((page) => !isChinese(page) && !ENGLISH_ONLY.includes(page.file));
+const english = pages.filter((page) => !isChinese(page));
 
 test.each(english)('$file has the same headings, code and links in Chinese', (page) => {
   expect(shapeOf(fileOf(inChinese(page.file)))).toEqual(shapeOf(page));
+});
+
+test.each(['.md', '.zh-CN.md'])('api%s names every export that is not deprecated', async (extension) => {
+  const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+  const text = read(`runtime/docs/api${extension}`) + read(`docs/compatibility${extension}`);
+  const { exports } = JSON.parse(read('runtime/package.json')) as { exports: object };
+  for (const subpath of Object.keys(exports).filter((each) => !each.endsWith('.json'))) {
+    const names = Object.keys((await import(`lockproof${subpath.slice(1)}`)) as object);
+    expect(names).not.toEqual([]);
+    expect(names.filter((name) => !new RegExp(`\`${name}\\b`).test(text))).toEqual([]);
+  }
 });
 
 test.each(['runtime/README.md', 'runtime/README.zh-CN.md'])(
