@@ -1,9 +1,11 @@
 // The page of public accidents: code that is linted here, the race that the rules see in it, and its repair.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { structuredPatch } from 'diff';
 import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
 import { loadTypescript } from '../load-typescript.mjs';
+import { PAGES, pageName } from '../page-name.mjs';
 import { ACCIDENTS, FIXTURES } from './list.mjs';
 
 const root = join(import.meta.dirname, '../../..');
@@ -15,14 +17,19 @@ const { durationIn } = await loadTypescript(
 );
 
 const WORDS = {
-  en: { report: 'The report', repaired: 'Repaired:', place: (line) => ` (${line})` },
-  zh: { report: '原始报告', repaired: '修复后：', place: (line) => `（${line}）` },
+  en: { report: 'The report', place: (line) => ` (${line})` },
+  zh: { report: '原始报告', place: (line) => `（${line}）` },
 };
 
-function lint(code, language) {
+function lint(code, language, preset) {
   const linter = new Linter({ cwd: root });
-  const settings = { lockproof: { language: language === 'zh' ? 'zh-CN' : 'en' } };
-  const messages = linter.verify(code, [{ ...plugin.configs.strict, settings }], {
+  const settings = {
+    lockproof: {
+      ...plugin.configs[preset].settings?.lockproof,
+      language: language === 'zh' ? 'zh-CN' : 'en',
+    },
+  };
+  const messages = linter.verify(code, [{ ...plugin.configs[preset], settings }], {
     filename: join(root, 'shop.js'),
   });
   return { messages, source: linter.getSourceCode() };
@@ -44,24 +51,29 @@ function story({ messages, source }, language) {
   return [...steps, '', costs[race.cost]].join('\n');
 }
 
+const changes = (before, after) =>
+  structuredPatch('', '', `${before}\n`, `${after}\n`, '', '', { context: 0 })
+    .hunks.map(({ lines }) => lines.join('\n'))
+    .join('\n@@\n');
+
 function section({ name, issue, ...texts }, language) {
   const [before, after] = ['before', 'after'].map((which) =>
     readFileSync(join(root, FIXTURES, name, `${which}.js`), 'utf8').trim(),
   );
-  const found = lint(before, language);
+  const found = lint(before, language, 'recommended');
   if (found.messages.length === 0) throw new Error(`nothing is found in ${name}/before.js`);
-  const [left] = lint(after, language).messages;
+  const [left] = lint(after, language, 'strict').messages;
   if (left) throw new Error(`${name}/after.js is still wrong: ${left.message}`);
   const [title, text] = texts[language];
   const words = WORDS[language];
+  const rule = found.messages[0].ruleId.replace('lockproof/', '');
   return [
     `## ${title}`,
     text,
     `\`\`\`js\n${before}\n\`\`\``,
     story(found, language),
-    words.repaired,
-    `\`\`\`js\n${after}\n\`\`\``,
-    `[${words.report}](https://github.com/${issue})`,
+    `\`\`\`diff\n${changes(before, after)}\n\`\`\``,
+    `[${words.report}](https://github.com/${issue}) | [\`${rule}\`](../${PAGES}/${pageName(rule, language)})`,
   ].join('\n\n');
 }
 
