@@ -1,8 +1,10 @@
 /** What the READMEs of the workspace and of the linter show works as it stands there. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ESLint } from 'eslint';
+import { ESLint, Linter } from 'eslint';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { sidesOf } from './eslint-plugin/pages/diff.js';
+import { plugin } from './eslint-plugin/plugin.js';
 
 const root = join(import.meta.dirname, '..');
 const READMES = ['README.md', 'README.zh-CN.md'];
@@ -56,6 +58,17 @@ describe.each(READMES)('%s', (readme) => {
   test('the config for TypeScript', async () => {
     const code = `import type { Redis } from 'ioredis';\nexport async function run(redis: Redis, work: () => Promise<void>) {${WRONG}`;
     expect(await lintWith(config(readme), `${readme}.ts`, code)).toEqual(FOUND);
+  });
+
+  test('the diff is what --fix writes', () => {
+    const [before, after] = sidesOf(/```diff\n([^]*?)```/.exec(read(readme))?.[1] ?? '');
+    const { output, fixed, messages } = new Linter({ cwd: root }).verifyAndFix(
+      `import { Redis } from 'ioredis';\nconst redis = new Redis();\nexport async function order(key) {\n${before}}\n`,
+      [plugin.configs.recommended],
+      { filename: join(root, 'order.js') },
+    );
+    expect({ fixed, messages }).toEqual({ fixed: true, messages: [] });
+    expect(output).toContain(after);
   });
 
   test('the two commands are the ones of package.json', () => {

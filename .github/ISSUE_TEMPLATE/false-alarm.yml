@@ -1,12 +1,12 @@
 name: False alarm
-description: The linter reports a lock that is right, or code that is no lock
+description: The linter reports a lock that is right, or code that is not a lock
 labels: [false alarm]
 body:
   - type: textarea
     id: code
     attributes:
       label: The code
-      description: The function that takes the lock and the one that releases it. `npx lockproof report FILE:LINE` prints them with your names replaced.
+      description: The function that acquires the lock and the one that releases it. `npx lockproof report FILE:LINE` prints them with your names replaced.
       render: ts
     validations:
       required: true

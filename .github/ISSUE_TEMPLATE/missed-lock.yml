@@ -6,7 +6,7 @@ body:
     id: code
     attributes:
       label: The code
-      description: From the command that takes the lock to the one that releases it. Replace names and keys as you like.
+      description: From the command that acquires the lock to the one that releases it. Replace names and keys as you like.
       render: ts
     validations:
       required: true
