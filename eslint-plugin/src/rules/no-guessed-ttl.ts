@@ -66,7 +66,10 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
     for (const problem of wrongUnits)
       report({
         ...problem,
-        data: { ttl: quote(sourceCode.getText(problem.node)), ...describeWrongUnit(problem.finding) },
+        data: {
+          ttl: quoteTtl(sourceCode.getText(problem.node), problem.finding),
+          ...describeWrongUnit(problem.finding),
+        },
       });
     for (const problem of orderingProblems(locks, 'waitExceedsTtl')) {
       const { details } = problem.finding;
@@ -104,6 +107,10 @@ function listConstantTtls(locks: Locks) {
   });
   return distinct(ttls, ({ node }) => node);
 }
+
+/** A TTL that is configured elsewhere is reported at the acquire, whose text does not show it. */
+const quoteTtl = (text: string, { site, keyState: { acquire, ttl } }: Finding): string =>
+  quote(acquire.callStack.includes(site) && ttl?.value.kind === 'constant' ? String(ttl.value.value) : text);
 
 function describeWrongUnit({ details, keyState }: Finding): { meant: Text; consequence: Text } {
   if (details?.msPerUnit !== 1)

@@ -60,6 +60,8 @@ expectReports('no-release-before-commit', {
   'begun before the lock, committed under it': `
     const trx = await knex.transaction();
     await locked(key, 8000, async () => { await trx('wallets').insert({ id }); await trx.commit(); });`,
+  'pg-promise': `
+    await pool.tx((t) => locks.withLock(key, () => t.none('UPDATE wallets SET amount = 0'))); // ! releaseBeforeCommit`,
 });
 
 expectReports('no-stale-read', {
@@ -137,6 +139,37 @@ expectReports('no-stale-read', {
       const { balance } = await wallets.findById(id);
       await locks.withLock('ledger:lock', () => wallets.update(id, { balance: balance - 1 }));
     });`,
+  'a repository whose getter is named like a Redis command': `
+    const wallet = await wallets.get(id); // ! staleRead
+    await locks.withLock(key, () => wallets.update(id, { balance: wallet.balance + 1 }));`,
+  'read again by that getter': `
+    if ((await wallets.findById(id)).status !== 'open') return;
+    await locks.withLock(key, async () => {
+      if ((await wallets.get(id)).status === 'open') await wallets.update(id, { status: 'closed' });
+    });`,
+  'a second write, after a read of another record': `
+    const wallet = await wallets.findById(id); // ! staleRead
+    await locks.withLock(key, async () => {
+      const other = await wallets.findById(amount.source);
+      await wallets.update(id, { isMerged: true });
+      await wallets.update(id, { balance: wallet.balance + other.balance });
+    });`,
+  'a getter without a verb': `
+    const balance = await wallets.balanceOf(id); // ! staleRead
+    await locks.withLock(key, () => wallets.setBalance(id, balance - amount));`,
+  'the next number of a sequence': `
+    const last = await prisma.invoice.findFirst({ where: { shop: id } }); // ! staleRead
+    await locks.withLock(key, () => prisma.invoice.create({ data: { shop: id, number: last.number + 1 } }));`,
+  'a list in an entity': `
+    const wallet = await Wallet.findById(id); // ! staleRead
+    await locks.withLock(key, async () => { wallet.cards.push(amount); await wallet.save(); });`,
+  'a column that is named by a string': `
+    const wallet = await Wallet.findByPk(id); // ! staleRead
+    if (wallet.points < amount) return;
+    await locks.withLock(key, () => wallet.decrement('points', { by: amount }));`,
+  'a getter of the request': `
+    const owner = amount.options.getUser('owner');
+    await locks.withLock(key, async () => { const wallet = await Wallet.get(owner); wallet.add(1); await wallet.save(); });`,
 });
 
 expectReports('no-ignored-lease-loss', {
@@ -187,4 +220,24 @@ expectReports('no-ignored-lease-loss', {
     await locked(key, 8000, async () => { await wallets.update(id, amount); notify(); void notify(); });`,
   'a promise chain': `
     return redlock.acquire([key], 8000).then((lock) => wallets.update(id).then(mail.send).finally(() => lock.release()));`,
+  'methods with declared results': `
+    interface Ledger { post(): Promise<void>; describe(): string }
+    export const post = (ledger: Ledger) => locks.withLock('ledger:a', () => { ledger.post(); }); // ! unawaitedWork
+    export const describe = (ledger: Ledger) => locks.withLock('ledger:b', () => { ledger.describe(); });`,
+  'a dropped Promise.all': `
+    await locked(key, 8000, async () => { Promise.all(amount.parts.map((part) => mail.send(part))); }); // ! unawaitedWork`,
+  'the save of an entity, but not its own methods': `
+    await locks.withLock(key, async () => {
+      const wallet = await Wallet.findByPk(id);
+      wallet.updateBalance(amount);
+      wallet.save(); // ! unawaitedWork
+    });`,
+  'a commit': `
+    const trx = await knex.transaction();
+    await locks.withLock(key, async () => { await trx('wallets').insert({ id }); trx.commit(); }); // ! unawaitedWork`,
+  'work in a timer': `
+    await locks.withLock(key, () => { setTimeout(async () => { await wallets.charge(id); }, 100); }); // ! unawaitedWork`,
+  'a subscription': `
+    const subscribe = async () => { await wallets.update(id, await mail.next()); };
+    await locks.withLock(key, async () => { await wallets.open(id); subscribe(); });`,
 });

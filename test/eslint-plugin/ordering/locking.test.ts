@@ -25,6 +25,15 @@ expectReports('require-shared-key', {
     const walletId = randomUUID();
     await wallets.create({ walletId });
     await locks.withLock('wallet:lock:' + walletId, () => wallets.charge(walletId));`,
+  'a large random number and a coerced date': `
+    await locks.withLock(key + Math.floor(Math.random() * 1e9), () => wallets.charge(id)); // ! privateKey
+    await locks.withLock(key + +new Date(), () => wallets.charge(id)); // ! privateKey`,
+  'a date without its time': `
+    await locks.withLock(key + new Date().toISOString().replace(/T.*/, ''), () => wallets.charge(id));`,
+  'a stored id that contains the time': `
+    const runId = 'run_' + Date.now();
+    await wallets.create({ runId });
+    await locks.withLock('run:lock:' + runId, () => wallets.charge(runId));`,
 });
 
 expectReports('no-nested-acquire', {
@@ -74,6 +83,33 @@ expectReports('no-nested-acquire', {
     export function refund(from, to) {
       const [a, b] = from < to ? [from, to] : [to, from];
       return locks.withLock('wallet:' + a, () => locks.withLock('wallet:' + b, () => wallets.move(to, from)));
+    }`,
+  'a retry by recursion': `
+    await locks.withLock(key, async () => {
+      if (!(await wallets.charge(id))) await handle(id, amount); // ! nestedAcquire
+    });`,
+  'in an error handler': `
+    export const undo = (id) => locked('wallet:lock:' + id, 8000, () => wallets.refund(id));
+    export const pay = (id) => locked('wallet:lock:' + id, 8000, async () => {
+      try { await wallets.charge(id); } catch { await undo(id); } // ! nestedAcquire
+    });`,
+  'a lock that spins': `
+    async function spin(key, work) {
+      const token = randomUUID();
+      while (!(await redis.set(key, token, 'PX', 8000, 'NX'))) await mail.sleep(50);
+      try { await work(); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }
+    export const pay = (id) => spin('lock:' + id, () => spin('lock:' + id, () => wallets.charge(id))); // ! nestedAcquire`,
+  'opposite orders within one family of keys': `
+    export const buy = (buyer, seller) => locks.withLock('user:' + buyer, () =>
+      locks.withLock('user:' + seller, () => wallets.buy())); // ! lockOrder
+    export const refund = (buyer, seller) => locks.withLock('user:' + seller, () =>
+      locks.withLock('user:' + buyer, () => wallets.refund())); // ! lockOrder`,
+  'keys that a helper sorts': `
+    const inOrder = (...ids) => ids.sort();
+    export function transfer(from, to) {
+      const [a, b] = inOrder(from, to);
+      return locks.withLock('wallet:' + a, () => locks.withLock('wallet:' + b, () => wallets.move(from, to)));
     }`,
 });
 
@@ -127,6 +163,51 @@ expectReports('require-release', {
   'a release that never rejects': `
     const lease = await locks.acquire(key);
     try { await wallets.charge(id); } finally { void lease.release(); }`,
+  'a break': `
+    for (const part of amount.parts) {
+      const lease = await locks.acquire(key);
+      if (part.isLast) break; // ! leavesLocked
+      try { await wallets.charge(id); } finally { await lease.release(); }
+    }`,
+  'a return in a catch': `
+    const lease = await locks.acquire(key);
+    try { await wallets.charge(id); } catch { return false; } // ! leavesLocked
+    await lease.release();`,
+  'a throw in a helper': `
+    const validate = () => { if (amount < 0) throw new RangeError(); }; // ! leavesLocked
+    const lease = await locks.acquire(key);
+    validate();
+    try { await wallets.charge(id); } finally { await lease.release(); }`,
+  'the refusal of a second lock': `
+    const lease = await locks.acquire(key);
+    await using ledger = await locks.tryAcquire('ledger:lock');
+    if (!ledger) return; // ! leavesLocked
+    try { await wallets.charge(id); } finally { await lease.release(); }`,
+  'a call between a caught one and the try': `
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return; // ! throwsLocked
+    await mail.send(id).catch(console.warn);
+    await pool.connect();
+    try { await wallets.charge(id); } finally { await redis.eval(UNLOCK, 1, key, token); }`,
+  'a possible back-off, which is left to strict': `
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+    await wallets.charge(id);
+    await redis.eval(UNLOCK, 1, key, token);`,
+  'a result that replaces the token': `
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+    if (amount.isDeclined) { await redis.eval(mail.STORE, 1, key, token, 'declined', 60000); return; }
+    try { await wallets.charge(id); } finally { await redis.eval(UNLOCK, 1, key, token); }`,
+  'an acquire that excludes no request': `
+    await redis.set(key, 'busy', 'PX', 8000, 'NX');
+    await pool.connect();
+    try { await wallets.charge(id); } finally { await redis.del(key); }`,
+  'an imported exit in a catch of the callback': `
+    import { exit } from 'node:process';
+    export const main = () => locked('job:lock', 8000, async () => {
+      try { await wallets.sweep(); } catch { exit(1); } // ! exitsLocked
+    });`,
 });
 
 expectReports('no-guessed-ttl', {
@@ -173,6 +254,38 @@ expectReports('no-guessed-ttl', {
     await locks.withLock(key, { ttlMs: 8000 }, () => mail.sleep(9000));
     const lock = await redlock.acquire([key], 8000);
     try { await lock.extend(20000); await mail.sleep(9000); } finally { await lock.release(); }`,
+  'seconds behind a constant, a fallback and a product': `
+    const ttl = Number(process.env.TTL_SECONDS);
+    await locked(key, ttl, () => wallets.charge(id)); // ! wrongUnit
+    await locked(key, amount.ttlSeconds ?? 120, () => wallets.charge(id)); // ! wrongUnit
+    await locked(key, 5 * 60, () => wallets.charge(id)); // ! wrongUnit
+    await locked(key, 60 * 1000, () => wallets.charge(id));`,
+  'a renewal': `
+    const lock = await redlock.acquire([key], 30000);
+    try { await lock.extend(30); await wallets.charge(id); } finally { await lock.release(); } // ! wrongUnit`,
+  'sleeps in sequence': `
+    await locked(key, 8000, async () => {
+      await mail.sleep(5000);
+      await wallets.charge(id);
+      await mail.sleep(5000); // ! waitExceedsTtl
+    });`,
+  'sleeps in parallel': `
+    await locked(key, 8000, () => Promise.all([1, 2].map(async () => { await mail.sleep(5000); await mail.send(); })));`,
+  polling: `
+    await locked(key, 8000, async () => {
+      for (let i = 0; i < 3; i++) { await mail.poll(); await mail.sleep(2000); }
+      for (let i = 0; i < 30; i++) { await mail.poll(); await mail.sleep(100); } // ! waitExceedsTtl
+    });`,
+  'a race with a timer': `
+    await locked(key, 8000, () =>
+      Promise.race([mail.send(), new Promise((_, fail) => setTimeout(fail, 60000))])); // ! waitExceedsTtl`,
+  'a mutex whose renewal is off': `
+    import { Mutex } from 'redis-semaphore';
+    export async function pay(id) {
+      const mutex = new Mutex(redis, id, { lockTimeout: 8000, refreshInterval: 0 });
+      await mutex.acquire();
+      try { await mail.post(id, { timeout: 9000 }); } finally { await mutex.release(); } // ! waitExceedsTtl
+    }`,
 });
 
 expectReports('no-release-without-acquire', {
@@ -210,6 +323,13 @@ expectReports('no-invalid-script', {
   'an optional argument': releasing(
     `"if redis.call('get', KEYS[1]) == (ARGV[2] or ARGV[1]) then return redis.call('del', KEYS[1]) end", 1, key, token`,
   ),
+  'an index from zero, without a lock word': `
+    export async function run() {
+      const token = randomUUID();
+      if (!(await redis.set('job:1', token, 'PX', 8000, 'NX'))) return;
+      await wallets.sweep();
+      await redis.eval("if redis.call('get', KEYS[0]) == ARGV[0] then redis.call('del', KEYS[0]) end", 1, 'job:1', token); // ! missingArgument
+    }`,
 });
 
 test('reports an undeclared variable in a Lua file, unless an include may declare it', async () => {

@@ -62,8 +62,10 @@ function findOtherPaths(locks: readonly ClassifiedKey[], classified: ReadonlySet
   return traces.flatMap((trace) =>
     trace.server.acquired.flatMap((keyState) => {
       const { acquire, key } = keyState;
-      const isReleased = !trace.server.keyStates.includes(keyState);
-      const lock = byKey.get(idOf(keyState)) ?? (isReleased ? bySite.get(acquire.site) : undefined);
+      // A key that stays set may be a marker that shares the lock's helper, unless the path never ends.
+      const isLockLike =
+        !trace.server.keyStates.includes(keyState) || (!!trace.stopped && !trace.run.isTruncated);
+      const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(acquire.site) : undefined);
       if (!lock || classified.has(keyState)) return [];
       const isExcluded =
         annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);

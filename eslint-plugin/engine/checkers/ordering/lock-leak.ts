@@ -3,7 +3,7 @@ import { tracesWithKey } from '../../classify/trace-index.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, hasEffect, usesOf } from '../../explore/key-context.js';
+import { callStack, hasEffect } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
@@ -11,6 +11,7 @@ import { isUndefined, leavesOf, truth, type Value } from '../../interpreter/valu
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isWithin, type Node } from '../../syntax.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
+import { isAcquiredInside } from './nested-acquire.js';
 import { isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
 
 export function checkLockLeaks(sections: readonly Section[]): void {
@@ -26,7 +27,15 @@ export function checkLockLeaks(sections: readonly Section[]): void {
       continue;
     checked.add(siteIn(owner, release));
     withLockBudget(baselineTrace.context, keyState, () => {
-      if (!checkEarlyExits(section, owner)) checkFailingWork(section, owner);
+      // The refusal of a second lock is an exit too.
+      const refusals = sections
+        .filter(
+          (inner) =>
+            inner.baselineTrace === baselineTrace && isAcquiredInside(section, inner.keyState.acquire),
+        )
+        .map((inner) => runContended(inner).trace);
+      const paths = [...tracesWithKey(section.traces, keyState.pattern), ...refusals];
+      if (!checkEarlyExits(section, owner, paths)) checkFailingWork(section, owner);
     });
   }
 }
@@ -39,9 +48,9 @@ function checkExit(section: Section): void {
 }
 
 /** @returns true if an exit was reported */
-function checkEarlyExits(section: Section, owner: Activation): boolean {
-  const { traces, keyState } = section;
-  const leaks = tracesWithKey(traces, keyState.pattern).flatMap((faultTrace) => {
+function checkEarlyExits(section: Section, owner: Activation, paths: readonly Trace[]): boolean {
+  const { keyState } = section;
+  const leaks = paths.flatMap((faultTrace) => {
     const held = !faultTrace.stopped && !faultTrace.run.exit && stillHeldIn(faultTrace, keyState);
     // A generated token is never empty, although a path may assume so.
     const site =
@@ -91,9 +100,18 @@ const isKeptOnSuccess = ({ run }: Trace, exit: Node, { baselineTrace, owner }: S
   exit.parent === owner.fn?.body &&
   run.settledAt.size > baselineTrace.run.settledAt.size;
 
-/** An idempotency key ends its time as a lock when the result replaces the token. */
-const storesResult = (trace: Trace, held: KeyState): boolean =>
-  usesOf(trace, held).some((use) => hasEffect(use, 'write') && !use.command.activation.background);
+/** An idempotency key stops being a lock when a result replaces its token. A script that does not renew it may do that too. */
+const storesResult = ({ commands }: Trace, held: KeyState): boolean =>
+  commands
+    .slice(held.acquire.number + 1)
+    .some(
+      ({ name, args, effects, activation }) =>
+        !activation.background &&
+        args.some(({ id }) => id === held.key.id) &&
+        (name === 'eval'
+          ? effects.every(({ kind }) => kind !== 'extend')
+          : effects.some(({ kind }) => kind === 'write')),
+    );
 
 const loopAround = (node: Node): Node | undefined =>
   ancestorsOf(node).find(({ type }) => /^(?:For|While|Do)/.test(type));
@@ -159,7 +177,7 @@ function checkFailingWork(section: Section, owner: Activation): void {
     if (
       faultTrace.run.exit ||
       uses.some((use) => hasEffect(use, 'delete')) ||
-      isOwnershipPassedOn(faultTrace, held) ||
+      storesResult(faultTrace, held) || isOwnershipPassedOn(faultTrace, held) ||
       !excludesOthers(section)
     )
       continue;

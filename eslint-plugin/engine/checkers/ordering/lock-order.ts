@@ -1,9 +1,8 @@
 /** Reports two locks that one path acquires as X, Y and another as Y, X. Each request then holds what the other needs. */
-import { callStack } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
+import { lastName } from '../../syntax.js';
 import { isAcquiredInside } from './nested-acquire.js';
 import { acquireSite, reportOrder, type Section } from './section.js';
 
@@ -70,10 +69,8 @@ const isSwappable = ({ outer, inner, gates }: Nesting): boolean =>
     );
 
 function isSorted({ outer, inner }: Nesting): boolean {
-  const sorts = callStack(inner.keyState.acquire).some(
-    ({ fn }) =>
-      fn &&
-      [...identifiersIn(fn)].some((name) => /^(?:sort|toSorted|min$|localeCompare|compareTo)/i.test(name)),
+  const sorts = [...outer.baselineTrace.run.reachedCalls].some((call) =>
+    /^(?:sort|toSorted|min$|localeCompare|compareTo)/i.test(lastName(call)),
   );
   return (
     sorts ||

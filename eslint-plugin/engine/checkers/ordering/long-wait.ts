@@ -5,7 +5,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import type { Run, TraceEvent } from '../../interpreter/run.js';
 import type { Value } from '../../interpreter/values.js';
 import { propertyIn } from '../../models/databases/updates.js';
-import { ancestorsOf, isFunction, lastName } from '../../syntax.js';
+import { ancestorsOf, boundNames, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { combinatorAround, isIteration } from './async-calls.js';
 import { promiseUseOf } from './promise-use.js';
@@ -19,10 +19,11 @@ import {
   type Located,
   type Section,
 } from './section.js';
+import { sourcesOf } from './sources.js';
 import { SHORTEST_TTL_MS } from './ttl-unit.js';
 
 export function checkLongWait(section: Section): void {
-  const { baselineTrace, keyState, release, owner, start, end } = section;
+  const { baselineTrace, keyState, release, start, end } = section;
   if (!release || keyState.renews) return;
   const { delays } = baselineTrace.run;
   const sleeps = delays.filter((delay) => isSleep(delay) && (delay.endedAt ?? Infinity) <= end);
@@ -37,6 +38,7 @@ export function checkLongWait(section: Section): void {
   const ttl = waits.length > 0 ? timeToLive(baselineTrace, keyState) : null;
   if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
   let sleptMs = 0;
+  const counted = new Set<Node>();
   for (const wait of waits) {
     if (
       wait.ms.kind !== 'constant' ||
@@ -44,32 +46,58 @@ export function checkLongWait(section: Section): void {
       isSideTask(section, locate(wait))
     )
       continue;
+    const site = siteOfDuration(wait, section);
+    if (counted.has(site)) continue;
     const ownMs = Number(wait.ms.value) || 0;
     // Sleeps in sequence add up. The one that passes the TTL is reported.
     const addsUp =
       sleptMs <= ttl.ms && sleeps.some((sleep) => sleep === wait) && !isConcurrent(section, locate(wait));
-    if (addsUp) sleptMs += ownMs;
+    const rounds = roundsAround(site, section);
+    if (rounds) counted.add(site);
+    if (addsUp) sleptMs += ownMs * (rounds ?? 1);
     const ms = addsUp ? sleptMs : ownMs;
     if (ms <= ttl.ms || isRenewed(section)) continue;
-    const helper = callsBelow(owner, locate(wait)).findLast(({ args }) => args.includes(wait.ms));
-    const site = helper ? siteIn(helper.caller, locate(wait)) : localSite(locate(wait));
     reportOrder(section, { defect: 'waitExceedsTtl', site }, { ms, ttlMs: ttl.ms });
   }
 }
 
 type Delay = Run['delays'][number];
 
+/** The outermost call that passes the duration. */
+function siteOfDuration(wait: Omit<Delay, 'endedAt'>, { owner }: Section): Node {
+  const helper = callsBelow(owner, locate(wait)).findLast(({ args }) => args.includes(wait.ms));
+  return helper ? siteIn(helper.caller, locate(wait)) : localSite(locate(wait));
+}
+
 const isSleep = ({ site }: Delay): boolean =>
   promiseUseOf(site) === 'awaited' ||
   ancestorsOf(site).some((node) => node.type === 'NewExpression' && lastName(node.callee) === 'Promise');
 
+/** True for a timer that calls `abort`, or rejects the promise around it. */
 function abortsWork({ site }: Delay): boolean {
   const [callback] = 'arguments' in site ? site.arguments : [];
-  return (
-    !!callback &&
-    isFunction(callback) &&
-    [...identifiersIn(callback)].some((name) => /^(?:abort|rej(?:ect)?)$/.test(name))
-  );
+  const executor = ancestorsOf(site).find(isFunction);
+  const rejects = executor?.parent.type === 'NewExpression' ? boundNames(executor.params[1] ?? null) : [];
+  return !!callback && ['abort', 'reject', ...rejects].some((name) => identifiersIn(callback).has(name));
+}
+
+/** The number of rounds of a `for (let i = 0; i < 30; i++)` under the lock that sleeps in each of them; otherwise null. */
+function roundsAround(site: Node, { keyState }: Section): number | null {
+  const loop = ancestorsOf(site).find(({ type }) => type === 'BlockStatement')?.parent;
+  if (loop?.type !== 'ForStatement' || keyState.acquire.callStack.some((call) => isWithin(loop, call)))
+    return null;
+  const { init, test, update } = loop;
+  if (
+    init?.type !== 'VariableDeclaration' ||
+    test?.type !== 'BinaryExpression' ||
+    update?.type !== 'UpdateExpression'
+  )
+    return null;
+  const [first = NaN, bound = NaN] = [init.declarations[0]?.init, test.right].map((node) => {
+    const source = node && sourcesOf(node).find(({ type }) => type !== 'Identifier');
+    return source?.type === 'Literal' ? Number(source.value) : NaN;
+  });
+  return bound > first ? bound - first + (test.operator === '<=' ? 1 : 0) : null;
 }
 
 const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
@@ -81,9 +109,11 @@ const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
   );
 
 /** The timeout of a queued job or a cache entry does not bound the call that creates it. */
-function timeoutsOf({ kind, name, values }: TraceEvent): readonly Value[] {
+function timeoutsOf({ kind, name, site, values }: TraceEvent): readonly Value[] {
   if (kind !== 'call' || /^new |(?:\b(?:add|set)|enqueue\w*|schedule\w*)$/i.test(name)) return [];
   if (name === 'AbortSignal.timeout') return values;
+  if (/^(?:p|with)Timeout$/.test(lastName(site)))
+    return values.slice(1, 2).map((limit) => propertyIn(limit, 'milliseconds') ?? limit);
   return values.flatMap((value) => propertyIn(value, 'timeout') ?? propertyIn(value, 'timeoutMs') ?? []);
 }
 

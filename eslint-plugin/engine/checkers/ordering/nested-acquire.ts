@@ -25,7 +25,9 @@ export function checkNestedAcquire(section: Section): void {
   if (!inner || (!release && creationKind(keyState) !== 'acquire') || mayReenter(section, inner)) return;
   // A key that stays set after a normal end is a marker, which is meant to refuse a repetition.
   if (!release && !baselineTrace.stopped && !baselineTrace.stepResults.some(({ threw }) => threw)) return;
-  const author = authorOf(section, inner) ?? commonCall(keyState.acquire, inner);
+  // A request that waits for itself never gets to its release.
+  const owner = section.owner ?? commonCall(keyState.acquire, inner);
+  const author = authorOf({ ...section, owner }, inner);
   const callback = callsBelow(author, inner).findLast(
     ({ fn }) => fn && author?.fn && fn !== author.fn && isWithin(author.fn, fn),
   );

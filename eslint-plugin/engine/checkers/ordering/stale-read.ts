@@ -20,6 +20,7 @@ import {
   changesOf,
   fieldsUsed,
   isConditional,
+  isSameReceiver,
   isSameRecord,
   isSameTable,
   savesResultOf,
@@ -63,8 +64,6 @@ function* findStaleQueries(section: Section): Generator<[read: Located, write: L
       (write) => (read.operation === 'read' || isGetterFor(read, write)) && isSameRecord(read, write),
     );
     for (const write of related) {
-      // `findStaleKeys` handles a GET and a SET, which may only fill a cache.
-      if (gets.includes(read) && /^(?:set|put)/.test(methodOf(write.event)) && read.nouns.length === 0) break;
       const earlier = locked.filter((query) => query.index < write.index && !isWrite(query));
       if (isConditional(write, read) || earlier.some((query) => readsAgain(query, read))) break;
       if (dependsOn(write, read, earlier, section)) yield [locate(read.event), locate(write.event)];
@@ -169,10 +168,11 @@ function dependsOn(
   const isIncremented = (value: Value): boolean =>
     value.kind === 'unknown' && value.name === '+' && usedIn([value]).some((field) => fields.includes(field));
   if (values.some((value) => someInput(value, isIncremented))) return true;
+  // Filling a cache twice loses nothing.
+  if (isAbsent && /^(?:set|put)$/.test(methodOf(write.event))) return false;
   if (write.operation === 'insert' || isAbsent) return tested.includes('') && (isAbsent || read.sql !== null);
   if (fields.length === 0) {
-    const isSameStore =
-      write.receiver?.id === read.receiver?.id || !write.event.self || savesResultOf(write, read);
+    const isSameStore = isSameReceiver(read, write) || !write.event.self || savesResultOf(write, read);
     return (
       (computed.length > 0 && isSameStore) ||
       tested.some((field) => isStateNoun(field) || write.nouns.includes(field))

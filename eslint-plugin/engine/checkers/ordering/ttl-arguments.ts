@@ -4,7 +4,7 @@ import { callStack } from '../../explore/key-context.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { childrenOf, propertyName, type Node } from '../../syntax.js';
+import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
 import { MS_PER_UNIT } from '../time-to-live.js';
 
 interface Duration {
@@ -40,17 +40,18 @@ export function findTtlArguments({ expiry, ttl }: Pick<KeyState, 'expiry' | 'ttl
   return found.map(withScaledOperand);
 }
 
-/** The TTL option of a library's constructor, if the acquiring function spells it exactly once. */
+/** The TTL option of a library's constructor, if the acquiring function, or else its file, spells it exactly once. */
 function findOption({ library, activation: { fn, module } }: Command): Node | undefined {
-  const { ttl } = LIBRARIES.find(({ name }) => name === library) ?? {};
+  const { ttl, factories } = LIBRARIES.find(({ name }) => name === library) ?? {};
   if (!fn || module.tag !== '' || !ttl || !('option' in ttl)) return undefined;
   const search = (node: Node): Node[] =>
     node.type === 'Property' &&
     propertyName(node) === ttl.option &&
-    node.parent.parent.type === 'NewExpression'
+    (node.parent.parent.type === 'NewExpression' || factories?.test(lastName(node.parent.parent)))
       ? [node.value]
       : childrenOf(node).flatMap(search);
-  const [only, another] = search(fn);
+  const local = search(fn);
+  const [only, another] = local.length > 0 ? local : search(module.program);
   return another ? undefined : only;
 }
 

@@ -1,19 +1,10 @@
 /** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
-import { hasEffect } from '../../explore/key-context.js';
+import { hasEffect, type KeyUse } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
-import {
-  ancestorsOf,
-  boundNames,
-  isFunction,
-  isWithin,
-  lastName,
-  unwrapExpression,
-  type Node,
-} from '../../syntax.js';
+import { isWithin, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { reportOrder, type Section } from './section.js';
+import { sourcesOf } from './sources.js';
 import { findTtlArguments, type TtlArgument } from './ttl-arguments.js';
 
 /** No work fits into a shorter TTL. */
@@ -28,17 +19,17 @@ export function checkTtlUnit(section: Section): void {
   for (const use of uses) {
     if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
     // A TTL of 1 ms is a way to release.
-    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use.command) }).filter(
+    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) }).filter(
       ({ amount }) => amount !== 1,
     );
     checkArguments(section, renewal, renewal[0]);
   }
 }
 
-function ttlOfRenewal({ name, args, library, written }: Command): KeyState['ttl'] {
-  const { at, unit } = commandSpec(name)?.ttl ?? {};
-  const value = library?.endsWith('redlock') ? written.at(-1) : args[at ?? -1];
-  return value ? { value, unit: unit ?? 'PX' } : null;
+/** redlock's `extend` takes milliseconds as its last argument. */
+function ttlOfRenewal({ command, effect }: KeyUse): KeyUse['effect']['ttl'] {
+  const value = command.library?.endsWith('redlock') ? command.written.at(-1) : undefined;
+  return value ? { value, unit: 'PX' } : effect.ttl;
 }
 
 function checkArguments(
@@ -72,37 +63,6 @@ function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | un
   const ttl = timeToLive(baselineTrace, keyState);
   if (!ttl || !isWithin(localSite(keyState.expiry ?? keyState.acquire), ttl.site)) return undefined;
   return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
-}
-
-const MAX_SOURCES = 5;
-
-/** An expression, followed by those that it takes its unit from. */
-function sourcesOf(site: Node, limit = MAX_SOURCES): Node[] {
-  const node = unwrapExpression(site);
-  const source = limit > 1 && sourceOf(node);
-  return source ? [node, ...sourcesOf(source, limit - 1)] : [node];
-}
-
-/** `ttl` for `ttl ?? 30`, `ttl + 5`, `Number(ttl)` and a constant that is initialised with it. */
-function sourceOf(node: Node): Node | null | undefined {
-  if (node.type === 'LogicalExpression') return node.operator === '&&' ? node.right : node.left;
-  if (node.type === 'BinaryExpression')
-    return /^[+-]$/.test(node.operator) && node.right.type === 'Literal' ? node.left : null;
-  if (node.type === 'CallExpression')
-    return /^(?:Number|parseInt)$/.test(lastName(node)) ? node.arguments[0] : null;
-  if (node.type !== 'Identifier') return null;
-  for (const scope of ancestorsOf(node)) {
-    if (isFunction(scope) && scope.params.flatMap(boundNames).includes(node.name)) break;
-    const statements: readonly Node[] =
-      scope.type === 'Program' || scope.type === 'BlockStatement' ? scope.body : [];
-    for (const statement of statements) {
-      if (statement.type !== 'VariableDeclaration') continue;
-      const declared = statement.declarations.find(({ id }) => boundNames(id).includes(node.name));
-      if (declared)
-        return statement.kind === 'const' && declared.id.type === 'Identifier' ? declared.init : null;
-    }
-  }
-  return null;
 }
 
 /** `THIRTY_SECONDS` names a duration, not a unit. */

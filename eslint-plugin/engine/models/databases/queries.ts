@@ -39,6 +39,9 @@ export const isWrite = ({ operation }: Query): boolean => operation === 'insert'
 export const methodOf = ({ site, name }: TraceEvent): string =>
   (site.type === 'CallExpression' ? calledName(site) : '') || name.slice(name.lastIndexOf('.') + 1);
 
+export const nameOfReceiver = ({ site }: TraceEvent): string =>
+  site.type === 'CallExpression' ? receiverName(site) : '';
+
 export const queriesOf = memoizeByNode(({ events }: Run): Query[] => {
   const chains: Chain[] = [];
   for (const [index, event] of events.entries()) {
@@ -95,10 +98,7 @@ function describeChain({ calls, event, index }: Chain): Query {
   const methods = calls.map(methodOf).filter((method) => !isBuilder(method));
   const operations = sql ? [operationOfSql(sql)] : methods.map(operationOfMethod);
   if (operations.includes('read') && args.some((arg) => propertyIn(arg, 'lock'))) operations.push('lockRow');
-  const owners = [
-    ...namesOf(first.self),
-    first.site.type === 'CallExpression' ? receiverName(first.site) : '',
-  ];
+  const owners = [...namesOf(first.self), nameOfReceiver(first)];
   const names = sql
     ? [/\b(?:from|into|update)\s+(?:\w+\.)?["`]?(\w+)/i.exec(sql)?.[1] ?? '']
     : [

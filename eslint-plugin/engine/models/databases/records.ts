@@ -2,7 +2,7 @@
 import type { TraceEvent } from '../../interpreter/run.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { isIdentityNoun, isStateNoun, nounOf, operationOfMethod } from '../../knowledge/orms.js';
-import { methodOf, someInput, type Query } from './queries.js';
+import { methodOf, nameOfReceiver, someInput, type Query } from './queries.js';
 import { propertyIn } from './updates.js';
 
 /** Members and methods that lead from a result to its record. */
@@ -37,9 +37,15 @@ export function fieldsUsed(value: Value, query: Query): string[] {
   return fields;
 }
 
+/** A command's event has no receiver, so that is compared by name. */
+export const isSameReceiver = (a: Query, b: Query): boolean =>
+  a.receiver && b.receiver
+    ? a.receiver.id === b.receiver.id
+    : nameOfReceiver(a.event) === nameOfReceiver(b.event);
+
 export const isSameTable = (a: Query, b: Query): boolean =>
   a.nouns.some((noun) => b.nouns.includes(noun)) ||
-  (a.nouns.length + b.nouns.length === 0 && a.receiver?.id === b.receiver?.id);
+  (a.nouns.length + b.nouns.length === 0 && isSameReceiver(a, b));
 
 /** `order.save()`, `orders.save(order)` */
 export const savesResultOf = (write: Query, read: Query): boolean =>
@@ -142,6 +148,7 @@ export function changesOf(write: Query, read: Query): { fields: string[]; values
   const names = [
     ...columnsIn(write.sql?.split(/\bwhere\b/i)[0]),
     ...data.flatMap((arg) => keysIn(arg)),
+    ...write.calls.flatMap(countersOf),
     ...assignments.flatMap((event) =>
       event.kind === 'write'
         ? event.name
@@ -157,6 +164,12 @@ export function changesOf(write: Query, read: Query): { fields: string[]; values
     values: [...data, ...mutated, ...assignments.flatMap(({ values }) => values)],
   };
 }
+
+/** `stock` for `decrement('stock', 1)`. */
+const countersOf = (call: TraceEvent): string[] =>
+  /^(?:in|de)crement$/.test(methodOf(call))
+    ? call.values.flatMap((value) => (value.kind === 'constant' ? String(value.value) : []))
+    : [];
 
 function assignsTo(event: TraceEvent, read: Query): boolean {
   if (event.kind === 'write') return read.results.some(({ id }) => event.id.split('=')[0]?.includes(id));
