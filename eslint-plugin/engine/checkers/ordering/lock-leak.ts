@@ -177,7 +177,8 @@ function checkFailingWork(section: Section, owner: Activation): void {
     if (
       faultTrace.run.exit ||
       uses.some((use) => hasEffect(use, 'delete')) ||
-      storesResult(faultTrace, held) || isOwnershipPassedOn(faultTrace, held) ||
+      storesResult(faultTrace, held) ||
+      isOwnershipPassedOn(faultTrace, held) ||
       !excludesOthers(section)
     )
       continue;

@@ -18,10 +18,7 @@ export function checkTtlUnit(section: Section): void {
   checkArguments(section, found, found[0] ?? readFromCommand(section));
   for (const use of uses) {
     if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
-    // A TTL of 1 ms is a way to release.
-    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) }).filter(
-      ({ amount }) => amount !== 1,
-    );
+    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) });
     checkArguments(section, renewal, renewal[0]);
   }
 }
@@ -79,7 +76,8 @@ const fitsUnit = ({ amount, msPerUnit }: TtlArgument): boolean =>
 /** `PX 30` expires at once, and `EX 30000` lasts for hours. Whole hours and days are meant as written. */
 function hasWrongSize(argument: TtlArgument): boolean {
   const { amount, msPerUnit } = argument;
-  if (msPerUnit === 1) return amount > 0 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
+  // A TTL of 1 ms is a way to release.
+  if (msPerUnit === 1) return amount > 1 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
   return amount >= 5000 && amount % 1000 === 0 && amount % (amount < DAY_S ? HOUR_S : DAY_S) !== 0;
 }
 
