@@ -18,6 +18,14 @@ export default defineRule<MessageId>({
   preset: 'recommended',
   fix: 'suggestion',
   options: {
+    checkDetachedWork: {
+      schema: {
+        type: 'boolean',
+        description: 'Also report work that is started under a lock and neither awaited nor returned.',
+      },
+      default: false,
+      strict: true,
+    },
     checkLoops: {
       schema: {
         type: 'boolean',
@@ -61,9 +69,11 @@ export default defineRule<MessageId>({
     for (const { act, lock, finding } of locks.told('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    const unawaited = orderingProblems(locks, 'unawaitedWork');
+    const unawaited = orderingProblems(locks, 'unawaitedWork').filter(
+      ({ node }) => options.checkDetachedWork === true || isReturned(node),
+    );
     for (const problem of unawaited) {
-      const messageId = problem.node.parent?.type === 'ReturnStatement' ? 'earlyRelease' : 'unawaitedWork';
+      const messageId = isReturned(problem.node) ? 'earlyRelease' : 'unawaitedWork';
       report({ ...problem, messageId, data: { ...problem.data, what: problem.data.key } });
     }
     // Types and syntax also show asynchronous work that no explored path reaches.
@@ -89,3 +99,5 @@ export default defineRule<MessageId>({
     }
   },
 });
+
+const isReturned = ({ parent }: Node): boolean => parent?.type === 'ReturnStatement';

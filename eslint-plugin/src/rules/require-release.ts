@@ -48,7 +48,7 @@ export default defineRule<
       zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。请传入仍然有效的 context。',
     },
     throwsLocked: {
-      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release it in a `finally` that covers that call.',
+      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Put that call in a `try` and release in its `finally`.',
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请把该调用放进 `try`，在 `finally` 中释放锁。',
     },
   },

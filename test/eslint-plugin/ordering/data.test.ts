@@ -1,5 +1,6 @@
 /** Reads, writes and commits in the wrong order around a correct lock. */
-import { expectReports } from './support.js';
+import { expect, test } from 'vitest';
+import { expectReports, handler, openProgram } from './support.js';
 
 expectReports('no-release-before-commit', {
   Prisma: `
@@ -240,4 +241,12 @@ expectReports('no-ignored-lease-loss', {
   'a subscription': `
     const subscribe = async () => { await wallets.update(id, await mail.next()); };
     await locks.withLock(key, async () => { await wallets.open(id); subscribe(); });`,
+});
+
+test('recommended reports returned work, and leaves detached work to strict', async () => {
+  const code = handler(`await using lease = await locks.acquire(key);
+    Wallet.update({ amount }, { where: { id } });
+    return Wallet.destroy({ where: { id } });`);
+  expect(await openProgram(code, {}).findings('main.ts')).toEqual(['12 earlyRelease']);
+  expect(await openProgram(code).findings('main.ts')).toEqual(['11 unawaitedWork', '12 earlyRelease']);
 });

@@ -141,6 +141,10 @@ expectReports('require-release', {
     const lease = await locks.acquire(key); // ! throwsLocked
     await wallets.charge(id);
     await lease.release();`,
+  'a failing query builder': `
+    const lease = await locks.acquire(key); // ! throwsLocked
+    await knex('wallets').where({ id }).first();
+    await lease.release();`,
   'a disposed lease': `
     await using lease = await locks.acquire(key);
     if (await wallets.isClosed(id)) return;

@@ -1,4 +1,5 @@
 /** Runs one program under every kind of lock. A `// ! messageId` comment marks each line that is reported. */
+import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
 import { setUp } from '../project/support.js';
 
@@ -29,12 +30,19 @@ const LOCKS: Readonly<Record<string, (code: string) => string>> = {
     code.replaceAll(/locked\((.*?), (.*?),/g, 'locks.withLock($1, { ttlMs: $2, renew: false },'),
 };
 
-export const openProgram = (code: string): ReturnType<typeof setUp> =>
-  setUp({
-    'main.ts': IMPORTS + code,
-    'lock.ts': IMPORTS + HAND_WRITTEN,
-    'package.json': '{ "dependencies": { "lockproof": "*" } }',
-  });
+const DETACHED_WORK: HostConfig = {
+  rules: { 'lockproof/no-ignored-lease-loss': ['error', { checkDetachedWork: true }] },
+};
+
+export const openProgram = (code: string, config = DETACHED_WORK): ReturnType<typeof setUp> =>
+  setUp(
+    {
+      'main.ts': IMPORTS + code,
+      'lock.ts': IMPORTS + HAND_WRITTEN,
+      'package.json': '{ "dependencies": { "lockproof": "*" } }',
+    },
+    { configFor: () => config },
+  );
 
 export const handler = (body: string): string =>
   `export async function handle(id, amount) {\n  const key = 'wallet:lock:' + id;\n  ${body}\n}`;

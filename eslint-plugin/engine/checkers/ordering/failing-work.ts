@@ -32,11 +32,15 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
 /** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
 function mayFail(event: TraceEvent): boolean {
   const { scope, site, result, values } = event;
-  if (!result || !scope.run.settledAt.has(result.id)) return false;
+  if (!result) return false;
+  const use = promiseUseOf(site);
+  // Only the last link of a query builder's chain does I/O.
+  const isSynchronous =
+    use === 'kept' && (site.parent?.type === 'MemberExpression' || !scope.activation.fn?.async);
+  if (use !== 'awaited' && (isSynchronous || !scope.run.settledAt.has(result.id))) return false;
   const method = methodOf(event);
   const isAccessor = values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method);
-  const isSynchronous = promiseUseOf(site) === 'kept' && !scope.activation.fn?.async;
-  return !isAccessor && !isSynchronous && !method.startsWith('schedule');
+  return !isAccessor && !method.startsWith('schedule');
 }
 
 export function replayWithFailure(section: Section, call: TraceEvent): Section | null {
