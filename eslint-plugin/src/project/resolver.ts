@@ -1,7 +1,7 @@
 /** Resolves imports to the project's own source files. Installed packages are never followed. */
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { lazy } from '../once.js';
 import { Cache, type Inputs } from './cache.js';
 import { foldersAbove, realPath } from './files.js';
@@ -29,6 +29,7 @@ export class ModuleResolver {
   private readonly store: FileStore;
   private readonly listPackages: (from: string) => readonly string[];
   private readonly resolved: Cache<string | null>;
+  private readonly nearest: Cache<string | null>;
   private readonly aliases: Cache<AliasMatcher>;
   private readonly manifests: Cache<Readonly<Record<string, unknown>>>;
 
@@ -37,6 +38,7 @@ export class ModuleResolver {
     this.store = store;
     this.listPackages = listPackages;
     this.resolved = new Cache(inputs, 10_000);
+    this.nearest = new Cache(inputs, 10_000);
     this.aliases = new Cache(inputs, Infinity);
     this.manifests = new Cache(inputs, Infinity);
   }
@@ -48,6 +50,7 @@ export class ModuleResolver {
     if (!isRelative && needsFrontend(languageOfFile(from))) return null;
     const folder = dirname(from);
     this.resolved.trim();
+    this.nearest.trim();
     return this.resolved.get(`${folder}\n${specifier}`, () =>
       isRelative
         ? this.resolvePath(join(folder, specifier))
@@ -113,10 +116,11 @@ export class ModuleResolver {
   private findSource(paths: readonly string[]): string | null {
     for (const path of paths) {
       const stem = path.replace(/\.[cm]?jsx?$/, '');
+      const folder = join(path, sep);
       const found = [
         ...(languageOfFile(path) ? [path] : []),
         ...EXTENSIONS.map((extension) => `${stem}.${extension}`),
-        ...EXTENSIONS.map((extension) => join(path, `index.${extension}`)),
+        ...EXTENSIONS.map((extension) => `${folder}index.${extension}`),
       ].find((candidate) => this.store.isFile(candidate));
       if (found !== undefined) return found;
     }
@@ -124,8 +128,13 @@ export class ModuleResolver {
   }
 
   private findNearest(from: string, names: readonly string[]): string | null {
-    const paths = foldersAbove(from).flatMap((folder) => names.map((name) => join(folder, name)));
-    return paths.find(this.store.exists) ?? null;
+    const folder = dirname(from);
+    if (folder === from) return null;
+    return this.nearest.get(
+      `${folder}\n${names.join()}`,
+      () =>
+        names.map((name) => join(folder, name)).find(this.store.exists) ?? this.findNearest(folder, names),
+    );
   }
 
   private readManifest(folder: string): Readonly<Record<string, unknown>> {

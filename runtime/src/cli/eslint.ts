@@ -13,8 +13,8 @@ export type ConfigKind = 'flat' | 'eslintrc';
 
 /** The configuration file of one kind that stands directly in a folder. */
 export function findEslintConfig(folder: string, kind: ConfigKind): string | undefined {
-  const file = (kind === 'flat' ? FLAT : ESLINTRC).map((name) => join(folder, name)).find(existsSync);
-  if (file !== undefined || kind === 'flat') return file;
+  const file = (kind === 'flat' ? FLAT : ESLINTRC).find((name) => existsSync(`${folder}/${name}`));
+  if (file !== undefined || kind === 'flat') return file && join(folder, file);
   const manifest = join(folder, 'package.json');
   return readOrEmpty(manifest).includes('"eslintConfig"') ? manifest : undefined;
 }

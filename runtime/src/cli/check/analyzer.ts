@@ -1,4 +1,5 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
+import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type {
   FileSummary,
@@ -88,11 +89,14 @@ export class Analyzer {
   }
 
   #isRuntimeInstallable(path: string): boolean {
-    let isInstallable = this.#canAddRuntime.get(dirname(path));
+    const folder = dirname(path);
+    let isInstallable = this.#canAddRuntime.get(folder);
     if (isInstallable === undefined) {
-      const manifest = manifestFor(path);
-      isInstallable = manifest !== null && findRuntimeSpec(manifest) !== null;
-      this.#canAddRuntime.set(dirname(path), isInstallable);
+      const manifest = existsSync(`${folder}/package.json`) ? manifestFor(path) : null;
+      isInstallable = manifest
+        ? findRuntimeSpec(manifest) !== null
+        : folder !== path && this.#isRuntimeInstallable(folder);
+      this.#canAddRuntime.set(folder, isInstallable);
     }
     return isInstallable;
   }
