@@ -29,7 +29,7 @@ test('what a menu offers fits on one line, and shows no signs that only a render
 });
 
 test.each(Object.keys(plugin.rules))('%s', (rule) => {
-  const blocks = (readPage(rule, 'en')?.blocks ?? []).filter(({ kind }) => kind === 'wrong');
+  const blocks = readPage(rule, 'en').blocks.filter(({ kind }) => kind === 'wrong');
   expect(blocks).not.toEqual([]);
   for (const block of blocks) {
     const english = messagesOf(inLanguage(block, 'en'), rule);

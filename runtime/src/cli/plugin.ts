@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type * as ProjectModule from 'eslint-plugin-lockproof/project';
 import { Problem } from './command.js';
-import { findPackage, packageFolder } from './project.js';
+import { findPackage, INSTALL_GUIDE, packageFolder } from './project.js';
 import type { Texts } from './texts/index.js';
 
 export const PLUGIN = 'eslint-plugin-lockproof';
@@ -15,7 +15,7 @@ export function findModel(texts: Texts): string {
     const url = findPackage(`${PLUGIN}/project`, folder);
     if (url !== null) return url;
   }
-  throw new Problem(texts.missingPackage(PLUGIN, join(packageFolder, 'docs/cli.md')));
+  throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
 }
 
 export const loadModel = (texts: Texts): Promise<Model> => import(findModel(texts)) as Promise<Model>;

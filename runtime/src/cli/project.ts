@@ -10,6 +10,7 @@ const require = createRequire(import.meta.url);
 export const { version } = require('lockproof/package.json') as { version: string };
 /** Where this package is installed. */
 export const packageFolder = dirname(require.resolve('lockproof/package.json'));
+export const INSTALL_GUIDE = join(packageFolder, 'docs/cli.md');
 
 /**
  * Resolves a package as the project's code would.

@@ -84,7 +84,7 @@ test('without lockproof in the project it says how to install it', async () => {
   const folder = project([], { 'src/lock.js': RIGHT });
   const { code, stderr } = await lockproofHere(['init-test', 'src/lock.js'], { cwd: folder });
   expect(code).toBe(2);
-  expect(stderr).toContain('npm install --save-dev lockproof');
+  expect(stderr).toContain('Install it from its tarball');
 });
 
 test.each(['race.test.mjs', 'race.test.cjs'])(

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ARG, readArgs } from '../args.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
-import { findPackage, installing, writeInto } from '../project.js';
+import { findPackage, INSTALL_GUIDE, writeInto } from '../project.js';
 import { resolveModule } from '../prove/load-module.js';
 import { planTest } from './plan.js';
 import { COMMANDS } from './template.js';
@@ -22,7 +22,7 @@ export const command = defineCommand({ out: { type: 'string', value: 'FILE' }, a
     runner,
   } = planTest(file, texts, { args: readArgs(values.arg, texts), out: values.out });
   if (findPackage('lockproof/testing', file) === null) {
-    throw new Problem(texts['init-test'].notInstalled(installing(['lockproof'])));
+    throw new Problem(texts.missingPackage('lockproof', INSTALL_GUIDE));
   }
   const shown = relative(process.cwd(), out);
   if (existsSync(out)) throw new Problem(texts['init-test'].exists(shown));

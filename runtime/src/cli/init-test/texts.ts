@@ -16,10 +16,6 @@ export const catalog = {
   },
   examples: ['lockproof init-test src/lock.js'],
 
-  notInstalled: message({
-    en: (install: string) => `the test needs lockproof in this project: ${install}`,
-    zh: (install) => `生成的测试依赖 lockproof，请先安装：${install}`,
-  }),
   invalidManifest: message({
     en: (file: string, reason: string) => `cannot read ${file}: ${reason}`,
     zh: (file, reason) => `无法读取 ${file}：${reason}`,
