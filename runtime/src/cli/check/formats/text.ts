@@ -116,12 +116,15 @@ function formatFindings(
     const isFramed = [...framed, findings[index - 1]].some(
       (other) => other?.path === finding.path && other.line === finding.line,
     );
+    const lastError = findings.findLast(
+      (other, at) => at <= index && fixIds[at] === fixIds[index] && other.severity === 'error',
+    );
     return [
       `${formatPosition(finding)}  ${level}  ${terminal.styled('dim', rule)}`,
       ...(isFramed ? [] : drawFrame(finding, run)),
       paragraph(message, run),
       ...formatRace(finding, run),
-      ...(fixIds[index] === fixIds[index + 1] ? [] : formatNextStep(finding, run)),
+      ...(fixIds[index] === fixIds[index + 1] ? [] : formatNextStep(lastError ?? finding, run)),
     ];
   });
 }
