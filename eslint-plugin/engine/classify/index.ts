@@ -89,15 +89,16 @@ const catchesAround = (command: Command, program: Program): Node[] =>
 
 function classifyPaired(keys: readonly KeyOnPath[], assumedLocks: ReadonlySet<string>): ClassifiedKey[] {
   const attempts = new Map<string, number>();
-  const results: ClassifiedKey[] = [];
+  const classified: ClassifiedKey[] = [];
   for (const key of keys.filter((each) => mutationsOf(each).length > 0)) {
     const signature = callSiteSignature(key);
     const count = attempts.get(signature) ?? 0;
     if (count >= MAX_ATTEMPTS) continue;
     const result = classifyKey(key, assumedLocks.has(key.keyState.pattern));
     attempts.set(signature, result.verdict === 'confirmed' ? MAX_ATTEMPTS : count + 1);
-    results.push(result);
+    classified.push(result);
   }
+  const results = classified.map((key) => deferToCallers(key, classified));
   const confirmed = confirmedPatterns(results);
   const acquires = new Set(results.filter(({ verdict }) => verdict === 'confirmed').map(acquireId));
   const isOtherExit = (key: KeyOnPath): boolean =>
@@ -109,6 +110,21 @@ function classifyPaired(keys: readonly KeyOnPath[], assumedLocks: ReadonlySet<st
       ? classifyKey(key, true)
       : key,
   );
+}
+
+/** An `acquire` and a `release` are a lock by name only. If every caller releases only after a failure, they manage a marker. */
+function deferToCallers(key: ClassifiedKey, all: readonly ClassifiedKey[]): ClassifiedKey {
+  if (key.evidence[0]?.name !== 'pairedRelease') return key;
+  const callers = all.filter(
+    ({ keyState, baselineTrace }) =>
+      keyState.acquire.site === key.keyState.acquire.site &&
+      keyState.pattern === key.keyState.pattern &&
+      baselineTrace.plan.steps.length === 1,
+  );
+  const isMarker = callers.every(
+    ({ verdict, evidence }) => verdict === 'notALock' && evidence[0]?.name === 'releasedOnlyOnFailure',
+  );
+  return isMarker && callers[0] ? { ...key, verdict: 'notALock', evidence: callers[0].evidence } : key;
 }
 
 function classifyReleaseOnly(

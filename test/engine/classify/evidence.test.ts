@@ -82,6 +82,13 @@ test.each([
       `${ACQUIRE.replace("'1'", 'JSON.stringify(input)')} await pack(id); setTimeout(() => redis.del(key), 5000);`,
     ),
   ],
+  [
+    'notALock releasedOnlyOnFailure',
+    pair('acquire', 'release') +
+      request(
+        'if (!(await acquire(id))) return; try { await pack(id); } catch (e) { await release(id); throw e; }',
+      ),
+  ],
   ['likely keptOnSuccess', request(UNDONE_ON_FAILURE, 'lock')],
   ['likely lockName', request('try { await pack(id); } finally { await redis.del(key); }', 'lock')],
   ['undecided unclearDelete', pair('board', 'alight')],
