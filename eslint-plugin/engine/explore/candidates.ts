@@ -13,8 +13,7 @@ export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {
   if (creationKind(keyState) !== 'write' || isDeclaredLock(keyState.acquire, keyState.key, baselineTrace))
     return true;
   // A lock may get its token from an external call, as a cache gets its data.
-  if (storesCallResult(keyState))
-    return isLockFunctionName(callerNames(keyState.acquire)[0]) || isCalledLockKey(keyState.acquire);
+  if (storesCallResult(keyState)) return isLockFunctionName(callerNames(keyState.acquire)[0]);
   const names = [...entryNames(baselineTrace), ...callerNames(keyState.acquire)];
   const hasLockName =
     names.some(isAcquireName) ||
