@@ -33,7 +33,7 @@ export function checkIgnoredLoss({
     const { command } = use;
     if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
       continue;
-    const renews = hasEffect(use, 'extend');
+    const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
     // After failed work, or none, a loss has no consequence.
     if (
       !renews &&
@@ -65,6 +65,15 @@ export function checkIgnoredLoss({
   }
 }
 
+/** The release script of a re-entrant lock renews the key while holds remain, and deletes it on another path. */
+const isCountedRelease = ({ name, site, written: [script] }: Command, traces: readonly Trace[]): boolean =>
+  name === 'eval' &&
+  script?.kind === 'constant' &&
+  /hincrby/i.test(String(script.value)) &&
+  traces.some(({ commands }) =>
+    commands.some((other) => other.site === site && other.effects.some(({ kind }) => kind === 'delete')),
+  );
+
 const isReleasedWithoutWork = (baselineTrace: Trace, { acquire }: KeyState, release: Command): boolean =>
   stepIndexOf(baselineTrace, acquire) === stepIndexOf(baselineTrace, release) &&
   !baselineTrace.events
@@ -72,7 +81,7 @@ const isReleasedWithoutWork = (baselineTrace: Trace, { acquire }: KeyState, rele
     .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
 
 /** An acquiring function that normally returns its token releases only to abandon the attempt, before any work. */
-const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>
+export const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>
   callStack(release).includes(acquire.activation) &&
   traces.some(({ server, stepResults }) =>
     server.keyStates.some(

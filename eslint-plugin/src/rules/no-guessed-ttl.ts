@@ -61,14 +61,14 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
       zh: '{{key}} 的 TTL 是 {{ms}} 毫秒，而业务耗时的 P99 是 {{p99}} 毫秒：每一百个请求里，就有一个以上会在丢锁之后继续执行。',
     },
   },
-  check({ sourceCode, locks, options, report }) {
+  check({ sourceCode, filename, locks, options, report }) {
     const wrongUnits = orderingProblems(locks, 'wrongUnit');
     for (const problem of wrongUnits)
       report({
         ...problem,
         data: {
           ttl: quoteTtl(sourceCode.getText(problem.node), problem.finding),
-          ...describeWrongUnit(problem.finding),
+          ...describeWrongUnit(problem.finding, filename),
         },
       });
     for (const problem of orderingProblems(locks, 'waitExceedsTtl')) {
@@ -112,7 +112,10 @@ function listConstantTtls(locks: Locks) {
 const quoteTtl = (text: string, { site, keyState: { acquire, ttl } }: Finding): string =>
   quote(acquire.callStack.includes(site) && ttl?.value.kind === 'constant' ? String(ttl.value.value) : text);
 
-function describeWrongUnit({ details, keyState }: Finding): { meant: Text; consequence: Text } {
+function describeWrongUnit(
+  { details, keyState, site }: Finding,
+  filename: string,
+): { meant: Text; consequence: Text } {
   if (details?.msPerUnit !== 1)
     return {
       meant: { en: 'seconds, not milliseconds', zh: '秒，而不是毫秒' },
@@ -121,10 +124,15 @@ function describeWrongUnit({ details, keyState }: Finding): { meant: Text; conse
         zh: '持有者崩溃后，其他请求的等待时间是预期的 1000 倍',
       },
     };
+  // Go's libraries and its SET take a `time.Duration`.
+  const isNanoseconds =
+    filename.endsWith('.go') && keyState.expiry?.name !== 'eval' && site.type === 'Literal';
   const isRejected =
     keyState.acquire.library === 'lockproof' && (details.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
   return {
-    meant: { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
+    meant: isNanoseconds
+      ? { en: 'nanoseconds', zh: '纳秒' }
+      : { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
     consequence: isRejected
       ? {
           en: 'the runtime rejects so short a TTL, so every acquire fails',

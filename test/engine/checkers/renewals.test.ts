@@ -45,3 +45,18 @@ expectMarked(['deafLoop'], {
         for (const row of rows) { if (signal.aborted) throw signal.error; await save(row); }
       });`,
 });
+
+expectMarked(['droppedRenewal', 'uncheckedRelease'], {
+  'a counted release is no renewal, although it sets the TTL while holds remain': `${START}
+    const HOLD = "if redis.call('exists', KEYS[1]) == 0 or redis.call('hexists', KEYS[1], ARGV[1]) == 1 then " +
+      "redis.call('hincrby', KEYS[1], ARGV[1], 1) return redis.call('expire', KEYS[1], 8) end";
+    const DROP = "if redis.call('hexists', KEYS[1], ARGV[1]) == 1 then local left = redis.call('hincrby', KEYS[1], ARGV[1], -1) " +
+      "if left > 0 then return redis.call('expire', KEYS[1], 8) end return redis.call('del', KEYS[1]) end";
+    export const acquire = (key, token) => redis.eval(HOLD, 1, key, token);
+    export async function release(key, token) { await redis.eval(DROP, 1, key, token); } // ! uncheckedRelease
+    export async function exportAll(load) {
+      const token = randomUUID();
+      if (!(await acquire('export:lock', token))) return;
+      try { await load(); } finally { await release('export:lock', token); }
+    }`,
+});

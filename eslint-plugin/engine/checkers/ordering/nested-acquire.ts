@@ -24,7 +24,8 @@ export function checkNestedAcquire(section: Section): void {
   )?.command;
   if (!inner || (!release && creationKind(keyState) !== 'acquire') || mayReenter(section, inner)) return;
   // A key that stays set after a normal end is a marker, which is meant to refuse a repetition.
-  if (!release && !baselineTrace.stopped && !baselineTrace.stepResults.some(({ threw }) => threw)) return;
+  const endsNormally = !baselineTrace.stopped && !baselineTrace.stepResults.some(({ threw }) => threw);
+  if (!release && endsNormally && !inner.library) return;
   // A request that waits for itself never gets to its release.
   const owner = section.owner ?? commonCall(keyState.acquire, inner);
   const author = authorOf({ ...section, owner }, inner);
