@@ -7,7 +7,7 @@ export default defineRule<'nestedAcquire' | 'lockOrder'>({
     en: 'disallow acquiring a held lock again, or two locks in opposite orders',
     zh: '禁止重复获取已持有的锁，或以相反顺序获取两把锁',
   },
-  preset: 'recommended',
+  preset: 'strict',
   level: 'warn',
   fix: 'none',
   messages: {

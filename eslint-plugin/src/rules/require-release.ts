@@ -25,6 +25,11 @@ export default defineRule<
       default: true,
       recommended: false,
     },
+    checkFloatingRelease: {
+      schema: { type: 'boolean', description: 'Also report a release that nothing awaits or catches.' },
+      default: false,
+      strict: true,
+    },
   },
   messages: {
     cancellableRelease: {
@@ -65,7 +70,7 @@ export default defineRule<
       if (options.checkBackOff || !mayBeBackOff(leak.finding))
         report({ ...leak, data: { ...leak.data, consequence: describeLeak(leak.finding) } });
     // Only JavaScript has unhandled rejections.
-    if (!language) orderingProblems(locks, 'floatingRelease').forEach(report);
+    if (!language && options.checkFloatingRelease) orderingProblems(locks, 'floatingRelease').forEach(report);
   },
 });
 

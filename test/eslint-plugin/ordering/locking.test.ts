@@ -1,7 +1,7 @@
 /** Keys, nesting, releases, TTLs and scripts that keep a lock from doing its job. */
 import { expect, test } from 'vitest';
 import { setUp } from '../project/support.js';
-import { expectReports } from './support.js';
+import { expectReports, handler, openProgram } from './support.js';
 
 expectReports('require-shared-key', {
   'a UUID': `
@@ -341,4 +341,12 @@ test('reports an undeclared variable in a Lua file, unless an include may declar
   const { findings } = setUp({ 'unlock.lua': script, 'jobs/unlock.lua': `--- @include "keys"\n${script}` });
   expect(await findings('unlock.lua')).toContain('1 undefinedVariable');
   expect(await findings('jobs/unlock.lua')).not.toContain('2 undefinedVariable');
+});
+
+test('recommended leaves nested acquires and floating releases to strict', async () => {
+  const code = handler(`const lock = await redlock.acquire([key], 8000);
+    try { await redlock.using([key], 8000, mail.send); }
+    finally { lock.release(); }`);
+  expect(await openProgram(code, {}).findings('main.ts')).toEqual([]);
+  expect(await openProgram(code).findings('main.ts')).toEqual(['11 nestedAcquire', '12 floatingRelease']);
 });

@@ -30,11 +30,16 @@ const LOCKS: Readonly<Record<string, (code: string) => string>> = {
     code.replaceAll(/locked\((.*?), (.*?),/g, 'locks.withLock($1, { ttlMs: $2, renew: false },'),
 };
 
-const DETACHED_WORK: HostConfig = {
-  rules: { 'lockproof/no-ignored-lease-loss': ['error', { checkDetachedWork: true }] },
+/** The ordering checks that `recommended` leaves to `strict`. */
+const STRICT_CHECKS: HostConfig = {
+  rules: {
+    'lockproof/no-ignored-lease-loss': ['error', { checkDetachedWork: true }],
+    'lockproof/no-nested-acquire': 'warn',
+    'lockproof/require-release': ['warn', { checkBackOff: false, checkFloatingRelease: true }],
+  },
 };
 
-export const openProgram = (code: string, config = DETACHED_WORK): ReturnType<typeof setUp> =>
+export const openProgram = (code: string, config = STRICT_CHECKS): ReturnType<typeof setUp> =>
   setUp(
     {
       'main.ts': IMPORTS + code,
