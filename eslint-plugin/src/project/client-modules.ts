@@ -37,7 +37,7 @@ export function libraryBehind(
   return another ? null : (library ?? null);
 }
 
-/** Does a class, an object or a type in a part of a program have a method of this name? */
+/** True if a class, object or type below `part` declares the method. */
 const definesMethod = (part: Node, method: string): boolean =>
   ((part.type === 'Property' || part.type === 'MethodDefinition' || part.type === 'TSMethodSignature') &&
     propertyName(part.key) === method) ||
@@ -74,7 +74,7 @@ function clientOfName(file: File, name: string, field: string | null, depth: num
   return isShape && !onlyLibrary(file.program) ? false : null;
 }
 
-/** The name that a type or a class is made from. */
+/** The name that a type or class extends or aliases. */
 function baseOf(type: Node): string | null {
   switch (type.type) {
     case 'ClassDeclaration':
@@ -120,7 +120,7 @@ export function onlyLibrary({ body }: Program): Library | null {
   return another ? null : (library ?? null);
 }
 
-/** The module that an expression, or what it was made by, is imported from. */
+/** The module that an expression, or its factory, is imported from. */
 export function moduleOf(sourceCode: SourceCode, expression: Node, depth = DEPTH): string | null {
   if (depth === 0) return null;
   const node = unwrap(expression);

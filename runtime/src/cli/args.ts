@@ -1,4 +1,4 @@
-/** `--arg NAME=VALUE`: what the user's lock functions are called with, beside what belongs to the lock. */
+/** `--arg NAME=VALUE`: further arguments for the user's lock functions. */
 import { Problem } from './command.js';
 import type { Texts } from './texts/index.js';
 
