@@ -34,6 +34,20 @@ test.each([
     [SET, 'if (!amount) return;', 'await mail.send();', RELEASE],
     '  try {\n    if (!amount) return;\n    await mail.send();\n  } finally {\n',
   ],
+  [
+    'leavesLocked',
+    [
+      ACQUIRE,
+      'const due = amount.due;',
+      'if (!due) return;',
+      'try {',
+      '  await mail.send(due);',
+      '} finally {',
+      '  await lock.release();',
+      '}',
+    ],
+    '  try {\n    const due = amount.due;\n    if (!due) return;\n    await mail.send(due);\n  } finally {\n',
+  ],
   ['wrongUnit', [SET.replace("'PX', 8000", "'EX', 30 * 1000"), RELEASE], "'EX', 30,"],
   [
     'wrongUnit',
@@ -68,6 +82,38 @@ test.each([
     'an async forEach',
     'unawaitedWork',
     [ACQUIRE, 'amount.forEach(async (part) => { await mail.send(part); });', 'await lock.release();'],
+  ],
+  [
+    'a timer',
+    'unawaitedWork',
+    [ACQUIRE, 'setTimeout(async () => { await mail.send(); }, 10);', 'await lock.release();'],
+  ],
+  [
+    'a query with a callback',
+    'unawaitedWork',
+    [
+      ACQUIRE,
+      "pool.query('UPDATE wallets SET amount = 0', (error) => console.log(error));",
+      'await lock.release();',
+    ],
+  ],
+  [
+    'a catch that would swallow the throw',
+    'leavesLocked',
+    [
+      ACQUIRE,
+      'if (!amount) throw new Error();',
+      'try { await mail.send(); } catch {} finally { await lock.release(); }',
+    ],
+  ],
+  [
+    'a name that the try declares again',
+    'leavesLocked',
+    [
+      ACQUIRE,
+      'if (!amount) return;',
+      'try { const amount = 1; await mail.send(amount); } finally { await lock.release(); }',
+    ],
   ],
   [
     'a variable that is read after the release',

@@ -84,6 +84,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
 const GLOBALS = [
   'Boolean',
   'Error',
+  'Math',
   'Number',
   'Promise',
   'String',

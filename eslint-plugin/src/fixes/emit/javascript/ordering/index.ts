@@ -1,9 +1,10 @@
 /** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
-import { functionOf, propertyName, unwrap } from '../../../../syntax/ast.js';
+import { functionOf, isFunction, propertyName, unwrap } from '../../../../syntax/ast.js';
+import { resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import { Obstacle, type Candidate } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
-import { textOf } from '../flow/workspace.js';
+import { sourceOf, textOf } from '../flow/workspace.js';
 import { awaitWork } from '../local/control-flow.js';
 import { swapInRuntime } from '../lock/index.js';
 import { append, operandText, prepend, replace } from '../text/edits.js';
@@ -23,13 +24,20 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
   wrongUnit: correctUnit,
 };
 
-/** These return no promise of their callbacks. */
-const isIteration = (node: Node): boolean =>
-  node.type === 'CallExpression' && /^(?:forEach|map)$/.test(propertyName(node.callee) ?? '');
+/** Iterations, timers and Node-style calls return no promise of their callbacks, so awaiting them waits for nothing. */
+function mayDropCallback(node: Node): boolean {
+  if (node.type !== 'CallExpression') return false;
+  const method = propertyName(node.callee) ?? '';
+  if (/^(?:then|catch|finally|\$?transaction)$/.test(method)) return false;
+  return (
+    /^(?:forEach|map)$/.test(method) ||
+    node.arguments.some((argument) => isFunction(resolve(sourceOf(node), argument)))
+  );
+}
 
 const canAwait = ({ node }: FixRequest): boolean =>
   functionOf(node)?.async === true &&
-  !isIteration(node) &&
+  !mayDropCallback(node) &&
   /^(?:Expression|Return)Statement$/.test(node.parent?.type ?? '');
 
 /** A bare `await` would let a failed release replace the result of finished work. */

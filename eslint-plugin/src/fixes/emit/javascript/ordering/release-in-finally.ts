@@ -1,6 +1,6 @@
 /** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
 import { leaves } from '../../../../syntax/ast.js';
-import type { Node } from '../../../../types.js';
+import type { Node, TSESTree } from '../../../../types.js';
 import type { Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
@@ -8,15 +8,18 @@ import { indentRange, lines, prepend, replaceRange, statementOf, statementsIn } 
 
 export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
   const release = finding?.details?.release && statementOf(finding.details.release);
-  const body = release && statementsIn(release.parent);
-  if (!finding || !lock || !release?.parent || !body || !canRunInFinally(release)) return null;
-  const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(release));
+  if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
+  const existing = tryThatOnlyRuns(release);
+  const end = existing ?? release;
+  const body = statementsIn(end.parent) ?? [];
+  const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
   const [first] = work;
-  if (!first || first.loc.start.line === release.loc.start.line) return null;
+  if (!first || first.loc.start.line === end.loc.start.line) return null;
   const releases = lock.commands.flatMap(({ command, effect }) =>
     effect.kind === 'delete' ? command.callStack : [],
   );
   if (work.some((statement) => releases.some((call) => isWithin(call, statement)))) return null;
+  if (existing) return moveIntoTry(first, work, existing);
   const last = body.at(-1);
   // `return result` after the release moves into the block that declares `result`.
   const moved =
@@ -39,6 +42,45 @@ export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
       prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
       ...indentRange(release, release.range),
       replaceRange(release, [release.range[1], (movesReturn ? moved : release).range[1]], lines('', '}')),
+    ],
+    caveats: [{ change: 'releasesOnError' }],
+  };
+}
+
+/** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
+function tryThatOnlyRuns({ parent: block }: Node): TSESTree.TryStatement | null {
+  const statement = block?.parent;
+  return statement?.type === 'TryStatement' &&
+    !statement.handler &&
+    statement.finalizer === block &&
+    statement.finalizer.body.length === 1
+    ? statement
+    : null;
+}
+
+function moveIntoTry(
+  first: Node,
+  work: readonly Node[],
+  { block, range, parent }: TSESTree.TryStatement,
+): Draft | null {
+  const source = sourceOf(block);
+  const [next] = block.body;
+  if (!next || source.getCommentsBefore(next).length + source.getCommentsBefore(block).length > 0)
+    return null;
+  const declared = new Set(
+    block.body.flatMap((node) => source.getDeclaredVariables(node)).map(({ name }) => name),
+  );
+  const isShadowed = work
+    .flatMap((node) => nodesIn(node))
+    .some((node) => node.type === 'Identifier' && declared.has(node.name));
+  const escapes = referencesTo(work).some(({ range: [at] }) => at < first.range[0] || at >= block.range[1]);
+  if (isShadowed || escapes) return null;
+  return {
+    title: 'releaseInFinally',
+    edits: [
+      prepend(first, lines('try {', '\t')),
+      ...indentRange(parent, [first.range[0], range[0]]),
+      replaceRange(block, [range[0], next.range[0]], lines('\t')),
     ],
     caveats: [{ change: 'releasesOnError' }],
   };
