@@ -1,7 +1,7 @@
 /** Finds the lock behind one of ESLint's messages, which have no room for it. */
 import type { Linter } from 'eslint';
 import type { Report } from '../define-rule.js';
-import { partsOf, partsOfTaking } from '../fixes/apart.js';
+import { describeParts, partsOf } from '../fixes/apart.js';
 import { groupCommands } from '../locks/groups.js';
 import type { Lock } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
@@ -11,7 +11,6 @@ import type { OpenFile } from '../open-file.js';
 import type { LockOutline, LockParts } from '../outline.js';
 import type { FileLocks } from '../deprecated.js';
 import type { LockRace } from '../race.js';
-import type { SourceCode } from '../types.js';
 import { findLintedFile } from './linted-file.js';
 
 type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;
@@ -26,7 +25,7 @@ export function rememberReport(ruleId: string, file: OpenFile, report: Report): 
   reportsOf(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
 }
 
-function findReport(sourceCode: object, message: Message): (Report & { lock: Lock }) | null {
+function findReport(sourceCode: object, message: Message): (Report & { file: OpenFile; lock: Lock }) | null {
   const report = reportsOf(sourceCode).get(idOf(message));
   const lock = report && (report.lock ?? report.file.locks().at(report.node));
   return lock ? { ...report, lock } : null;
@@ -45,7 +44,7 @@ export function raceBehind(sourceCode: object, message: Message): LockRace | nul
 
 export function partsBehind(sourceCode: object, message: Message, filename: string): LockParts | null {
   const report = findReport(sourceCode, message);
-  return report && partsOf({ sourceCode: sourceCode as SourceCode, filename, lock: report.lock });
+  return report && partsOf({ ...report.file, path: filename }, report.lock);
 }
 
 export function partsOfKey(sourceCode: object, pattern: string, filename: string): LockParts | null {
@@ -53,8 +52,10 @@ export function partsOfKey(sourceCode: object, pattern: string, filename: string
   if (!file) return null;
   const { unpaired, locks } = file.locks();
   const kept = locks.flatMap(({ acquire, releases }) => (acquire && releases.length === 0 ? [acquire] : []));
-  const acquire = [...unpaired.acquires.map(({ act }) => act), ...kept].find((act) => act.pattern === pattern);
-  return acquire ? partsOfTaking(file.facts().sourceCode, filename, acquire) : null;
+  const acquire = [...unpaired.acquires.map(({ act }) => act), ...kept].find(
+    (act) => act.pattern === pattern,
+  );
+  return acquire ? describeParts({ ...file, path: filename }, acquire, []) : null;
 }
 
 export function locksIn(sourceCode: object, messages: readonly Linter.LintMessage[]): FileLocks | null {

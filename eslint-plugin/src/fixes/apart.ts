@@ -1,47 +1,77 @@
-/** Describes a lock for the deprecated `over-files` entry, whose worker finds it again by the range of a release. */
+/** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
 import type { Act, Lock } from '../locks/index.js';
+import type { OpenFile } from '../open-file.js';
 import type { LockParts } from '../outline.js';
+import { attempt } from '../project/errors.js';
 import { functionOf } from '../syntax/ast.js';
-import type { SourceCode } from '../types.js';
+import { isDropped } from './emit/javascript/flow/replies.js';
+import { isScript, isTypeScript, openWorkspace, textOf } from './emit/javascript/flow/workspace.js';
+import { ensureImport } from './emit/javascript/import/index.js';
+import { ttlOf } from './emit/javascript/lock/atomic-call.js';
+import { identifyClient } from './emit/javascript/lock/client.js';
+import { RUNTIME } from './manifest.js';
 
-/** Null unless one function acquires the lock and others delete it unchecked. */
-export function partsOf({
-  sourceCode,
-  filename,
-  lock,
-}: {
-  sourceCode: SourceCode;
-  filename: string;
-  lock: Lock;
-}): LockParts | null {
-  const { acquire, releases, elsewhere } = lock;
+/** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */
+export function partsOf(
+  file: OpenFile,
+  { acquire, releases, renewals, reads, elsewhere }: Lock,
+): LockParts | null {
   const [release] = releases;
   const isSplit = releases.every(
-    ({ compares, call }) => !compares && functionOf(call) !== (acquire && functionOf(acquire.call)),
+    ({ compares, call, command }) =>
+      !compares && command?.keys.length === 1 && functionOf(call) !== (acquire && functionOf(acquire.call)),
   );
-  if (!release || !isSplit) return null;
-  const parts = {
-    ...partsOfTaking(sourceCode, filename, acquire ?? release),
-    releases: releases.map(({ call }) => call.range),
-  };
-  if (acquire) return parts;
-  return elsewhere && release.pattern && /\.[cm]?[jt]sx?$/.test(elsewhere)
-    ? { ...parts, acquire: null, takenIn: { file: elsewhere, pattern: release.pattern } }
+  if (!release || !isSplit || renewals.length + reads.length > 0) return null;
+  const parts = describeParts(file, acquire, releases);
+  if (acquire || !parts) return parts;
+  return elsewhere && release.pattern && isScript(elsewhere)
+    ? { ...parts, takenIn: { file: elsewhere, pattern: release.pattern } }
     : null;
 }
 
-export const partsOfTaking = (
-  sourceCode: SourceCode,
-  file: string,
-  { call, key, library }: Act,
-): LockParts => ({
-  file,
-  id: key,
-  isSafe: !!library,
-  acquire: { range: call.range, text: sourceCode.getText(call) },
-  takenIn: null,
-  releases: [],
-  releaseLease: 'releaseLease',
-  leaseType: '',
-  edits: [],
-});
+export function describeParts(
+  file: OpenFile,
+  acquire: Act | null,
+  releases: readonly Act[],
+): LockParts | null {
+  const first = acquire ?? releases[0];
+  if (!first || file.language) return null;
+  openWorkspace(file);
+  const lease = acquire && describeLease(acquire);
+  const imported = ensureImport(file.facts().sourceCode, {
+    source: RUNTIME,
+    names: [
+      ...(isTypeScript(first.call) ? ['LockLease'] : []),
+      ...(releases.length > 0 ? ['releaseLease'] : []),
+      ...(acquire ? ['tryAcquireLease'] : []),
+    ],
+    at: [first, ...releases].map(({ call }) => call),
+    filename: file.path,
+  });
+  if (!imported || (acquire && !lease) || !releases.every(({ call }) => isDropped(call))) return null;
+  const { LockLease = '', releaseLease = '', tryAcquireLease = '' } = imported.local;
+  const text = lease && `${tryAcquireLease}(${lease.args})`;
+  return {
+    file: file.path,
+    id: text ?? first.key,
+    isSafe: lease?.isSafe ?? true,
+    acquire: text === null ? null : { range: first.call.range, text },
+    takenIn: null,
+    releases: releases.map(({ call }) => call.range),
+    releaseLease,
+    leaseType: LockLease,
+    edits: imported.edits,
+  };
+}
+
+/** The arguments of `tryAcquireLease`; null if the runtime cannot replace this acquire. */
+function describeLease({ command, keyNode }: Act): { args: string; isSafe: boolean } | null {
+  if (!keyNode || command?.op !== 'set' || !command.receiver || command.options.get) return null;
+  const client = attempt(() => identifyClient(command));
+  const ttl = ttlOf({ command, wrappers: [] });
+  if (client instanceof Error || !ttl) return null;
+  return {
+    args: `${textOf(command.receiver)}, ${textOf(keyNode)}, { ttlMs: ${ttl.text} }`,
+    isSafe: client.certainty === 'traced' && ttl.suitsLease,
+  };
+}

@@ -18,11 +18,14 @@ export function normalizeEdits(edits: readonly Edit[]): Edit[] | null {
 }
 
 /** @param edits sorted and disjoint */
-export const applyEdits = (text: string, edits: readonly Edit[]): string =>
-  edits.reduceRight(
-    (result, { range, text: added }) => result.slice(0, range[0]) + added + result.slice(range[1]),
-    text,
-  );
+export function applyEdits(text: string, edits: readonly Edit[]): string {
+  let [result, offset] = ['', 0];
+  for (const { range, text: added } of edits) {
+    result += text.slice(offset, range[0]) + added;
+    offset = range[1];
+  }
+  return result + text.slice(offset);
+}
 
 /** A range of the new text that differs from the old one. */
 interface Difference {

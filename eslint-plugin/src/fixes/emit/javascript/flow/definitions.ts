@@ -13,7 +13,7 @@ import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree }
 import { parametersOf, resultsOf } from './functions.js';
 import { importModule, memberOf } from './members.js';
 import { callersOf } from './references.js';
-import { ancestorsOf, bindingOf, memoizePerPlan, nodesIn } from './workspace.js';
+import { ancestorsOf, bindingOf, memoizePerPlan, nodesIn, writesOf } from './workspace.js';
 
 export type Definition =
   /** The expression or declaration that creates the value. */
@@ -136,8 +136,7 @@ function evaluateVariable(identifier: Node): readonly Definition[] {
   if (node.type === 'TSImportEqualsDeclaration') return definitionsOf(node.moduleReference);
   if (node.type !== 'VariableDeclarator' && 'id' in node && node.id === name)
     return [{ kind: 'value', node }];
-  const writes = variable.references.filter((reference) => reference.isWrite());
-  const targets = new Set([name, ...writes.map((write) => write.identifier)]);
+  const targets = new Set([name, ...writesOf(variable).map((write) => write.identifier)]);
   return refine(
     [...targets].flatMap(evaluateTarget),
     name.type === 'Identifier' ? name.typeAnnotation : undefined,

@@ -1,4 +1,6 @@
 /** Finds the references to a function or constant in the whole project: the text index proposes, points-to analysis decides. */
+import { groupBy } from '../../../../groups.js';
+import { once } from '../../../../once.js';
 import { classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
@@ -83,7 +85,7 @@ class ReferenceSearch {
       this.visited.add(`${name} ${path}`);
       const program = openProgram(from, path);
       if (!program) this.unreadable.push(path);
-      else for (const node of nodesIn(program)) this.examine(node, name);
+      else for (const node of nodesByName(program).get(name) ?? []) this.examine(node, name);
     }
   }
 
@@ -117,6 +119,16 @@ class ReferenceSearch {
     for (const expression of expressions) this.unresolved.add(expression);
   }
 }
+
+/** By the export or member that a node may refer to, so that a search does not walk the whole file. */
+const nodesByName = once((program: Node) =>
+  groupBy(nodesIn(program), (node) => {
+    if (node.type === 'MemberExpression' || node.type === 'Property') return propertyName(node);
+    if (node.type === 'ExportSpecifier') return propertyName(node.local);
+    if (node.type === 'ImportSpecifier') return propertyName(node.imported);
+    return 'key' in node ? propertyName(node.key) : accessOf(node, 'default') && 'default';
+  }),
+);
 
 const isForeignArgument = ({ parent }: Node): boolean =>
   isInvocation(parent) && !textOf(parent.callee).startsWith('Object.') && !targetOf(parent.callee);

@@ -1,6 +1,7 @@
 /** The files that one plan reads. Any node of an opened file leads back to that file, so cross-file code passes nodes alone. */
 import { once } from '../../../../once.js';
 import type { OpenFile } from '../../../../open-file.js';
+import type { TextFilter } from '../../../../project/text-index.js';
 import { parentOf, walk } from '../../../../syntax/ast.js';
 import { variableOf } from '../../../../syntax/values.js';
 import type { Node, Program, SourceCode, Variable } from '../../../../types.js';
@@ -58,11 +59,15 @@ export const isTypeScript = (node: Node): boolean => /\.[cm]?tsx?$/.test(fileOf(
 export const bindingOf = (node: Node): Variable | null =>
   node.type === 'Identifier' ? variableOf(sourceOf(node), node) : null;
 
-export const readsOf = (variable: Variable): Node[] =>
-  variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier);
+const listReads = once((variable: Variable) =>
+  variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier),
+);
 
-export const isReassigned = (variable: Variable): boolean =>
-  variable.references.some((reference) => reference.isWrite() && !reference.init);
+export const readsOf = (variable: Variable): Node[] => [...listReads(variable)];
+
+export const writesOf = once((variable: Variable) => variable.references.filter((each) => each.isWrite()));
+
+export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
 
 export function decline(reason: Reason, node: Node): never {
   throw new Obstacle(reason, spanOf(node));
@@ -82,13 +87,13 @@ export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\
 
 export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
 
-/** The node's own file, and every other file with this text . */
-export function searchFiles(from: Node, text: string): string[] {
+/** The node's own file, and every other file with this text. */
+export function searchFiles(from: Node, text: string, filter?: TextFilter): string[] {
   const project = projectOf(from);
   return [
     ...new Set([
       fileOf(from).path,
-      ...project.filesContaining(text).filter((path) => includesTests(from) || !project.isTest(path)),
+      ...project.filesContaining(text, filter).filter((path) => includesTests(from) || !project.isTest(path)),
     ]),
   ];
 }

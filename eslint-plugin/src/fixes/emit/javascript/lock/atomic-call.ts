@@ -118,7 +118,10 @@ interface Ttl {
 }
 
 /** The TTL that an acquire or renewal sets; null for a deadline or a conditional EXPIRE. */
-export function ttlOf({ command: { op, options, args, call }, wrappers }: Use): Ttl | null {
+export function ttlOf({
+  command: { op, options, args, call },
+  wrappers,
+}: Pick<Use, 'command' | 'wrappers'>): Ttl | null {
   const method = /^(p?)(?:setex|expire)$/i.exec(calleeName(call) ?? '');
   const unit = op === 'set' ? options.ttl?.unit : method && (method[1] ? 'ms' : 's');
   const node = liftOperand(op === 'set' ? options.ttl?.node : call.arguments[1], wrappers);

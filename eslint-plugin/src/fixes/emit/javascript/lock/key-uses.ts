@@ -1,5 +1,6 @@
 /** Finds every place in the project that a lock's key reaches. Execution explores only some paths, so it cannot show that alone. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { once } from '../../../../once.js';
 import type { Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
 import { asParameter } from '../flow/functions.js';
@@ -22,6 +23,13 @@ export interface KeySink extends Flow {
 }
 
 const MAX_CALLER_DEPTH = 2;
+const MAX_PREFIX_CHARS = 80;
+const JOINS_SEGMENTS = new Set([
+  'ArrayExpression',
+  'BinaryExpression',
+  'CallExpression',
+  'VariableDeclarator',
+]);
 
 /** @param isInWrapper true within a function that serves any key, and may put a prefix in front of it */
 export function traceKey(
@@ -39,9 +47,14 @@ export function traceKey(
     );
   };
   const isKey = (pattern: string): boolean =>
-    patterns.some((own) => covers(own, pattern) || (hasLockWord(pattern) && covers(pattern, own)));
+    patterns.some((own) => covers(own, pattern) || (covers(pattern, own) && hasLockWord(pattern)));
   const isPartOfKey = (pattern: string): boolean =>
-    isKey(pattern) || patterns.some((own) => pattern.split('*').every((piece) => own.includes(piece)));
+    isKey(pattern) ||
+    patterns.some((own) =>
+      pattern.includes('*')
+        ? pattern.split('*').every((piece) => own.includes(piece))
+        : own.includes(pattern),
+    );
 
   const isPrefixed = (built: Flow): boolean =>
     built.stack.length > 0 && patterns.some((own) => own !== '*' && patternAt(built).endsWith(own));
@@ -53,7 +66,9 @@ export function traceKey(
   const starts = [
     ...keys,
     ...spellings.flatMap(sourcesOf),
-    ...literals.filter((node) => isPartOfKey(patternAt({ node, stack: [] }))),
+    ...literals.filter((node) =>
+      isPartOfKey(node.type === 'Literal' ? patternOfLiteral(node) : patternAt({ node, stack: [] })),
+    ),
   ];
   const sinks = traceValue(starts, (built) => isPartOfKey(patternAt(built)) || isPrefixed(built)).flatMap(
     (flow) => {
@@ -64,11 +79,14 @@ export function traceKey(
   return { sinks, unreadable };
 }
 
+const patternOfLiteral = once((node: Node) => keyPatternOf(evaluateString(node, [])));
+
 const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
 
 /** A hole stands for one segment of a key. */
 function covers(general: string, specific: string): boolean {
-  if (!/\p{L}/u.test(general)) return general === specific;
+  if (!specific.startsWith(general.slice(0, Math.max(0, general.indexOf('*'))))) return false;
+  if (!general.includes('*') || !/\p{L}/u.test(general)) return general === specific;
   return new RegExp(`^${general.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^:]+')}$`).test(specific);
 }
 
@@ -109,34 +127,38 @@ function findSegments(from: Node, text: string): Node[] {
   const last = segments.at(-1);
   if (!last || !text.includes(':')) return [];
   const spelling = new RegExp(`['"\`}:]${escapeRegExp(last)}:?['"\`$]`);
-  return searchFiles(from, last).flatMap((path) => {
-    const code = projectOf(from).textOf(path) ?? '';
-    const isCandidate =
-      spelling.test(code) && segments.every((segment) => code.toLowerCase().includes(segment.toLowerCase()));
-    const program = isCandidate ? openProgram(from, path) : null;
+  const required = [...segments.map((segment) => new RegExp(escapeRegExp(segment), 'i')), spelling];
+  const test = (code: string): boolean => required.every((each) => each.test(code));
+  return searchFiles(from, last, { id: `segments ${text}`, test }).flatMap((path) => {
+    const program = test(projectOf(from).textOf(path) ?? '') ? openProgram(from, path) : null;
     return program
       ? literalsWith(program, last).filter(
-          (node) =>
-            node.type === 'TemplateLiteral' ||
-            /^(?:ArrayExpression|BinaryExpression|CallExpression|VariableDeclarator)$/.test(
-              node.parent?.type ?? '',
-            ),
+          (node) => node.type === 'TemplateLiteral' || JOINS_SEGMENTS.has(node.parent?.type ?? ''),
         )
       : [];
   });
 }
 
-const literalsWith = (program: Node, text: string): Node[] =>
-  nodesIn(program).filter((node) =>
-    node.type === 'TemplateLiteral'
-      ? node.quasis.some(({ value }) => value.raw.includes(text))
-      : node.type === 'Literal' && String(node.value).includes(text),
-  );
+const literalsIn = once((program: Node) =>
+  nodesIn(program).flatMap<{ node: Node; text: string }>((node) => {
+    if (node.type === 'Literal') return { node, text: String(node.value) };
+    return node.type === 'TemplateLiteral'
+      ? { node, text: node.quasis.map(({ value }) => value.raw).join('\0') }
+      : [];
+  }),
+);
+
+const literalsWith = (program: Node, part: string): Node[] =>
+  literalsIn(program)
+    .filter(({ text }) => text.includes(part))
+    .map(({ node }) => node);
 
 function findLiterals(from: Node, text: string, unreadable: Span[]): Node[] {
-  const quoted = new RegExp(`['"\`}][^'"\`\\s]{0,80}${escapeRegExp(text)}`);
+  const quoted = new RegExp(`['"\`}][^'"\`\\s]{0,${MAX_PREFIX_CHARS}}${escapeRegExp(text)}`, 'g');
   return searchFiles(from, text).flatMap((path) => {
-    const offset = projectOf(from).textOf(path)?.search(quoted) ?? 0;
+    const code = projectOf(from).textOf(path);
+    quoted.lastIndex = Math.max(0, (code?.indexOf(text) ?? 0) - MAX_PREFIX_CHARS - 1);
+    const offset = code === null ? 0 : (quoted.exec(code)?.index ?? -1);
     if (offset < 0) return [];
     const program = openProgram(from, path);
     if (!program && isDistinctive(text)) unreadable.push({ path, range: [offset, offset] });

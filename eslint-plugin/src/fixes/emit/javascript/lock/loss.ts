@@ -1,4 +1,5 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
+import { once } from '../../../../once.js';
 import {
   calleeName,
   classOf,
@@ -38,9 +39,7 @@ export function writeLossWarning(
 /** A logger in scope that the file already warns through with a plain message; otherwise `console`. */
 function findLogger(at: Node): string {
   const source = sourceOf(at);
-  for (const { 1: self = '', 2: name = '', index } of source.text.matchAll(
-    /(?<![\w.])(this\.)?(_?log|_?logger)\.warn\(\s*['"`{]/g,
-  )) {
+  for (const { 1: self = '', 2: name = '', index } of listWarnCalls(source)) {
     const user = source.getNodeByRangeIndex(index);
     const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
     const isInScope =
@@ -52,6 +51,10 @@ function findLogger(at: Node): string {
   }
   return 'console';
 }
+
+const listWarnCalls = once(({ text }: { text: string }) => [
+  ...text.matchAll(/(?<![\w.])(this\.)?(_?log|_?logger)\.warn\(\s*['"`{]/g),
+]);
 
 export interface LossHandler {
   /** The statement to run when a renewal fails. */

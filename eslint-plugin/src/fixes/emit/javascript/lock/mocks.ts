@@ -15,13 +15,19 @@ const mockedMethod = (name: string): RegExp =>
     `(?<![.\\w])(?:${name})\\s*[:(,]|\\.(?:${name})(?:\\s*=[^=]|\\.mock|\\))|(?:spyOn|stub|method)\\([^)]*['"](?:${name})['"]`,
   );
 
+const [MOCKED_DELETE, MOCKED_SET] = [mockedMethod('del|unlink'), mockedMethod('set|setnx|setNX')];
+const MOCKS_CLIENT = {
+  id: 'mock',
+  test: (text: string) => MOCKED_DELETE.test(text) && MOCKED_SET.test(text),
+};
+
 export function findMocks(node: Node): Mock[] {
   const project = projectOf(node);
   const { path: own } = fileOf(node);
-  const tests = new Set(['del', 'unlink'].flatMap((name) => project.filesContaining(name)));
+  const tests = new Set(['del', 'unlink'].flatMap((name) => project.filesContaining(name, MOCKS_CLIENT)));
   return [...tests].flatMap((path) => {
-    const text = project.isTest(path) && path !== own ? (project.textOf(path) ?? '') : '';
-    if (!mockedMethod('del|unlink').test(text) || !mockedMethod('set|setnx|setNX').test(text)) return [];
+    if (path === own || !project.isTest(path)) return [];
+    const text = project.textOf(path) ?? '';
     const specifiers = [...text.matchAll(/(?:from |import |(?:require|import)\()['"]([^'"]+)/g)].map(
       ([, specifier = '']) => specifier,
     );

@@ -1,4 +1,5 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
+import { once } from '../../../../once.js';
 import { stringValue, variableNamed } from '../../../../syntax/ast.js';
 import type { Node } from '../../../../types.js';
 import { mayImportRuntime, RUNTIME, targetsEdge } from '../../../manifest.js';
@@ -19,6 +20,15 @@ interface Import {
   readonly names: Set<string>;
 }
 
+const namesUsedIn = once(
+  (scope: Node) =>
+    new Set(
+      nodesIn(scope).flatMap((node) =>
+        node.type === 'Identifier' && !isPropertyName(node) ? node.name : [],
+      ),
+    ),
+);
+
 export class Names {
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
@@ -26,11 +36,7 @@ export class Names {
 
   /** The first of the wanted names that neither shadows nor is shadowed within `scope`. */
   declare(scope: Node, ...wanted: [string, ...string[]]): string {
-    const used = new Set(
-      nodesIn(scope).flatMap((node) =>
-        node.type === 'Identifier' && !isPropertyName(node) ? node.name : [],
-      ),
-    );
+    const used = namesUsedIn(scope);
     const isFree = (name: string): boolean =>
       !used.has(name) &&
       !variableNamed(sourceOf(scope), scope, name) &&
@@ -133,9 +139,10 @@ function firstStatementWithCode(use: Node): Node {
 function resolveImport({ at, source, names }: Import): BroughtNames {
   const sourceCode = sourceOf(at[0]);
   // Every scope that declares one of the names counts, so that an alias does not depend on the order of requests.
+  const written = [...names].filter((name) => namesUsedIn(sourceCode.ast).has(name));
   const shadowing =
-    sourceCode.scopeManager?.scopes.filter(
-      ({ set, block }) => block.type !== 'Program' && [...names].some((name) => set.has(name)),
+    (written.length > 0 ? sourceCode.scopeManager : null)?.scopes.filter(
+      ({ set, block }) => block.type !== 'Program' && written.some((name) => set.has(name)),
     ) ?? [];
   const request = {
     source,
