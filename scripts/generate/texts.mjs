@@ -33,6 +33,7 @@ export const WORDS = {
 export const OPTIONS_ZH = {
   checkBackOff: '同时报告带 TTL、且只在任务成功时才释放的手写锁。`recommended` 会关闭此项。',
   checkDetachedWork: '同时报告在锁内启动、释放前却没有等待的任务。',
+  checkFloatingRelease: '同时报告既没有 await 也没有捕获错误的释放。',
   checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。`recommended` 会关闭此项。',
   checkSharedWatch: '同时报告在共用连接上执行的 WATCH、GET、MULTI、DEL、EXEC。',
   maxTtlMs: '不续期的锁允许的最长字面量 TTL，单位毫秒。',
