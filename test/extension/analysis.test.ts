@@ -66,6 +66,31 @@ it.each([
   expect(server.statusOf(document)).toMatchObject({ state });
 });
 
+it.each([
+  ['prose', '// note\n', '// a longer note\n', 1],
+  ['a new line', '/* note */\n', '/* no\nte */\n', 1],
+  ['a comment before code', '/* note */ ', '/* notes */ ', 1],
+  ['a new directive', '// note\n', '// eslint-disable-next-line\n', 0],
+  ['a removed directive', '// eslint-disable-next-line\n', '// note\n', 1],
+  ['a comment that no longer ends', '/* note */\n', '/* note /\n', 0],
+  ['a comment that ends early', '/* note */\n', '/* note */ /* */ /*/\n', 0],
+])('stays exact after an edit in a comment: %s', async (_, before, after, count) => {
+  const document = await createWorkspace(server).open('a.js', `${before}${LOCK} /**/`);
+  await document.diagnostics();
+  await document.change(`${after}${LOCK} /**/`);
+  const marked = (await document.diagnostics()).map(({ range }) => document.textAt(range));
+  expect(marked).toEqual(Array(count).fill(RELEASE));
+});
+
+it('keeps a comment that was typed since the last analysis when it fixes that line', async () => {
+  const withNote = (note: string): string => wrongLock.replace('del(key);', `del(key); // ${note}`);
+  const document = await createWorkspace(server).open('stock.ts', withNote('old'));
+  await document.diagnostics();
+  await document.change(withNote('newer'));
+  for (const action of await document.fixAll()) await document.apply(action);
+  expect(document.text).toMatch(/releaseLease.*; \/\/ newer\n/);
+});
+
 it('keeps untitled documents apart', async () => {
   const first = await server.openUri('untitled:Untitled-1', 'javascript', LOCK);
   const second = await server.openUri('untitled:Untitled-2', 'javascript', '');

@@ -2,6 +2,7 @@
 import type { Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EditorFinding } from './analysis/types.js';
+import { findChange } from './text-change.js';
 
 /** The findings that the edits did not touch, at their new positions. Their races are no longer known to hold. */
 export function carryOver(
@@ -28,14 +29,4 @@ export function carryOver(
     });
     return range && underline ? [{ ...finding, range, underline, related, race: null }] : [];
   });
-}
-
-/** The part of the old text between the common prefix and the common suffix. */
-function findChange(before: string, after: string): { start: number; end: number } {
-  const shorter = Math.min(before.length, after.length);
-  let start = 0;
-  while (start < shorter && before[start] === after[start]) start++;
-  let suffix = 0;
-  while (suffix < shorter - start && before.at(-1 - suffix) === after.at(-1 - suffix)) suffix++;
-  return { start, end: before.length - suffix };
 }

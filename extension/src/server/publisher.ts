@@ -4,6 +4,7 @@
  * (https://github.com/microsoft/vscode/issues/280515).
  */
 import { createHash } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import type {
   CancellationToken,
   Connection,
@@ -20,6 +21,8 @@ import type { Reports } from './reports.js';
 import type { Window } from './window.js';
 
 const PAUSE_MS = 200;
+/** A slower analysis would not finish between two keystrokes. */
+const SLOW_MS = 100;
 
 const hash = (items: readonly Diagnostic[]): string =>
   createHash('sha1').update(JSON.stringify(items)).digest('base64url');
@@ -30,6 +33,7 @@ export class Publisher {
   readonly #reports: Reports;
   readonly #window: Window;
   readonly #delivered = new WeakMap<TextDocument, string>();
+  readonly #lastPull = new WeakMap<TextDocument, { version: number; ms: number }>();
 
   readonly schedule = debounced(PAUSE_MS, (token) => this.#deliverChanges(token));
 
@@ -54,7 +58,7 @@ export class Publisher {
   ): Promise<DocumentDiagnosticReport> {
     const document = this.#documents.get(textDocument.uri);
     if (!document) return { kind: 'full', items: [] };
-    const items = await this.#diagnose(document, { token });
+    const items = await this.#diagnoseWhileTyping(document, token);
     const resultId = hash(items);
     if (this.#window.pullsDiagnostics) this.#delivered.set(document, resultId);
     return resultId === previousResultId
@@ -71,6 +75,23 @@ export class Publisher {
   async #diagnose(document: TextDocument, options: RunOptions): Promise<Diagnostic[]> {
     const { findings } = await this.#reports.of(document, options);
     return findings.map((finding) => toDiagnostic(finding, this.#window.language));
+  }
+
+  /** Waits for a pause if the document is slow to analyse, so that a burst of keystrokes costs one analysis. */
+  async #diagnoseWhileTyping(document: TextDocument, token: CancellationToken): Promise<Diagnostic[]> {
+    const last = this.#lastPull.get(document);
+    let version = last && last.ms > SLOW_MS ? last.version : document.version;
+    while (version !== document.version) {
+      ({ version } = document);
+      await delay(PAUSE_MS);
+    }
+    const isNew = version !== last?.version && !token.isCancellationRequested;
+    const started = performance.now();
+    try {
+      return await this.#diagnose(document, { token });
+    } finally {
+      if (isNew) this.#lastPull.set(document, { version, ms: performance.now() - started });
+    }
   }
 
   async #deliverChanges(token: CancellationToken): Promise<void> {

@@ -1,6 +1,7 @@
 /** The thread's project models, one per scope, with the open buffers laid over each. */
 import { createProject, RULES, type Project, type RequestOptions } from 'eslint-plugin-lockproof/project';
 import { LOCKPROOF } from '../../protocol/names.js';
+import { editsOnlyProse, type ParsedText } from './comment-edit.js';
 import { parseScript } from './parser.js';
 import { Sources } from './sources.js';
 import type { Changes, OpenBuffer, Scope } from './types.js';
@@ -23,19 +24,34 @@ export class Projects {
   /** The most recently used one comes last. */
   readonly #projects = new Map<string, Project>();
   readonly #buffers = new Map<string, OpenBuffer>();
+  /** The buffers as the models have parsed them. */
+  readonly #parsed = new Map<string, ParsedText>();
+  /** Buffers whose latest text the models have not received. */
+  readonly #pending = new Set<string>();
   readonly #options: RequestOptions;
 
   constructor(isCancelled: () => boolean) {
     this.#options = { isCancelled };
   }
 
-  update({ buffers, disk, settings }: Changes): void {
+  /**
+   * An edit to the prose of a comment is held back until the next save, which keeps all analyses cached.
+   * @param needsExactText for tasks that compute edits
+   */
+  update({ buffers, disk, settings }: Changes, needsExactText: boolean): void {
     if (settings) this.#projects.clear();
     if (disk) for (const project of this.#projects.values()) project.invalidate();
     for (const [path, buffer] of buffers) {
       if (buffer) this.#buffers.set(path, buffer);
       else this.#buffers.delete(path);
-      for (const project of this.#projects.values()) project.setText(path, buffer?.text ?? null);
+      this.#pending.add(path);
+    }
+    for (const path of this.#pending) {
+      const [parsed, text = null] = [this.#parsed.get(path), this.#buffers.get(path)?.text];
+      if (!needsExactText && !disk && parsed && text !== null && editsOnlyProse(parsed, text)) continue;
+      this.#pending.delete(path);
+      if (parsed?.text !== text) this.#parsed.delete(path);
+      for (const project of this.#projects.values()) project.setText(path, text);
     }
   }
 
@@ -49,6 +65,13 @@ export class Projects {
     return { scope, project, sources: new Sources(project, this.#buffers), options: this.#options };
   }
 
+  #parse(text: string, path: string): ReturnType<typeof parseScript> {
+    const program = parseScript(text, path);
+    if (text === this.#buffers.get(path)?.text)
+      this.#parsed.set(path, { text, comments: (program.comments ?? []).map(({ range }) => range) });
+    return program;
+  }
+
   #create({ root, language, preset, settings, rules, onlyListedRules }: Scope): Project {
     const config = { settings, rules: { ...(onlyListedRules && ALL_OFF), ...rules } };
     const project = createProject({
@@ -56,7 +79,7 @@ export class Projects {
       language,
       preset,
       configFor: () => config,
-      parser: parseScript,
+      parser: (text, path) => this.#parse(text, path),
       loadFrontend: async (id) => (await import('./frontends.js')).loadFrontend(id),
       revalidateMs: REVALIDATE_MS,
     });

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { LSPErrorCodes, ResponseError, type CancellationToken } from 'vscode-languageserver/node';
 import type { Changes, OpenBuffer } from './types.js';
@@ -16,6 +17,9 @@ const MAX_CRASHES = 2;
 
 /** The same input has exhausted the thread's memory or time repeatedly. */
 export class QuarantinedError extends Error {}
+
+const createCancellation = (): Error =>
+  new ResponseError(LSPErrorCodes.RequestCancelled, 'The request was cancelled');
 
 export const isCancellation = (error: unknown): boolean =>
   error instanceof ResponseError && error.code === LSPErrorCodes.RequestCancelled;
@@ -70,13 +74,17 @@ export class AnalysisThread {
     options: RunOptions = {},
   ): Promise<Awaited<ReturnType<Tasks[Task]>>> {
     const { token, isBackground } = options;
+    if (token?.isCancellationRequested) throw createCancellation();
     const listener = token?.onCancellationRequested(() => {
       if (this.#running?.token === token) this.#interruptTask();
+      const queued = this.#queue.findIndex((job) => job.token === token);
+      if (queued >= 0) this.#queue.splice(queued, 1)[0]?.reject(createCancellation());
     });
     try {
       return await new Promise<never>((resolve, reject) => {
         this.#queue.push({ ...options, task, params, resolve, reject });
-        if (!isBackground && this.#running?.isBackground) this.#interruptTask();
+        const isSameWork = this.#running?.task === task && isDeepStrictEqual(this.#running.params, params);
+        if (!isBackground && this.#running?.isBackground && !isSameWork) this.#interruptTask();
         this.#startNext();
       });
     } finally {
@@ -98,8 +106,7 @@ export class AnalysisThread {
       const urgent = this.#queue.findIndex(({ isBackground }) => !isBackground);
       const [job] = this.#queue.splice(Math.max(urgent, 0), 1);
       if (!job) return;
-      if (job.token?.isCancellationRequested)
-        job.reject(new ResponseError(LSPErrorCodes.RequestCancelled, 'The request was cancelled'));
+      if (job.token?.isCancellationRequested) job.reject(createCancellation());
       else if (this.#countCrashes(job) >= MAX_CRASHES)
         job.reject(new QuarantinedError('Out of memory or time'));
       else this.#start(job);

@@ -22,7 +22,7 @@ const projects = new Projects(() => Atomics.load(workerData as Int32Array, 0) ==
 
 async function runTask({ task, params, changes }: Request): Promise<Reply> {
   try {
-    projects.update(changes);
+    projects.update(changes, task !== 'analyze' && task !== 'listLocks');
     return { result: await TASKS[task](projects, params as never) };
   } catch (error) {
     if (error instanceof CancelledError) return 'interrupted';
