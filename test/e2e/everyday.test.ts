@@ -29,6 +29,7 @@ it('shows the race of a finding in three themes, and a step leads to its line', 
   const hover = await workbench.openHover(15, 25);
   expect(await hover.innerText()).toContain('The lock is acquired here.');
   await hover.getByText('Show the race').click();
+  await hover.waitFor({ state: 'hidden' });
 
   await workbench.webview.getByRole('heading', { name: "A deletes B's lock" }).waitFor();
   for (const [name, [theme, kind]] of Object.entries(THEMES)) {

@@ -75,6 +75,8 @@ export class RacePanel implements Disposable {
     this.#shown = { panel, race, params: { ...params, findingId: race.findingId } };
     this.#render(this.#shown, describeRace(this.#shown));
     panel.reveal(undefined, true);
+    // The hover that links here would cover the panel. Older versions of VS Code lack this command.
+    await commands.executeCommand('editor.action.hideHover').then(undefined, () => undefined);
   }
 
   #createPanel(): WebviewPanel {
