@@ -23,6 +23,7 @@ it('checks Go code that is pasted, and repairs it with quick fixes', async () =>
   const [token] = await workbench.waitForProblems('lockproof', [
     'lockproof/require-unique-token',
     'lockproof/no-blind-release',
+    'lockproof/require-release',
   ]);
   if (!token) throw new Error('the fixed value has no row');
   const [fix = ''] = await workbench.openQuickFixes(token.line, token.column);

@@ -207,8 +207,9 @@ it.each([
   const server = await start(project.folder, { trusted: true });
   const ignored = await server.open(project.folder, 'old/order.go', 'go', WRONG);
   await until('ESLint has answered', async () => (await ignored.diagnostics()).length === 0);
-  for (const document of [await server.open(project.folder, 'order.go', 'go', WRONG), await openLock(server)])
-    expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
+  const go = await server.open(project.folder, 'order.go', 'go', WRONG);
+  expect(codes(await go.diagnostics())).toEqual([TOKEN, RELEASE, 'lockproof/require-release']);
+  expect(codes(await (await openLock(server)).diagnostics())).toEqual([TOKEN, RELEASE]);
 });
 
 function installEslint(): void {
@@ -279,7 +280,7 @@ it('repairs a file in one save, and changes no line that was right', async () =>
 });
 
 it('applies no unsafe fix on save', async () => {
-  const text = repairedLock.replace('if (!locked) return false;', '');
+  const text = repairedLock.replace(/if .* return false;/, '');
   const document = await (await start()).open(project.folder, 'stock.ts', 'typescript', text);
   const [finding] = await document.diagnostics();
   expect(finding && (await document.codeActions(finding.range))[0]).toMatchObject({ isPreferred: false });
@@ -360,11 +361,13 @@ it('keeps its findings while a text does not parse, at their places, but not for
   const server = await start();
   const document = await openLock(server);
   await document.diagnostics();
+  const { refreshes } = server;
   await document.change(`const half = (\n${wrongLock}`);
   const kept = await document.diagnostics();
   expect(kept.map(({ range }) => document.textAt(range))).toEqual([ACQUIRE, 'redis.del(key)']);
-  await server.refreshedBy(() => Promise.resolve());
-  expect(await document.diagnostics()).toEqual([]);
+  expect(server.statusOf(document)?.state).toBe('skipped');
+  await until('the server asks for a new pull', () => server.refreshes > refreshes);
+  await until('the findings expire', async () => (await document.diagnostics()).length === 0);
   await document.change(wrongLock);
   expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
 });

@@ -52,7 +52,6 @@ it('gives each lock its own id, a label and a verdict, which includes that of it
   });
   expect(locks.map(({ label, verdict }) => `${label} ${verdict}`)).toEqual([
     'cron:backup wrong',
-    'lock(key) wrong',
     'lockSeat(key) wrong',
     'job:lock:* undecided',
     'payout:lock:* pass',

@@ -20,6 +20,7 @@ it('marks wrong locks in Go, and leads from each half of the bug to the other', 
   expect(found.map(({ code, range }) => `${String(code)} ${document.textAt(range)}`)).toEqual([
     'lockproof/require-unique-token rdb.SetNX(ctx, key, "locked", 8*time.Second)',
     'lockproof/no-blind-release rdb.Del(ctx, key)',
+    'lockproof/require-release rdb.Del(ctx, key)', // The context may be cancelled by then.
   ]);
   const [, late] = found;
   expect(late?.relatedInformation?.map(({ location }) => document.textAt(location.range))).toEqual([

@@ -33,21 +33,21 @@ export async function ${name}(work) {
 `;
 
 /** General Redis helpers, as `kv.js`. Only their caller shows that they form a lock. */
-export const GUARDED_KV = `${REDIS}export const create = (key, value) => redis.set(key, value, 'PX', 5000, 'NX');
-export const drop = (key, value) => redis.eval("${COMPARE_AND_DELETE}", 1, key, value);
+export const GUARDED_KV = `${REDIS}export const insert = (key, value) => redis.set(key, value, 'PX', 5000, 'NX');
+export const remove = (key, value) => redis.eval("${COMPARE_AND_DELETE}", 1, key, value);
 `;
 export const BLIND_KV = GUARDED_KV.replace(/redis\.eval.*/, 'redis.del(key);');
 
-export const KV_CALLER = `import { create, drop } from './kv.js';
+export const KV_CALLER = `import { insert, remove } from './kv.js';
 
 export async function payOut(account, transfer) {
   const lockKey = \`payout:lock:\${account}\`;
   const token = crypto.randomUUID();
-  if (!(await create(lockKey, token))) return;
+  if (!(await insert(lockKey, token))) return;
   try {
     await transfer(account);
   } finally {
-    if (!(await drop(lockKey, token))) console.error('The lease was lost');
+    if (!(await remove(lockKey, token))) console.error('The lease was lost');
   }
 }
 `;
