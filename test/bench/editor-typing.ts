@@ -1,0 +1,110 @@
+/**
+ * `tsx test/bench/editor-typing.ts [FILE…]`: the server's CPU time per keystroke in a TypeScript file with imports, beside the
+ * parse of that file by `@typescript-eslint/parser`. The default is a generated project. Linux only.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import parser from '@typescript-eslint/parser';
+import { CancellationTokenSource, DocumentDiagnosticRequest } from 'vscode-languageserver/node';
+import { LanguageServer } from '../extension/support/language-server.js';
+import { createProject } from '../extension/support/project.js';
+import { until } from '../support/until.js';
+import { writeServices } from './editor/services.js';
+
+const WARM_UP = 5;
+const ROUNDS = 5;
+const BURST_KEYS = 10;
+const KEY_INTERVAL_MS = 120;
+const MAX_RATIO = 4;
+const MAX_MEMORY_MB = 300;
+
+/** Of all threads, so that compilation and garbage collection count. */
+const cpuMsOf = (pid: number): number =>
+  readdirSync(`/proc/${pid}/task`)
+    .map((thread) => parseFloat(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')) / 1e6)
+    .reduce((sum, ms) => sum + ms);
+
+const peakMemoryMbOf = (pid: number): number =>
+  Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+
+/** @param prepare sets up a round, and returns the part to measure */
+async function medianCpuMs(pid: number, prepare: (typed: string) => Promise<() => unknown>): Promise<number> {
+  const samples: number[] = [];
+  for (let round = 1; round <= WARM_UP + ROUNDS; round++) {
+    const act = await prepare('x'.repeat(round));
+    const before = cpuMsOf(pid);
+    await act();
+    if (round > WARM_UP) samples.push(cpuMsOf(pid) - before);
+  }
+  return samples.sort((a, b) => a - b)[ROUNDS >> 1] ?? NaN;
+}
+
+async function measure(path: string) {
+  const text = readFileSync(path, 'utf8');
+  const options = { filePath: path, range: true, loc: true, tokens: true, comment: true };
+  const parse = await medianCpuMs(process.pid, () =>
+    Promise.resolve(() => parser.parseForESLint(text, options)),
+  );
+
+  const server = await LanguageServer.start([]);
+  const pid = server.process.pid ?? 0;
+  const document = await server.open(dirname(path), basename(path), 'typescript', text);
+  const other = await server.open(dirname(path), 'one-line.ts', 'typescript', 'export {};');
+  const type = (edit: (typed: string) => string): Promise<number> =>
+    medianCpuMs(pid, (typed) =>
+      Promise.resolve(() => document.change(edit(typed)).then(() => document.diagnostics())),
+    );
+  const inCode = (typed: string): string => `${text}\nconst typed${typed} = 1;\n`;
+  const code = await type(inCode);
+  const comment = await type((typed) => `${text}\n// ${typed}\n`);
+  const afterCancel = await medianCpuMs(pid, async (typed) => {
+    await document.change(inCode(typed));
+    const source = new CancellationTokenSource();
+    const params = { textDocument: { uri: document.uri } };
+    server.connection
+      .sendRequest(DocumentDiagnosticRequest.type, params, source.token)
+      .catch(() => undefined);
+    const started = cpuMsOf(pid);
+    await until('the analysis is under way', () => cpuMsOf(pid) - started > code / 4);
+    source.cancel();
+    return () => other.diagnostics();
+  });
+  const beforeBurst = cpuMsOf(pid);
+  for (let key = 1; key <= BURST_KEYS; key++) {
+    await document.change(inCode('y'.repeat(key)));
+    void document.diagnostics();
+    await delay(KEY_INTERVAL_MS);
+  }
+  await document.diagnostics();
+  const burst = (cpuMsOf(pid) - beforeBurst) / BURST_KEYS;
+  const memory = peakMemoryMbOf(pid);
+  await server.stop();
+
+  if (Math.max(code, comment) > MAX_RATIO * parse || memory > MAX_MEMORY_MB) process.exitCode = 1;
+  const withRatio = (ms: number): string => `${ms.toFixed(0)} ms, ${(ms / parse).toFixed(1)}×`;
+  return {
+    file: basename(path),
+    lines: text.split('\n').length,
+    parse: `${parse.toFixed(0)} ms`,
+    'key in code': withRatio(code),
+    [`per key of ${BURST_KEYS}`]: withRatio(burst),
+    'key in comment': withRatio(comment),
+    'other file after cancel': withRatio(afterCancel),
+    'peak MB': Math.round(memory),
+  };
+}
+
+const project = createProject();
+try {
+  const given = process.argv.slice(2).map((path) => resolve(path));
+  const rows = [];
+  for (const path of given.length > 0 ? given : [join(project.folder, writeServices(project))])
+    rows.push(await measure(path));
+  console.table(rows);
+  console.log(
+    `${process.exitCode ? 'MISSED' : 'met'}: at most ${MAX_RATIO}× the parse and ${MAX_MEMORY_MB} MB`,
+  );
+} finally {
+  project.remove();
+}
