@@ -9,3 +9,9 @@ export async function copyRulePages(from, to) {
     await writeFile(`${to}/${name}`, page.replaceAll(/ \| \[[^\]]+\]\(\.\.\/[^)]*\)/g, ''));
   }
 }
+
+/** VS Code resolves no relative address on an extension's page, so pictures and links are left out. */
+export async function copyReadme(from, to) {
+  const page = (await readFile(from, 'utf8')).replaceAll(/^(?:!\[|English \| ).*\n\n/gm, '');
+  await writeFile(to, page.replaceAll(/\[([^\]]+)\]\([^)]*\)/g, '$1'));
+}

@@ -9,10 +9,10 @@ const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 
 const vscode = await ownVscode();
 
-it('has a README whose links and pictures work wherever it is shown', () => {
+it('has a README without addresses that VS Code cannot resolve', () => {
   const readme = readFileSync(join(vscode.installed, 'readme.md'), 'utf8');
   const links = [...readme.matchAll(/\]\((.+?)\)/g)].map(([, link]) => link);
-  expect(links.length).toBeGreaterThan(5);
+  expect(readme).toContain('Scan Workspace');
   expect(links.filter((link) => !link?.startsWith('https://'))).toEqual([]);
 });
 
