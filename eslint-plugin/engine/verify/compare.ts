@@ -84,7 +84,7 @@ export class PathComparison {
       acquire ? { steps, interleaving: { at: acquire.number, when: 'alreadyHeld' } } : null,
       acquire ? { steps, ...failFrom(acquire) } : null,
       failFrom(later[0]),
-      failFrom(later.findLast(({ site }) => this.isChanged(site))),
+      failFrom(later.findLast(({ callStack }) => callStack.some(this.isChanged))),
     ];
   }
 
@@ -113,13 +113,20 @@ export class PathComparison {
       if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
       return [
         {
-          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
+          effect:
+            `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`.replaceAll(
+              MODULE_NUMBER,
+              '',
+            ),
           held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
         },
       ];
     });
   }
 }
+
+/** Modules are numbered in the order of loading, which differs between two analyses. */
+const MODULE_NUMBER = /(?<=‹)\d+(?=:[@>])/g;
 
 const FIRST_FAULT_AFTER_WORK = 2;
 

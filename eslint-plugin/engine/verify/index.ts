@@ -15,7 +15,7 @@ import {
   type Trace,
 } from '../explore/trace.js';
 import type { Defect } from '../knowledge/defects.js';
-import type { Node, Program } from '../syntax.js';
+import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { listEntries, translatePlan } from './replay.js';
 
@@ -126,7 +126,7 @@ export class FixVerifier {
   }
 
   private replay({ plan }: Trace): Trace | null {
-    const translated = translatePlan(plan, this.entries);
+    const translated = translatePlan(plan, this.entries, this.fixed.program);
     return translated && execute(this.context, translated);
   }
 
@@ -148,8 +148,14 @@ export class FixVerifier {
     );
   }
 
-  private entersChangedHelper({ plan }: Trace): boolean {
-    return plan.steps.some((step) => 'entry' in step && this.fixed.hasNewSignature(step.entry.node));
+  private entersChangedHelper({ plan, commands }: Trace): boolean {
+    const { hasNewSignature } = this.fixed;
+    const helpers = commands.flatMap(({ callStack }) => callStack.flatMap(ancestorsOf)).filter(isFunction);
+    return plan.steps.some((step) =>
+      'entry' in step
+        ? hasNewSignature(step.entry.node)
+        : helpers.some((fn) => hasNewSignature(fn) && functionName(fn) === step.returned),
+    );
   }
 
   private recheck({ defect, keyState: { pattern } }: Finding): AnalysisResult {
@@ -160,7 +166,8 @@ export class FixVerifier {
       const known = new Set(this.analysis.locks.map(({ keyState }) => keyState.pattern));
       // A lock that another file acquires is searched for anew.
       const plans = this.selectPaths(pattern).flatMap(
-        ({ plan }) => translatePlan(plan.preheld ? withoutFaults(plan) : plan, this.entries) ?? [],
+        ({ plan }) =>
+          translatePlan(plan.preheld ? withoutFaults(plan) : plan, this.entries, this.fixed.program) ?? [],
       );
       const checked = checkPaths(this.context, replayPlans(this.context, plans), { known, skips });
       result = { ...checked, findings: checked.findings.filter((one) => !skips.has(one.defect)) };

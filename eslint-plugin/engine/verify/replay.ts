@@ -1,8 +1,9 @@
 /** Runs the paths of a program again on its fixed version. */
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
-import { enclosingLockMethods } from '../explore/inner-entries.js';
+import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
 import { prescan } from '../explore/prescan/index.js';
 import { startRun, type AnalysisContext, type Plan, type Step } from '../explore/trace.js';
+import { childrenOf, type Node, type Program } from '../syntax.js';
 
 export function listEntries(context: AnalysisContext): Entry[] {
   const { program } = context;
@@ -12,23 +13,49 @@ export function listEntries(context: AnalysisContext): Entry[] {
     ...findEntries(module, lockFunctions),
     ...enclosingHandlers(acquireCalls),
     ...enclosingLockMethods([...acquireCalls, ...releaseCalls]),
+    ...blockEntries(acquireCalls, releaseCalls),
     topLevelEntry(program),
   ];
 }
 
 /** The same plan with the entries of the fixed program; null if one of them is gone. */
-export function translatePlan(plan: Plan, entries: readonly Entry[]): Plan | null {
+export function translatePlan(plan: Plan, entries: readonly Entry[], program: Program): Plan | null {
   const steps: Step[] = [];
   for (const step of plan.steps) {
     const entry = 'entry' in step ? entries.find((other) => isSameEntry(step.entry, other)) : null;
     if (entry === undefined) return null;
     steps.push(entry ? { ...step, entry } : step);
   }
-  return { ...plan, steps };
+  const { goal, until } = plan;
+  return {
+    ...plan,
+    steps,
+    ...(goal && { goal: findCounterpart(goal, program) }),
+    until: until && findCounterpart(until, program),
+  };
 }
+
+/** The node of the fixed program that has the same type and most nearly the same range. */
+function findCounterpart(old: Node, program: Program): Node {
+  const [start, end] = old.range;
+  const overlapping: Node[] = [program];
+  for (const node of overlapping)
+    overlapping.push(
+      ...childrenOf(node).filter(
+        (child) => Object.hasOwn(child, 'range') && child.range[0] < end && start < child.range[1],
+      ),
+    );
+  const distance = ({ range }: Node): number => Math.abs(range[0] - start) + Math.abs(range[1] - end);
+  return (
+    overlapping.filter(({ type }) => type === old.type).sort((a, b) => distance(a) - distance(b))[0] ?? old
+  );
+}
+
+/** An anonymous entry is named after its line, which an added import changes. */
+const withoutLine = (name: string): string => name.replace(/\bline \d+/, '');
 
 const isSameEntry = ({ owner, name, node }: Entry, other: Entry): boolean =>
   owner === other.owner &&
-  name === other.name &&
+  withoutLine(name) === withoutLine(other.name) &&
   node.type === other.node.type &&
   (node.type === 'Program' || Math.abs(node.range[0] - other.node.range[0]) < 1);
