@@ -7,6 +7,7 @@ import type { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
+import { fixProject } from './fixes/fix-project.js';
 import { lint } from './lint.js';
 
 interface Locks {
@@ -47,7 +48,9 @@ async function suggestedAt(index: number, path: string): Promise<string> {
 }
 
 test('the suggestion passes the token, and keeps it in no state that requests share', async () => {
-  const text = await suggestedAt(0, pathOf('before'));
+  // In a project of its own, because other fixtures have callers of a `lock` and an `unlock`.
+  const { files } = await fixProject({ 'locks.ts': readFileSync(pathOf('before'), 'utf8') }, true);
+  const text = files['locks.ts'];
   expect(text).toContain('unlock(sku: string, token: string)');
   expect(text).not.toContain('Map');
 });

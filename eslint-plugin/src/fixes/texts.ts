@@ -20,7 +20,7 @@ export const SUGGESTIONS = {
   releaseByToken: { en: 'Delete the lock only while it is yours', zh: '只在锁仍属于自己时删除' },
   renewByToken: { en: 'Extend the lock only while it is yours', zh: '只在锁仍属于自己时续期' },
   keepLostLock: { en: 'Leave the key to its next holder', zh: '把键留给下一个持有者' },
-  throwWhenBusy: { en: 'Throw when somebody else holds the lock', zh: '锁被别人持有时抛出错误' },
+  throwWhenBusy: { en: 'Throw if the lock is busy', zh: '锁被占用时抛出错误' },
   addNx: {
     en: 'Add NX, so that only one request gets the lock',
     zh: '加上 NX，这样只有一个请求能拿到锁',
@@ -57,8 +57,8 @@ export const SUGGESTIONS = {
   stopRenewal: { en: 'Stop the timer before the release', zh: '释放之前先停掉定时器' },
   inPlainCode: { en: '{{title}}, without a package', zh: '{{title}}（不加依赖）' },
   installRuntime: {
-    en: '{{title}} (first: npm install lockproof)',
-    zh: '{{title}}（先运行 npm install lockproof）',
+    en: '{{title}} (needs lockproof in dependencies)',
+    zh: '{{title}}（需要将 lockproof 加入 dependencies）',
   },
 } satisfies Texts<string>;
 
@@ -143,6 +143,10 @@ export const CHANGES = {
     en: 'The lock is now also released after an error or early exit',
     zh: '出错或提前退出时也会释放锁',
   },
+  releasesTwice: {
+    en: 'The finally block releases the lock again, and then reports it as lost',
+    zh: 'finally 会再次释放这把锁，并把它报告为已丢失',
+  },
   renews: {
     en: 'The lease is renewed during the work, and losing it throws',
     zh: '工作期间会自动续期，租约丢失时抛出错误',
@@ -159,6 +163,10 @@ export const CHANGES = {
   suggestOnly: {
     en: 'The `fixes` setting asks for a review of every fix',
     zh: '`fixes` 设置要求人工确认每一个修复',
+  },
+  testExpectsDelete: {
+    en: 'A test expects a call of `del`, and has to expect `eval`',
+    zh: '有测试断言调用了 `del`，需要改为断言 `eval`',
   },
   testsSignature: {
     en: 'A test uses the old signature and has to pass the token',

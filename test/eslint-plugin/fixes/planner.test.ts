@@ -220,6 +220,11 @@ describe('the result', () => {
     expect(text).not.toMatch(/lockproof|[^\r]\n| {2}/);
   });
 
+  test('is verified in an anonymous callback that the new import moves down', async () => {
+    const timer = `${local().replace('export async function run', 'server.listen(80, () => setInterval(async function ')}, 1000));`;
+    expect((await fixAll({ 'run.ts': timer }))['run.ts']).toContain('await releaseLease(');
+  });
+
   test('can be withLock', async () => {
     const { files, applied } = await fixProject({ 'run.ts': local() }, true);
     expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);
@@ -249,6 +254,79 @@ describe('nothing changes, and the obstacle is named', () => {
         "redis.get(keyOf('lock', id));\nconst keyOf = (kind: string, id: string) => `job:${kind}:${id}`",
       ),
       'other.ts:3',
+    ],
+    ['a reader that concatenates', beside("redis.get('job:lock:'.concat(id))"), 'other.ts:3'],
+    [
+      'a reader that fills a template',
+      beside("redis.get('job:lock:{id}'.replace('{id}', id))"),
+      'other.ts:3',
+    ],
+    [
+      'a reader that destructures',
+      beside('{ const [key] = [`job:lock:${id}`]; return redis.get(key); }'),
+      'other.ts:3',
+    ],
+    [
+      'a reader that appends',
+      beside("{ let key = 'job:'; key += 'lock:'; return redis.get(key + id); }"),
+      'other.ts:3',
+    ],
+    [
+      'a reader in Lua',
+      beside(`redis.eval("return redis.call('get', 'job:lock:' .. ARGV[1])", 0, id)`),
+      'other.ts:3',
+    ],
+    [
+      'a reader with a key prefix',
+      beside("new Redis({ keyPrefix: 'job:' }).get('lock:' + id)"),
+      'other.ts:3',
+    ],
+    [
+      'a reader that scans more keys',
+      beside("redis.keys('job:*').then((keys) => redis.mget(keys))"),
+      'other.ts:3',
+    ],
+    [
+      'a reader of a key from the environment',
+      {
+        ...beside('redis.get(process.env.LOCK_KEY)'),
+        'run.ts': local().replace('`job:lock:${id}`', 'process.env.LOCK_KEY'),
+      },
+      'other.ts:3',
+    ],
+    [
+      'a key that is kept in a map',
+      { 'run.ts': local({ before: 'const held = new Map();', work: 'held.set(id, key);' }) },
+      'line 10',
+    ],
+    [
+      'a delete on a second server',
+      { 'run.ts': local({ before: 'const cache = new Redis(6380);', work: 'await cache.del(key);' }) },
+      'line 10',
+    ],
+    [
+      'a release that finally repeats',
+      { 'run.ts': local({ work: 'await redis.del(key);\n    await mail(id);' }) },
+      'as lost (line 10)',
+    ],
+    [
+      'a refused request that adopts the key',
+      {
+        'run.ts': local().replace(
+          'return;',
+          '{ if ((await redis.ttl(key)) !== -1) return; await redis.expire(key, 30); }',
+        ),
+      },
+      'line 7',
+    ],
+    [
+      'a test that expects the DEL',
+      {
+        'run.ts': local(),
+        'run.test.ts':
+          "import './run.js';\nconst mock = { set, del, eval: run };\nexpect(mock.del).toHaveBeenCalled();\n",
+      },
+      'expect `eval` (run.test.ts)',
     ],
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],

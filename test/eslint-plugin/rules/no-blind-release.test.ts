@@ -215,7 +215,7 @@ export class Locks {
   private async lockOnce(redis: Redis, key: string) { return redis.set(key, crypto.randomUUID(), 'PX', 8000, 'NX'); }
   async release(key: string) { await Promise.all(this.clients.map((c) => c.del(key))); }
 }`,
-      errors: blind(5),
+      errors: blind(5, 1),
     },
     {
       name: 'through optional chaining and casts',

@@ -78,14 +78,15 @@ export async function dropIfStale(id: string, etag: string) {
       code: release(
         "  if (token) {\n    const current = await redis.get(key);\n    if (current !== token) throw new Error('lost');\n  }\n  await redis.del(key);",
       ),
-      errors: compared(7, 1),
+      // A caller without a token forces the release, which a compare-and-delete would not do.
+      errors: compared(7),
     },
     {
       name: 'a field of JSON',
       code: release(
         '  const raw = await redis.get(key);\n  const lock = raw ? JSON.parse(raw) : null;\n  if (lock?.owner === token) await redis.del(key);',
       ),
-      errors: compared(5),
+      errors: compared(5, 1),
     },
     {
       name: 'the token is a part of the value: no repair, since the runtime compares all of it',

@@ -38,6 +38,8 @@ const functions = (parts: Parts): string =>
 const method = (name: string, parameters: string): string => `async ${name}(${parameters})`;
 const callRelease = ({ declare }: Parts, receiver = ''): string =>
   `await ${receiver}release(id${declare && ', held'});`;
+const releaseHelper = ({ declare, release }: Parts): string =>
+  `async function release(id${declare && ', value'}) {\n${release(INLINE_KEY)}\n}`;
 const callPair = (parts: Parts, receiver = ''): string =>
   `const held = await ${receiver}acquire(id);\nif (!held) return 'busy';\n${guarded(WORK, callRelease(parts, receiver))}`;
 const opening = ({ declare, acquire }: Parts, busy = "'busy'"): string =>
@@ -153,6 +155,77 @@ export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
   factory: ({ declare, acquire, release }) => ({
     helpers: `function createMutex(id) {\n${KEY}\n${declare}\nreturn {\nacquire: async () => (await ${acquire()}) === 'OK',\nrelease: async () => {\n${release()}\n},\n};\n}`,
     body: useObject('createMutex(id)'),
+  }),
+  'else branch': ({ declare, acquire, release, work }) => ({
+    body: `${KEY}\n${declare}\nconst reply = await ${acquire()};\nif (reply !== 'OK') {\nreturn 'busy';\n} else {\n${guarded(work, release())}\n}`,
+  }),
+  switch: ({ declare, acquire, release, work }) => ({
+    body: `${KEY}\n${declare}\nswitch (await ${acquire()}) {\ncase 'OK':\n${guarded(work, release())}\ndefault:\nreturn 'busy';\n}`,
+  }),
+  'endless loop': ({ declare, acquire, release, work }) => ({
+    body: `${KEY}\n${declare}\nfor (let attempt = 0; ; attempt++) {\nconst reply = await ${acquire()};\nif (reply) break;\nif (attempt > 0) return 'busy';\n}\n${guarded(work, release())}`,
+  }),
+  recursion: (parts) => ({
+    helpers: `async function attempt(id, work, left) {\n${opening(parts, "left ? attempt(id, work, left - 1) : 'busy'")}\n${guarded(parts.work, parts.release())}\n}`,
+    body: 'return attempt(id, work, 1);',
+  }),
+  'recursive helper': (parts) => ({
+    helpers: `async function acquire(id, left = 1) {\n${opening(parts, 'left ? acquire(id, left - 1) : false')}\nreturn ${parts.declare ? 'value' : 'true'};\n}\n${releaseHelper(parts)}`,
+    body: callPair(parts),
+  }),
+  'helper that throws': (parts) => ({
+    helpers: `async function acquire(id) {\n${parts.declare}\nif (!(await ${parts.acquire(INLINE_KEY)})) throw new Error('busy');\n${parts.declare && 'return value;'}\n}\n${releaseHelper(parts)}`,
+    body: `${parts.declare && 'let held;'}\ntry {\n${parts.declare && 'held = '}await acquire(id);\n} catch {\nreturn 'busy';\n}\n${guarded(WORK, callRelease(parts))}`,
+  }),
+  'helper with then': (parts) => ({
+    helpers: `function acquire(id) {\n${parts.declare}\nreturn ${parts.acquire(INLINE_KEY)}.then((reply) => reply === 'OK'${parts.declare && ' && value'});\n}\n${releaseHelper(parts)}`,
+    body: callPair(parts),
+  }),
+  'caller with then': (parts) => ({
+    helpers: functions(parts),
+    body: `return acquire(id).then(async (held) => {\nif (!held) return 'busy';\n${guarded(WORK, callRelease(parts))}\n});`,
+  }),
+  'result object': (parts) => ({
+    helpers: `async function acquire(id) {\n${parts.declare}\nconst reply = await ${parts.acquire(INLINE_KEY)};\nreturn { ok: reply === 'OK'${parts.declare && ', held: value'} };\n}\n${releaseHelper(parts)}`,
+    body: `const { ok${parts.declare && ', held'} } = await acquire(id);\nif (!ok) return 'busy';\n${guarded(WORK, callRelease(parts))}`,
+  }),
+  'result tuple': (parts) => ({
+    helpers: `async function acquire(id) {\n${opening(parts, '[false]')}\nreturn [true, async () => {\n${parts.release()}\n}];\n}`,
+    body: `const [ok, unlock] = await acquire(id);\nif (!ok) return 'busy';\n${guarded(WORK, 'await unlock();')}`,
+  }),
+  'cleanup list': (parts) => ({
+    body: `const cleanups = [];\n${opening(parts)}\ncleanups.push(async () => {\n${parts.release()}\n});\n${guarded(parts.work, 'for (const cleanup of cleanups) await cleanup();')}`,
+  }),
+  'work in a helper': (parts) => ({
+    helpers: `async function finish(id, key, work${parts.declare && ', value'}) {\n${guarded(parts.work, parts.release())}\n}`,
+    body: `${opening(parts)}\nreturn finish(id, key, work${parts.declare && ', value'});`,
+  }),
+  'private methods': (parts) => ({
+    helpers: `class Jobs {\n${helperPair(parts, (name, parameters) => method(`#${name}`, parameters))}\nasync run(id, work) {\n${callPair(parts, 'this.#')}\n}\n}`,
+    body: 'return new Jobs().run(id, work);',
+  }),
+  'base class': (parts) => ({
+    helpers: `class Locking {\n${helperPair(parts, method)}\n}\nclass Jobs extends Locking {\nasync run(id, work) {\n${callPair(parts, 'this.')}\n}\n}\nconst jobs = new Jobs();`,
+    body: 'return jobs.run(id, work);',
+  }),
+  prototype: (parts) => ({
+    helpers: `function Locks() {}\n${helperPair(parts, (name, parameters) => `Locks.prototype.${name} = async function (${parameters})`, ';')}\nconst locks = new Locks();`,
+    body: callPair(parts, 'locks.'),
+  }),
+  'service from a factory': (parts) => ({
+    helpers: `function createLocks() {\n${functions(parts)}\nreturn { acquire, release };\n}\nconst locks = createLocks();`,
+    body: callPair(parts, 'locks.'),
+  }),
+  'request context': ({ declare, value, acquire, release }) => ({
+    helpers: `async function lock(context) {\nconst { id } = context;\n${declare}\ncontext.owner = ${value};\nreturn (await ${acquire(INLINE_KEY, 'context.owner')}) === 'OK';\n}\nasync function unlock(context) {\nconst { id } = context;\n${release(INLINE_KEY, 'context.owner')}\n}`,
+    body: `const context = { id };\nif (!(await lock(context))) return 'busy';\n${guarded(WORK, 'await unlock(context);')}`,
+  }),
+  'local record': ({ declare, value, acquire, release }) => ({
+    body: `${declare}\nconst lock = { key: ${INLINE_KEY}, owner: ${value} };\nif (!(await ${acquire('lock.key', 'lock.owner')})) return 'busy';\n${guarded(WORK, release('lock.key', 'lock.owner'))}`,
+  }),
+  'map of owners': (parts) => ({
+    helpers: `const owners = new Map();\nasync function acquire(id) {\n${opening(parts, 'false')}\nowners.set(id, ${parts.value});\nreturn true;\n}\nasync function release(id) {\nconst owner = owners.get(id);\n${parts.release(INLINE_KEY, 'owner')}\n}`,
+    body: callPair({ ...parts, declare: '' }),
   }),
   'field of a singleton': (parts) => ({
     helpers: `class Locks {\nasync acquire(id) {\n${opening(parts, 'false')}\nthis.value = ${parts.value};\nreturn true;\n}\nasync release(id) {\n${parts.release(INLINE_KEY, 'this.value')}\n}\n}\nconst locks = new Locks();`,

@@ -59,7 +59,8 @@ class Program {
   }
 
   private async listKeys(): Promise<string[]> {
-    const keys = await this.redis.keys('*');
+    // The runtime notes waiting clients under a reserved name.
+    const keys = (await this.redis.keys('*')).filter((key) => !key.includes('lockproof'));
     return Promise.all(
       keys.sort().map(async (key) => `${key} ${Math.ceil((await this.redis.ttl(key)) / 60)} min`),
     );

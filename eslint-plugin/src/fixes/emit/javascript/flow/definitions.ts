@@ -19,6 +19,8 @@ export type Definition =
   /** The expression or declaration that creates the value. */
   | { readonly kind: 'value'; readonly node: Node }
   | { readonly kind: 'instance'; readonly node: ClassNode }
+  /** Made by a constructor function, whose methods are assigned to its prototype. */
+  | { readonly kind: 'constructed'; readonly node: TSESTree.FunctionDeclaration }
   | { readonly kind: 'module'; readonly node: Program }
   /** Known only by an interface or a type literal. */
   | { readonly kind: 'shape'; readonly node: TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral }
@@ -118,6 +120,10 @@ function evaluateThis(node: Node): readonly Definition[] {
   );
   const member = scope?.type === 'PropertyDefinition' ? scope : scope?.parent;
   if (member?.type === 'Property') return [{ kind: 'value', node: member.parent }];
+  const holder =
+    member?.type === 'AssignmentExpression' && member.left.type === 'MemberExpression' && member.left.object;
+  if (holder && holder.type === 'MemberExpression' && propertyName(holder) === 'prototype')
+    return instantiate(definitionsOf(holder.object));
   if (member?.type !== 'MethodDefinition' && member?.type !== 'PropertyDefinition') return UNKNOWN;
   return [{ kind: member.static ? 'value' : 'instance', node: member.parent.parent }];
 }
@@ -242,6 +248,7 @@ export function instantiate(types: readonly Definition[]): readonly Definition[]
     const { node } = type;
     if (type.kind === 'package') return [type];
     if (node && isClass(node)) return [{ kind: 'instance', node }];
+    if (node?.type === 'FunctionDeclaration') return [{ kind: 'constructed', node }];
     if (node?.type === 'TSTypeAliasDeclaration') return evaluateType(node.typeAnnotation);
     return node?.type === 'TSInterfaceDeclaration' ? [{ kind: 'shape', node: node.body }] : UNKNOWN;
   });

@@ -54,6 +54,7 @@ export function memberOf(object: Definition, name: string): readonly Definition[
 function lookUp(object: Definition, name: string): readonly Definition[] {
   if (object.kind === 'package') return [{ ...object, node: null }];
   if (object.kind === 'unknown') return [];
+  if (object.kind === 'constructed') return prototypeMember(object.node, name);
   const { node } = object;
   if (isClass(node)) return classMember(node, name, object.kind === 'value');
   switch (node.type) {
@@ -81,6 +82,11 @@ function lookUp(object: Definition, name: string): readonly Definition[] {
       return [];
   }
 }
+
+const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string): Definition[] =>
+  assignmentsIn(sourceOf(fn).ast).flatMap(({ left, right }) =>
+    textOf(left) === `${fn.id?.name ?? ''}.prototype.${name}` ? definitionsOf(right) : [],
+  );
 
 const evaluateMember = ({
   kind,

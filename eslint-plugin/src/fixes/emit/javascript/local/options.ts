@@ -87,5 +87,3 @@ export function addNx({ command, library, call }: Act): Draft | null {
     caveats: [{ change: 'stopsWhenBusy' }],
   };
 }
-
-/** Only for a literal: a constant may have other readers. */

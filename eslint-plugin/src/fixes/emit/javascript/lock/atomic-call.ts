@@ -57,7 +57,7 @@ export function writeAtomicCall(
   const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
   const conditions = isOptional ? [client] : [];
   // Only the runtime can tell how an unidentified client spells `eval`.
-  if (mayImportRuntime(fileOf(call)) || !library) {
+  if (token.isLease || mayImportRuntime(fileOf(call)) || !library) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
       ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
@@ -117,7 +117,7 @@ interface Ttl {
   readonly suitsLease: boolean;
 }
 
-/** The TTL that an acquire or renewal sets; null for a deadline or a conditional EXPIRE. */
+/** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
 export function ttlOf({
   command: { op, options, args, call },
   wrappers,
@@ -128,6 +128,7 @@ export function ttlOf({
   if (!node || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
   const identity = identityOf(evaluateString(node));
   const ms = Number(identity) * (unit === 's' ? 1000 : 1);
+  if (ms <= 0) return null;
   const text =
     unit === 'ms'
       ? textOf(node)

@@ -5,6 +5,7 @@ import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../.
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
+import { outcomeAt } from '../flow/replies.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
 import { decline, fileOf, projectOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
@@ -102,12 +103,17 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...plan.edits, ...rewritten];
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
-    const mocks = sendsScript.flatMap(({ call }) => findMocks(call)).filter(({ hasEval }) => !hasEval);
+    const mocks = sendsScript
+      .flatMap(({ call }) => findMocks(call))
+      .filter(({ hasEval, expectsDelete }) => !hasEval || expectsDelete);
     const caveats: Caveat[] = [
       ...plan.caveats,
       ...mocks
         .filter(({ isDirect }) => isDirect)
-        .map(({ path }) => ({ change: 'mockNeedsEval' as const, at: { path, range: [0, 0] as const } })),
+        .map(({ path, hasEval }): Caveat => ({
+          change: hasEval ? 'testExpectsDelete' : 'mockNeedsEval',
+          at: { path, range: [0, 0] },
+        })),
     ];
     if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
     if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
@@ -123,7 +129,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       caveats,
       importsRuntime,
       signatures: plan.signatures,
-      mocks: mocks.filter(({ isDirect }) => !isDirect).map(({ path }) => path),
+      mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
     };
   }
 }
@@ -182,6 +188,16 @@ function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
   const isServed = (one: Site): boolean =>
     one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
   if (isAcquire(site) || isServed(site)) return 'testExists';
-
+  if (mayAdoptLock(use, all)) return 'unknown';
   return use.value ? 'readValue' : 'forceRelease';
 }
+
+/** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
+const mayAdoptLock = ({ role, call }: Use, all: readonly Site[]): boolean =>
+  role === 'renew' &&
+  all.some(
+    (acquire) =>
+      isAcquire(acquire) &&
+      activationOf(acquire.call) === activationOf(call) &&
+      acquire.partners.some((release) => outcomeAt(release.call, acquire.call) !== true),
+  );

@@ -1,9 +1,10 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
 import { leaves } from '../../../../syntax/ast.js';
 import type { CallExpression, Node } from '../../../../types.js';
-import { conditionsOf, outcomeAt, testsOf } from '../flow/replies.js';
-import { ancestorsOf, bindingOf, isWithin, nodesIn } from '../flow/workspace.js';
+import { conditionsOf, isDropped, outcomeAt, testsOf } from '../flow/replies.js';
+import { ancestorsOf, bindingOf, decline, isWithin, nodesIn } from '../flow/workspace.js';
 import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
+import { hasSameKey, type Site } from './pairing.js';
 import type { TokenPlan } from './token.js';
 
 /** Adds a flag that says whether the lock was acquired, and returns its name; null if the release needs none. */
@@ -35,6 +36,9 @@ export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Nod
     );
     return flag;
   }
+  // A check followed by a plain SET has no reply to track until the two are merged.
+  if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
+    decline('takenUnknown', release);
   return null;
 }
 
@@ -42,3 +46,23 @@ const isAssignedAfter = (name: Node, { range: [start] }: Node): boolean =>
   !!bindingOf(name)?.references.some(
     (reference) => reference.isWrite() && !reference.init && reference.identifier.range[0] >= start,
   );
+
+/** True if a `finally` around this release repeats it, under no condition that the release changes. */
+export function isReleasedAgain(site: Site): boolean {
+  const releases = site.partners
+    .flatMap(({ partners }) => partners)
+    .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+  return ancestorsOf(site.call).some((region) => {
+    const finalizer = region.type === 'TryStatement' && region.finalizer;
+    if (!finalizer || isWithin(site.call, finalizer)) return false;
+    return releases.some(
+      ({ call }) =>
+        isWithin(call, finalizer) &&
+        !ancestorsOf(call)
+          .filter((node) => isWithin(node, finalizer))
+          .flatMap(conditionsOf)
+          .flatMap(([condition]) => nodesIn(condition))
+          .some((name) => isAssignedAfter(name, statementOf(site.call)?.parent ?? site.call)),
+    );
+  });
+}

@@ -15,7 +15,9 @@ import {
   projectOf,
   readsOf,
   searchFiles,
+  spanOf,
 } from '../flow/workspace.js';
+import { findClientPrefixes, findSettingReads, findWiderScans, spellsKeyInLua } from './key-aliases.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
@@ -26,6 +28,7 @@ const MAX_CALLER_DEPTH = 2;
 const MAX_PREFIX_CHARS = 80;
 const JOINS_SEGMENTS = new Set([
   'ArrayExpression',
+  'AssignmentExpression',
   'BinaryExpression',
   'CallExpression',
   'VariableDeclarator',
@@ -37,7 +40,14 @@ export function traceKey(
   isInWrapper: (node: Node) => boolean,
 ): { sinks: KeySink[]; unreadable: Span[] } {
   const spellings = keys.flatMap((key) => expandKey(key, []));
-  const patterns = [...new Set(spellings.map(keyPatternOf))];
+  const written = [...new Set(spellings.map(keyPatternOf))];
+  const prefixes = keys.slice(0, 1).flatMap(findClientPrefixes);
+  const aliases = written
+    .filter(isDistinctive)
+    .flatMap((own) =>
+      prefixes.map((prefix) => (own.startsWith(prefix) ? own.slice(prefix.length) : prefix + own)),
+    );
+  const patterns = [...written, ...aliases.filter(isDistinctive)];
   const patternAt = ({ node, stack }: Flow['source']): string => {
     const pattern = keyPatternOf(evaluateString(node, stack));
     return (
@@ -59,7 +69,11 @@ export function traceKey(
   const isPrefixed = (built: Flow): boolean =>
     built.stack.length > 0 && patterns.some((own) => own !== '*' && patternAt(built).endsWith(own));
 
-  const unreadable: Span[] = [];
+  // A sink of the bare prefix, as in `'job:lock:'.concat(id)`, may complete the key.
+  const isPrefixOfKey = (pattern: string): boolean =>
+    /\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`);
+
+  const unreadable = keys.slice(0, 1).flatMap((from) => written.flatMap((own) => findWiderScans(from, own)));
   const needles = new Map(spellings.flatMap(rarestLiteral).map(({ text, node }) => [text, node]));
   const literals = [...needles].flatMap(([text, from]) => findLiterals(from, text, unreadable));
   literals.push(...[...needles].flatMap(([text, from]) => findSegments(from, text)));
@@ -70,10 +84,18 @@ export function traceKey(
       isPartOfKey(node.type === 'Literal' ? patternOfLiteral(node) : patternAt({ node, stack: [] })),
     ),
   ];
+  // The value of a variable that grows by `+=` cannot be evaluated.
+  unreadable.push(
+    ...starts
+      .filter(({ parent }) => parent?.type === 'AssignmentExpression' && parent.operator === '+=')
+      .map(spanOf),
+  );
   const sinks = traceValue(starts, (built) => isPartOfKey(patternAt(built)) || isPrefixed(built)).flatMap(
     (flow) => {
       const pattern = [flow, flow.source].map(patternAt).find((one) => one !== '*') ?? '*';
-      return isKey(pattern) ? [{ ...flow, isDistinctive: isDistinctive(pattern) }] : [];
+      return isKey(pattern) || isPrefixOfKey(pattern)
+        ? [{ ...flow, isDistinctive: isDistinctive(pattern) }]
+        : [];
     },
   );
   return { sinks, unreadable };
@@ -115,9 +137,9 @@ function rarestLiteral(parts: readonly Part[]): Extract<Part, { text: string }>[
 function sourcesOf(parts: readonly Part[]): Node[] {
   const literals = literalsOf(parts);
   if (literals.length > 0) return literals.map(({ node }) => node);
-  return parts.flatMap(({ node }) => {
-    const variable = bindingOf(node);
-    return variable ? readsOf(variable) : node;
+  return parts.flatMap((part) => {
+    const variable = bindingOf(part.node);
+    return variable ? readsOf(variable) : [part.node, ...findSettingReads(part)];
   });
 }
 
@@ -162,6 +184,8 @@ function findLiterals(from: Node, text: string, unreadable: Span[]): Node[] {
     if (offset < 0) return [];
     const program = openProgram(from, path);
     if (!program && isDistinctive(text)) unreadable.push({ path, range: [offset, offset] });
-    return program ? literalsWith(program, text) : [];
+    const literals = program ? literalsWith(program, text) : [];
+    unreadable.push(...literals.filter((node) => spellsKeyInLua(node, text)).map(spanOf));
+    return literals;
   });
 }

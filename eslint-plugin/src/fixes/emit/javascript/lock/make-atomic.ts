@@ -5,11 +5,11 @@ import type { DraftEdit } from '../../../plan/draft.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../flow/functions.js';
 import { isDropped } from '../flow/replies.js';
 import { isEmptyValue } from '../flow/definitions.js';
-import { ancestorsOf, decline, textOf } from '../flow/workspace.js';
+import { ancestorsOf, decline, spanOf, textOf } from '../flow/workspace.js';
 import { prepend, quote, replace, replaceOperand } from '../text/edits.js';
 import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { findClientText, repliesWithBooleans } from './client.js';
-import { trackHeld } from './held.js';
+import { isReleasedAgain, trackHeld } from './held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
@@ -44,6 +44,8 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
       : writeAtomicCall(plan, use, token, { throws, keepsTtl: hasOneTtl(context.all) }),
   );
   if (site && !token.isNullable) skipRefusedCallers(plan, site);
+  const repeated = site && !isRenewal ? pairedSitesOf(site).find(isReleasedAgain) : undefined;
+  if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
   const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
   const handler =
     site && isRenewal && !guard && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;

@@ -6,6 +6,7 @@ import { fileOf, projectOf, sourceOf } from '../flow/workspace.js';
 export interface Mock {
   readonly path: string;
   readonly hasEval: boolean;
+  readonly expectsDelete: boolean;
   /** True if the test imports the file itself, or the mock stands in for one of the file's imports. */
   readonly isDirect: boolean;
 }
@@ -15,7 +16,8 @@ const mockedMethod = (name: string): RegExp =>
     `(?<![.\\w])(?:${name})\\s*[:(,]|\\.(?:${name})(?:\\s*=[^=]|\\.mock|\\))|(?:spyOn|stub|method)\\([^)]*['"](?:${name})['"]`,
   );
 
-const [MOCKED_DELETE, MOCKED_SET] = [mockedMethod('del|unlink'), mockedMethod('set|setnx|setNX')];
+const [MOCKED_DELETE, MOCKED_SET] = [mockedMethod('del|unlink'), mockedMethod('set|set[nN][xX]|setIf\\w+')];
+const EXPECTS_DELETE = /(?:del|unlink)\w*(?:\)\s*\.to(?:HaveBeen|BeCalled)|\.called|\.mock\.call)/i;
 const MOCKS_CLIENT = {
   id: 'mock',
   test: (text: string) => MOCKED_DELETE.test(text) && MOCKED_SET.test(text),
@@ -37,6 +39,8 @@ export function findMocks(node: Node): Mock[] {
       specifiers.some(
         (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
       );
-    return [{ path, isDirect, hasEval: mockedMethod('eval').test(text) }];
+    return [
+      { path, isDirect, hasEval: mockedMethod('eval').test(text), expectsDelete: EXPECTS_DELETE.test(text) },
+    ];
   });
 }

@@ -1,5 +1,5 @@
 /** Changes the signature of lock helpers: a token parameter, or the token as the result. */
-import { classOf, functionName } from '../../../../syntax/ast.js';
+import { classOf, functionName, propertyName } from '../../../../syntax/ast.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../types.js';
 import { isPublished } from '../../../manifest.js';
 import { Obstacle, type DraftEdit } from '../../../plan/draft.js';
@@ -13,6 +13,7 @@ import {
   includesTests,
   isTypeScript,
   nodesIn,
+  openProgram,
   projectOf,
   searchFiles,
   sourceOf,
@@ -63,23 +64,33 @@ function hasOtherDeclaration(fn: FunctionNode): boolean {
     return sourceOf(fn)
       .getDeclaredVariables(fn)
       .some(({ defs }) => defs.length > 1);
-  const owner = classOf(fn);
   const namesakes = parent.parent.body.filter(
     (member) => 'key' in member && sourceOf(fn).getText(member.key) === functionName(fn),
   );
-  const isExtended =
-    owner?.id &&
-    searchFiles(fn, `extends ${owner.id.name}`).some((path) =>
-      projectOf(fn)
-        .textOf(path)
-        ?.includes(`extends ${owner.id?.name ?? ''} `),
-    );
   return (
     namesakes.length > 1 ||
     parent.override ||
-    !!isExtended ||
+    isOverridden(parent) ||
     nodesIn(parent).some(({ type }) => type === 'Decorator')
   );
+}
+
+/** Heuristic: the class has a subclass, and some derived class has a member of the same name. */
+function isOverridden(method: TSESTree.MethodDefinition): boolean {
+  const [owner, name] = [classOf(method), propertyName(method) ?? ''];
+  const filesWith = (text: string): string[] =>
+    searchFiles(method, text).filter((path) => projectOf(method).textOf(path)?.includes(text));
+  if (!owner?.id || filesWith(`extends ${owner.id.name}`).length === 0) return false;
+  return filesWith(name)
+    .flatMap((path) => openProgram(method, path) ?? [])
+    .flatMap(nodesIn)
+    .some(
+      (node) =>
+        node !== method &&
+        node.parent?.type === 'ClassBody' &&
+        node.parent.parent.superClass &&
+        propertyName(node) === name,
+    );
 }
 
 /** The token is required, so it goes before the first parameter that a caller may leave out. */

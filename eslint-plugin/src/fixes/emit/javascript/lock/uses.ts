@@ -1,4 +1,5 @@
 /** Turns the places that a key reaches into commands with roles. */
+import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isForcedName, isGenericName } from 'lockproof-engine/vocabulary';
 import type { Act, Lock } from '../../../../locks/index.js';
 import {
@@ -131,7 +132,8 @@ export function liftOperand(operand: Node | null | undefined, wrappers: CallStac
   );
 }
 
-const HARMLESS_COMMANDS = /^(?:p?ttl|type|watch|publish|(?:un)?subscribe)$/i;
+const HARMLESS_COMMANDS =
+  /^(?:p?ttl|type|watch|publish|(?:un)?subscribe|startsWith|endsWith|includes|replace)$/i;
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 function readSink(
@@ -140,9 +142,11 @@ function readSink(
   acts: readonly Act[],
 ): Use | 'gap' | null {
   const sender = node.parent;
-  if (sender?.type !== 'CallExpression')
-    return isDistinctive && /^(?:Assignment|New)Expression$/.test(sender?.type ?? '') ? 'gap' : null;
-  if (isLocalCollection(calledOn(sender)) || HARMLESS_COMMANDS.test(calleeName(sender) ?? '')) return null;
+  if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
+  // A key that is stored as a map's value can be fetched again.
+  if (isLocalCollection(calledOn(sender)))
+    return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
+  if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '')) return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? ''))
     return fileOf(sender)
       .facts()
@@ -151,7 +155,8 @@ function readSink(
       : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
   let key = command?.keys.find((one) => isWithin(one, node)) ?? null;
-  if (!command || !key) return isDistinctive && command?.value !== node ? 'gap' : null;
+  if (!command || !key)
+    return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
   let call = sender;
   const wrappers: CallExpression[] = [];
   while (isWrapper(functionOf(call), key)) {
@@ -180,6 +185,17 @@ function readSink(
     value: command.op === 'get' ? value : liftOperand(value, wrappers),
   };
 }
+
+/** True where data flow loses sight of a key that may still reach Redis. */
+const passesKeyOn = (consumer: Node): boolean =>
+  consumer.type === 'MemberExpression'
+    ? /^(?:concat|replace(?:All)?|pop|shift|at|find|reduce|entries|keys)$/.test(propertyName(consumer) ?? '')
+    : /^(?:(?:Assignment|New|Yield)Expression|VariableDeclarator|ForOfStatement)$/.test(consumer.type);
+
+const isKeyOfCommand = (node: Node, call: CallExpression): boolean =>
+  call.arguments[0] === node &&
+  keyPatternOf(evaluateString(node)) !== '*' &&
+  !!commandSpec(calleeName(call)?.toLowerCase() ?? '');
 
 const isLocalCollection = (receiver: Node | null): boolean =>
   !!receiver &&
@@ -287,6 +303,7 @@ function refineRole(use: Use, all: readonly Use[]): Use {
     );
     return storesSame ? { ...use, role: 'renew' } : use;
   }
+  if (role === 'release' && isOnSecondClient(use, all)) return { ...use, role: 'unknown' };
   // The EXPIRE after SETNX is the second half of the acquire, and has a fix of its own.
   const completesAcquire =
     command.op === 'expire' &&
@@ -297,6 +314,15 @@ function refineRole(use: Use, all: readonly Use[]): Use {
         activationOf(acquire.call) === activationOf(call),
     );
   return completesAcquire ? { ...use, role: 'testExists' } : use;
+}
+
+/** A function that acquires and releases on one client, and also deletes on another, may talk to two servers. */
+function isOnSecondClient({ call }: Use, all: readonly Use[]): boolean {
+  const clientOf = (one: CallExpression): string => textOf(calledOn(one) ?? one.callee);
+  const others = all.filter(
+    (use) => functionOf(use.call) === functionOf(call) && clientOf(use.call) !== clientOf(call),
+  );
+  return ['acquire', 'release'].every((role) => others.some((use) => use.role === role));
 }
 
 /** Merges each client-side check into the release or renewal that it guards. */
