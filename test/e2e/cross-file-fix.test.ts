@@ -28,8 +28,15 @@ it('repairs a lock and its callers, after a preview, and takes it back in one st
   await (await workbench.openHover(11, 12)).getByText('Fix', { exact: true }).click();
 
   const rows = page.locator('.part.panel .monaco-list-row');
-  await rows.filter({ hasText: 'orders.ts' }).waitFor();
+  await rows.filter({ hasText: 'locks.ts' }).waitFor();
+  await page.locator('.monaco-hover:visible').waitFor({ state: 'hidden' });
   await workbench.screenshot('repair-preview');
+  // The list renders only the rows that are in view.
+  await rows.first().hover();
+  await poll('a caller in the preview', async () => {
+    await page.mouse.wheel(0, 50);
+    return (await rows.filter({ hasText: 'orders.ts' }).count()) > 0;
+  });
   expect(textsOf(shop)).toEqual(before);
   await page.getByRole('button', { name: 'Apply' }).click();
   await poll('the new texts', async () => {

@@ -35,6 +35,7 @@ export async function fixFinding(
   findingId?: string,
 ): Promise<void> {
   await showSource(uri);
+  await hideHover();
   const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
   if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
   else if (!action?.edit || !client.validateWorkspaceEdit(action.edit)) reportChanged();
@@ -71,6 +72,11 @@ export function showSource(uri: string, range?: Range): ReturnType<typeof window
     preview: false,
     ...(range && { selection: new Range(range.start, range.start) }),
   });
+}
+
+/** A hover stays open after a click on its link, and would cover the result. Older versions of VS Code lack this command. */
+export async function hideHover(): Promise<void> {
+  await commands.executeCommand('editor.action.hideHover').then(undefined, () => undefined);
 }
 
 function reportChanged(): void {

@@ -17,7 +17,7 @@ import {
 import type { Position, Range } from 'vscode-languageclient';
 import { RaceRequest, type FindingParams, type FixableRace } from '../../protocol/messages.js';
 import { commandLink, FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../../protocol/names.js';
-import { showSource } from '../fixes.js';
+import { hideHover, showSource } from '../fixes.js';
 import type { Server } from '../server.js';
 import { renderPage, type PageContent } from './page.js';
 
@@ -75,8 +75,7 @@ export class RacePanel implements Disposable {
     this.#shown = { panel, race, params: { ...params, findingId: race.findingId } };
     this.#render(this.#shown, describeRace(this.#shown));
     panel.reveal(undefined, true);
-    // The hover that links here would cover the panel. Older versions of VS Code lack this command.
-    await commands.executeCommand('editor.action.hideHover').then(undefined, () => undefined);
+    await hideHover();
   }
 
   #createPanel(): WebviewPanel {
