@@ -45,6 +45,8 @@ interface ProjectView {
   readonly resolve: (from: string, specifier: string) => string | null;
   /** Includes tests. `text` must not start or end in the middle of a word. */
   readonly filesContaining: (text: string, filter?: TextFilter) => string[];
+  /** Code in languages that are not analysed, such as PHP or shell. */
+  readonly listForeignSources: () => readonly string[];
   readonly isIndexComplete: () => boolean;
   readonly isTest: (path: string) => boolean;
 }
@@ -112,6 +114,7 @@ function createView(model: ProjectModel, from: string): ProjectView {
     textOf: workspace.store.readText,
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
+    listForeignSources: () => workspace.list(from).foreignSources,
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),
   };

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { LOST_CHANNEL } from 'lockproof/events';
-import { foundingTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
+import { lateReleaseTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
 import { ownRedis } from '../support/redis.js';
@@ -96,7 +96,7 @@ describe('on a real Redis', async () => {
     const key = `${repair.name}:${side}:${String(made++)}`;
     try {
       const lock = fromSection((work) => run(client, key, work));
-      return await runTimeline(foundingTimeline, { observer, key, ttlMs, lock });
+      return await runTimeline(lateReleaseTimeline, { observer, key, ttlMs, lock });
     } finally {
       close();
     }

@@ -13,8 +13,8 @@ const manifestsAbove = (path: string): JsonFile[] =>
     .flatMap((folder) => jsonAt(join(folder, 'package.json')) ?? [])
     .filter(({ json }) => Object.keys(json).join() !== 'type');
 
-export const mayImportRuntime = ({ path, settings }: OpenFile): boolean =>
-  (settings.addsRuntime || isRuntimeInProduction(path)) && !supportsOlderNode(path);
+export const mayImportRuntime = (file: OpenFile): boolean =>
+  (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && oldestNodeMajor(file) >= MIN_NODE_MAJOR;
 
 /** True if the runtime is still there after `npm ci --omit=dev`: as a dependency, or as a workspace. */
 export function isRuntimeInProduction(path: string): boolean {
@@ -29,13 +29,30 @@ export function isRuntimeInProduction(path: string): boolean {
   );
 }
 
-function supportsOlderNode(path: string): boolean {
-  const range = manifestsAbove(path)
+/** Files that pin the version of Node.js, each with the pattern of its major version. */
+const VERSION_FILES = {
+  '.nvmrc': /^v?(\d+)/,
+  '.node-version': /^v?(\d+)/,
+  '.tool-versions': /^nodejs +(\d+)/m,
+  Dockerfile: /^FROM +(?:\S+ +)?(?:\S+\/)?node:(\d+)/im,
+};
+
+/** The oldest major version of Node.js that the package allows or pins; `Infinity` if it names none. */
+export function oldestNodeMajor({ path, project: { files } }: OpenFile): number {
+  const manifests = manifestsAbove(path);
+  const range = manifests
     .map(({ json }) => (json.engines as { node?: unknown } | null | undefined)?.node)
     .find((node) => typeof node === 'string');
-  return !!range
-    ?.split('||')
-    .some((part) => /^\s*</.test(part) || Number(/\d+/.exec(part)?.[0]) < MIN_NODE_MAJOR);
+  const allowed = (range?.split('||') ?? []).map((part) =>
+    /^\s*</.test(part) ? '0' : /\d+/.exec(part)?.[0],
+  );
+  const pinned = manifests.flatMap((manifest) =>
+    Object.entries(VERSION_FILES).map(([name, pattern]) => {
+      const file = join(manifest.path, '..', name);
+      return files.exists(file) ? pattern.exec(files.readText(file) ?? '')?.[1] : undefined;
+    }),
+  );
+  return Math.min(...[...allowed, ...pinned].flatMap((major) => (major === undefined ? [] : Number(major))));
 }
 
 /** Heuristic: other projects may import this package. `main` does not count, because `npm init` writes it. */

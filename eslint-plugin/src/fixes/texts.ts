@@ -125,6 +125,10 @@ export const CHANGES = {
     en: 'The call now deletes every key, not only the first',
     zh: '这次调用会删除所有键，而不只是第一个',
   },
+  generatedFile: {
+    en: 'A generated file changes, and its generator does not',
+    zh: '会修改生成的文件，但不会修改生成器',
+  },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
   leavesTry: {
     en: 'The catch and finally blocks no longer run when the acquire fails',
@@ -167,6 +171,10 @@ export const CHANGES = {
   testExpectsDelete: {
     en: 'A test expects a call of `del`, and has to expect `eval`',
     zh: '有测试断言调用了 `del`，需要改为断言 `eval`',
+  },
+  testExpectsValue: {
+    en: 'A test expects the old value of the lock, and has to accept any token',
+    zh: '有测试断言了锁原来的值，需要改为接受任意令牌',
   },
   testsSignature: {
     en: 'A test uses the old signature and has to pass the token',

@@ -11,12 +11,17 @@ const INSTALLED =
   /^(?:node_modules|bower_components|site-packages|__pycache__|\.(?:git|hg|svn|npm|pnpm-store|yarn|venv|tox|next|nuxt|svelte-kit|output|cache))$/;
 /** Build output if it stands beside a manifest; `src/build/` is source. */
 const OUTPUT = /^(?:dist|build|out|coverage|vendor|target|venv)$/;
+/** Languages that are not analysed, but whose programs may share a Redis with those that are. */
+const FOREIGN_SOURCE =
+  /\.(?:bash|c|cc|clj|cpp|cs|dart|erl|exs?|groovy|kts?|php|pl|ps1|rb|rs|scala|sh|swift)$/;
 const MAX_FILES = 50_000;
 
 export const isInstalledFolder = (name: string): boolean => INSTALLED.test(name);
 
 export interface Listing {
   readonly sources: readonly string[];
+  /** Code in languages that are not analysed. */
+  readonly foreignSources: readonly string[];
   /** The folders that have a `package.json`. */
   readonly packages: readonly string[];
   /** False if there were too many files, or a folder could not be read. */
@@ -51,12 +56,13 @@ export function compilePatterns(folder: string, patterns: string | readonly stri
 
 export function listRepository(store: FileStore, root: string): Listing {
   const sources: string[] = [];
+  const foreignSources: string[] = [];
   const packages: string[] = [];
   const queue = [{ folder: root, inherited: [] as PathMatcher[] }];
   let isComplete = true;
   for (const { folder, inherited } of queue) {
     if (sources.length > MAX_FILES || queue.length > MAX_FILES)
-      return { sources, packages, isComplete: false };
+      return { sources, foreignSources, packages, isComplete: false };
     const entries = store.readFolder(folder);
     isComplete &&= entries !== null;
     const names = new Set(entries?.map(({ name }) => name));
@@ -71,9 +77,11 @@ export function listRepository(store: FileStore, root: string): Listing {
         if (!isForeign && !isIgnored(matchers, `${path}/`)) queue.push({ folder: path, inherited: matchers });
       } else if (entry.isFile() && languageOfFile(entry.name) && !isIgnored(matchers, path))
         sources.push(path);
+      else if (entry.isFile() && FOREIGN_SOURCE.test(entry.name) && !isIgnored(matchers, path))
+        foreignSources.push(path);
     }
   }
-  return { sources, packages, isComplete };
+  return { sources, foreignSources, packages, isComplete };
 }
 
 /** The innermost `.gitignore` with a matching pattern decides. */

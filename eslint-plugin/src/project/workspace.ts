@@ -12,7 +12,7 @@ import { FileStore } from './store.js';
 import { TextIndex, type TextFilter } from './text-index.js';
 import { findRepository, listRepository, type Listing } from './walk.js';
 
-const NO_FILES: Listing = { sources: [], packages: [], isComplete: true };
+const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
 
 /** Keeps polling a large repository to a small share of the time. */
 const POLL_INTERVAL_FACTOR = 20;

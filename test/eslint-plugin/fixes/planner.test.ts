@@ -225,6 +225,41 @@ describe('the result', () => {
     expect((await fixAll({ 'run.ts': timer }))['run.ts']).toContain('await releaseLease(');
   });
 
+  test.each([
+    ['.nvmrc', 'v18.20.4\n'],
+    ['Dockerfile', 'FROM --platform=linux/amd64 node:18-alpine\n'],
+  ])('does without the runtime if %s pins an older Node.js', async (name, pin) => {
+    expect((await fixAll({ [name]: pin, 'run.ts': local() }))['run.ts']).not.toContain('lockproof');
+  });
+
+  test('does without randomUUID where Node.js may lack it', async () => {
+    const files = { 'package.json': manifest(false, { engines: { node: '>=12' } }), 'run.ts': local() };
+    expect((await fixAll(files))['run.ts']).toContain("const token = randomBytes(16).toString('hex');");
+  });
+
+  test.each([
+    ['process.env.TTL ?? 30', 'Number(process.env.TTL ?? 30) * 1000'],
+    ['TTL', 'Number(TTL) * 1000'],
+    ['60 * 5', '60 * 5 * 1000'],
+  ])('converts the TTL %s so that it compiles', async (seconds, expected) => {
+    const code = local({ before: "const TTL = '30';" }).replace("'EX', 30", `'EX', ${seconds}`);
+    expect((await fixAll({ 'run.ts': code }))['run.ts']).toContain(`{ ttlMs: ${expected} }`);
+  });
+
+  test.each([
+    ['warn(message: string, details?: object)', "'slow', { id }", 'logger'],
+    ['warn(tag: string, message: string)', "'jobs', 'slow'", 'console'],
+  ])('uses a logger with %s only if a message is enough', async (signature, args, expected) => {
+    const { 'run.ts': text } = await fixAll({
+      'package.json': manifest(false),
+      'run.ts': local({
+        head: `${CLIENT}const logger = { ${signature} {} };`,
+        work: `logger.warn(${args});`,
+      }),
+    });
+    expect(text).toContain(`if (!released) ${expected}.warn(`);
+  });
+
   test('can be withLock', async () => {
     const { files, applied } = await fixProject({ 'run.ts': local() }, true);
     expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);
@@ -243,6 +278,22 @@ describe('nothing changes, and the obstacle is named', () => {
     'locks.ts': LOCKS,
     'run.ts': caller(USUAL),
     'other.ts': caller(body),
+  });
+  const withService = (code: string, heritage = ''): Files => ({
+    'locks.ts': `${CLIENT}import { schedule, type Locker } from 'scheduler';
+export class Locks${heritage} {
+  async lock(id: string) {
+    return (await redis.set(\`job:lock:\${id}\`, '1', 'EX', 30, 'NX')) === 'OK';
+  }
+  async unlock(id: string) {
+    await redis.del(\`job:lock:\${id}\`);
+  }
+}
+export async function run(locks: Locks, id: string) {
+${USUAL.replaceAll(/\w*lock/g, 'locks.$&')}
+}
+${code}
+`,
   });
   test.each<[string, Files, string]>([
     ['a reader', beside("(await redis.get('job:lock:' + id)) === '1'"), 'other.ts:3'],
@@ -353,6 +404,40 @@ describe('nothing changes, and the obstacle is named', () => {
       'other.ts:3',
     ],
     ['a helper in an object that is handed on', calling('register({ unlock });'), 'other.ts:3'],
+    [
+      'a module whose members are selected by name',
+      { ...calling(''), 'other.ts': "import * as locks from './locks.js';\nlocks[process.argv[2]]('a');\n" },
+      'outside this project must pass the token (other.ts:2)',
+    ],
+    [
+      'a caller that is generated',
+      { ...calling(''), 'run.ts': `// @generated\n${caller(USUAL)}` },
+      'generator',
+    ],
+    [
+      "a service that implements a package's interface",
+      withService('', ' implements Locker'),
+      'outside this project',
+    ],
+    [
+      'a service that a package receives',
+      withService('schedule({ locks: new Locks() });'),
+      'outside this project',
+    ],
+    [
+      'a second implementation of a service',
+      withService('export const none: Partial<Locks> = { lock: async () => true };'),
+      'callers have to pass the token',
+    ],
+    [
+      'a proxy that may lack EVAL',
+      {
+        'run.ts': local({
+          head: CLIENT.replace('new Redis()', 'new Proxy({} as Redis, { get: () => stub })'),
+        }),
+      },
+      'must support EVAL',
+    ],
     [
       'a published package',
       { ...calling(''), 'package.json': manifest(true, { private: false, exports: './locks.js' }) },

@@ -13,11 +13,17 @@ import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft, type Span } from './draft.js';
 import { createVerifiers } from './verify.js';
 
+const GENERATED_HEADER = /@generated\b|\bDO NOT EDIT\b/;
+const MAX_HEADER_CHARS = 500;
+
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
 export function assessDraft(request: FixRequest, draft: Draft, verify: boolean): Rewrite {
   const { file } = request;
   const files = applyDraft(file, draft);
   const caveats = [...(draft.caveats ?? []), ...(verify ? verifyDraft(request, draft, files) : [])];
+  for (const { path, before } of files)
+    if (GENERATED_HEADER.test(before.slice(0, MAX_HEADER_CHARS)))
+      caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed') caveats.push({ change: 'unconfirmed' });
   const changes = new Map(

@@ -86,7 +86,7 @@ class Program {
 
   /** Starts a request, and returns a function that lets its work end. */
   private async enter(): Promise<Work> {
-    let finish = (_result: string): void => undefined;
+    let finish: (result: string) => void = () => undefined;
     const finished = new Promise((resolve) => (finish = resolve));
     let result: Promise<unknown> = finished;
     await new Promise<void>((entered) => {

@@ -13,6 +13,7 @@ import { carryInField } from './field-carrier.js';
 import { mergeOwnerCheck } from './merge-check.js';
 import { isPure } from './nodes.js';
 import { carryInParameter } from './parameter-carrier.js';
+import { listTestCaveats } from './tests.js';
 import { readLock, type Acquire, type LockSyntax, type OwnerAction, type Use } from './uses.js';
 import { findScriptToken, isAnonymous, isSameValue, storedValue } from './values.js';
 
@@ -93,6 +94,7 @@ function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> 
         caveats: [
           ...caveats,
           ...(token.caveats ?? []),
+          ...listTestCaveats(source, token.stored === null ? [] : lock.acquires),
           ...(dropsOwner ? [{ change: 'newValue' as const }] : []),
         ],
       };

@@ -4,13 +4,14 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains, field } from '../../../frontends/syntax.js';
 import { distinct } from '../../../groups.js';
 import type { Act, Lock } from '../../../locks/index.js';
-import { Obstacle } from '../../plan/draft.js';
+import { Obstacle, type Span } from '../../plan/draft.js';
 import type { LockUse } from '../../plan/lock.js';
 import { binderOf, findDefinitions, listVariables } from './bindings.js';
 import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.js';
 import { scopeOf, statementOf } from './nodes.js';
 import { listOtherUses, overlaps } from './other-uses.js';
 import { findOwnerCheck, isGuardedBy, type OwnerCheck } from './owner-check.js';
+import { findUntracedReaders } from './untraced-readers.js';
 
 export interface Acquire extends Command {
   readonly value: Syntax;
@@ -75,12 +76,16 @@ export function readLock(dialect: Dialect): LockSyntax {
   const unexplained = nearby
     .map((call): Use => ({ ...spanOf(source, call), role: 'unknown' }))
     .filter((use) => !uses.some((each) => overlaps(each, use)));
-  return {
-    acquires,
-    actions,
-    uses: [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source)), ...unexplained],
-  };
+  const known = [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source)), ...unexplained];
+  const untraced = traced
+    .flatMap((acquire) => findUntracedReaders(acquire, source))
+    .filter((span) => !known.some((use) => overlaps(use, span)) && !isRecorded(span, source))
+    .map((span): Use => ({ ...span, role: 'readValue' }));
+  return { acquires, actions, uses: [...known, ...untraced] };
 }
+
+const isRecorded = (span: Span, { file, lock }: Source): boolean =>
+  file.recordOf(lock).uses.some((use) => overlaps(use, span));
 
 function findCall({ call, isSentElsewhere }: Act, { root, path }: Source): Syntax {
   const found = isSentElsewhere ? null : callAt(root, call);

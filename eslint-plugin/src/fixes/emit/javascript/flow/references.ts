@@ -1,6 +1,7 @@
 /** Finds the references to a function or constant in the whole project: the text index proposes, points-to analysis decides. */
 import { groupBy } from '../../../../groups.js';
 import { once } from '../../../../once.js';
+import { escapeRegExp } from '../../../../regexp.js';
 import { classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
@@ -8,7 +9,6 @@ import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
 import {
   bindingOf,
-  escapeRegExp,
   fileOf,
   isScript,
   memoizePerPlan,

@@ -40,7 +40,7 @@ export function evaluateString(expression: Node, stack: CallStack = [], depth = 
     ]);
   const source = stepBack(node, stack, depth);
   if (source) return next(source.node, source.stack);
-  if (node.type === 'CallExpression') return evaluateBuiltIn(node, next);
+  if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next);
   if (node.type !== 'MemberExpression') return [holeFor(node)];
   return [
     {
@@ -50,16 +50,25 @@ export function evaluateString(expression: Node, stack: CallStack = [], depth = 
   ];
 }
 
-function evaluateBuiltIn(call: CallExpression, next: (node: Node) => Part[]): Part[] {
+function evaluateBuiltIn(
+  call: CallExpression,
+  stack: CallStack,
+  next: (node: Node, calls?: CallStack) => Part[],
+): Part[] {
   const [name, receiver, [first]] = [calleeName(call), calledOn(call), call.arguments];
   if (name === 'String' && first) return next(first);
   if (name === 'toString' && receiver && !first) return next(receiver);
   const separator = stringValue(first);
-  if (name === 'join' && receiver?.type === 'ArrayExpression' && separator !== null)
-    return receiver.elements.flatMap((element, index) => [
+  const joined = name === 'join' && receiver && listElements(receiver, stack);
+  if (joined && separator !== null)
+    return joined.flatMap((element, index) => [
       { text: index > 0 ? separator : '', node: call },
-      ...(element ? next(element) : []),
+      ...next(element.node, element.stack),
     ]);
+  if ((name === 'toLowerCase' || name === 'toUpperCase') && receiver)
+    return next(receiver).map((part) =>
+      'text' in part ? { ...part, text: part.text[name]() } : { ...part, hole: `${name}(${part.hole})` },
+    );
   // A call without inputs, such as `Date.now()`, returns something new each time.
   if (!first && !/^(?:to|trim|get)/.test(name ?? '')) return [holeFor(call)];
   return [
@@ -68,6 +77,20 @@ function evaluateBuiltIn(call: CallExpression, next: (node: Node) => Part[]): Pa
       node: call,
     },
   ];
+}
+
+/** The elements of an array literal, or the arguments that a rest parameter collects. Null for any other list. */
+function listElements(list: Node, stack: CallStack): Source[] | null {
+  if (list.type === 'ArrayExpression')
+    return list.elements.flatMap((node) => {
+      if (!node) return [];
+      return (node.type === 'SpreadElement' && listElements(node.argument, stack)) || { node, stack };
+    });
+  const rest = bindingOf(list)?.identifiers[0]?.parent;
+  const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
+  const level = fn ? stack.findIndex((call) => targetOf(call.callee) === fn) : -1;
+  const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
+  return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
 
 function holeFor(node: Node): Part {

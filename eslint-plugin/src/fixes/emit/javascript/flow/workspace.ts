@@ -83,8 +83,6 @@ export function openProgram(from: Node, path: string): Program | null {
   return file && register(workspace, file);
 }
 
-export const escapeRegExp = (text: string): string => text.replaceAll(/\W/g, '\\$&');
-
 export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
 
 /** The node's own file, and every other file with this text. */

@@ -1,13 +1,15 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
+import { annotationOf } from '../../../../syntax/annotations.js';
 import { calleeName, unwrap } from '../../../../syntax/ast.js';
+import { resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { valuesOf } from '../flow/definitions.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
-import { decline, fileOf, isTypeScript, nodesIn, textOf } from '../flow/workspace.js';
+import { decline, fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { formatCall, operandText, quote } from '../text/edits.js';
 import { clientText, identifyClient } from './client.js';
-import type { TokenPlan, TokenRef } from './token.js';
+import { isString, type TokenPlan, type TokenRef } from './token.js';
 import { liftOperand, type Use } from './uses.js';
 
 export interface AtomicCall {
@@ -134,10 +136,30 @@ export function ttlOf({
       ? textOf(node)
       : unwrap(node).type === 'Literal'
         ? String(ms)
-        : `${isTypeScript(node) && /\benv\b/.test(identity) ? `Number(${textOf(node)})` : operandText(node)} * 1000`;
+        : `${writeFactor(node)} * 1000`;
   return {
     text,
     identity: Number.isNaN(ms) ? identity + unit : String(ms),
     suitsLease: Number.isNaN(ms) ? unit === 's' : ms >= MIN_LEASE_MS,
   };
 }
+
+/** Clients take a TTL as a string too, but TypeScript does not multiply one. */
+function writeFactor(seconds: Node): string {
+  if (seconds.type === 'BinaryExpression' && seconds.operator === '*') return textOf(seconds);
+  return isTypeScript(seconds) && mayBeString(seconds) ? `Number(${textOf(seconds)})` : operandText(seconds);
+}
+
+function mayBeString(expression: Node, depth = 0): boolean {
+  const source = sourceOf(expression);
+  const annotation = annotationOf(source, unwrap(expression));
+  if (annotation) return /\bstring\b/.test(textOf(annotation));
+  const node = resolve(source, expression);
+  if (node.type === 'LogicalExpression' && depth < MAX_FALLBACKS)
+    return [node.left, node.right].some((side) => mayBeString(side, depth + 1));
+  if (node.type === 'MemberExpression' && /\bprocess\.env\b/.test(textOf(node))) return true;
+  if (node.type === 'CallExpression' && /<string\b/.test(textOf(node))) return true;
+  return valuesOf(node).some((value) => isString(value.node));
+}
+
+const MAX_FALLBACKS = 4;

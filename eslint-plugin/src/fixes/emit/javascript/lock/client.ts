@@ -66,10 +66,17 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
   const library = traced ?? BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
   // Before version 4, node-redis returns no promises.
   if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
+  if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
   if (traced) return { library, certainty: 'traced' };
   const isInstalled = library && PACKAGES[library]?.some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }
+
+/** A proxy may forward only some commands. One that indexes an object by the requested name forwards them all. */
+const isProxy = ({ node }: Definition): boolean =>
+  node?.type === 'NewExpression' &&
+  textOf(node.callee) === 'Proxy' &&
+  !/Reflect\.get\(|[\w)]\[\w+(?: as [^\]]+)?\]/.test(textOf(node));
 
 /** A module that cannot be read, or a foreign package, may export a wrapper. */
 function isUnresolvedImport(receiver: Node): boolean {

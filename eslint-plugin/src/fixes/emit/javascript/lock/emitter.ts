@@ -3,10 +3,11 @@ import type { Node } from '../../../../types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
+import { findTestsOfValue } from '../../../plan/readers.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { outcomeAt } from '../flow/replies.js';
-import { evaluateString, identityOf } from '../flow/strings.js';
+import { evaluateString, identityOf, keyPatternOf } from '../flow/strings.js';
 import { decline, fileOf, projectOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { identifyClient } from './client.js';
@@ -19,6 +20,7 @@ import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type 
 import { Threading } from './threading.js';
 import { isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
+import { constantValueOf } from './value-readers.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -35,8 +37,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     this.sites = selectSites(this.all, reported);
     this.reported = reported;
     this.isUnique =
-      isUnique &&
-      !this.sites.some(({ use }) => use.value && evaluateString(use.value).every((part) => 'text' in part));
+      isUnique && !this.sites.some(({ use }) => use.value && constantValueOf(use.value) !== null);
     const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
     this.uses = [
       ...this.sites.map(({ use }) => use),
@@ -115,6 +116,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
           at: { path, range: [0, 0] },
         })),
     ];
+    if (plan.changesValue) caveats.push(...this.sites.flatMap(({ use }) => listTestsOfValue(use)));
     if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
     if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
       caveats.push({ change: 'partialSearch' });
@@ -132,6 +134,12 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
     };
   }
+}
+
+function listTestsOfValue({ role, call, key, value }: Use): Caveat[] {
+  const text = role === 'acquire' && value && constantValueOf(value);
+  const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(key)), text) : [];
+  return tests.map((at) => ({ change: 'testExpectsValue', at }));
 }
 
 /** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */

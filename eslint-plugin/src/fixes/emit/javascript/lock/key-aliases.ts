@@ -1,9 +1,9 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
-import { propertyName } from '../../../../syntax/ast.js';
+import { escapeRegExp } from '../../../../regexp.js';
+import { propertyName, stringValue } from '../../../../syntax/ast.js';
 import type { Node } from '../../../../types.js';
-import type { Span } from '../../../plan/draft.js';
 import type { Part } from '../flow/strings.js';
-import { escapeRegExp, nodesIn, openProgram, projectOf, searchFiles, textOf } from '../flow/workspace.js';
+import { bindingOf, nodesIn, openProgram, projectOf, searchFiles, textOf } from '../flow/workspace.js';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
@@ -13,29 +13,34 @@ export const findClientPrefixes = (from: Node): string[] =>
     ),
   );
 
-/** For a key without literal text: every read of a setting that it comes from, such as `process.env.LOCK_KEY`. */
-export function findSettingReads({ node }: Part): Node[] {
-  const name = node.type === 'MemberExpression' ? propertyName(node) : null;
-  if (!name || !/\b(?:env|config|settings)\b/i.test(textOf(node))) return [];
+/**
+ * For a key without literal text: the other expressions in the project that read the same setting, import or lookup, such as
+ * `process.env.LOCK_KEY`, a package's `keyOf(id)` or `config.get('lockKey')`.
+ */
+export function findOtherReads({ node }: Part): Node[] {
+  const name = nameOfSource(node);
+  if (!name) return [];
   return searchFiles(node, name)
     .flatMap((path) => openProgram(node, path) ?? [])
     .flatMap(nodesIn)
-    .filter((other) => other.type === 'MemberExpression' && propertyName(other) === name);
+    .filter((other) => other.type === node.type && !isDeclaration(other) && nameOfSource(other) === name);
 }
 
-/** Files that read values and have a wider glob than the key, such as `job:*` for `job:lock:*`. */
-export function findWiderScans(from: Node, pattern: string): Span[] {
-  const segments = pattern.replace(/\*.*/, '').split(':').slice(0, -1);
-  const globs = segments
-    .map((_, index) => `${segments.slice(0, index + 1).join(':')}:*`)
-    .filter((glob) => glob !== pattern);
-  return globs.flatMap((glob) => {
-    const scan = new RegExp(`['"\`]${escapeRegExp(glob)}['"\`][^]*\\.m?get\\(`, 'i');
-    return searchFiles(from, glob).flatMap((path): Span[] => {
-      const offset = projectOf(from).textOf(path)?.search(scan) ?? -1;
-      return offset < 0 ? [] : [{ path, range: [offset, offset] }];
-    });
-  });
+const isDeclaration = ({ parent }: Node): boolean => !!parent?.type.startsWith('Import');
+
+/** The word by which every file names the same outside value; null for a value of the request. */
+function nameOfSource(node: Node): string | null {
+  const isSetting = /\b(?:env|config\w*|settings)\b/i.test(textOf(node));
+  switch (node.type) {
+    case 'Identifier':
+      return bindingOf(node)?.defs[0]?.parent?.type === 'ImportDeclaration' ? node.name : null;
+    case 'MemberExpression':
+      return isSetting || nameOfSource(node.object) ? propertyName(node) : null;
+    case 'CallExpression':
+      return (isSetting ? stringValue(node.arguments[0]) : null) ?? nameOfSource(node.callee);
+    default:
+      return null;
+  }
 }
 
 /** True for a Lua script that spells the key itself instead of receiving it in KEYS. */

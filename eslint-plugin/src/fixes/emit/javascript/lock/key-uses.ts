@@ -1,15 +1,15 @@
 /** Finds every place in the project that a lock's key reaches. Execution explores only some paths, so it cannot show that alone. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { once } from '../../../../once.js';
+import { escapeRegExp } from '../../../../regexp.js';
 import type { Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
-import { asParameter } from '../flow/functions.js';
-import { callersOf } from '../flow/references.js';
-import { evaluateString, keyPatternOf, type CallStack, type Part } from '../flow/strings.js';
+import { covers, findTextualReaders, isDistinctive } from '../../../plan/readers.js';
+import { evaluateString, keyPatternOf, type Part } from '../flow/strings.js';
 import { traceValue, type Flow } from '../flow/trace.js';
 import {
   bindingOf,
-  escapeRegExp,
+  fileOf,
   nodesIn,
   openProgram,
   projectOf,
@@ -17,14 +17,14 @@ import {
   searchFiles,
   spanOf,
 } from '../flow/workspace.js';
-import { findClientPrefixes, findSettingReads, findWiderScans, spellsKeyInLua } from './key-aliases.js';
+import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './key-aliases.js';
+import { listSpellings } from './key-spellings.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
   readonly isDistinctive: boolean;
 }
 
-const MAX_CALLER_DEPTH = 2;
 const MAX_PREFIX_CHARS = 80;
 const JOINS_SEGMENTS = new Set([
   'ArrayExpression',
@@ -39,7 +39,7 @@ export function traceKey(
   keys: readonly Node[],
   isInWrapper: (node: Node) => boolean,
 ): { sinks: KeySink[]; unreadable: Span[] } {
-  const spellings = keys.flatMap((key) => expandKey(key, []));
+  const spellings = keys.flatMap((key) => listSpellings(key));
   const written = [...new Set(spellings.map(keyPatternOf))];
   const prefixes = keys.slice(0, 1).flatMap(findClientPrefixes);
   const aliases = written
@@ -73,7 +73,9 @@ export function traceKey(
   const isPrefixOfKey = (pattern: string): boolean =>
     /\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`);
 
-  const unreadable = keys.slice(0, 1).flatMap((from) => written.flatMap((own) => findWiderScans(from, own)));
+  const unreadable = keys
+    .slice(0, 1)
+    .flatMap((from) => written.flatMap((own) => findTextualReaders(fileOf(from), own)));
   const needles = new Map(spellings.flatMap(rarestLiteral).map(({ text, node }) => [text, node]));
   const literals = [...needles].flatMap(([text, from]) => findLiterals(from, text, unreadable));
   literals.push(...[...needles].flatMap(([text, from]) => findSegments(from, text)));
@@ -103,24 +105,6 @@ export function traceKey(
 
 const patternOfLiteral = once((node: Node) => keyPatternOf(evaluateString(node, [])));
 
-const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
-
-/** A hole stands for one segment of a key. */
-function covers(general: string, specific: string): boolean {
-  if (!specific.startsWith(general.slice(0, Math.max(0, general.indexOf('*'))))) return false;
-  if (!general.includes('*') || !/\p{L}/u.test(general)) return general === specific;
-  return new RegExp(`^${general.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '[^:]+')}$`).test(specific);
-}
-
-/** The key as written, and as each caller of a lock helper completes it. */
-function expandKey(key: Node, stack: CallStack): Part[][] {
-  const parts = evaluateString(key, stack);
-  const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
-  const fn = parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
-  if (!fn || isSpecific || stack.length >= MAX_CALLER_DEPTH) return [parts];
-  return [parts, ...callersOf(fn).calls.flatMap((call) => expandKey(key, [...stack, call]))];
-}
-
 const literalsOf = (parts: readonly Part[]): Extract<Part, { text: string }>[] =>
   parts.filter((part) => 'text' in part).filter(({ text }) => /\p{L}/u.test(text));
 
@@ -139,7 +123,7 @@ function sourcesOf(parts: readonly Part[]): Node[] {
   if (literals.length > 0) return literals.map(({ node }) => node);
   return parts.flatMap((part) => {
     const variable = bindingOf(part.node);
-    return variable ? readsOf(variable) : [part.node, ...findSettingReads(part)];
+    return [...(variable ? readsOf(variable) : [part.node]), ...findOtherReads(part)];
   });
 }
 

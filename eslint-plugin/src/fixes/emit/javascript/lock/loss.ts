@@ -1,6 +1,7 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { once } from '../../../../once.js';
 import {
+  calledOn,
   calleeName,
   classOf,
   functionName,
@@ -9,8 +10,10 @@ import {
   leaves,
   variableNamed,
 } from '../../../../syntax/ast.js';
-import type { Node, TSESTree } from '../../../../types.js';
+import type { CallExpression, Node, TSESTree } from '../../../../types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
+import { targetOf, valuesOf } from '../flow/definitions.js';
+import { isOptional, parametersOf } from '../flow/functions.js';
 import { ancestorsOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import {
   firstCommonStatement,
@@ -21,13 +24,14 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
+import { isString } from './token.js';
 
 export function writeLossWarning(
   at: Node,
   key: Node | null,
   action: 'release' | 'renewal' = 'release',
 ): string {
-  const isPlain = key && /^(?:this\.)?[\w$]*key$/i.test(textOf(key));
+  const isPlain = key && /^[\w$.]*key$/i.test(textOf(key));
   const name = isPlain
     ? `\${${textOf(key)}}`
     : key && /^['"`][\w:${}. -]+['"`]$/.test(textOf(key)) && key.type === 'TemplateLiteral'
@@ -36,25 +40,38 @@ export function writeLossWarning(
   return `${findLogger(at)}.warn(${name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`)});`;
 }
 
-/** A logger in scope that the file already warns through with a plain message; otherwise `console`. */
+/** A logger in scope that the file already warns through, if a message alone is enough for it; otherwise `console`. */
 function findLogger(at: Node): string {
   const source = sourceOf(at);
-  for (const { 1: self = '', 2: name = '', index } of listWarnCalls(source)) {
-    const user = source.getNodeByRangeIndex(index);
-    const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
-    const isInScope =
-      user &&
-      (self
-        ? classOf(user) === classOf(at) && method?.type === 'MethodDefinition' && !method.static
-        : variableNamed(source, at, name) === variableNamed(source, user, name));
-    if (isInScope) return self + name;
-  }
-  return 'console';
+  const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
+  const isInScope = (logger: Node): boolean =>
+    logger.type === 'Identifier'
+      ? variableNamed(source, at, logger.name) === variableNamed(source, logger, logger.name)
+      : classOf(logger) === classOf(at) && method?.type === 'MethodDefinition' && !method.static;
+  const call = listWarnCalls(source.ast).find(
+    (one) => isInScope(calledOn(one) ?? one) && takesPlainMessage(one),
+  );
+  return call ? textOf(calledOn(call) ?? call) : 'console';
 }
 
-const listWarnCalls = once(({ text }: { text: string }) => [
-  ...text.matchAll(/(?<![\w.])(this\.)?(_?log|_?logger)\.warn\(\s*['"`{]/g),
-]);
+const listWarnCalls = once((program: Node) =>
+  nodesIn(program).filter(
+    (node): node is CallExpression =>
+      node.type === 'CallExpression' &&
+      calleeName(node) === 'warn' &&
+      /^(?:this\.)?_?log(?:ger)?\.warn$/.test(textOf(node.callee)),
+  ),
+);
+
+const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
+
+/** Some loggers require a tag or a context before the message. */
+function takesPlainMessage({ callee, arguments: [first, second] }: CallExpression): boolean {
+  if (!second) return isString(first ?? null);
+  const own = targetOf(callee);
+  if (own) return isString(first ?? null) && parametersOf(own).filter((one) => !isOptional(one)).length <= 1;
+  return valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
+}
 
 export interface LossHandler {
   /** The statement to run when a renewal fails. */

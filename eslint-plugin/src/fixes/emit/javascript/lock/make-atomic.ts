@@ -2,9 +2,8 @@
 import { functionOf, leaves } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../flow/functions.js';
+import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../flow/functions.js';
 import { isDropped } from '../flow/replies.js';
-import { isEmptyValue } from '../flow/definitions.js';
 import { ancestorsOf, decline, spanOf, textOf } from '../flow/workspace.js';
 import { prepend, quote, replace, replaceOperand } from '../text/edits.js';
 import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
@@ -14,7 +13,7 @@ import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
 import type { TokenPlan, TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import { returnsRawValue, type Use } from './uses.js';
 import { callAtomicTwin } from './wrapper.js';
 
 export interface LockContext {
@@ -75,17 +74,6 @@ export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable
   if (!value || textOf(value) === text) return [];
   plan.replaced.push(value);
   return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
-}
-
-/** A wrapper that parses the value compares something else than Redis would. */
-function returnsRawValue({ wrappers, command }: Use): boolean {
-  const fn = functionOf(command.call);
-  return (
-    wrappers.length === 0 ||
-    (wrappers.length === 1 &&
-      !!fn &&
-      resultsOf(fn).every((result) => isEmptyValue(result) || result === replyNode(command.call)))
-  );
 }
 
 const hasErrorHandler = (site: Site): boolean =>

@@ -1,97 +1,10 @@
 /** Changes the signature of lock helpers: a token parameter, or the token as the result. */
-import { classOf, functionName, propertyName } from '../../../../syntax/ast.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../types.js';
-import { isPublished } from '../../../manifest.js';
 import { Obstacle, type DraftEdit } from '../../../plan/draft.js';
 import { isOptional, parametersOf } from '../flow/functions.js';
-import { callersOf, findCallers } from '../flow/references.js';
-import {
-  ancestorsOf,
-  decline,
-  escapeRegExp,
-  fileOf,
-  includesTests,
-  isTypeScript,
-  nodesIn,
-  openProgram,
-  projectOf,
-  searchFiles,
-  sourceOf,
-  spanOf,
-} from '../flow/workspace.js';
+import { callersOf } from '../flow/references.js';
+import { ancestorsOf, decline, isTypeScript, sourceOf } from '../flow/workspace.js';
 import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../text/edits.js';
-import type { TokenPlan } from './token.js';
-
-/** What follows a helper's name in a test that depends on its signature. */
-const CALLED = /\(/;
-const MOCKED = /['")\s]*\.(?:toHaveBeen\w+With|mockResolvedValue\w*\((?:true|false))/;
-
-/** Declines unless every caller is known, and records those that cannot be changed along. */
-export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
-  const { escape, isExported, calls } = findCallers(fn, true);
-  const missed = calls.find((call) => !callersOf(fn).calls.includes(call));
-  if (missed) decline('callersToken', missed);
-  if (escape) throw new Obstacle('callersToken', escape);
-  if (
-    fn.generator ||
-    hasOtherDeclaration(fn) ||
-    sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length
-  )
-    decline('callersToken', fn);
-  plan.signatures.push(spanOf(fn));
-  if (!isExported) return;
-  if (calls.length === 0 || isPublished(fileOf(fn).path))
-    plan.caveats.push({ change: 'newSignature', at: spanOf(fn) });
-  const project = projectOf(fn);
-  const name = functionName(fn) ?? '';
-  const called = includesTests(fn) ? '' : `|${CALLED.source}`;
-  const usage = new RegExp(`\\b${escapeRegExp(name)}(?:${MOCKED.source}${called})`);
-  for (const path of project
-    .filesContaining(name)
-    .filter((one) => project.isTest(one) && one !== fileOf(fn).path)) {
-    const offset = project.textOf(path)?.search(usage) ?? -1;
-    if (offset >= 0) plan.caveats.push({ change: 'testsSignature', at: { path, range: [offset, offset] } });
-  }
-}
-
-/** Overloads, a declared function type, decorators and subclasses all repeat or depend on the signature. */
-function hasOtherDeclaration(fn: FunctionNode): boolean {
-  const { parent } = fn;
-  if (parent.type === 'VariableDeclarator') return !!parent.id.typeAnnotation;
-  if (parent.type === 'Property')
-    return parent.parent.parent.type === 'VariableDeclarator' && !!parent.parent.parent.id.typeAnnotation;
-  if (parent.type !== 'MethodDefinition')
-    return sourceOf(fn)
-      .getDeclaredVariables(fn)
-      .some(({ defs }) => defs.length > 1);
-  const namesakes = parent.parent.body.filter(
-    (member) => 'key' in member && sourceOf(fn).getText(member.key) === functionName(fn),
-  );
-  return (
-    namesakes.length > 1 ||
-    parent.override ||
-    isOverridden(parent) ||
-    nodesIn(parent).some(({ type }) => type === 'Decorator')
-  );
-}
-
-/** Heuristic: the class has a subclass, and some derived class has a member of the same name. */
-function isOverridden(method: TSESTree.MethodDefinition): boolean {
-  const [owner, name] = [classOf(method), propertyName(method) ?? ''];
-  const filesWith = (text: string): string[] =>
-    searchFiles(method, text).filter((path) => projectOf(method).textOf(path)?.includes(text));
-  if (!owner?.id || filesWith(`extends ${owner.id.name}`).length === 0) return false;
-  return filesWith(name)
-    .flatMap((path) => openProgram(method, path) ?? [])
-    .flatMap(nodesIn)
-    .some(
-      (node) =>
-        node !== method &&
-        node.parent?.type === 'ClassBody' &&
-        node.parent.parent.superClass &&
-        propertyName(node) === name,
-    );
-}
 
 /** The token is required, so it goes before the first parameter that a caller may leave out. */
 function tokenPosition(fn: FunctionNode): number {

@@ -21,7 +21,8 @@ import {
 import { append, firstCommonStatement, insertBefore, prepend, replace } from '../text/edits.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
-import { addArgument, addParameter, declareTokenResult, openSignature } from './signatures.js';
+import { openSignature } from './signature-users.js';
+import { addArgument, addParameter, declareTokenResult } from './signatures.js';
 import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
 
 /** `result`: the acquire helper makes the token and returns it. `argument`: the request makes it and passes it to both helpers. */

@@ -10,18 +10,19 @@ import {
   functionsAround,
   propertyName,
 } from '../../../../syntax/ast.js';
-import type { RedisCommand } from '../../../../syntax/commands.js';
+import { replyNode, type RedisCommand } from '../../../../syntax/commands.js';
 import { NOT_REDIS } from '../../../../syntax/libraries.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
 import type { LockUse } from '../../../plan/lock.js';
-import { targetOf, valuesOf } from '../flow/definitions.js';
-import { activationOf, asParameter } from '../flow/functions.js';
+import { isEmptyValue, targetOf, valuesOf } from '../flow/definitions.js';
+import { activationOf, asParameter, resultsOf } from '../flow/functions.js';
 import { isEquality, otherOperand, readsOfReply, testsPresence } from '../flow/replies.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../flow/strings.js';
 import { fileOf, isWithin, spanOf, textOf } from '../flow/workspace.js';
 import { findGuard, type Guard } from './guard.js';
 import { traceKey, type KeySink } from './key-uses.js';
+import { findValueReaders } from './value-readers.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -75,6 +76,13 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
         !callStack.some(isExplained),
     ),
   );
+  for (const { role, key, value } of sorted)
+    if (role === 'acquire' && value)
+      gaps.push(
+        ...findValueReaders(key, value)
+          .map(spanOf)
+          .filter((read) => !isExplained(read)),
+      );
   return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), gaps };
 }
 
@@ -287,6 +295,25 @@ function describeScript(
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
 }
 
+/** A wrapper that parses the value compares something else than Redis would. */
+export function returnsRawValue({ wrappers, command }: Use): boolean {
+  const fn = functionOf(command.call);
+  return (
+    wrappers.length === 0 ||
+    (wrappers.length === 1 &&
+      !!fn &&
+      resultsOf(fn).every((result) => isEmptyValue(result) || result === replyNode(command.call)))
+  );
+}
+
+/** A GET behind a wrapper that parses it may throw on a token, even if its caller only tests for presence. */
+const parsesValue = (use: Use): boolean =>
+  use.command.op === 'get' &&
+  !returnsRawValue(use) &&
+  [use.command.call, ...use.wrappers.slice(0, -1)].some((call) =>
+    /parse|decod|deserial|decompress|Number\(/i.test(textOf(functionOf(call) ?? call)),
+  );
+
 /** Roles that depend on the acquire. */
 function refineRole(use: Use, all: readonly Use[]): Use {
   const acquires = all.filter(({ role }) => role === 'acquire');
@@ -303,6 +330,7 @@ function refineRole(use: Use, all: readonly Use[]): Use {
     );
     return storesSame ? { ...use, role: 'renew' } : use;
   }
+  if (role === 'testExists' && parsesValue(use)) return { ...use, role: 'readValue' };
   if (role === 'release' && isOnSecondClient(use, all)) return { ...use, role: 'unknown' };
   // The EXPIRE after SETNX is the second half of the acquire, and has a fix of its own.
   const completesAcquire =

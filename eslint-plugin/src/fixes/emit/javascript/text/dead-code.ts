@@ -79,7 +79,7 @@ function findConstant(node: Node): Binding | null {
   const declared: Node | undefined = variable?.defs[0]?.node;
   if (!variable || !declared || isReassigned(variable)) return null;
   const reads = readsOf(variable);
-  if (declared.parent?.type === 'ImportDeclaration') {
+  if (declared.parent.type === 'ImportDeclaration') {
     if (declared.parent.specifiers.length === 1) return { reads, declarations: [declared.parent] };
     return declared.type === 'ImportSpecifier' ? { reads, declarations: [declared] } : null;
   }

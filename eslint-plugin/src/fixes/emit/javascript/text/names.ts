@@ -2,17 +2,20 @@
 import { once } from '../../../../once.js';
 import { stringValue, variableNamed } from '../../../../syntax/ast.js';
 import type { Node } from '../../../../types.js';
-import { mayImportRuntime, RUNTIME, targetsEdge } from '../../../manifest.js';
+import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../../manifest.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { ancestorsOf, decline, fileOf, isWithin, nodesIn, sourceOf } from '../flow/workspace.js';
 import { ensureImport, nameAt, type BroughtNames } from '../import/index.js';
-import { insertBefore, lines } from './edits.js';
+import { insertBefore, lines, quote } from './edits.js';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
   ['crypto', 'randomUUID'],
   ['uuid', 'v4'],
 ] as const;
+
+/** Every release from this major version on has `randomUUID` and the `node:` prefix. */
+const NODE_WITH_RANDOM_UUID = 16;
 
 interface Import {
   readonly at: [Node, ...Node[]];
@@ -58,7 +61,7 @@ export class Names {
     return resolveImport(request).local[name] ?? name;
   }
 
-  /** A call that makes a UUID, by the function that the file already uses if there is one. */
+  /** A call that makes a random token, by the function that the file already uses if there is one. */
   randomToken(at: Node): string {
     const source = sourceOf(at);
     const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
@@ -66,6 +69,8 @@ export class Names {
     const usesGlobal =
       /\bcrypto\.randomUUID\(|\bruntime\s*[:=]\s*['"]edge/.test(source.text) || targetsEdge(fileOf(at).path);
     if (usesGlobal && !variableNamed(source, at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
+    if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
+      return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
     return `${this.import(at, 'randomUUID', /['"]crypto['"]/.test(source.text) ? 'crypto' : 'node:crypto')}()`;
   }
 

@@ -1,0 +1,182 @@
+/** Finds what else depends on a lock helper's signature: declarations, other implementations, tests and unseen callers. */
+import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { escapeRegExp } from '../../../../regexp.js';
+import {
+  classOf,
+  functionName,
+  isFunction,
+  parentOf,
+  propertyName,
+  wrapped,
+} from '../../../../syntax/ast.js';
+import type { ClassNode, FunctionNode, Node, TSESTree } from '../../../../types.js';
+import { isPublished } from '../../../manifest.js';
+import { Obstacle } from '../../../plan/draft.js';
+import { targetOf, valuesOf } from '../flow/definitions.js';
+import { invocationOf, isInvocation } from '../flow/functions.js';
+import { callersOf, findCallers, moduleNameOf, referencesTo } from '../flow/references.js';
+import { isLogCall } from '../flow/trace.js';
+import {
+  bindingOf,
+  decline,
+  fileOf,
+  includesTests,
+  nodesIn,
+  openProgram,
+  projectOf,
+  readsOf,
+  searchFiles,
+  sourceOf,
+  spanOf,
+  textOf,
+} from '../flow/workspace.js';
+import type { TokenPlan } from './token.js';
+
+/** What follows a helper's name in a test that depends on its signature. */
+const CALLED = /\(/;
+const MOCKED = /['")\s]*\.(?:toHaveBeen\w+With|mockResolvedValue\w*\((?:true|false))/;
+
+/** Declines unless every caller is known, and records those that cannot be changed along. */
+export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
+  const { escape, isExported, calls } = findCallers(fn, true);
+  const missed = calls.find((call) => !callersOf(fn).calls.includes(call));
+  if (missed) decline('callersToken', missed);
+  if (escape) throw new Obstacle('callersToken', escape);
+  if (
+    fn.generator ||
+    hasDeclarationFile(fn) ||
+    hasOtherDeclaration(fn) ||
+    sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length
+  )
+    decline('callersToken', fn);
+  plan.signatures.push(spanOf(fn));
+  if (!isExported) return;
+  const outsider = calls.length === 0 || isPublished(fileOf(fn).path) ? fn : findOutsideCaller(fn);
+  if (outsider) plan.caveats.push({ change: 'newSignature', at: spanOf(outsider) });
+  const project = projectOf(fn);
+  const name = functionName(fn) ?? '';
+  const called = includesTests(fn) ? '' : `|${CALLED.source}`;
+  const usage = new RegExp(`\\b${escapeRegExp(name)}(?:${MOCKED.source}${called})`);
+  for (const path of project
+    .filesContaining(name)
+    .filter((one) => project.isTest(one) && one !== fileOf(fn).path)) {
+    const offset = project.textOf(path)?.search(usage) ?? -1;
+    if (offset >= 0) plan.caveats.push({ change: 'testsSignature', at: { path, range: [offset, offset] } });
+  }
+}
+
+/** Overloads, a declared function type, decorators and subclasses all repeat or depend on the signature. */
+function hasOtherDeclaration(fn: FunctionNode): boolean {
+  const { parent } = fn;
+  if (parent.type === 'VariableDeclarator') return !!parent.id.typeAnnotation;
+  if (parent.type === 'Property')
+    return parent.parent.parent.type === 'VariableDeclarator' && !!parent.parent.parent.id.typeAnnotation;
+  if (parent.type !== 'MethodDefinition')
+    return sourceOf(fn)
+      .getDeclaredVariables(fn)
+      .some(({ defs }) => defs.length > 1);
+  const namesakes = parent.parent.body.filter(
+    (member) => 'key' in member && sourceOf(fn).getText(member.key) === functionName(fn),
+  );
+  return (
+    namesakes.length > 1 ||
+    parent.override ||
+    hasOtherImplementation(parent) ||
+    nodesIn(parent).some(({ type }) => type === 'Decorator')
+  );
+}
+
+/** A hand-written `.d.ts` beside a JavaScript module. */
+function hasDeclarationFile(fn: FunctionNode): boolean {
+  const { path } = fileOf(fn);
+  const declarations = path.replace(/\.([cm]?)js$/, '.d.$1ts');
+  return (
+    declarations !== path &&
+    !!projectOf(fn)
+      .textOf(declarations)
+      ?.includes(functionName(fn) ?? '')
+  );
+}
+
+/** Heuristic: a subclass, a class that implements this one, or an object literal of its type has a member of the same name. */
+function hasOtherImplementation(method: TSESTree.MethodDefinition): boolean {
+  const [owner, name] = [classOf(method)?.id?.name, propertyName(method) ?? ''];
+  if (!owner) return false;
+  const typed = `(?:\\b(?:extends|implements|satisfies) [\\w, ]*|(?:Partial|Pick|Omit)<)${escapeRegExp(owner)}\\b|: ${escapeRegExp(owner)} = \\{`;
+  const usesAsType = { id: `implements ${owner}`, test: (text: string) => new RegExp(typed).test(text) };
+  if (
+    !searchFiles(method, owner, usesAsType).some((path) =>
+      usesAsType.test(projectOf(method).textOf(path) ?? ''),
+    )
+  )
+    return false;
+  return searchFiles(method, name)
+    .flatMap((path) => openProgram(method, path) ?? [])
+    .flatMap(nodesIn)
+    .some((node) => {
+      if (node === method || propertyName(node) !== name) return false;
+      if (node.type === 'Property') return isFunction(node.value) && sourceOf(node).text.includes(owner);
+      const other = node.parent?.type === 'ClassBody' ? node.parent.parent : null;
+      return !!other && (!!other.superClass || listInterfaces(other).some((one) => textOf(one) === owner));
+    });
+}
+
+const listInterfaces = (owner: ClassNode): Node[] =>
+  // JavaScript parsers leave the list out.
+  ((owner as Partial<ClassNode>).implements ?? []).map(({ expression }) => expression);
+
+/** Interfaces of NestJS and Angular that declare one lifecycle hook each. */
+const LIFECYCLE_HOOK = /^(?:On|Before|After)[A-Z]/;
+
+/** A place through which code that no search by name finds may call the function. */
+function findOutsideCaller(fn: FunctionNode): Node | null {
+  const owner = fn.parent.type === 'MethodDefinition' ? classOf(fn) : null;
+  if (!owner) return listNamespaces(fn).find(losesMembers) ?? null;
+  const contracts = [
+    ...listInterfaces(owner).filter((node) => !LIFECYCLE_HOOK.test(textOf(node))),
+    ...(owner.superClass && hasLockWord(textOf(owner.superClass)) ? [owner.superClass] : []),
+  ];
+  const instances = referencesTo(owner).flatMap((node) => {
+    const made = invocationOf(node);
+    return made?.type === 'NewExpression' ? [made, ...referencesTo(made)] : [];
+  });
+  return (
+    contracts.find((node) => valuesOf(node).some(({ kind }) => kind === 'package' || kind === 'unknown')) ??
+    instances.find(losesMembers) ??
+    null
+  );
+}
+
+/** The reads of variables that hold the function's whole module. */
+function listNamespaces(fn: FunctionNode): Node[] {
+  const { path: home } = fileOf(fn);
+  return searchFiles(fn, moduleNameOf(home), BINDS_MODULE)
+    .flatMap((path) => openProgram(fn, path) ?? [])
+    .flatMap(nodesIn)
+    .flatMap((node) => {
+      if (node.type === 'ImportNamespaceSpecifier') return node.local;
+      return node.type === 'VariableDeclarator' && node.init && textOf(node.init).startsWith('require(')
+        ? node.id
+        : [];
+    })
+    .filter((name) =>
+      valuesOf(name).some(({ kind, node }) => kind === 'module' && fileOf(node).path === home),
+    )
+    .flatMap((name) => bindingOf(name) ?? [])
+    .flatMap(readsOf);
+}
+
+const BINDS_MODULE = { id: 'namespace', test: (text: string) => /\* as \w|\w\s*=\s*require\(/.test(text) };
+
+/** True if the object's members are selected by a computed name, or handed to code outside the project. */
+function losesMembers(object: Node): boolean {
+  const parent = parentOf(wrapped(object));
+  if (parent?.type === 'MemberExpression') return propertyName(parent) === null;
+  const call = parent?.type === 'Property' ? parent.parent.parent : parent;
+  return (
+    isInvocation(call) &&
+    !isLogCall(call) &&
+    !targetOf(call.callee) &&
+    !textOf(call.callee).startsWith('Object.')
+  );
+}
