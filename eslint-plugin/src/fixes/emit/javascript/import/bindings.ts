@@ -1,4 +1,4 @@
-/** What a file has of a package already. Types are no values: `import type` and `{ type x }` do not count. */
+/** Finds the names that a file already imports from a package. `import type` and `{ type x }` bind no value, so they do not count. */
 import { propertyName } from '../../../../syntax/ast.js';
 import type { Node, SourceCode, TSESTree } from '../../../../types.js';
 import { once } from '../../../../once.js';
@@ -13,11 +13,11 @@ export interface Binding {
 
 export interface Bindings {
   bindings: readonly Binding[];
-  /** The braces that further names can be put into. */
+  /** An existing list of specifiers that can take more names. */
   list: List | null;
 }
 
-/** The statements that may bring in modules. */
+/** The statements that may import a module. */
 const bringing = once((sourceCode: SourceCode) =>
   programOf(sourceCode).body.filter(
     (statement) =>
@@ -51,7 +51,7 @@ export function bindingsOf(sourceCode: SourceCode, source: string, places: reado
   return { bindings, list: lists[0] ?? null };
 }
 
-/** Parsers of JavaScript leave the kind out. */
+/** JavaScript parsers do not set `importKind`. */
 const isValue = ({ importKind }: { importKind?: string | null }): boolean =>
   (importKind ?? 'value') === 'value';
 

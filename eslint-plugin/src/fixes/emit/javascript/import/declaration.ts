@@ -1,4 +1,4 @@
-/** A new import or require, in the style of those that are there. */
+/** Writes a new import or require in the style of the existing ones. */
 import type { Node, SourceCode, TSESTree } from '../../../../types.js';
 import { once } from '../../../../once.js';
 import { placeFor } from './place.js';
@@ -47,7 +47,7 @@ export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon
   };
 });
 
-/** The literal that names the module which a statement brings in. */
+/** The module specifier of an import or require statement. */
 function sourceOf(statement: Node): TSESTree.StringLiteral | null {
   switch (statement.type) {
     case 'ImportDeclaration':

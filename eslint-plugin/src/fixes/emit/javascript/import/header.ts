@@ -1,11 +1,11 @@
-/** Which comments above the first statement speak of it, and which of the whole file. */
+/** Tells a file's header comments from the comments of its first statement. */
 import type { Node, SourceCode, TSESTree } from '../../../../types.js';
 
-/** They work for the next line alone. */
+/** Directives that apply to the next line, and so must stay directly above it. */
 const OF_NEXT_LINE =
   /-disable-next-line|@ts-(?:ignore|expect-error)|\b(?:prettier|biome|v8|c8|istanbul)[\s-]ignore/;
 
-/** Licences, and settings of tools for the whole file. */
+/** Licences and file-wide directives. */
 const OF_FILE = new RegExp(
   [
     String.raw`licen[sc]e|copyright|\(c\)|©|SPDX|rights reserved`,
@@ -28,7 +28,7 @@ export function startWithOwnComments(sourceCode: SourceCode, first: Node): numbe
   return start.range[0];
 }
 
-/** Where a statement begins with all comments that stand right above it. */
+/** The start of a statement, including the comments directly above it. */
 export function startWithComments(sourceCode: SourceCode, statement: Node): number {
   const before = sourceCode.getTokenBefore(statement);
   if (!before) return startWithOwnComments(sourceCode, statement);
@@ -49,20 +49,20 @@ function adjacentTo(node: Node, comments: readonly TSESTree.Comment[]): TSESTree
   return found;
 }
 
-/** A comment at the top of a file is the file's; JSDoc, and what stands below a header and a blank line, is the statement's. */
+/** A leading comment is a file header, unless it is JSDoc or follows a header and a blank line. */
 function isOwn({ type, value }: TSESTree.Comment, belowHeader: boolean): boolean {
   if (OF_NEXT_LINE.test(value)) return true;
   if (OF_FILE.test(value)) return false;
   return belowHeader || ((type as string) === 'Block' && value.startsWith('*'));
 }
 
-/** `@decorated export class`: the export begins behind its decorators. */
+/** In `@decorated export class`, the decorators precede the export's range. */
 function firstDecorator(statement: Node): Node | null {
   const declaration =
     statement.type === 'ExportNamedDeclaration' || statement.type === 'ExportDefaultDeclaration'
       ? statement.declaration
       : null;
-  // Parsers of plain JavaScript know no decorators.
+  // JavaScript parsers do not set `decorators`.
   const { decorators = [] }: Partial<TSESTree.ClassDeclaration> =
     declaration?.type === 'ClassDeclaration' ? declaration : {};
   const [decorator] = decorators;

@@ -1,4 +1,4 @@
-/** Brings names of a package into a file: one import or require, merged into what is there. */
+/** Imports names from a package, through an existing import or require where there is one. */
 import type { Node, SourceCode } from '../../../../types.js';
 import { bindingsOf, type Binding } from './bindings.js';
 import { newDeclaration } from './declaration.js';
@@ -12,20 +12,20 @@ export type { ImportEdit };
 export interface ImportRequest {
   source: string;
   names: readonly string[];
-  /** The places where the names are used: they must mean the import there. */
+  /** The places where the names must resolve to the import. */
   at: Node | readonly Node[];
   filename: string;
 }
 
-export interface BroughtNames {
+export interface ImportedNames {
   /** What to write for each name: itself, an alias, or a member of the whole module. */
   local: Readonly<Record<string, string>>;
-  /** In the order of the text; none when every name is there already. */
+  /** In source order; empty if every name is already imported. */
   edits: readonly ImportEdit[];
 }
 
 /** Null where neither the file nor its package tells an ES module from CommonJS. */
-export function ensureImport(sourceCode: SourceCode, request: ImportRequest): BroughtNames | null {
+export function ensureImport(sourceCode: SourceCode, request: ImportRequest): ImportedNames | null {
   const { source, names, filename } = request;
   const places = [request.at].flat() as readonly Node[];
   const syntax = syntaxOf(sourceCode, filename);
@@ -53,11 +53,11 @@ export function ensureImport(sourceCode: SourceCode, request: ImportRequest): Br
   return { local, edits: [newDeclaration(sourceCode, { syntax, source, bound }, places)] };
 }
 
-/** What a name of a package is called at a place already; null where the file has not brought it. */
+/** The expression for a package's export at a place; null if the file does not import it. */
 export const nameAt = (sourceCode: SourceCode, source: string, name: string, at: Node): string | null =>
   knownAs(sourceCode, bindingsOf(sourceCode, source, [at]).bindings, name, [at]);
 
-/** What a name of the package is called at the places already: by its own binding, else as a member of the module. */
+/** Prefers the export's own binding to a member of the whole module. */
 function knownAs(
   sourceCode: SourceCode,
   bindings: readonly Binding[],

@@ -1,4 +1,4 @@
-/** The names in braces of an import or of a destructured require, and how further names get into them. */
+/** Adds names to the specifiers of an import or of a destructured require. */
 import type { Node, SourceCode, TSESTree } from '../../../../types.js';
 import { indentAt, insert, newlineOf, type ImportEdit } from './text.js';
 
@@ -15,7 +15,7 @@ export interface AddedName {
 export const specifiers = (added: readonly AddedName[], separator: ' as ' | ': '): string[] =>
   added.map(({ name, local }) => (name === local ? name : name + separator + local));
 
-/** Can names be added? Not to a namespace, to an import for its effect alone, or to a pattern that takes the rest. */
+/** Names cannot be added to a namespace import, a side-effect import or a pattern with a rest element. */
 export function isList(sourceCode: SourceCode, node: List): boolean {
   if (node.type === 'ObjectPattern') return !node.properties.some(({ type }) => type === 'RestElement');
   if (node.specifiers.some(({ type }) => type === 'ImportNamespaceSpecifier')) return false;

@@ -1,9 +1,9 @@
-/** What names mean at the places where a repair writes them. */
+/** Resolves names at the places where a fix uses them. */
 import type { Node, Scope, SourceCode } from '../../../../types.js';
 import { variableNamed } from '../../../../syntax/ast.js';
 import { once } from '../../../../once.js';
 
-/** Is the name at all places the one of the module, not one of a function or block around them? */
+/** True if no inner scope shadows the module-level name at any of the places. */
 export function isVisible(sourceCode: SourceCode, places: readonly Node[], name: string): boolean {
   return places.every((place) => variableNamed(sourceCode, place, name)?.scope.block.type === 'Program');
 }

@@ -7,10 +7,10 @@ import { endOfLine, indentAt, newlineOf } from './text.js';
 
 export interface Place {
   at: number;
-  /** What parts the new statement from the text before and after it. */
+  /** The white space before and after the new statement. */
   before: string;
   after: string;
-  /** Without a semicolon, what follows would go on with the new statement. */
+  /** True if the next token would continue the new statement. */
   needsSemicolon: boolean;
 }
 
@@ -27,26 +27,27 @@ export function placeFor(sourceCode: SourceCode, syntax: Syntax, usedAt: readonl
       at: lineEnd ?? neighbour.range[1],
       before: newline + indentAt(sourceCode, neighbour.range[0]),
       after: '',
-      needsSemicolon: lineEnd === null || goesOn(sourceCode.getTokenAfter(neighbour)),
+      needsSemicolon: lineEnd === null || continuesStatement(sourceCode.getTokenAfter(neighbour)),
     };
   }
   const [first] = program.body;
   if (first) {
     const at = startWithOwnComments(sourceCode, first);
     const after = newline + indentAt(sourceCode, at);
-    return { at, before: '', after, needsSemicolon: goesOn(sourceCode.getFirstToken(first)) };
+    return { at, before: '', after, needsSemicolon: continuesStatement(sourceCode.getFirstToken(first)) };
   }
   const at = program.range[1];
   const before = /(?:^|[\r\n])[^\S\r\n]*$/.test(sourceCode.text.slice(0, at)) ? '' : newline;
   return { at, before, after: newline, needsSemicolon: false };
 }
 
-const goesOn = (token: TSESTree.Token | null): boolean => token !== null && /^[([`/*+\-.,]/.test(token.value);
+const continuesStatement = (token: TSESTree.Token | null): boolean =>
+  token !== null && /^[([`/*+\-.,]/.test(token.value);
 
 const isImport = (statement: Node): boolean =>
   statement.type === 'ImportDeclaration' || importEqualsSource(statement) !== null;
 
-/** The last one of a package, so that packages stay together; files of the project come behind them in most code. */
+/** Prefers the last import of a package, because most code lists packages before its own files. */
 const lastImport = once(({ body }: Program) => {
   const imports = body.filter(isImport);
   return imports.findLast(isOfPackage) ?? imports.at(-1);
@@ -59,7 +60,7 @@ const isOfPackage = (statement: Node): boolean => {
 };
 const lastDirective = once(({ body }: Program) => body.findLast(isDirective));
 
-/** The last require declaration of the block at the top that does nothing else, and that ends above the places. */
+/** The last declaration in the leading block of requires that precedes every use. */
 function lastLeadingRequire({ body }: Program, usedAt: readonly Node[]): Node | null {
   let last: Node | null = null;
   for (const statement of body) {

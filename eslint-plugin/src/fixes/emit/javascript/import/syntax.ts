@@ -1,4 +1,4 @@
-/** How a file brings in other modules. */
+/** Detects a file's module syntax. */
 import { moduleTypeOf } from '../../../../project/packages.js';
 import type { Node, Program, SourceCode, TSESTree } from '../../../../types.js';
 import { once } from '../../../../once.js';
@@ -9,7 +9,7 @@ export type Syntax = 'import' | 'require' | 'import =';
 /** The syntax tree's root, in the types that the whole plugin uses. */
 export const programOf = (sourceCode: SourceCode): Program => sourceCode.ast;
 
-/** The file's own syntax first, then its ending, then its package; a linter's `sourceType` is often wrong. */
+/** Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. */
 export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | null {
   const written = writtenSyntax(sourceCode);
   if (written) return written;
@@ -61,7 +61,7 @@ export function requiredSource(node: Node | null): TSESTree.StringLiteral | null
 export const isDirective = (statement: Node): boolean =>
   statement.type === 'ExpressionStatement' && typeof statement.directive === 'string';
 
-/** Does the file speak of `require`, `exports` or `module.exports`, and not of something of its own with that name? */
+/** True if the file uses the globals `require`, `exports` or `module.exports`. */
 function usesCommonJs(sourceCode: SourceCode): boolean {
   return (
     globalUses(sourceCode, 'require').length > 0 ||

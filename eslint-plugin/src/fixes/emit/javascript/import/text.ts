@@ -1,4 +1,4 @@
-/** Edits of a file's text, and small questions about it. */
+/** Line endings, indentation and other properties of a file's text. */
 import { once } from '../../../../once.js';
 import type { Range, SourceCode } from '../../../../types.js';
 

@@ -5,7 +5,7 @@ import type { Node } from '../../../../types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../../manifest.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { ancestorsOf, decline, fileOf, isWithin, nodesIn, sourceOf } from '../flow/workspace.js';
-import { ensureImport, nameAt, type BroughtNames } from '../import/index.js';
+import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
 
 const UUID_FUNCTIONS = [
@@ -141,7 +141,7 @@ function firstStatementWithCode(use: Node): Node {
   return nodesIn(statement).find(({ range }) => range[0] < statement.range[0]) ?? statement;
 }
 
-function resolveImport({ at, source, names }: Import): BroughtNames {
+function resolveImport({ at, source, names }: Import): ImportedNames {
   const sourceCode = sourceOf(at[0]);
   // Every scope that declares one of the names counts, so that an alias does not depend on the order of requests.
   const written = [...names].filter((name) => namesUsedIn(sourceCode.ast).has(name));
