@@ -24,7 +24,7 @@ const RENEWED = `const beat = setInterval(async () => {
 
 const CASES: readonly [reason: string, rule: string, code: string][] = [
   [
-    'one of its commands waits in a pipeline (line 8)',
+    'one of its commands is queued in a pipeline (line 8)',
     'no-blind-release',
     releasing('await redis.multi().del(key).exec();'),
   ],
@@ -41,14 +41,14 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
       "redis.eval(\"return redis.call('set', KEYS[1], ARGV[1], 'NX')\", 1, key, token)",
     ),
   ],
-  ['nobody catches an error that a timer throws (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
+  ['an error thrown in a timer would not reach the work (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
   [
     'the right condition depends on your data',
     'require-write-guard',
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'other code reads who holds the lock (line 8)',
+    'other code reads the value of the lock (line 8)',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {
@@ -60,7 +60,7 @@ export async function unlock(id: string) {
 }`,
   ],
   [
-    'other code reads who holds the lock (line 6)',
+    'other code reads the value of the lock (line 6)',
     'no-blind-release',
     `${IOREDIS}
 export async function payOut(work: () => Promise<void>) {

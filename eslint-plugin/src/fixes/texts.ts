@@ -1,7 +1,7 @@
 /** Titles of fixes, reasons for declining one, and what an unsafe one changes. */
 import type { Texts } from '../text.js';
 
-/** What an editor's menu offers, for all rules: each fits on one line, and its finding names the lock. */
+/** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {
   useLease: {
     en: 'Acquire and release the lock as a lockproof lease',
@@ -9,16 +9,10 @@ export const SUGGESTIONS = {
   },
   useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
-  keptToken: {
-    en: 'Keep the token in this process: no other one can release the lock',
-    zh: '把令牌留在本进程：其他进程不能释放这把锁',
-  },
-  threadToken: { en: 'Let only the thread that took the lock release it', zh: '只让加锁的线程释放这把锁' },
-  whenHeld: { en: 'Release the lock only where it was taken', zh: '只在拿到锁时释放' },
-  clientLock: { en: 'Use the lock that the Redis client brings', zh: '改用 Redis 客户端自带的锁' },
+  whenHeld: { en: 'Release the lock only where it was acquired', zh: '只在拿到锁时释放' },
   cacheLock: { en: 'Use the lock of django-redis', zh: '改用 django-redis 的锁' },
-  releaseByToken: { en: 'Delete the lock only while it is yours', zh: '只在锁仍属于自己时删除' },
-  renewByToken: { en: 'Extend the lock only while it is yours', zh: '只在锁仍属于自己时续期' },
+  releaseByToken: { en: 'Release the lock only while it is yours', zh: '只在锁仍属于自己时释放' },
+  renewByToken: { en: 'Renew the lock only while it is yours', zh: '只在锁仍属于自己时续期' },
   keepLostLock: { en: 'Leave the key to its next holder', zh: '把键留给下一个持有者' },
   throwWhenBusy: { en: 'Throw if the lock is busy', zh: '锁被占用时抛出错误' },
   addNx: {
@@ -27,16 +21,16 @@ export const SUGGESTIONS = {
   },
   setWithExpiry: { en: 'Set the key and its TTL in one command', zh: '用一条命令同时设置键和 TTL' },
   setWithLimit: {
-    en: 'Let the lock end after 10 minutes at the latest',
-    zh: '让这把锁最迟在 10 分钟后结束',
+    en: 'Give the lock a TTL of 10 minutes',
+    zh: '给锁设置 10 分钟的 TTL',
   },
   hashToken: { en: 'Log a hash of the token, which unlocks nothing', zh: '只记录令牌的哈希，它解不开锁' },
   otherSpelling: { en: 'Spell the options as this library reads them', zh: '按这个库的写法传选项' },
-  presentMethod: { en: 'Call the method by its present name', zh: '改用这个方法现在的名称' },
-  keepNewLock: { en: 'Keep the lock that the extension brings', zh: '保留续期返回的锁对象' },
+  presentMethod: { en: 'Call the method by its current name', zh: '改用这个方法现在的名称' },
+  keepNewLock: { en: 'Keep the lock object that the renewal returns', zh: '保留续期返回的锁对象' },
   keysInArray: { en: 'Pass the keys as an array', zh: '用数组传入这些键' },
   rightUnit: { en: 'Write the TTL in the right unit', zh: '用正确的单位写 TTL' },
-  acquireFirst: { en: 'Take the lock before the try block', zh: '在 try 之前加锁' },
+  acquireFirst: { en: 'Acquire the lock before the try block', zh: '在 try 之前加锁' },
   releaseInFinally: { en: 'Release the lock in a finally block', zh: '在 finally 里释放锁' },
   openContext: {
     en: 'Release the lock on a context that is still open',
@@ -55,27 +49,39 @@ export const SUGGESTIONS = {
     zh: '锁在释放前已丢失时报告出来',
   },
   stopRenewal: { en: 'Stop the timer before the release', zh: '释放之前先停掉定时器' },
-  inPlainCode: { en: '{{title}}, without a package', zh: '{{title}}（不加依赖）' },
   installRuntime: {
     en: '{{title}} (needs lockproof in dependencies)',
     zh: '{{title}}（需要将 lockproof 加入 dependencies）',
   },
+  // No fix has these titles any more. They stay because each is a released messageId.
+  keptToken: {
+    en: 'Keep the token in this process: no other one can release the lock',
+    zh: '把令牌留在本进程：其他进程不能释放这把锁',
+  },
+  threadToken: {
+    en: 'Let only the thread that acquired the lock release it',
+    zh: '只让加锁的线程释放这把锁',
+  },
+  clientLock: { en: "Use the Redis client's own lock", zh: '改用 Redis 客户端自带的锁' },
+  inPlainCode: { en: '{{title}}, without a package', zh: '{{title}}（不加依赖）' },
 } satisfies Texts<string>;
 
 export type Title = keyof typeof SUGGESTIONS;
 
 /** Each is read after "because". */
 export const REASONS = {
-  anyKey: { en: 'its release also deletes keys that are no locks', zh: '释放它的代码也会删除不是锁的键' },
   answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
-  inPipeline: { en: 'one of its commands waits in a pipeline', zh: '有一条命令在 pipeline 里排队' },
+  inPipeline: { en: 'one of its commands is queued in a pipeline', zh: '有一条命令在 pipeline 里排队' },
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
   newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
-  onTimer: { en: 'nobody catches an error that a timer throws', zh: '定时器里抛出的错误没有代码处理' },
+  onTimer: {
+    en: 'an error thrown in a timer would not reach the work',
+    zh: '定时器里抛出的错误无法传给业务代码',
+  },
   otherClient: { en: 'lockproof has no adapter for this client', zh: 'lockproof 不支持这个客户端' },
   otherCommand: {
     en: "lockproof can't rewrite one of its commands",
@@ -83,11 +89,11 @@ export const REASONS = {
   },
   otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
-  ownerRead: { en: 'other code reads who holds the lock', zh: '其他代码会读取持有者' },
+  ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
   sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
-  severalKeys: { en: 'one of its commands is about several keys', zh: '有一条命令涉及多个键' },
+  severalKeys: { en: 'one of its commands acts on several keys', zh: '有一条命令涉及多个键' },
   takenUnknown: {
-    en: 'the release has to know whether the lock was taken',
+    en: 'the release has to know whether the lock was acquired',
     zh: '释放时要先知道有没有拿到锁',
   },
   tooLarge: { en: 'the lock has too many uses to follow', zh: '这把锁的用法太多，无法全部追踪' },
@@ -100,9 +106,10 @@ export const REASONS = {
     zh: '哪些请求需要互斥，只有你知道',
   },
   wholeLock: {
-    en: 'all code that takes or releases this lock has to change together',
+    en: 'all code that acquires or releases this lock has to change together',
     zh: '加锁和释放锁的代码要一起改',
   },
+  withoutNx: { en: 'the acquire has to use NX first', zh: '要先让加锁命令使用 NX' },
   yourData: { en: 'the right condition depends on your data', zh: '合适的条件取决于你的数据' },
 } satisfies Texts<string>;
 

@@ -141,6 +141,34 @@ export class Jobs {
     expect(files['jobs.ts']).toContain('this.store.releaseLock(key, token)');
   });
 
+  test.each([
+    ['an interface', 'interface Locks', '', 'implements'],
+    ['an abstract class', 'abstract class Locks', 'abstract ', 'extends'],
+  ])('a service that is injected by %s changes with its declaration', async (_, head, modifier, heritage) => {
+    const methods = `  async acquireLock(key: string): Promise<boolean> {
+    return (await this.redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
+  }
+  async releaseLock(key: string): Promise<void> {
+    await this.redis.del(key);
+  }`;
+    const implementation = (name: string): string =>
+      `import { Locks } from './locks';\n${service(methods).replace('class Store', `class ${name} ${heritage} Locks`)}`;
+    const before = {
+      'locks.ts': `export ${head} {\n  ${modifier}acquireLock(key: string): Promise<boolean>;\n  ${modifier}releaseLock(key: string): Promise<void>;\n}\n`,
+      'store.ts': implementation('Store'),
+      'jobs.ts': consumer('acquireLock(key)', 'releaseLock(key)')
+        .replaceAll('Store', 'Locks')
+        .replace('./store', './locks'),
+    };
+    const files = await fixAll(before);
+    expect(files['locks.ts']).toContain('acquireLock(key: string): Promise<string | null>;');
+    expect(files['locks.ts']).toContain('releaseLock(key: string, token: string): Promise<void>;');
+    expect(files['jobs.ts']).toContain('this.store.releaseLock(key, token)');
+
+    const withSecondClass = await fixProject({ ...before, 'other.ts': implementation('Other') });
+    expect(withSecondClass.applied).toEqual([]);
+  });
+
   test('a generic wrapper keeps its del and gets an atomic twin', async () => {
     const del = "  async del(key: string) {\n    await this.redis.del('app:' + key);\n  }";
     const files = await fixAll({
@@ -258,6 +286,15 @@ describe('the result', () => {
       }),
     });
     expect(text).toContain(`if (!released) ${expected}.warn(`);
+  });
+
+  test('is not blocked by a lock library on the same keys', async () => {
+    const files = await fixAll({
+      'run.ts': local(),
+      'other.ts':
+        "import Redlock from 'redlock';\nconst redlock = new Redlock([]);\nexport const other = (id: string) => redlock.using([`job:lock:${id}`], 5000, ship);\n",
+    });
+    expect(files['run.ts']).toContain('await releaseLease(lease);');
   });
 
   test('can be withLock', async () => {
@@ -378,6 +415,16 @@ ${code}
           "import './run.js';\nconst mock = { set, del, eval: run };\nexpect(mock.del).toHaveBeenCalled();\n",
       },
       'expect `eval` (run.test.ts)',
+    ],
+    [
+      'an acquire without NX',
+      {
+        'run.ts': local().replace(
+          /if \(!\(await.*/,
+          "if (await redis.exists(key)) return;\n  await prepare(id);\n  await redis.set(key, '1', 'EX', 30);",
+        ),
+      },
+      'around it',
     ],
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],

@@ -66,7 +66,7 @@ const hasDefect = ({ file, lock }: Source, ...defects: readonly Defect[]): boole
 function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> {
   const { source } = dialect;
   // Without NX, requests overwrite each other's tokens.
-  if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('whenBusy');
+  if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
   const lock = readLock(dialect);
   const caveats = [...lock.acquires, ...lock.actions.flatMap(({ command }) => command ?? [])]
     .flatMap(dialect.checkClient)

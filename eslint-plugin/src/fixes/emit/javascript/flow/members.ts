@@ -1,6 +1,7 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
 import { classOf, isClass, isFunction, propertyName, stringValue } from '../../../../syntax/ast.js';
 import type { ClassNode, Node, Program, TSESTree } from '../../../../types.js';
+import { listSignatures, soleImplementationOf, type Contract } from './contracts.js';
 import {
   definitionsOf,
   evaluateResult,
@@ -72,15 +73,24 @@ function lookUp(object: Definition, name: string): readonly Definition[] {
           : [],
       );
     case 'TSInterfaceBody':
+      return [...declaredProperty(node.body, name), ...implementedMethod(node.parent, name)];
     case 'TSTypeLiteral':
-      return (node.type === 'TSTypeLiteral' ? node.members : node.body).flatMap((member) =>
-        member.type === 'TSPropertySignature' && propertyName(member) === name
-          ? refine([], member.typeAnnotation)
-          : [],
-      );
+      return declaredProperty(node.members, name);
     default:
       return [];
   }
+}
+
+const declaredProperty = (members: readonly Node[], name: string): Definition[] =>
+  members.flatMap((member) =>
+    member.type === 'TSPropertySignature' && propertyName(member) === name
+      ? refine([], member.typeAnnotation)
+      : [],
+  );
+
+function implementedMethod(contract: Contract, name: string): readonly Definition[] {
+  const owner = listSignatures(contract, name).length > 0 ? soleImplementationOf(contract) : null;
+  return owner ? memberOf({ kind: 'instance', node: owner }, name) : [];
 }
 
 const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string): Definition[] =>
@@ -99,6 +109,7 @@ function classMember(owner: ClassNode, name: string, isStatic: boolean): readonl
     (member) => propertyName(member) === name && 'static' in member && member.static === isStatic,
   );
   if (declared?.type === 'MethodDefinition') return evaluateMember(declared);
+  if (listSignatures(owner, name).length > 0) return implementedMethod(owner, name);
   const values = writesToField(owner, name).flatMap(definitionsOf);
   if (declared?.type === 'PropertyDefinition') return refine(values, declared.typeAnnotation);
   if (values.length > 0 || !owner.superClass) return values;

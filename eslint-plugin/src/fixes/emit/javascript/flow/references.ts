@@ -5,6 +5,7 @@ import { escapeRegExp } from '../../../../regexp.js';
 import { classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
+import { signaturesOf } from './contracts.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
 import {
@@ -265,7 +266,8 @@ function mayStandFor(node: Node, fn: FunctionNode): boolean {
       : node.type === 'TSAbstractMethodDefinition'
         ? node.value
         : node;
-  if (signature && 'params' in signature) return signature.params.length >= required;
+  if (signature && 'params' in signature)
+    return signature.params.length >= required && !signaturesOf(fn).some((own) => own === signature);
   const call = invocationOf(node);
   if (call) return call.arguments.length >= Math.min(required, 1);
   return (

@@ -101,6 +101,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
+    const plain = plan.changesValue && this.sites.find(({ use }) => overwritesHolder(use));
+    if (plain) decline('withoutNx', plain.call);
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...plan.edits, ...rewritten];
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
@@ -135,6 +137,10 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     };
   }
 }
+
+/** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
+const overwritesHolder = ({ role, command: { op, options } }: Use): boolean =>
+  role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
 
 function listTestsOfValue({ role, call, key, value }: Use): Caveat[] {
   const text = role === 'acquire' && value && constantValueOf(value);

@@ -9,9 +9,10 @@ import {
   propertyName,
   wrapped,
 } from '../../../../syntax/ast.js';
-import type { ClassNode, FunctionNode, Node, TSESTree } from '../../../../types.js';
+import type { FunctionNode, Node, TSESTree } from '../../../../types.js';
 import { isPublished } from '../../../manifest.js';
 import { Obstacle } from '../../../plan/draft.js';
+import { listContracts, listInterfaces, signaturesOf } from '../flow/contracts.js';
 import { targetOf, valuesOf } from '../flow/definitions.js';
 import { invocationOf, isInvocation } from '../flow/functions.js';
 import { callersOf, findCallers, moduleNameOf, referencesTo } from '../flow/references.js';
@@ -51,7 +52,10 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
     decline('callersToken', fn);
   plan.signatures.push(spanOf(fn));
   if (!isExported) return;
-  const outsider = calls.length === 0 || isPublished(fileOf(fn).path) ? fn : findOutsideCaller(fn);
+  const outsider =
+    calls.length === 0
+      ? fn
+      : ([fn, ...signaturesOf(fn)].find((node) => isPublished(fileOf(node).path)) ?? findOutsideCaller(fn));
   if (outsider) plan.caveats.push({ change: 'newSignature', at: spanOf(outsider) });
   const project = projectOf(fn);
   const name = functionName(fn) ?? '';
@@ -80,7 +84,7 @@ function hasOtherDeclaration(fn: FunctionNode): boolean {
   );
   return (
     namesakes.length > 1 ||
-    parent.override ||
+    (parent.override && signaturesOf(fn).length === 0) ||
     hasOtherImplementation(parent) ||
     nodesIn(parent).some(({ type }) => type === 'Decorator')
   );
@@ -100,30 +104,35 @@ function hasDeclarationFile(fn: FunctionNode): boolean {
 
 /** Heuristic: a subclass, a class that implements this one, or an object literal of its type has a member of the same name. */
 function hasOtherImplementation(method: TSESTree.MethodDefinition): boolean {
-  const [owner, name] = [classOf(method)?.id?.name, propertyName(method) ?? ''];
-  if (!owner) return false;
-  const typed = `(?:\\b(?:extends|implements|satisfies) [\\w, ]*|(?:Partial|Pick|Omit)<)${escapeRegExp(owner)}\\b|: ${escapeRegExp(owner)} = \\{`;
-  const usesAsType = { id: `implements ${owner}`, test: (text: string) => new RegExp(typed).test(text) };
-  if (
-    !searchFiles(method, owner, usesAsType).some((path) =>
-      usesAsType.test(projectOf(method).textOf(path) ?? ''),
-    )
-  )
-    return false;
+  const owner = method.parent.parent;
+  const name = propertyName(method) ?? '';
+  const typeName = owner.id?.name;
+  const contracts = listContracts(owner).flatMap(({ id }) => id?.name ?? []);
+  if (!typeName || (contracts.length === 0 && !isUsedAsContract(typeName, method))) return false;
+  const types = [typeName, ...contracts];
   return searchFiles(method, name)
     .flatMap((path) => openProgram(method, path) ?? [])
     .flatMap(nodesIn)
     .some((node) => {
       if (node === method || propertyName(node) !== name) return false;
-      if (node.type === 'Property') return isFunction(node.value) && sourceOf(node).text.includes(owner);
+      if (node.type === 'Property')
+        return isFunction(node.value) && types.some((type) => sourceOf(node).text.includes(type));
       const other = node.parent?.type === 'ClassBody' ? node.parent.parent : null;
-      return !!other && (!!other.superClass || listInterfaces(other).some((one) => textOf(one) === owner));
+      return !!other && (!!other.superClass || listContracts(other).includes(owner));
     });
 }
 
-const listInterfaces = (owner: ClassNode): Node[] =>
-  // JavaScript parsers leave the list out.
-  ((owner as Partial<ClassNode>).implements ?? []).map(({ expression }) => expression);
+/** Spares parsing every file with a common method name. */
+function isUsedAsContract(typeName: string, from: Node): boolean {
+  const name = escapeRegExp(typeName);
+  const usage = new RegExp(
+    `(?:\\b(?:extends|implements|satisfies) [\\w, ]*|(?:Partial|Pick|Omit)<)${name}\\b|: ${name} = \\{`,
+  );
+  const test = (text: string): boolean => usage.test(text);
+  return searchFiles(from, typeName, { id: `contract ${typeName}`, test }).some((path) =>
+    test(projectOf(from).textOf(path) ?? ''),
+  );
+}
 
 /** Interfaces of NestJS and Angular that declare one lifecycle hook each. */
 const LIFECYCLE_HOOK = /^(?:On|Before|After)[A-Z]/;

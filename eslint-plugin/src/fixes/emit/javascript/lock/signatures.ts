@@ -1,10 +1,13 @@
 /** Changes the signature of lock helpers: a token parameter, or the token as the result. */
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../types.js';
 import { Obstacle, type DraftEdit } from '../../../plan/draft.js';
+import { signaturesOf, type Signature } from '../flow/contracts.js';
 import { isOptional, parametersOf } from '../flow/functions.js';
 import { callersOf } from '../flow/references.js';
 import { ancestorsOf, decline, isTypeScript, sourceOf } from '../flow/workspace.js';
 import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../text/edits.js';
+
+type Declaration = FunctionNode | Signature;
 
 /** The token is required, so it goes before the first parameter that a caller may leave out. */
 function tokenPosition(fn: FunctionNode): number {
@@ -16,22 +19,30 @@ function tokenPosition(fn: FunctionNode): number {
   );
 }
 
+/** Adds the parameter to the function and to its declarations in interfaces. */
 export function addParameter(fn: FunctionNode, name: string, isNullable: boolean): DraftEdit[] {
   const type = isNullable ? 'string | null' : 'string';
-  const parameter = isTypeScript(fn) ? `${name}: ${type}` : name;
+  const position = tokenPosition(fn) + fn.params.length - parametersOf(fn).length;
+  return [fn, ...signaturesOf(fn)].flatMap((declaration) => {
+    if (declaration.params.length < position) decline('callersToken', declaration);
+    return [
+      ...insertParameter(declaration, position, isTypeScript(declaration) ? `${name}: ${type}` : name),
+      ...documentParameter(declaration, name, type, position),
+    ];
+  });
+}
+
+function insertParameter(fn: Declaration, position: number, parameter: string): DraftEdit[] {
   const source = sourceOf(fn);
   const [first] = fn.params;
-  const position = tokenPosition(fn) + fn.params.length - parametersOf(fn).length;
-  const doc = documentParameter(fn, name, type, position);
   if (!first)
     return [
       insertAt(fn, source.text.indexOf('(', fn.typeParameters?.range[1] ?? fn.range[0]) + 1, parameter),
-      ...doc,
     ];
   const edit = insertIntoList(fn.params, position, parameter);
   return source.getTokenAfter(first)?.value === '=>'
-    ? [prepend(first, '('), edit, append(first, ')'), ...doc]
-    : [edit, ...doc];
+    ? [prepend(first, '('), edit, append(first, ')')]
+    : [edit];
 }
 
 export function addArgument(call: CallExpression, fn: FunctionNode, text: string): DraftEdit {
@@ -54,16 +65,17 @@ export function insertIntoList(items: readonly Node[], position: number, text: s
   return position < items.length ? prepend(item, text + separator) : append(item, separator + text);
 }
 
-function docCommentOf(fn: FunctionNode): TSESTree.Comment | undefined {
+function docCommentOf(fn: Declaration): TSESTree.Comment | undefined {
   const declaration = [fn, ...ancestorsOf(fn)].find(
-    ({ parent }) => statementsIn(parent) ?? /^(?:ClassBody|ObjectExpression)$/.test(parent?.type ?? ''),
+    ({ parent }) =>
+      statementsIn(parent) ?? /^(?:ClassBody|ObjectExpression|TSInterfaceBody)$/.test(parent?.type ?? ''),
   );
   return sourceOf(fn)
     .getCommentsBefore(declaration ?? fn)
     .at(-1);
 }
 
-function documentParameter(fn: FunctionNode, name: string, type: string, position: number): DraftEdit[] {
+function documentParameter(fn: Declaration, name: string, type: string, position: number): DraftEdit[] {
   const comment = docCommentOf(fn);
   const tag = [...(comment?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g)][
     position - 1
@@ -80,7 +92,10 @@ function documentParameter(fn: FunctionNode, name: string, type: string, positio
 }
 
 /** Updates the declared and the documented result of a helper that returned a boolean. */
-export function declareTokenResult(fn: FunctionNode): DraftEdit[] {
+export const declareTokenResult = (fn: FunctionNode): DraftEdit[] =>
+  [fn, ...signaturesOf(fn)].flatMap(retypeResult);
+
+function retypeResult(fn: Declaration): DraftEdit[] {
   const comment = docCommentOf(fn);
   const start = comment?.value.search(/\breturns?\b/i) ?? -1;
   const words: Readonly<Record<string, string>> = {

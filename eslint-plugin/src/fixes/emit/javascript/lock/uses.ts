@@ -154,7 +154,7 @@ function readSink(
   // A key that is stored as a map's value can be fetched again.
   if (isLocalCollection(calledOn(sender)))
     return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
-  if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '')) return null;
+  if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '') || isLibraryAcquire(sender)) return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? ''))
     return fileOf(sender)
       .facts()
@@ -192,6 +192,15 @@ function readSink(
     guard: null,
     value: command.op === 'get' ? value : liftOperand(value, wrappers),
   };
+}
+
+/** A lock library stores a token of its own, and depends only on whether the key exists. */
+function isLibraryAcquire(call: CallExpression): boolean {
+  const definitions = /^(?:acquire|lock|using)$/.test(calleeName(call) ?? '') ? valuesOf(call.callee) : [];
+  return (
+    definitions.length > 0 &&
+    definitions.every((one) => one.kind === 'package' && /(?:^|\/)redlock$/.test(one.name))
+  );
 }
 
 /** True where data flow loses sight of a key that may still reach Redis. */
