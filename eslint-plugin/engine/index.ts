@@ -17,6 +17,7 @@ export type { Defect } from './knowledge/defects.js';
 export { isConstructedWithKey, replacementMethod } from './knowledge/libraries.js';
 export { isGenericName } from './knowledge/vocabulary.js';
 export type { ProjectNames } from './models/index.js';
+export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export type { Command, Effect, KeyState } from './models/redis/server.js';
 export type { Wrapper } from './models/wrappers.js';
 export { childrenOf } from './syntax.js';

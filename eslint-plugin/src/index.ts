@@ -44,7 +44,7 @@ interface Plugin {
     message: string;
     byHand: { advice: string; reason: string; page: string } | null;
   };
-  /** For editors: the race that a message warns of; null where there is none to draw. */
+  /** For editors: the race that a message warns of; null if it has none. */
   raceBehind: (sourceCode: SourceCode, message: Linter.LintMessage) => LockRace | null;
   /** For a cross-file fix: the lock behind a message, if one function acquires it and another releases it. */
   partsBehind: (sourceCode: SourceCode, message: Linter.LintMessage, filename: string) => LockParts | null;
@@ -78,7 +78,7 @@ const plugin: Plugin = {
       ),
     },
   },
-  // ESLint's own type of a language is wider than what is needed of one.
+  // ESLint's type for a language requires members that it never calls.
   languages: { lua: luaLanguage as unknown as Languages[string] },
   lockBehind,
   splitMessage,
@@ -88,7 +88,7 @@ const plugin: Plugin = {
   locksIn: (sourceCode, messages) => locksIn(sourceCode, messages.filter(isError)),
 };
 
-/** A warning, such as a dropped reply, leaves the lock as safe as it was. */
+/** Warnings, such as an ignored reply, do not make a lock unsafe. */
 const isError = ({ ruleId }: Linter.LintMessage): boolean =>
   RULE_DEFINITIONS.find(({ name }) => RULE_PREFIX + name === ruleId)?.level !== 'warn';
 

@@ -1,11 +1,11 @@
-/** A lock of one file as plain data: for related places in an editor, a picture of the race, a map of all locks. */
+/** One file's part of a lock as plain data, for an editor's related locations, race diagram and lock list. */
 
 export interface LockOutline {
   /** The same for the same key in every file, with `*` for what callers fill in; null if the key has no literal part. */
   pattern: string | null;
   /** The key as the user wrote it. */
   key: string;
-  /** Null where there is none, and where it can't be read. */
+  /** Null if there is no TTL, or it is not a known number. */
   ttlMs: number | null;
   /** In source order. */
   steps: readonly LockStep[];
@@ -14,7 +14,7 @@ export interface LockOutline {
 export interface LockStep {
   /** `check` reads the key to compare it in the client; `script` is Lua text that stands outside of the call that runs it. */
   role: 'acquire' | 'check' | 'release' | 'renewal' | 'script';
-  /** Offsets in the text as rules see it: without a byte order mark. */
+  /** Offsets into the text without its byte order mark. */
   range: readonly [start: number, end: number];
 }
 
@@ -24,19 +24,19 @@ export interface LockStep {
  */
 export interface LockParts {
   file: string;
-  /** The same after other locks were repaired. */
+  /** Stable across fixes of other locks. */
   id: string;
   /** True if the runtime is known to support its client and TTL. */
   isSafe: boolean;
-  /** Null where another file acquires it. */
+  /** Null if another file acquires it. */
   acquire: { range: readonly [start: number, end: number]; text: string } | null;
-  /** Where the rest of the lock is; null where all of it is here. */
+  /** The file with the rest of the lock; null if this file has all of it. */
   takenIn: { file: string; pattern: string } | null;
   releases: readonly (readonly [start: number, end: number])[];
-  /** What the file calls these exports of the runtime once it has the imports. */
+  /** The local names of these runtime exports, after the imports are added. */
   releaseLease: string;
   /** Empty in plain JavaScript. */
   leaseType: string;
-  /** Beside the calls: the imports, and constants that nothing reads any more. */
+  /** The edits other than the calls: added imports and removed unused constants. */
   edits: readonly { range: readonly [start: number, end: number]; text: string }[];
 }

@@ -74,6 +74,10 @@ export const mayContainLock = (text: string, names: readonly string[] = []): boo
   (mayAcquire(text) && !holdsOnlyScripts(text) && mayOperate(text)) ||
   names.some((name) => text.includes(name));
 
+/** The least that a lock on a configured key shows when the key itself is imported. */
+export const maySetAndDelete = (text: string): boolean =>
+  /\.(?:del|delete|unlink)\(/i.test(text) && /\.p?set\w*\(/i.test(text);
+
 const SENDS_ACQUIRE = new RegExp(CONDITIONAL_WRITE, 'i');
 
 /** True if a module may acquire a lock itself. Its importers are then worth analysing, whatever they call it. */

@@ -1,13 +1,13 @@
-/** The race that a finding leads to, as plain data: what two requests do with one lock. For a hover and for a picture. */
+/** The interleaving of two requests that shows a finding's harm, as plain data for hovers and diagrams. */
 
 import type { Text } from './text.js';
 
 export interface LockRace {
   /** The key as the user wrote it. */
   key: string;
-  /** Null where there is none, and where it can't be read. */
+  /** Null if there is no TTL, or it is not a known number. */
   ttlMs: number | null;
-  /** In the order of time. Exactly one of them does the harm. */
+  /** In chronological order. Exactly one step is the harmful one. */
   steps: readonly RaceStep[];
   cost: RaceCost;
   /** More exact than `cost`. Where it is set, every step has a `text`. */
@@ -21,13 +21,13 @@ export interface RaceStep {
   deed: RaceDeed;
   /** More exact than `deed`. It follows the name of the request. */
   text?: Text;
-  /** The user's function that does it; null outside of functions that have a name. */
+  /** The name of the enclosing function; null if there is none. */
   within: string | null;
-  /** Offsets of the code that does it; null where no line of this file does. */
+  /** The offsets of the step's code; null if it is not in this file. */
   range: readonly [start: number, end: number] | null;
   /** The harmful command and its reply; null if unknown, and for other steps. */
   redis: { command: string; reply: string } | null;
-  /** Whose lock it is afterwards; null when it is free. */
+  /** The holder after the step; null if the lock is free. */
   holder: Contender | null;
   isHarm: boolean;
 }
@@ -50,7 +50,7 @@ export type RaceDeed =
   | 'isTold'
   | 'deletes'
   | 'extends'
-  /** Does not get the lock, and works all the same. */
+  /** Fails to acquire, and works anyway. */
   | 'ignoresRefusal'
   /** Learns that its lease is lost, and does not act on it. */
   | 'ignoresLoss'
@@ -62,11 +62,11 @@ export type RaceDeed =
   | 'throws';
 
 export type RaceCost =
-  /** The holder has no lock any more: the next request gets in beside it. */
+  /** The holder has lost its lock, so another request can work at the same time. */
   | 'thirdEnters'
   | 'bothWork'
   | 'overwritten'
-  /** The lock stays for ever. */
+  /** The lock is never released. */
   | 'lockedForever'
   /** The lock stays until it expires. */
   | 'lockedUntilExpiry';

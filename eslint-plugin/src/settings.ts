@@ -23,10 +23,14 @@ export interface LockproofSettings {
 const strings = (value: unknown): string[] =>
   Array.isArray(value) ? value.filter((item): item is string => typeof item === 'string' && item !== '') : [];
 
+/** `check` prints a key as `order:lock:*`, which users copy into their settings. */
+const keyParts = (value: unknown): string[] =>
+  strings(value).map((part) => part.replace(/^\*?([^*]+)\*?$/, '$1'));
+
 export const readSettings = (given: Readonly<Record<string, unknown>>): LockproofSettings => ({
   clients: strings(given.clients),
-  ignoreKeys: strings(given.ignoreKeys),
-  lockKeys: strings(given.lockKeys),
+  ignoreKeys: keyParts(given.ignoreKeys),
+  lockKeys: keyParts(given.lockKeys),
   minConfidence: given.minConfidence === 'likely' ? 'likely' : 'confirmed',
   fixes: given.fixes === 'suggest-only' || given.fixes === 'none' ? given.fixes : 'safe',
   language: given.language === 'zh-CN' ? 'zh' : 'en',

@@ -1,4 +1,4 @@
-/** A message for users. ESLint itself knows the English texts by their ids; `settings.lockproof.language` chooses the Chinese ones. */
+/** A message for users. The `language` setting selects the side. */
 export interface Text {
   readonly en: string;
   readonly zh: string;

@@ -1,4 +1,4 @@
-/** Finds the lock behind one of ESLint's messages, which have no room for it. */
+/** Maps an ESLint message back to its lock, because messages cannot carry extra data. */
 import type { Linter } from 'eslint';
 import type { Report } from '../define-rule.js';
 import { describeParts, partsOf } from '../fixes/apart.js';

@@ -98,7 +98,7 @@ const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: key
     return describe(rule, context, { ...message, data }, language);
   });
 
-/** ESLint knows the English messages by their ids. */
+/** English messages are reported by id; Chinese ones as literal text. */
 const describe = (
   { messages }: RuleDefinition,
   { sourceCode }: Rule.RuleContext,

@@ -1,11 +1,16 @@
 /** `// lockproof: lock` and `// lockproof: not-a-lock`, with which the user classifies an acquire. */
 import { once } from '../once.js';
 import { isFunction } from '../syntax/ast.js';
-import type { Node } from '../types.js';
+import type { Node, Range } from '../types.js';
 import { languageOfFile, LANGUAGES } from './languages.js';
 import { fileOf, type ParsedFile } from './parse/index.js';
 
 export type Annotation = 'lock' | 'not-a-lock';
+
+interface AnnotationComment {
+  readonly annotation: Annotation;
+  readonly range: Range;
+}
 
 const ANNOTATION = /^[\s*]*lockproof:\s*(lock|not-a-lock)(?![\w-])/m;
 
@@ -18,7 +23,7 @@ export const annotationFor = (path: string, annotation: Annotation): string =>
 /** A comment applies to the code on its own line or, if it stands alone, to the next line of code. */
 const annotationsByLine = once(({ sourceCode, lines }: ParsedFile) => {
   const { text } = sourceCode;
-  const annotations = new Map<number, Annotation>();
+  const annotations = new Map<number, AnnotationComment>();
   const comments = text.includes('lockproof:') ? sourceCode.getAllComments() : [];
   const commentEnds = new Map(comments.map(({ range }) => range));
   const findCodeAfter = (offset: number): number => {
@@ -30,13 +35,25 @@ const annotationsByLine = once(({ sourceCode, lines }: ParsedFile) => {
     const annotation = ANNOTATION.exec(value)?.[1] as Annotation | undefined;
     if (!annotation) continue;
     const standsAlone = text.slice(range[0] - lines.positionAt(range[0]).column, range[0]).trim() === '';
-    annotations.set(lines.positionAt(standsAlone ? findCodeAfter(range[1]) : range[0]).line, annotation);
+    annotations.set(lines.positionAt(standsAlone ? findCodeAfter(range[1]) : range[0]).line, {
+      annotation,
+      range,
+    });
   }
   return annotations;
 });
 
+export const findAnnotation = (call: Node): Annotation | null => findComment(call)?.annotation ?? null;
+
+/** The `lockproof: lock` comments of a file that apply to none of these calls. */
+export function listUnusedAnnotations(file: ParsedFile, calls: readonly Node[]): Range[] {
+  const declared = [...annotationsByLine(file).values()].filter(({ annotation }) => annotation === 'lock');
+  const used = new Set(declared.length > 0 ? calls.map(findComment) : []);
+  return declared.filter((comment) => !used.has(comment)).map(({ range }) => range);
+}
+
 /** Looks at the lines from the start of a call's statement to the end of the call, without its callback. */
-export function findAnnotation(call: Node): Annotation | null {
+function findComment(call: Node): AnnotationComment | null {
   const file = fileOf(call);
   const annotations = file && annotationsByLine(file);
   if (!annotations?.size || call.type === 'Program') return null;
@@ -45,8 +62,8 @@ export function findAnnotation(call: Node): Annotation | null {
     statement = statement.parent;
   const callback = call.type === 'CallExpression' ? call.arguments.find(isFunction) : undefined;
   for (let { line } = callback?.loc.start ?? call.loc.end; line >= statement.loc.start.line; line--) {
-    const annotation = annotations.get(line);
-    if (annotation) return annotation;
+    const comment = annotations.get(line);
+    if (comment) return comment;
   }
   return null;
 }

@@ -10,7 +10,7 @@ export type { Preset } from '../define-rule.js';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
 export { annotationFor, type Annotation } from './annotations.js';
 export { CONFIG_FILE } from './config.js';
-export { buildConfigSchema } from './config-schema.js';
+export { buildConfigSchema, validateSettings } from './config-schema.js';
 export { decode, encode, type FileContent, type FileEncoding } from './encoding.js';
 export { CancelledError, ConfigError, ParseError } from './errors.js';
 export { foldersAbove } from './files.js';
@@ -18,6 +18,7 @@ export { languageOfFile, LANGUAGES, needsFrontend, type FrontendId, type Languag
 export { MAX_FILE_BYTES } from './model.js';
 export type { HostConfig, Project, ProjectOptions, RequestOptions } from './project.js';
 export type * from './records.js';
+export { isAdvisory, isAssumption } from './texts.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from './walk.js';
 export { pageOf };
 

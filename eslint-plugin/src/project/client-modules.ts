@@ -7,7 +7,7 @@ import { libraryOfPackage, STORES, type Library } from '../syntax/libraries.js';
 import { originOf } from '../syntax/values.js';
 import type { Node, Program, SourceCode } from '../types.js';
 
-const DEPTH = 4;
+const MAX_DEPTH = 4;
 
 /**
  * Null if it is unknown or ambiguous.
@@ -17,7 +17,7 @@ export function libraryBehind(
   { path, resolve }: Pick<Host, 'path' | 'resolve'>,
   source: string,
   method: string | null = null,
-  depth = DEPTH,
+  depth = MAX_DEPTH,
 ): Library | null {
   const known = libraryOfPackage(source);
   const file = known || depth === 0 ? null : resolve(path, source);
@@ -25,11 +25,12 @@ export function libraryBehind(
   if (method !== null && definesMethod(file.program, method)) return null;
   const libraries = new Set(
     file.program.body.flatMap((statement) => {
-      const passed = /^Export(?:All|Named)Declaration$/.test(statement.type);
+      const isReExport = /^Export(?:All|Named)Declaration$/.test(statement.type);
       return sourcesOf(statement).flatMap(
         (from) =>
-          (passed ? libraryBehind({ ...file, resolve }, from, method, depth - 1) : libraryOfPackage(from)) ??
-          [],
+          (isReExport
+            ? libraryBehind({ ...file, resolve }, from, method, depth - 1)
+            : libraryOfPackage(from)) ?? [],
       );
     }),
   );
@@ -50,7 +51,7 @@ type File = Files & { readonly program: Program };
 export function clientOfType(
   { path, resolve }: Files,
   { source, name, field }: ImportedType,
-  depth = DEPTH,
+  depth = MAX_DEPTH,
 ): Client {
   if (STORES.has(source)) return false;
   const library = libraryOfPackage(source);
@@ -100,18 +101,18 @@ function declarationOf({ body }: Program, name: string): Node | null {
   return found ?? null;
 }
 
-/** The module that a name is imported from, and its name there. */
+/** The module that a name is imported from, and the name of its export. */
 function importOf({ body }: Program, name: string): { source: string; name: string } | null {
   for (const statement of body) {
     if (statement.type !== 'ImportDeclaration') continue;
     const specifier = statement.specifiers.find(({ local }) => local.name === name);
-    const there = specifier?.type === 'ImportSpecifier' ? propertyName(specifier.imported) : 'default';
-    if (specifier) return { source: statement.source.value, name: there ?? '' };
+    const imported = specifier?.type === 'ImportSpecifier' ? propertyName(specifier.imported) : 'default';
+    if (specifier) return { source: statement.source.value, name: imported ?? '' };
   }
   return null;
 }
 
-/** The client library that a file imports, for values or for types; null where that is none or several. */
+/** The client library that a file imports, for values or for types; null unless there is exactly one. */
 export function onlyLibrary({ body }: Program): Library | null {
   const found = body.flatMap((statement) =>
     sourcesOf(statement).flatMap((from) => libraryOfPackage(from) ?? []),
@@ -121,7 +122,7 @@ export function onlyLibrary({ body }: Program): Library | null {
 }
 
 /** The module that an expression, or its factory, is imported from. */
-export function moduleOf(sourceCode: SourceCode, expression: Node, depth = DEPTH): string | null {
+export function moduleOf(sourceCode: SourceCode, expression: Node, depth = MAX_DEPTH): string | null {
   if (depth === 0) return null;
   const node = unwrap(expression);
   switch (node.type) {
@@ -146,14 +147,14 @@ export function moduleOf(sourceCode: SourceCode, expression: Node, depth = DEPTH
 function sourcesOf(statement: Node): string[] {
   if ('source' in statement && statement.source?.type === 'Literal') return [String(statement.source.value)];
   return statement.type === 'VariableDeclaration'
-    ? statement.declarations.flatMap(({ init }) => (init ? required(init) : []))
+    ? statement.declarations.flatMap(({ init }) => (init ? listRequired(init) : []))
     : [];
 }
 
 /** `require('ioredis')`, `require('ioredis').Redis` */
-function required(init: Node): string[] {
+function listRequired(init: Node): string[] {
   const node = unwrap(init);
-  if (node.type === 'MemberExpression') return required(node.object);
+  if (node.type === 'MemberExpression') return listRequired(node.object);
   const [source] = node.type === 'CallExpression' ? node.arguments : [];
   const isRequire =
     node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require';

@@ -2,7 +2,8 @@
 import { collectOptions, PRESETS, type RuleDefinition } from '../define-rule.js';
 import { RULE_PREFIX } from '../presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
-import type { Schema } from './validate.js';
+import type { Text } from '../text.js';
+import { validate, type Schema } from './validate.js';
 
 const object = (properties: Readonly<Record<string, Schema>>): Schema => ({
   type: 'object',
@@ -18,6 +19,24 @@ const WRAPPERS: Schema = {
   type: 'array',
   items: { anyOf: [NAME, { ...object({ name: NAME, key: POSITION, token: POSITION }), required: ['name'] }] },
 };
+
+const SETTINGS: Readonly<Record<string, Schema>> = {
+  minConfidence: { enum: ['confirmed', 'likely'], description: 'The least certain locks to report.' },
+  lockKeys: { ...NAMES, description: 'Parts of keys that are locks.' },
+  ignoreKeys: { ...NAMES, description: 'Parts of keys that are not checked.' },
+  clients: { ...NAMES, description: 'Further expressions to treat as Redis clients.' },
+  wrappers: {
+    ...object({ acquire: WRAPPERS, release: WRAPPERS, renew: WRAPPERS }),
+    description: 'Functions of a lock helper whose source is not in the project.',
+  },
+  fixes: { enum: ['safe', 'suggest-only', 'none'], description: 'Which edits to offer.' },
+  language: { enum: ['en', 'zh-CN'], description: 'The language of messages.' },
+  imports: { type: 'boolean', description: 'Follow imports and look for the other half of a lock.' },
+  tests: { type: 'boolean', description: 'Check test files too.' },
+};
+
+/** Lists the mistakes in a `settings.lockproof` object. */
+export const validateSettings = (settings: unknown): Text[] => [...validate(settings, object(SETTINGS))];
 
 export const optionsSchema = (rule: RuleDefinition): Schema => object(collectOptions(rule, 'schema'));
 
@@ -42,17 +61,6 @@ export const buildConfigSchema = (): Schema => ({
       ...NAMES,
       description: 'Files not to report on, as .gitignore patterns relative to this file.',
     },
-    minConfidence: { enum: ['confirmed', 'likely'], description: 'The least certain locks to report.' },
-    lockKeys: { ...NAMES, description: 'Parts of keys that are locks.' },
-    ignoreKeys: { ...NAMES, description: 'Parts of keys that are not checked.' },
-    clients: { ...NAMES, description: 'Further expressions to treat as Redis clients.' },
-    wrappers: {
-      ...object({ acquire: WRAPPERS, release: WRAPPERS, renew: WRAPPERS }),
-      description: 'Functions of a lock helper whose source is not in the project.',
-    },
-    fixes: { enum: ['safe', 'suggest-only', 'none'], description: 'Which edits to offer.' },
-    language: { enum: ['en', 'zh-CN'], description: 'The language of messages.' },
-    imports: { type: 'boolean', description: 'Follow imports and look for the other half of a lock.' },
-    tests: { type: 'boolean', description: 'Check test files too.' },
+    ...SETTINGS,
   }),
 });

@@ -32,6 +32,8 @@ export const NO_CONFIG: ProjectConfig = {
 /** @param text null if the file cannot be read */
 export function readConfig(path: string, text: string | null): ProjectConfig {
   const json = parseConfig(path, text);
+  if (!isObject(json))
+    throw new ConfigError(path, { en: 'the file must hold a JSON object', zh: '文件内容必须是 JSON 对象' });
   const [violation] = validate(json, buildConfigSchema());
   if (violation) throw new ConfigError(path, violation);
   const {

@@ -34,11 +34,19 @@ export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8A
   return encoding === 'utf16be' ? Buffer.from(whole, 'utf16le').swap16() : Buffer.from(whole, encoding);
 }
 
-/** Source code starts with ASCII, so zero bytes reveal UTF-16 that has no byte order mark. */
+const SAMPLE_BYTES = 512;
+
+/** Source code is mostly ASCII, so a zero in every other byte reveals UTF-16 that has no byte order mark. */
 function detectEncoding(bytes: Buffer): FileEncoding['encoding'] | null {
   const [a, b, c, d] = bytes;
   if ((a === 0 && b === 0) || (c === 0 && d === 0)) return null;
-  if ((a === 0xff && b === 0xfe) || (b === 0 && d === 0)) return 'utf16le';
-  if ((a === 0xfe && b === 0xff) || (a === 0 && c === 0)) return 'utf16be';
+  if (a === 0xff && b === 0xfe) return 'utf16le';
+  if (a === 0xfe && b === 0xff) return 'utf16be';
+  const sample = bytes.subarray(0, SAMPLE_BYTES);
+  if (sample.includes(0)) {
+    const isHighByte = (parity: number): boolean =>
+      sample.filter((byte, index) => byte === 0 && index % 2 === parity).length > sample.length / 8;
+    if (isHighByte(0) !== isHighByte(1)) return isHighByte(0) ? 'utf16be' : 'utf16le';
+  }
   return isUtf8(bytes) ? 'utf8' : 'latin1';
 }

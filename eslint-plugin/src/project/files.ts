@@ -4,7 +4,7 @@ import { basename, dirname, isAbsolute, join } from 'node:path';
 
 export { basename, join };
 
-/** The text of a file; null when it can't be read. */
+/** Null if the file cannot be read. */
 export function readText(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
@@ -13,13 +13,10 @@ export function readText(path: string): string | null {
   }
 }
 
-/** A file that comes with the plugin. */
+/** Reads a file that ships with the plugin. */
 export const readOwn = (file: URL): Uint8Array<ArrayBuffer> => new Uint8Array(readFileSync(file));
 
-/**
- * When a file was last changed or put in place, in milliseconds; null when it is not there. Not the time of the
- * last write: package managers set that one to a fixed date, so it stays the same when a package is replaced.
- */
+/** A file's ctime in milliseconds; null if it is missing. Package managers set mtime to a fixed date. */
 export function changedAt(path: string): number | null {
   try {
     return statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? null;
@@ -28,7 +25,7 @@ export function changedAt(path: string): number | null {
   }
 }
 
-/** The folders from a file's own up to the root; none for names that are no paths (`<input>`). */
+/** A file's ancestor folders, nearest first; empty for a name such as `<input>`. */
 export function foldersAbove(filename: string | null | undefined): string[] {
   if (!filename || !isAbsolute(filename)) return [];
   const folders: string[] = [];
@@ -38,7 +35,7 @@ export function foldersAbove(filename: string | null | undefined): string[] {
   }
 }
 
-/** The entries of a folder. */
+/** The names of a folder's entries; empty if it cannot be read. */
 export function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder);

@@ -14,9 +14,10 @@ import { once } from '../once.js';
 import type { OpenFile } from '../open-file.js';
 import { placeOf } from '../syntax/place.js';
 import type { Node } from '../types.js';
+import { listUnusedAnnotations } from './annotations.js';
 import { findEscapes } from './escapes.js';
 import { fileOf, locate } from './parse/index.js';
-import type { Confidence, Location, LockFragment, Role, Use } from './records.js';
+import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
@@ -56,6 +57,19 @@ export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
       : [];
   }),
 );
+
+/** The comments that declare a lock where the engine found none. */
+export function listAnnotationGaps(file: OpenFile): Gap[] {
+  const parsed = fileOf(file.facts().sourceCode.ast);
+  if (!parsed) return [];
+  const { locks, undecided } = file.locks();
+  const calls = [...locks, ...undecided].flatMap(({ commands }) =>
+    commands.flatMap(({ command }) => command.callStack),
+  );
+  return listUnusedAnnotations(parsed, calls).map((range) =>
+    createGap('annotationUnused', parsed.lines.locate(file.path, range), file.settings.language),
+  );
+}
 
 const firstCall = ({ acquire, releases, renewals, reads }: Lock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];

@@ -1,7 +1,7 @@
 /** Text heuristics for calls that are shaped like the use of a lock helper. They run on every file, so nothing is parsed or resolved. */
 
 const IMPORT =
-  /\b(?:import|export|const|let|var)\s([\w\s$*{},:]{1,2000}?)(?:from\s*|=\s*require\(\s*)['"]([^'"\n]+)['"]/g;
+  /\b(?:import|export|const|let|var)\s([\w\s$*{},:]{1,2000}?)(?:from\s*|=\s*(?:require|await import)\(\s*)['"]([^'"\n]+)['"]/g;
 
 /** The call with which a `finally` block starts. Without arguments or `await`, it is a timer's or a stream's. */
 const CLEANUP_CALL =
@@ -26,11 +26,17 @@ export function listHelperImports(text: string): string[] {
     ...listPairedReleases(text),
   ];
   if (callees.length === 0) return [];
-  const bindings = new Set([...new Set(callees)].flatMap((callee) => bindingsBehind(callee, text)));
-  return [...text.matchAll(IMPORT)].flatMap(([, names = '', specifier = '']) =>
-    names.split(/[^\w$]+/).some((name) => name && bindings.has(name)) ? specifier : [],
+  return listImportsOf(
+    text,
+    new Set([...new Set(callees)].flatMap((callee) => bindingsBehind(callee, text))),
   );
 }
+
+/** The specifiers of the imports that bind one of these names. */
+export const listImportsOf = (text: string, bindings: ReadonlySet<string>): string[] =>
+  [...text.matchAll(IMPORT)].flatMap(([, names = '', specifier = '']) =>
+    names.split(/[^\w$]+/).some((name) => name && bindings.has(name)) ? specifier : [],
+  );
 
 const receiverOf = (callee: string): string => callee.slice(0, callee.lastIndexOf('.') + 1);
 

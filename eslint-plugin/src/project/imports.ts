@@ -1,17 +1,25 @@
 /** What the text of an imported module says about locks, before anything is parsed. */
 import { maySendAcquire } from '../prefilter.js';
 import { Cache } from './cache.js';
-import { listHelperImports } from './helper-calls.js';
+import { listHelperImports, listImportsOf } from './helper-calls.js';
 import type { Workspace } from './workspace.js';
 
 /** Maximum modules between an import and the acquire that it leads to. */
-const MAX_DEPTH = 2;
+const MAX_DEPTH = 3;
 
 const RE_EXPORT =
-  /(?:\bexport\s+(?:\*|\{[^}]*\})\s*from\s*|(?:exports\S*\s*=|\.\.\.|:)\s*require\(\s*)['"]([^'"\n]+)['"]/g;
+  /(?:\bexport\s+(?:\*(?: as [\w$]+)?|\{[^}]*\})\s*from\s*|(?:exports\S*\s*=|\.\.\.|:)\s*require\(\s*)['"]([^'"\n]+)['"]/g;
 
-export const listReExports = (text: string): string[] =>
-  Array.from(text.matchAll(RE_EXPORT), ([, from = '']) => from);
+/** `export { a, b }` and `module.exports = { a, b }`, whose names may be imported ones. */
+const EXPORT_LIST = /\bexport(?:s\s*=| default)?\s*\{([\w\s$,:]*)\}(?!\s*from)/g;
+
+export function listReExports(text: string): string[] {
+  const names = [...text.matchAll(EXPORT_LIST)].flatMap(([, list = '']) => list.match(/[\w$]+/g) ?? []);
+  return [
+    ...Array.from(text.matchAll(RE_EXPORT), ([, from = '']) => from),
+    ...(names.length > 0 ? listImportsOf(text, new Set(names)) : []),
+  ];
+}
 
 export class LockProviders {
   private readonly workspace: Workspace;

@@ -4,14 +4,15 @@ import { once } from '../once.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import type { FileSummary, Gap, Location, Lock, LockFragment, Role, Use } from './records.js';
+import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from './records.js';
 import { createGap, isAdvisory } from './texts.js';
 
 type SummaryOf = (path: string) => FileSummary;
 
-const indexOf = once(({ findings, locks, references }: FileSummary) => ({
+const indexOf = once(({ findings, suppressed, locks, references }: FileSummary) => ({
   references: new Map(references),
   findings: groupBy(findings, ({ lockId }) => lockId),
+  suppressed: groupBy(suppressed, ({ lockId }) => lockId),
   fragments: groupBy(locks, ({ id }) => id),
   byUse: groupBy(
     locks.flatMap((lock) => lock.uses.map((use) => ({ use, lock }))),
@@ -38,10 +39,14 @@ export function joinLock(
   const inherited = inheritFromHelpers(merged, summaryOf);
   const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, summaryOf)];
   const lock = mergeFragments({ ...merged, gaps });
-  const own = files.flatMap((file) => file.findings.get(lock.id) ?? []);
-  const findings = [...new Set([...own, ...inherited.findings])].sort(compareLocations);
+  const collect = (kind: 'findings' | 'suppressed'): Finding[] => {
+    const own = files.flatMap((file) => file[kind].get(lock.id) ?? []);
+    return [...new Set([...own, ...inherited[kind]])].sort(compareLocations);
+  };
+  const findings = collect('findings');
   const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
-  return { ...lock, findings, verdict: findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided' };
+  const verdict = findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided';
+  return { ...lock, findings, suppressed: collect('suppressed'), verdict };
 }
 
 const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
@@ -63,17 +68,22 @@ function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: S
 }
 
 /** A helper's findings and gaps are recorded in its own file, but they affect every lock that goes through it. */
-function inheritFromHelpers({ uses }: LockFragment, summaryOf: SummaryOf): Pick<Lock, 'findings' | 'gaps'> {
+function inheritFromHelpers(
+  { uses }: LockFragment,
+  summaryOf: SummaryOf,
+): Pick<Lock, 'findings' | 'gaps' | 'suppressed'> {
   const calls = uses.flatMap(({ path, callStack }) => callStack.filter((call) => call.path !== path));
   const helpers = distinct(calls, idOfLocation).flatMap((call) => {
-    const { byUse, findings } = indexOf(summaryOf(call.path));
+    const { byUse, findings, suppressed } = indexOf(summaryOf(call.path));
     return (byUse.get(idOfLocation(call)) ?? []).map(({ lock }) => ({
       ...lock,
       findings: findings.get(lock.id) ?? [],
+      suppressed: suppressed.get(lock.id) ?? [],
     }));
   });
   return {
     findings: helpers.flatMap(({ findings }) => findings),
+    suppressed: helpers.flatMap(({ suppressed }) => suppressed),
     gaps: helpers.flatMap(({ gaps }) => gaps.filter(({ kind }) => !isAdvisory(kind))),
   };
 }

@@ -2,7 +2,7 @@
 import { foldersAbove } from './files.js';
 import { jsonAt, type JsonFile } from './json.js';
 
-/** As the linter gives it: a path, or `<input>`, or nothing at all. */
+/** The linter's file name: a path, `<input>`, or absent. */
 type Filename = string | null | undefined;
 
 /** The nearest `package.json` above a file. */
@@ -14,7 +14,7 @@ function nearestManifest(filename: Filename): JsonFile | null {
   return null;
 }
 
-/** How Node reads a file, by its extension and its package; null when there is no package around it. */
+/** A file's module type, from its extension or its package; null outside a package. */
 export function moduleTypeOf(filename: Filename): 'module' | 'commonjs' | null {
   const extension = /\.([cm])[jt]s$/.exec(filename ?? '')?.[1];
   if (extension) return extension === 'm' ? 'module' : 'commonjs';
@@ -23,8 +23,8 @@ export function moduleTypeOf(filename: Filename): 'module' | 'commonjs' | null {
   return manifest.json.type === 'module' ? 'module' : 'commonjs';
 }
 
-/** The manifest of a package as it is installed for a file. */
-function installed(filename: Filename, name: string): JsonFile | null {
+/** The manifest of the installed package that a file would import. */
+function findInstalledManifest(filename: Filename, name: string): JsonFile | null {
   for (const folder of foldersAbove(filename)) {
     const manifest = jsonAt(`${folder}/node_modules/${name}/package.json`);
     if (manifest) return manifest;
@@ -34,7 +34,7 @@ function installed(filename: Filename, name: string): JsonFile | null {
 
 /** The version of a package that is installed for a file; null when there is none. */
 function installedVersion(filename: Filename, name: string): string | null {
-  const version = installed(filename, name)?.json.version;
+  const version = findInstalledManifest(filename, name)?.json.version;
   return typeof version === 'string' ? version : null;
 }
 
@@ -49,7 +49,7 @@ function rangeIn(manifest: JsonFile | null, name: string): string | null {
   return null;
 }
 
-/** The major version of a package for a file: as installed, else as the nearest manifests ask for it; null when unknown. */
+/** A package's installed major version, or else the one that the nearest manifest declares; null if unknown. */
 export function installedMajor(filename: Filename, name: string): number | null {
   const version = installedVersion(filename, name);
   if (version !== null) return majorOf(version);

@@ -151,6 +151,11 @@ export class Project {
     return 'text' in content ? content : null;
   }
 
+  /** The language of the messages for a file. */
+  languageFor(path: string): keyof Text {
+    return this.settingsFor(path).language;
+  }
+
   isExcluded(path: string): boolean {
     return this.workspace.configOf(path).excludes(path);
   }
@@ -165,7 +170,8 @@ export class Project {
         const file = this.model.open(path);
         if (!file) return undefined;
         const found = listReports(this.requestFor(path), file).find(
-          ({ report }) => report.messageId === messageId && report.range[0] === range[0],
+          ({ report, isDisabled }) =>
+            !isDisabled && report.messageId === messageId && report.range[0] === range[0],
         );
         return found && compute({ ...found.report, file });
       }),

@@ -102,6 +102,8 @@ export interface Lock extends LockFragment {
   readonly verdict: 'pass' | 'undecided' | 'wrong';
   /** Includes the findings of helpers that the lock goes through; their `lockId` names the helper's own record. */
   readonly findings: readonly Finding[];
+  /** The findings that comments disable. They do not change the verdict. */
+  readonly suppressed: readonly Finding[];
 }
 
 export interface FileSummary {
@@ -109,6 +111,8 @@ export interface FileSummary {
   readonly outcome: Outcome;
   /** In source order, after rule levels and disable comments. */
   readonly findings: readonly Finding[];
+  /** The findings that comments disable. */
+  readonly suppressed: readonly Finding[];
   readonly locks: readonly LockFragment[];
   /** Gaps that belong to no lock. */
   readonly gaps: readonly Gap[];

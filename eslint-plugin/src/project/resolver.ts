@@ -1,11 +1,11 @@
 /** Resolves imports to the project's own source files. Installed packages are never followed. */
 import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { lazy } from '../once.js';
 import { Cache, type Inputs } from './cache.js';
 import { foldersAbove, realPath } from './files.js';
-import { parseJsonObject } from './json.js';
+import { isObject, parseJsonc, parseJsonObject } from './json.js';
 import { languageOfFile, LANGUAGES, needsFrontend } from './languages.js';
 import type { FileStore } from './store.js';
 import { readAliases, type AliasMatcher } from './tsconfig.js';
@@ -13,10 +13,21 @@ import vendor from './vendor.cjs';
 
 const EXTENSIONS = [...LANGUAGES.typescript.extensions, ...LANGUAGES.javascript.extensions];
 const OUTPUT_FOLDER = /^(?:dist|build|lib|out)(?:[\\/](?:esm|cjs|es|src))?(?=[\\/]|$)/;
+const CONVENTIONAL_ALIASES = new Map([
+  ['@', ['src', '.']],
+  ['~', ['src', 'app', '.']],
+  ['$lib', ['src/lib']],
+]);
+
+/** npm and Node accept a manifest with a byte order mark, which the resolver's own `JSON.parse` does not. */
+const createFileSystem = () => ({
+  ...fs,
+  readJsonSync: (path: string) => parseJsonc(fs.readFileSync(path, 'utf8')),
+});
 
 const packageResolver = lazy(() =>
   vendor.resolve().ResolverFactory.createResolver({
-    fileSystem: fs,
+    fileSystem: createFileSystem(),
     useSyncFileSystemCalls: true,
     conditionNames: ['source', 'node', 'import', 'require'],
     mainFields: ['source', 'module', 'main'],
@@ -54,7 +65,9 @@ export class ModuleResolver {
     return this.resolved.get(`${folder}\n${specifier}`, () =>
       isRelative
         ? this.resolvePath(join(folder, specifier))
-        : (this.resolveAlias(from, specifier) ?? this.resolvePackage(from, specifier)),
+        : (this.resolveAlias(from, specifier) ??
+          this.resolvePackage(from, specifier) ??
+          this.resolveBundlerAlias(from, specifier)),
     );
   }
 
@@ -68,6 +81,18 @@ export class ModuleResolver {
     if (config === null) return null;
     const match = this.aliases.get(config, () => readAliases(this.store, config));
     return this.findSource(match(specifier).map((path) => join(path)));
+  }
+
+  /** The `_moduleAliases` of module-alias and, as a heuristic, the aliases that bundlers and frameworks conventionally define. */
+  private resolveBundlerAlias(from: string, specifier: string): string | null {
+    const manifest = this.findNearest(from, ['package.json']);
+    if (manifest === null) return null;
+    const home = dirname(manifest);
+    const { _moduleAliases: declared } = this.readManifest(home);
+    const [alias = '', ...rest] = specifier.split('/');
+    const target = isObject(declared) ? declared[alias] : undefined;
+    const folders = typeof target === 'string' ? [target] : (CONVENTIONAL_ALIASES.get(alias) ?? []);
+    return this.findSource(folders.map((folder) => join(home, folder, ...rest)));
   }
 
   private resolvePackage(from: string, specifier: string): string | null {
@@ -84,7 +109,7 @@ export class ModuleResolver {
     return this.resolveInPackage(home, request) ?? this.findSource(conventional);
   }
 
-  /** A workspace package is linked into `node_modules`. Before an install it is found by the name in its manifest. */
+  /** A workspace package is linked into `node_modules`. Before an install it is found by its path or name in the manifests. */
   private findWorkspacePackage(from: string, name: string): string | null {
     const link = this.findNearest(from, [`node_modules/${name}`]);
     if (link !== null) {
@@ -92,6 +117,11 @@ export class ModuleResolver {
       return home === null || /[\\/]node_modules[\\/]/.test(home) ? null : home;
     }
     const above = foldersAbove(from);
+    for (const folder of above) {
+      const { dependencies } = this.readManifest(folder);
+      const path = isObject(dependencies) && /^(?:file|link):(.+)/.exec(String(dependencies[name]))?.[1];
+      if (path && this.store.isFile(resolve(folder, path, 'package.json'))) return resolve(folder, path);
+    }
     const isWorkspace =
       above.some((folder) => 'workspaces' in this.readManifest(folder)) ||
       this.findNearest(from, ['pnpm-workspace.yaml', 'lerna.json', 'rush.json']) !== null;

@@ -16,11 +16,12 @@ import type { OpenFile } from '../open-file.js';
 import { RULE_PREFIX } from '../presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { fill, inLanguage, type Text } from '../text.js';
+import { listAssumptions } from './assumptions.js';
 import { resolveRule, type RuleEntries } from './config.js';
 import { findReferences } from './cross-check.js';
 import { readDirectives, type Comment } from './directives.js';
 import { attempt } from './errors.js';
-import { compareLocations, describeLock, idOfLock, listEngineGaps } from './fragments.js';
+import { compareLocations, describeLock, idOfLock, listAnnotationGaps, listEngineGaps } from './fragments.js';
 import { isGenerated } from './generated.js';
 import { languageOfFile } from './languages.js';
 import { MAX_FILE_BYTES, type ProjectModel } from './model.js';
@@ -38,7 +39,14 @@ export interface SummaryRequest {
 
 type Result = Omit<FileSummary, 'dependencies' | 'path'>;
 
-const CLEAN: Result = { outcome: { status: 'analysed' }, findings: [], locks: [], gaps: [], references: [] };
+const CLEAN: Result = {
+  outcome: { status: 'analysed' },
+  findings: [],
+  suppressed: [],
+  locks: [],
+  gaps: [],
+  references: [],
+};
 const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
 export function summarizeFile(request: SummaryRequest): FileSummary {
@@ -107,13 +115,13 @@ function analyzeLua(request: SummaryRequest, text: string): Result {
   const reported = runRules(request, text, parsed.ast.comments, (rule) =>
     runLuaRule(rule, text, request.path),
   );
-  return { ...CLEAN, findings: reported.map(({ finding }) => finding) };
+  return { ...CLEAN, findings: reported.flatMap(({ finding, isDisabled }) => (isDisabled ? [] : finding)) };
 }
 
 function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
   const reported = listReports(request, file);
   const withheld = groupBy(
-    reported.filter(({ report }) => !meetsConfidence(report, file)),
+    reported.filter(({ report, isDisabled }) => !isDisabled && !meetsConfidence(report, file)),
     ({ report }) => report.lock,
   );
   const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
@@ -121,18 +129,23 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
       createGap('unconfirmed', finding, file.settings.language),
     );
-    return { ...fragment, gaps: [...fragment.gaps, ...doubts] };
+    return { ...fragment, gaps: [...fragment.gaps, ...doubts, ...listAssumptions(file, lock)] };
   });
-  const findings = reported
-    .filter(({ report }) => meetsConfidence(report, file))
-    .map((each) => attachLock(file, each));
-  const unfinished = listEngineGaps(file);
+  const select = (isDisabled: boolean): Finding[] =>
+    reported
+      .filter((each) => each.isDisabled === isDisabled && meetsConfidence(each.report, file))
+      .map((each) => attachLock(file, each));
+  const unfinished = [
+    ...listEngineGaps(file),
+    ...listAnnotationGaps(file).map((gap) => ({ lock: null, gap })),
+  ];
   const first = unfinished[0]?.gap;
   return {
     outcome: first
       ? { status: 'partial', reason: first.kind, message: first.message, line: first.line }
       : CLEAN.outcome,
-    findings,
+    findings: select(false),
+    suppressed: select(true),
     locks,
     references: [...new Set(locks.flatMap(({ keyPattern }) => keyPattern ?? []))].map((pattern) => [
       pattern,
@@ -152,6 +165,8 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
 interface Reported<Kind extends Message> {
   readonly report: Kind;
   readonly finding: Finding;
+  /** True if a comment disables the finding. */
+  readonly isDisabled: boolean;
 }
 
 const reportsByFile = new WeakMap<OpenFile, Reported<Report>[]>();
@@ -196,6 +211,6 @@ function runRules<Kind extends Message>(
       },
     }));
   })
-    .filter(({ finding }) => !directives.isDisabled(finding))
+    .map((each) => ({ ...each, isDisabled: directives.isDisabled(each.finding) }))
     .sort((a, b) => compareLocations(a.finding, b.finding));
 }

@@ -18,6 +18,10 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
 };
 
 const GAPS = {
+  annotationUnused: {
+    en: 'This comment declares a lock, but no acquire was recognised here. If the call is a lock helper, add it to the `wrappers` setting',
+    zh: '注释声明这里是锁，但没有识别到加锁操作。如果调用的是加锁函数，请把它加入 `wrappers` 配置',
+  },
   budgetExhausted: {
     en: 'The analysis of this lock reached its step limit',
     zh: '对这把锁的分析达到了步数上限',
@@ -30,11 +34,19 @@ const GAPS = {
     en: 'No analysed path reaches this command on the key',
     zh: '分析过的路径都没有执行到这条操作该键的命令',
   },
+  helperNotRead: {
+    en: 'The code of this lock helper was not found, so it was not checked',
+    zh: '没有找到这个锁函数的源码，因此未作检查',
+  },
   indexIncomplete: { en: 'Not every file could be searched for the key', zh: '未能在所有文件中查找该键' },
   keyEscapes: { en: 'The key is passed to code that was not analysed', zh: '键被传给了未经分析的代码' },
   keyMentioned: {
     en: 'This file contains the key, but could not be analysed',
     zh: '该文件包含这个键，但无法分析',
+  },
+  scriptNotRead: {
+    en: 'The text of this Lua script is not known here, so it was not checked',
+    zh: '无法确定这段 Lua 脚本的内容，因此未作检查',
   },
   unconfirmed: {
     en: 'This is a defect if the key is a lock; `strict` reports it',
@@ -72,4 +84,7 @@ export function createGap(
 
 /** Gaps that limit what a fix may assume. The lock's own commands were still checked. */
 export const isAdvisory = (kind: string): boolean =>
-  /^(?:indexIncomplete|keyEscapes|keyMentioned|valueEscapes)$/.test(kind);
+  /^(?:indexIncomplete|keyEscapes|valueEscapes)$/.test(kind);
+
+/** Gaps that `// lockproof: lock` closes. */
+export const isAssumption = (kind: string): boolean => /^(?:helper|script)NotRead$/.test(kind);

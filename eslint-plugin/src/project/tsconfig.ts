@@ -30,7 +30,8 @@ export function readAliases(store: FileStore, path: string): AliasMatcher {
  * removed from the texts in its read cache, so that the rest of the chain still applies.
  */
 function parseConfig(store: FileStore, path: string): TsConfigJsonResolved {
-  const reads = new Map<string, string>();
+  // The store decodes UTF-16, which get-tsconfig does not.
+  const reads = new Map([[`readFileSync:${path}:utf8`, store.readText(path) ?? '']]);
   for (let attempt = 0; ; attempt++) {
     try {
       return vendor.tsconfig().parseTsconfig(path, reads);

@@ -29,7 +29,7 @@ const typeOf = (value: unknown): string =>
 /** Yields each violation. @param at the path of `value`, such as `rules.require-expiry` */
 export function* validate(value: unknown, schema: Schema, at = ''): Generator<Text> {
   const { anyOf, type, items, minimum } = schema;
-  const name = `"${at || '.'}"`;
+  const name = `"${at}"`;
   const allowed = schema.enum?.map((each) => JSON.stringify(each)).join(', ') ?? '';
   if (anyOf) yield* validate(value, anyOf.find((each) => each.type === typeOf(value)) ?? anyOf[0], at);
   else if (schema.enum?.includes(value) === false)

@@ -1,6 +1,6 @@
 /** What is known of a project without parsing code: files, imports, configuration and the text index. */
 import { dirname, isAbsolute, join, sep } from 'node:path';
-import { mayContainLock, namesIn } from '../prefilter.js';
+import { mayContainLock, maySetAndDelete, namesIn } from '../prefilter.js';
 import { isTestFile, type LockproofSettings } from '../settings.js';
 import { hasAnnotation } from './annotations.js';
 import { Cache, Inputs } from './cache.js';
@@ -70,6 +70,7 @@ export class Workspace {
   passesPrefilter(path: string, text: string, settings: LockproofSettings): boolean {
     return (
       mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
+      (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
       hasAnnotation(text) ||
       (settings.imports && this.providers.releasesThroughImport(path, text))
     );

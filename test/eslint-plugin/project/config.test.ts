@@ -91,7 +91,7 @@ test("the nearest file applies, with comments, and the host's settings override 
 });
 
 test.each<[unknown, string]>([
-  [[], 'must be of type object'],
+  [[], 'must hold a JSON object'],
   [{ ignorekeys: [] }, '"ignorekeys" is not a known setting'],
   [{ lockKeys: [''] }, '"lockKeys[0]" must not be empty'],
   [{ rules: { 'require-expiry': 'loud' } }, '"rules.require-expiry" must be one of "off"'],

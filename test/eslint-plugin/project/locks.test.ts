@@ -198,3 +198,40 @@ test('a lock whose defect only `strict` reports does not pass', async () => {
   ]);
   expect(await setUp(files, { preset: 'strict' }).locks()).toMatchObject([{ verdict: 'wrong', gaps: [] }]);
 });
+
+test.each([
+  [
+    'helperNotRead',
+    `import { unlock } from '@dock/locks';${CORRECT.replace(/redis\.eval.*key, token/, 'unlock(key, token')}`,
+  ],
+  ['scriptNotRead', CORRECT.replace(/eval\(".*"/, 'evalsha(process.env.RELEASE_SHA')],
+])('a release that cannot be read gives the gap %s, until a comment accepts it', async (kind, text) => {
+  expect(await setUp({ 'a.js': text }).locks()).toMatchObject([
+    { verdict: 'undecided', gaps: [{ kind, line: 5 }] },
+  ]);
+  const accepted = text.replace('  if (', '  // lockproof: lock\n  if (');
+  expect(await setUp({ 'a.js': accepted }).locks()).toMatchObject([{ verdict: 'pass' }]);
+});
+
+test('a lock does not pass while a file with its key cannot be parsed', async () => {
+  const { locks } = setUp({ 'a.js': CORRECT, 'b.js': using(`redis.del(${KEY}`) });
+  expect(await locks(['a.js'])).toMatchObject([{ verdict: 'undecided' }]);
+});
+
+test('a comment that declares a lock where none is recognised leaves the file partly analysed', async () => {
+  const text = "import { put } from 'kv';\n// lockproof: lock\nexport const enter = (id) => put(id);";
+  const { outcome } = await setUp({ 'a.js': text }).summarize('a.js');
+  expect(outcome).toMatchObject({ status: 'partial', reason: 'annotationUnused', line: 2 });
+});
+
+test('`lockKeys` applies to an imported key, and accepts the pattern that `check` prints', async () => {
+  const { locks } = setUp({
+    'lockproof.config.json': '{ "lockKeys": ["berth:*"] }',
+    'keys.js': "export const berth = (id) => 'berth:' + id;",
+    'a.js': `import { berth } from './keys.js';${CLIENT}export async function moor(id, work) {
+      if (await redis.get(berth(id))) return;
+      await redis.set(berth(id), '1'); await work(); await redis.del(berth(id));
+    }`,
+  });
+  expect(await locks()).toMatchObject([{ confidence: 'confirmed', verdict: 'wrong' }]);
+});

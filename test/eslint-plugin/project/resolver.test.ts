@@ -67,6 +67,21 @@ test.each<[string, string, Record<string, object | string>]>([
     'dock/door',
     { 'package.json': { name: 'dock', exports: { './door': './lib/src/enter.ts' } } },
   ],
+  [
+    '#imports of a manifest with a byte order mark',
+    '#enter',
+    { 'package.json': `\uFEFF${JSON.stringify({ imports: { '#enter': './lib/src/enter.js' } })}` },
+  ],
+  [
+    'a `file:` dependency that is not installed',
+    'dock',
+    {
+      'app/package.json': { dependencies: { dock: 'file:../lib' } },
+      'lib/package.json': { main: 'src/enter.js' },
+    },
+  ],
+  ['an alias of module-alias', '@dock/enter', { 'package.json': { _moduleAliases: { '@dock': 'lib/src' } } }],
+  ["a bundler's alias for the root", '@/lib/src/enter', { 'package.json': {} }],
   ['a folder with a manifest', '../lib', { 'lib/package.json': { main: 'src/enter.js' } }],
   [
     'a relative path beside broken manifests',

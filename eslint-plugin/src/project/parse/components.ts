@@ -2,10 +2,12 @@
 
 export const isComponent = (path: string): boolean => /\.(?:vue|svelte|astro)$/i.test(path);
 
-/** An HTML comment, Astro's front matter, or a script element with its attributes. */
+/** An HTML comment (not one that opens a string), Astro's front matter, or a script element with its attributes. */
 const BLOCK =
-  /<!--.*?(?:-->|$)|^\s*---(?<matter>\r?\n.*?\n)---|<script(?<attributes>\s(?:"[^"]*"|'[^']*'|[^"'<>])*)?(?<!\/)>(?<script>.*?)(?:<\/script\s*>|$)/dgis;
-const DATA_TYPE = /(?:^|\s)type\s*=\s*(?!["']?(?:module|\w+\/(?:java|type)script|text\/babel))\S/i;
+  /(?<!["'`])<!--.*?-->|^\s*---(?<matter>\r?\n.*?\n)---|<script(?<attributes>\s(?:"[^"]*"|'[^']*'|[^"'<>])*)?(?<!\/)>(?<script>.*?)(?:<\/script\s*>|$)/dgis;
+/** Any other type counts as code, so that an unknown one is analysed or fails. */
+const DATA_TYPE =
+  /(?:^|\s)type\s*=\s*["']?[\w/+-]*(?:json|importmap|speculationrules|template|html|plain|shader)/i;
 
 /** Blanks everything but the scripts, so that offsets and lines stay the same. Null if there is no script. */
 export function extractScripts(text: string): string | null {
