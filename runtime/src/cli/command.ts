@@ -49,13 +49,13 @@ export interface Command {
   run(call: Call): Promise<Exit>;
 }
 
-/** @param run gets the values of these options, as `readArguments` has read them */
+/** @param run receives the parsed values of `options` */
 export const defineCommand = <const O extends Options>(
   options: O,
   run: (call: Call<O>) => Promise<Exit>,
 ): Command => ({ options, run });
 
-/** Every command has these. */
+/** The options of every command. */
 export const COMMON = {
   json: { type: 'boolean' },
   lang: { type: 'string', value: 'en|zh-CN' },
@@ -69,6 +69,12 @@ export class Problem extends Error {
 
 /** The command stopped early because of a signal. */
 export class Interrupted extends Problem {}
+
+/** @throws Problem for more positional arguments than a command reads */
+export function limitArguments({ paths, texts }: Pick<Call, 'paths' | 'texts'>, limit: number): void {
+  const extra = paths[limit];
+  if (extra !== undefined) throw new Problem(texts.extraArgument(extra));
+}
 
 export interface Arguments {
   paths: string[];
@@ -88,7 +94,7 @@ export function readArguments(args: readonly string[], options: Options, texts: 
     if (token.kind !== 'option') continue;
     const option = Object.hasOwn(options, token.name) ? options[token.name] : undefined;
     if (!option) throw new Problem(texts.unknownOption(token.rawName));
-    // An option where a value should be: the value was forgotten.
+    // Another option in the value's position means that the value is missing.
     const value = token.inlineValue === false && token.value.startsWith('--') ? '' : token.value;
     if (option.type === 'string' && !value) {
       throw new Problem(texts.missingValue(token.rawName, option.value ?? ''));

@@ -1,7 +1,9 @@
 /** The `lockproof` process: signals, clean-up and exit. */
+import { writeSync } from 'node:fs';
 import { EXIT } from './command.js';
 import { run } from './run.js';
 import { Terminal } from './terminal.js';
+import { textsFor } from './texts/index.js';
 
 /** The shell's convention: 128 plus the signal's number. */
 const SIGNAL_EXIT = { SIGINT: 130, SIGTERM: 143, SIGPIPE: 141 } as const;
@@ -47,6 +49,13 @@ for (const stream of [process.stdout, process.stderr]) {
     exit(SIGNAL_EXIT.SIGPIPE);
   });
 }
+
+// Project code that a command loads, such as an ESLint configuration, may call `process.exit(0)` or await forever.
+process.on('exit', () => {
+  if (isExiting) return;
+  writeSync(process.stderr.fd, `lockproof: ${textsFor(process.env).endedEarly}\n`);
+  process.exitCode = EXIT.failed;
+});
 
 const args = process.argv.slice(2);
 const terminal = new Terminal(args.includes('--json'));

@@ -1,4 +1,4 @@
-/** Helpers for looking around the file system. */
+/** File system paths. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 

@@ -79,6 +79,7 @@ function selectTexts(args: readonly string[], usual: Texts): Texts {
   const at = args.findIndex((arg) => arg === '--lang' || arg.startsWith('--lang='));
   if (at < 0) return usual;
   const name = args[at]?.split('=')[1] ?? args[at + 1] ?? '';
+  if (name === '') throw new Problem(usual.missingValue('--lang', COMMON.lang.value));
   const tag = name === 'zh' ? 'zh-CN' : name;
   const texts = Object.hasOwn(LANGUAGES, tag) ? LANGUAGES[tag] : undefined;
   if (!texts) throw new Problem(usual.unknownLanguage(name));

@@ -13,7 +13,7 @@ test('--format agent prints a line for each finding, with its repair', async () 
   expect(stdout.split('\n')).toEqual([
     expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `'a: b'` → lockproof check --fix/),
     expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `'a: b'` without .* owns it → /),
-    '2 findings in 1 file. --fix repairs 2 of them. 1 lock: 0 pass, 1 wrong, 0 undecided',
+    '2 findings in 1 file. --fix repairs up to 2 of them. 1 lock: 0 pass, 1 wrong, 0 undecided',
     '',
   ]);
   expect(code).toBe(1);
@@ -43,7 +43,7 @@ test.each(['en', 'zh-CN'])('explain tells each rule in thirty lines (%s)', async
 test('explain lists the rules when it does not know the name', async () => {
   const { code, stderr } = await lockproofHere(['explain', 'no-lock']);
   expect(code).toBe(2);
-  expect(stderr).toContain('there is no rule no-lock; there are no-blind-release, ');
+  expect(stderr).toContain('unknown rule no-lock; choose from no-blind-release, ');
 });
 
 test('the command takes every line of the skill', async () => {

@@ -77,6 +77,28 @@ test.each([
   expect(await checkJson(folder, 'a.js', path)).toMatchObject({ code, wrongFiles: ['a.js'] });
 });
 
+test('a named folder without a source file fails, unless another argument has one', async () => {
+  const folder = project(LINTER, { 'docs/a.md': '', 'src/a.js': '' });
+  const stderr = 'lockproof: no source file matches docs\n';
+  expect(await check(folder, 'docs')).toMatchObject({ code: 2, stderr });
+  expect(await check(folder, 'docs', 'src')).toMatchObject({ code: 0, stderr });
+});
+
+test('a skipped file does not count as checked', async () => {
+  const { stdout } = await check(project(LINTER, wrongAt('a.test.js')), 'a.test.js');
+  expect(stdout).toMatch(/\n1 file skipped .*\nNo file to check\.\n$/);
+});
+
+test('a lock is found in files with unusual headers', async () => {
+  const files = {
+    'attribute.vue': `<template><p title="<!--" /></template>\n<script>\n${WRONG}</script>\n<!-- end -->`,
+    job: `\uFEFF#!/usr/bin/env nodejs\n${WRONG}`,
+    'type.vue': `<script type="text/tsx">\n${WRONG}</script>`,
+    'utf16.js': Buffer.from(`订单: {}\n${WRONG}`, 'utf16le'),
+  };
+  expect((await checkJson(project(LINTER, files))).wrongFiles).toEqual(Object.keys(files));
+});
+
 test('an unreadable package.json does not end the run', async () => {
   const folder = project(LINTER, { 'api/package.json/empty': '', 'api/a.js': WRONG });
   expect(await checkJson(folder)).toMatchObject({ code: 1, wrongFiles: ['api/a.js'] });
@@ -146,6 +168,31 @@ describe('configuration', () => {
     });
     expect(await check(folder, '--fix')).toMatchObject({ code: 2 });
     expect(readFileSync(join(folder, 'a.js'), 'utf8')).toBe(WRONG);
+  });
+
+  const withSettings = (settings: string): Record<string, string> => ({
+    'eslint.config.js': `import lockproof from 'eslint-plugin-lockproof';
+      export default [lockproof.configs.recommended, { settings: { lockproof: ${settings} } }];`,
+    'a.js': WRONG,
+  });
+
+  test('a mistyped setting in the ESLint configuration is named', async () => {
+    const { stderr } = await check(project(LINTER, withSettings("{ fixes: 'suggest' }")));
+    expect(stderr).toMatch(/^lockproof: ignored in settings\.lockproof .*"fixes" must be one of .*\n$/);
+  });
+
+  test('an ESLint configuration that ends the process does not pass the run', async () => {
+    const { code, stderr } = await lockproof(['check'], {
+      cwd: project(LINTER, withSettings('process.exit(0)')),
+    });
+    expect(stderr).toContain('ended before the command had finished');
+    expect(code).toBe(2);
+  });
+
+  test('the `language` setting applies, unless --lang is given', async () => {
+    const folder = project(LINTER, withSettings("{ language: 'zh-CN' }"));
+    expect((await check(folder)).stdout).toMatch(/请求 A[^]*共 1 把锁/);
+    expect((await check(folder, '--lang', 'en')).stdout).not.toMatch(/\p{Script=Han}/u);
   });
 
   test('lockproof.config.json sets levels, excludes and settings', async () => {

@@ -4,7 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { check, type CheckJson } from './lockproof.js';
-import { WRONG } from '../../support/wrong-go.js';
+import { WRONG as WITH_REQUEST_CONTEXT } from '../../support/wrong-go.js';
+
+/** A release on the request's context would be a third finding. */
+const WRONG = WITH_REQUEST_CONTEXT.replace('Del(ctx', 'Del(context.Background()');
 
 function goProject(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-go-'));
@@ -31,7 +34,7 @@ test('findings are printed with their places and the command that shows the righ
 });
 
 test('--fix repairs two files of one package, which then share one script', async () => {
-  const order = WRONG.replace('\n\n', '\n\nimport "github.com/redis/go-redis/v9"\n\n');
+  const order = WITH_REQUEST_CONTEXT.replace('\n\n', '\n\nimport "github.com/redis/go-redis/v9"\n\n');
   const folder = goProject({
     'order.go': order,
     'seat.go': order.replace('run', 'book').replace('order:', 'seat:'),

@@ -65,6 +65,14 @@ test('an undecided lock fails only on request, and shows the comment that settle
   expect(await check(folder, '--fail-on', 'undecided')).toMatchObject({ code: 0 });
 });
 
+test('a lock whose findings are disabled by a comment does not count as passing', async () => {
+  const folder = project(LINTER, { 'a.js': `/* eslint-disable */\n${WRONG}` });
+  const { code, stdout } = await check(folder, '--locks', '--fail-on', 'undecided');
+  expect(stdout).toContain('! a.js:7:41: a comment disables lockproof/no-blind-release');
+  expect(stdout).toMatch(/\n1 lock: 0 pass, 0 wrong, 0 undecided, 1 suppressed\n$/);
+  expect(code).toBe(0);
+});
+
 test('a race between a read and the acquire is printed step by step', async () => {
   const text = `import { Redis } from 'ioredis';
 import { PrismaClient } from '@prisma/client';

@@ -37,7 +37,7 @@ test('findings are printed with their place, and --fix repairs them', async () =
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
   expect(before.stdout).toMatch(/^src\/a\.js:4:\d+ {2}error {2}lockproof\/require-unique-token$/m);
-  expect(before.stdout).toContain('2 findings in 2 files. --fix repairs 2 of them.');
+  expect(before.stdout).toContain('2 findings in 2 files. --fix repairs up to 2 of them.');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(/^ {2}writes {2}the files that it repairs$/m);
   expect(fixed.stdout).toMatch(
@@ -108,7 +108,7 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   expect(third.code).toBe(1);
 
   writeFileSync(join(folder, 'a.js'), '');
-  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 others are repaired');
+  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known findings no longer occur');
 });
 
 test('a new baseline is no failure, in CI as anywhere', async () => {
@@ -200,6 +200,8 @@ test.each([
   [['--unsafe-fixes'], /--unsafe-fixes needs --fix/],
   [['--since', 'main'], /--since cannot compare with main/],
   [['--baseline', 'gone.json', '--require-baseline'], /the baseline gone\.json does not exist/],
+  [['--baseline', 'gone.json', '--since', 'HEAD'], /Run once without --since/],
+  [['--sarif', 'a.js'], /--sarif needs the name of a report to write, and a\.js is/],
   [['--baseline', 'a.js'], /a\.js is not valid JSON/],
   [['--sarif', 'package.json/out.sarif'], /^lockproof: E\w+: .*package\.json.*\n$/],
 ])('%j is refused with its cause', async (args, message) => {

@@ -93,7 +93,7 @@ test('where nobody can answer, nothing is written', async () => {
   const folder = project(PACKAGES, { 'src/a.js': WRONG });
   const asked = await lockproofHere(['init'], { cwd: folder });
   expect(asked).toMatchObject({ code: 2 });
-  expect(asked.stderr).toContain('lockproof init --yes writes without asking');
+  expect(asked.stderr).toContain('Run lockproof init --yes');
   expect(existsSync(join(folder, 'eslint.config.mjs'))).toBe(false);
 });
 
@@ -124,7 +124,7 @@ test.each([
   [
     'a configuration that ESLint does not load stays as it is',
     { 'eslint.config.js': "import gone from 'gone';\nexport default [gone];\n" },
-    /eslint\.config\.js stays as it is, because ESLint cannot load it \(Cannot find package 'gone'/,
+    /eslint\.config\.js was not changed, because ESLint cannot load it \(Cannot find package 'gone'/,
   ],
   [
     'a change that ESLint does not take is undone',

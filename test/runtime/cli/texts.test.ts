@@ -65,14 +65,14 @@ test('the general help lists the commands', async () => {
 });
 
 test.each([
-  [['prov'], /no command prov; lockproof --help/],
+  [['prov'], /unknown command prov; lockproof --help/],
   [['prove', '--redsi', 'x'], /unknown option --redsi/],
   [['prove', '--redis'], /--redis needs a value: --redis URL/],
   [['prove', '--redis', '--json'], /--redis needs a value/],
   [['prove', '--json=yes'], /--json takes no value/],
   [['prove', '-x'], /unknown option -x/],
-  [['--redis', 'x'], /no command --redis/],
-  [['prove', '--lang', 'fr'], /no language fr; write en or zh-CN/],
+  [['--redis', 'x'], /unknown command --redis/],
+  [['prove', '--lang', 'fr'], /unknown language fr; choose en or zh-CN/],
 ])('%j is refused', async (args, message) => {
   const { code, stderr } = await lockproofHere(args);
   expect(code).toBe(2);

@@ -1,9 +1,12 @@
 /** `lockproof check`: finds, and with `--fix` repairs, the wrong locks of a project. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { defineCommand } from '../command.js';
+import { defineCommand, Problem } from '../command.js';
 import { loadModel, type Model } from '../plugin.js';
 import { writeInto } from '../project.js';
+import { LANGUAGES, type Texts } from '../texts/index.js';
+import { readEslintConfigs } from './eslint-config.js';
 import { printForAgent } from './formats/agent.js';
 import { printForGithub } from './formats/github.js';
 import { toJson } from './formats/json.js';
@@ -16,10 +19,13 @@ import { selectLanguages } from './select.js';
 
 const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub };
 
-export const command = defineCommand(FLAGS, async (call) => {
-  const { paths, values, terminal, texts } = call;
-  const options = readOptions(paths, values, texts);
-  const model = await loadModel(texts);
+export const command = defineCommand(FLAGS, async (given) => {
+  const { paths, values, terminal } = given;
+  const options = readOptions(paths, values, given.texts);
+  const model = await loadModel(given.texts);
+  const texts = ('lang' in values ? null : await findConfiguredTexts(model, options, given)) ?? given.texts;
+  const call = { ...given, texts };
+  assertWritable(model, options, texts);
   tuneCompiler();
   if (options.format === 'text') printHeader(model, options, call);
   const run = await runCheck(model, options, call);
@@ -32,6 +38,27 @@ export const command = defineCommand(FLAGS, async (call) => {
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
   return exitCodeOf(run.result, options);
 });
+
+/** Null unless the `language` setting of the working folder asks for Chinese. */
+async function findConfiguredTexts(
+  model: Model,
+  { readsEslintConfig }: CheckOptions,
+  { texts }: Session,
+): Promise<Texts | null> {
+  const path = resolve('index.js');
+  const { configs } = await readEslintConfigs(readsEslintConfig ? [path] : [], texts);
+  const project = model.createProject({ root: process.cwd(), configFor: () => configs.get(path) });
+  return project.languageFor(path) === 'zh' ? (LANGUAGES['zh-CN'] ?? null) : null;
+}
+
+/** `--sarif src/*.js` would replace the first source file with the report. */
+function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts: Texts): void {
+  for (const format of ['sarif', 'gitlab'] as const) {
+    const path = options[format];
+    if (path !== undefined && existsSync(path) && (languageOfFile(path) || statSync(path).isDirectory()))
+      throw new Problem(texts.check.reportOverInput(`--${format}`, path));
+  }
+}
 
 /**
  * Node 20 optimises functions sooner than a run of a few seconds repays; later versions do not have this flag. Setting a flag

@@ -36,6 +36,8 @@ export class Discovery {
   readonly files = new Map<string, SourceFile>();
   /** The links and folders that were not entered. */
   readonly outcomes: FileOutcome[] = [];
+  /** The arguments that name a folder without a source file. */
+  readonly emptyFolders: string[] = [];
   readonly #model: Model;
   readonly #texts: Texts;
   readonly #isExcluded: (path: string) => boolean;
@@ -51,8 +53,9 @@ export class Discovery {
     // An existing path wins over its reading as a glob: `app/[id]/route.ts`.
     if (!existsSync(argument)) return this.#addGlob(argument.replaceAll(sep, '/'));
     const path = realpathSync(argument);
-    if (statSync(path).isDirectory()) this.#addFolder(path, () => true);
-    else this.files.set(path, { path, language: this.#detectLanguage(path), explicit: true });
+    if (!statSync(path).isDirectory())
+      this.files.set(path, { path, language: this.#detectLanguage(path), explicit: true });
+    else if (!this.#addFolder(path, () => true)) this.emptyFolders.push(argument);
     return true;
   }
 

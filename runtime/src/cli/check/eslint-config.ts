@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ESLint, Linter } from 'eslint';
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
+import { languageOf } from 'eslint-plugin-lockproof/text';
 import {
   createEslint,
   describeConfigError,
@@ -11,7 +12,7 @@ import {
   type ConfigKind,
 } from '../eslint.js';
 import { ancestorsOf, readOrEmpty } from '../paths.js';
-import { PLUGIN } from '../plugin.js';
+import { PLUGIN, type Model } from '../plugin.js';
 import { findPackage } from '../project.js';
 import type { Texts } from '../texts/index.js';
 import { outcomeOf, type FileOutcome } from './result.js';
@@ -52,6 +53,13 @@ export async function readEslintConfigs(files: readonly string[], { check }: Tex
     }
   }
   return { configs, failures };
+}
+
+/** The rules ignore an invalid setting, so a mistyped one would go unnoticed. */
+export function listSettingMistakes(configs: EslintConfigs['configs'], model: Model, texts: Texts): string[] {
+  const distinct = new Set(Array.from(configs.values(), ({ settings }) => JSON.stringify(settings ?? {})));
+  const mistakes = [...distinct].flatMap((json) => model.validateSettings(JSON.parse(json)));
+  return [...new Set(mistakes.map((text) => texts.check.ignoredSetting(text[languageOf(texts.language)])))];
 }
 
 async function calculate(eslint: ESLint, file: string): Promise<HostConfig | undefined> {

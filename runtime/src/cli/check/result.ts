@@ -83,9 +83,18 @@ export const listUndecided = ({ locks }: CheckResult): Lock[] =>
 export const countFiles = ({ analysed, outcomes }: CheckResult): number =>
   analysed.length + outcomes.filter(({ status, reason }) => status !== 'skipped' || reason === 'test').length;
 
-export function countLocks({ locks }: CheckResult): Record<Lock['verdict'], number> {
-  const counts = { pass: 0, wrong: 0, undecided: 0 };
-  for (const { verdict } of locks) counts[verdict] += 1;
+export const countChecked = ({ analysed, outcomes }: CheckResult): number =>
+  analysed.length + outcomes.filter(({ status }) => status === 'partial').length;
+
+export type Verdict = Lock['verdict'] | 'suppressed';
+
+/** A lock whose findings are all disabled by comments fails no run, but it has not passed either. */
+export const verdictOf = ({ verdict, suppressed }: Lock): Verdict =>
+  verdict === 'pass' && suppressed.length > 0 ? 'suppressed' : verdict;
+
+export function countLocks({ locks }: CheckResult): Record<Verdict, number> {
+  const counts = { pass: 0, wrong: 0, undecided: 0, suppressed: 0 };
+  for (const lock of locks) counts[verdictOf(lock)] += 1;
   return counts;
 }
 

@@ -6,7 +6,7 @@ import { findRepository, relativePath } from '../paths.js';
 import { findModel, type Model } from '../plugin.js';
 import { Analyzer, type FileReport } from './analyzer.js';
 import { readBaseline, subtractBaseline, writeBaseline } from './baseline.js';
-import { readEslintConfigs } from './eslint-config.js';
+import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { createFixPlan, writeReplacements } from './fix-plan.js';
 import { Fixer } from './fixer.js';
 import type { CheckOptions } from './options.js';
@@ -24,17 +24,22 @@ export interface Run extends Session {
 }
 
 export async function runCheck(model: Model, options: CheckOptions, session: Session): Promise<Run> {
-  const { texts } = session;
+  const { terminal, texts } = session;
   const { baseline, fix, preset } = options;
   const entries = baseline === undefined ? null : readBaseline(baseline, model, texts);
-  if (options.requiresBaseline && !entries) throw new Problem(texts.check.missingBaseline(baseline ?? ''));
+  if (baseline !== undefined && !entries) {
+    if (options.requiresBaseline) throw new Problem(texts.check.missingBaseline(baseline));
+    if (options.since !== undefined) throw new Problem(texts.check.partialBaseline(baseline));
+  }
 
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
+  for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
   const paths = options.readsEslintConfig
     ? [...selection.files, ...selection.unchanged].map(({ path }) => path)
     : [];
   const { configs, failures } = await readEslintConfigs(paths, texts);
+  for (const mistake of listSettingMistakes(configs, model, texts)) terminal.aside(`lockproof: ${mistake}`);
   // The unread settings may forbid a fix.
   if (fix && failures[0]) throw new Problem(`${relativePath(failures[0].path)}: ${failures[0].message}`);
 

@@ -16,6 +16,8 @@ export interface Selection {
   readonly unchanged: readonly SourceFile[];
   readonly outcomes: readonly FileOutcome[];
   readonly unmatched: readonly string[];
+  /** Named folders without a source file, beside arguments that have some. */
+  readonly emptyFolders: readonly string[];
   readonly isExcluded: (path: string) => boolean;
 }
 
@@ -45,6 +47,9 @@ export function selectFiles(model: Model, root: string, options: CheckOptions, t
   const discovery = new Discovery(model, isExcluded, texts);
   const unmatched = (options.paths.length > 0 ? options.paths : ['.']).filter((path) => !discovery.add(path));
   const { outcomes } = discovery;
+  const emptyFolders = options.paths.length > 0 ? discovery.emptyFolders : [];
+  // An empty mount or submodule must not pass as a clean project.
+  if (discovery.files.size === 0) unmatched.push(...emptyFolders.splice(0));
   const files: SourceFile[] = [];
   const unchanged: SourceFile[] = [];
   for (const file of [...discovery.files.values()].sort(byPath)) {
@@ -54,7 +59,7 @@ export function selectFiles(model: Model, root: string, options: CheckOptions, t
       outcomes.push(outcomeOf(path, 'skipped', 'language', texts.check.languageOff(language)));
     } else (isChanged(file) ? files : unchanged).push(file);
   }
-  return { files, unchanged, outcomes: outcomes.filter(isChanged), unmatched, isExcluded };
+  return { files, unchanged, outcomes: outcomes.filter(isChanged), unmatched, emptyFolders, isExcluded };
 }
 
 /** Joins `--exclude` and the configuration's `exclude`. Patterns start at the working folder, or at its common ancestor with the file. */

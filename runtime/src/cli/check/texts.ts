@@ -71,7 +71,8 @@ export const catalog = {
   files: message({
     en: (paths: readonly string[], languages: readonly string[]) =>
       `${languages.join(', ')} in ${paths.join(', ') || 'this folder'}`,
-    zh: (paths, languages) => `${paths.join('、') || '当前目录'} 中的 ${languages.join('、')} 文件`,
+    zh: (paths, languages) =>
+      `${paths.length > 0 ? `${paths.join('、')} ` : '当前目录'}中的 ${languages.join('、')} 文件`,
   }),
   repairedFiles: { en: 'the files that it repairs', zh: '自动修复的文件' },
   needsFlag: message({
@@ -94,6 +95,10 @@ export const catalog = {
       `its Lockproof settings cannot be read (${cause}); --no-eslint-config checks without them`,
     zh: (cause) => `无法读取其中的 Lockproof 设置（${cause}）；加上 --no-eslint-config 可跳过该配置`,
   }),
+  ignoredSetting: message({
+    en: (cause: string) => `ignored in settings.lockproof of the ESLint configuration: ${cause}`,
+    zh: (cause) => `已忽略 ESLint 配置中 settings.lockproof 的无效项：${cause}`,
+  }),
   invalidJson: message({
     en: (file: string, cause: string) => `${file} is not valid JSON: ${cause}`,
     zh: (file, cause) => `${file} 不是有效的 JSON：${cause}`,
@@ -108,7 +113,12 @@ export const catalog = {
     pass: { en: 'Passing lock', zh: '通过的锁' },
     wrong: { en: 'Wrong lock', zh: '错误的锁' },
     undecided: { en: 'Undecided', zh: '待确认' },
+    suppressed: { en: 'Suppressed', zh: '已忽略' },
   },
+  disabledRule: message({
+    en: (rule: string) => `a comment disables ${rule}`,
+    zh: (rule) => `${rule} 已被注释禁用`,
+  }),
   confidence: {
     confirmed: { en: 'not fully checked', zh: '未能完整检查' },
     likely: { en: 'probably a lock', zh: '很可能是锁' },
@@ -132,6 +142,10 @@ export const catalog = {
   },
   next: {
     fix: { en: 'lockproof check --fix repairs it', zh: 'lockproof check --fix 可以自动修复' },
+    unverifiedFix: {
+      en: 'lockproof check --fix repairs it, if the fix passes verification',
+      zh: '运行 lockproof check --fix，修复通过验证后会自动应用',
+    },
     unsafeFix: message({
       en: (title: string) => `${title} (--fix --unsafe-fixes)`,
       zh: (title) => `${title}（运行 --fix --unsafe-fixes）`,
@@ -156,6 +170,11 @@ export const catalog = {
       en: (isLock: string, isNotLock: string) =>
         `settle it with a comment above the acquire: \`${isLock}\` or \`${isNotLock}\``,
       zh: (isLock, isNotLock) => `请在加锁语句上方用注释确认：\`${isLock}\` 或 \`${isNotLock}\``,
+    }),
+    confirm: message({
+      en: (isLock: string) =>
+        `make sure that this code releases only its own lock, then write \`${isLock}\` above the acquire`,
+      zh: (isLock) => `请确认这段代码只会释放自己持有的锁，然后在加锁语句上方写 \`${isLock}\``,
     }),
     review: message({
       en: (isNotLock: string) =>
@@ -209,6 +228,15 @@ export const catalog = {
       `the baseline ${file} does not exist. Run once without --require-baseline to create it`,
     zh: (file) => `基线文件 ${file} 不存在。去掉 --require-baseline 运行一次即可创建`,
   }),
+  partialBaseline: message({
+    en: (file: string) => `the baseline ${file} does not exist. Run once without --since to create it`,
+    zh: (file) => `基线文件 ${file} 不存在。去掉 --since 运行一次即可创建`,
+  }),
+  reportOverInput: message({
+    en: (flag: string, path: string) =>
+      `${flag} needs the name of a report to write, and ${path} is a folder or a source file`,
+    zh: (flag, path) => `${flag} 后面应是要生成的报告文件名，而 ${path} 是目录或源文件`,
+  }),
   folderAsBaseline: message({
     en: (folder: string, file: string) =>
       `--baseline needs a file, and ${folder} is a folder: write --baseline ${file}`,
@@ -227,8 +255,8 @@ export const catalog = {
   }),
   baselineRepaired: message({
     en: (file: string, count: number) =>
-      `${count} ${count === 1 ? 'other is' : 'others are'} repaired: delete ${file} and run again to write a shorter one.`,
-    zh: (file, count) => `另有 ${count} 个已修复：删除 ${file} 后重新运行，即可更新基线。`,
+      `${plural(count, 'known finding')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and run again to update it.`,
+    zh: (file, count) => `基线中的 ${count} 个问题已不再出现：删除 ${file} 后重新运行，即可更新基线。`,
   }),
 
   fixKinds: {
@@ -270,22 +298,33 @@ export const catalog = {
   }),
 
   found: message({
-    en: (count: number, files: number, fixable: number) => {
+    en: (count: number, files: number) => {
       if (files === 0) return 'No file to check.';
       if (count === 0) return `Nothing to report in ${plural(files, 'file')}.`;
-      return `${plural(count, 'finding')} in ${plural(files, 'file')}.${fixable > 0 ? ` --fix repairs ${fixable} of them.` : ''}`;
+      return `${plural(count, 'finding')} in ${plural(files, 'file')}.`;
     },
-    zh: (count, files, fixable) => {
+    zh: (count, files) => {
       if (files === 0) return '没有可检查的文件。';
       if (count === 0) return `检查了 ${files} 个文件，没有发现问题。`;
-      return `检查了 ${files} 个文件，发现 ${count} 个问题。${fixable > 0 ? `--fix 可以修复其中 ${fixable} 个。` : ''}`;
+      return `检查了 ${files} 个文件，发现 ${count} 个问题。`;
     },
   }),
+  fixable: message({
+    en: (count: number) => ` --fix repairs ${count} of them.`,
+    zh: (count) => `--fix 可以修复其中 ${count} 个。`,
+  }),
+  maybeFixable: message({
+    en: (count: number) => ` --fix repairs up to ${count} of them.`,
+    zh: (count) => `--fix 最多可以修复其中 ${count} 个。`,
+  }),
+  noLocks: { en: 'No Redis lock was found.', zh: '没有找到 Redis 锁。' },
   lockCount: message({
-    en: (pass: number, wrong: number, undecided: number) =>
-      `${plural(pass + wrong + undecided, 'lock')}: ${pass} pass, ${wrong} wrong, ${undecided} undecided`,
-    zh: (pass, wrong, undecided) =>
-      `共 ${pass + wrong + undecided} 把锁：${pass} 把通过，${wrong} 把错误，${undecided} 把待确认`,
+    en: (pass: number, wrong: number, undecided: number, suppressed: number) =>
+      `${plural(pass + wrong + undecided + suppressed, 'lock')}: ${pass} pass, ${wrong} wrong, ${undecided} undecided` +
+      (suppressed > 0 ? `, ${suppressed} suppressed` : ''),
+    zh: (pass, wrong, undecided, suppressed) =>
+      `共 ${pass + wrong + undecided + suppressed} 把锁：${pass} 把通过，${wrong} 把有错误，${undecided} 把待确认` +
+      (suppressed > 0 ? `，${suppressed} 把已忽略` : ''),
   }),
   incompleteCount: message({
     en: (failed: number, partial: number) =>

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { defineCommand, EXIT, Problem } from '../command.js';
+import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { ancestorsOf, relativePath } from '../paths.js';
 import { loadModel, type Model } from '../plugin.js';
 import { wrapped } from '../terminal.js';
@@ -18,25 +18,24 @@ const BUILD_FILES: readonly (readonly [LanguageId, ...string[]])[] = [
   ['typescript', 'package.json'],
 ];
 
-export const command = defineCommand(
-  {},
-  async ({ paths: [ruleArgument, languageArgument], terminal, texts }) => {
-    const model = await loadModel(texts);
-    const path = findPage(ruleArgument?.replace(/^lockproof\//, ''), model, texts);
-    const language =
-      languageArgument === undefined ? detectLanguage() : readLanguage(languageArgument, model, texts);
-    const explanation = parseExplanation(readFileSync(path, 'utf8'));
-    const { rule, description, why } = explanation;
-    const { right } = model.needsFrontend(language) ? parseExplanation(readGuide(language)) : explanation;
-    const page = relativePath(path);
-    terminal.say(`${terminal.styled('bold', rule)}: ${description}`);
-    terminal.say(`\n${wrapped(why, '', terminal.width)}`);
-    terminal.say(`\n${texts.explain.right}\n\n${right}`);
-    terminal.say(texts.explain.more(page));
-    if (terminal.json) terminal.result({ rule, description, why, right, page, language });
-    return EXIT.fine;
-  },
-);
+export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
+  limitArguments({ paths, texts }, 2);
+  const [ruleArgument, languageArgument] = paths;
+  const model = await loadModel(texts);
+  const path = findPage(ruleArgument?.replace(/^lockproof\//, ''), model, texts);
+  const language =
+    languageArgument === undefined ? detectLanguage() : readLanguage(languageArgument, model, texts);
+  const explanation = parseExplanation(readFileSync(path, 'utf8'));
+  const { rule, description, why } = explanation;
+  const { right } = model.needsFrontend(language) ? parseExplanation(readGuide(language)) : explanation;
+  const page = relativePath(path);
+  terminal.say(`${terminal.styled('bold', rule)}: ${description}`);
+  terminal.say(`\n${wrapped(why, '', terminal.width)}`);
+  terminal.say(`\n${texts.explain.right}\n\n${right}`);
+  terminal.say(texts.explain.more(page));
+  if (terminal.json) terminal.result({ rule, description, why, right, page, language });
+  return EXIT.fine;
+});
 
 function findPage(rule: string | undefined, { RULES, pageOf }: Model, texts: Texts): string {
   const names = Object.keys(RULES).sort().join(', ');

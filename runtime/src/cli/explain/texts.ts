@@ -19,10 +19,10 @@ export const catalog = {
     zh: (names) => `规则：${names}`,
   }),
   noRule: message({
-    en: (name: string, names: string) => `there is no rule ${name}; there are ${names}`,
+    en: (name: string, names: string) => `unknown rule ${name}; choose from ${names}`,
     zh: (name, names) => `未知规则 ${name}；可选：${names}`,
   }),
-  right: { en: 'Right:', zh: '正确写法：' },
+  right: { en: 'Correct code:', zh: '正确写法：' },
   more: message({
     en: (page: string) => `Details, and how to repair it by hand: ${page}`,
     zh: (page) => `详细说明和手动修复方法：${page}`,

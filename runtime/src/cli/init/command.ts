@@ -8,7 +8,7 @@ import { readOptions } from '../check/options.js';
 import type { Session } from '../check/progress.js';
 import { exitCodeOf } from '../check/result.js';
 import { runCheck } from '../check/run.js';
-import { defineCommand, EXIT, Problem } from '../command.js';
+import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
 import { manifestFor } from '../manifest.js';
 import { relativePath } from '../paths.js';
@@ -21,6 +21,7 @@ import { planConfig, type ConfigPlan } from './plan.js';
 
 export const command = defineCommand({ yes: { type: 'boolean', short: 'y' } }, async (call) => {
   const { texts, terminal, values } = call;
+  limitArguments(call, 0);
   const model = await loadModel(texts);
   const dependency = planDependency(texts);
   const plan = planConfig(model, process.cwd());

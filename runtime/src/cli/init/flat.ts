@@ -29,14 +29,14 @@ function addTo(config: Node, text: string): Edit[] | null {
   if (type === 'ArrayExpression') return [append(text, range, elements as Node[], CONFIG)];
   if (type === 'ObjectExpression') return [{ range, text: `[${text.slice(...range)}, ${CONFIG}]` }];
   if (type !== 'CallExpression') return null;
-  // As `defineConfig([…])`, `tseslint.config(…)`, and presets that take configurations after their options.
+  // Covers `defineConfig([…])`, `tseslint.config(…)`, and presets that take configurations after their options.
   const [first, second] = args as Node[];
   return first?.type === 'ArrayExpression' && !second
     ? addTo(first, text)
     : [append(text, range, args as Node[], CONFIG)];
 }
 
-/** Below the other imports, in their style. */
+/** Inserts the import after the existing ones, with their quotes and semicolons. */
 function addImport(text: string, body: readonly Node[], plugin: string): Edit {
   const imports = body.filter(({ type }) => type === 'ImportDeclaration');
   const last = imports.at(-1);

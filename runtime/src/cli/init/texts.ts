@@ -18,7 +18,7 @@ export const catalog = {
     zh: (files) => `写入 ${files} 吗？`,
   }),
   notInteractive: {
-    en: 'nothing was written, because there is no terminal to ask in: lockproof init --yes writes without asking',
+    en: 'nothing was written, because this is not an interactive terminal. Run lockproof init --yes to skip the confirmation',
     zh: '当前不是交互式终端，没有写入任何内容；lockproof init --yes 可跳过确认',
   },
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
@@ -27,7 +27,7 @@ export const catalog = {
     zh: (file) => `已写入 ${file}。首次检查：`,
   }),
   configured: message({
-    en: (file: string) => `${file} configures Lockproof already. A check:`,
+    en: (file: string) => `${file} already configures Lockproof. Check result:`,
     zh: (file) => `${file} 已配置 Lockproof。检查结果：`,
   }),
   rejected: message({
@@ -35,12 +35,12 @@ export const catalog = {
     zh: (reason) => `ESLint 无法加载修改后的配置，已撤销修改（${reason}）。`,
   }),
   ruleOff: message({
-    en: (rule: string) => `${rule} is not on`,
+    en: (rule: string) => `${rule} is not enabled`,
     zh: (rule) => `${rule} 未启用`,
   }),
   broken: message({
     en: (file: string, reason: string) =>
-      `${file} stays as it is, because ESLint cannot load it (${reason}). Repair that first, then run lockproof init again.`,
+      `${file} was not changed, because ESLint cannot load it (${reason}). Repair that first, then run lockproof init again.`,
     zh: (file, reason) =>
       `ESLint 无法加载 ${file}（${reason}），因此未作修改。请先修复，再运行 lockproof init。`,
   }),

@@ -4,7 +4,7 @@ import { extname, resolve } from 'node:path';
 import type { FileSummary, LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { readEslintConfigs } from '../check/eslint-config.js';
-import { defineCommand, EXIT, Problem } from '../command.js';
+import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { readGuide } from '../explain/page.js';
 import { loadModel, type Model } from '../plugin.js';
 import { version } from '../project.js';
@@ -13,6 +13,7 @@ import { createRenamer } from './names.js';
 import { tokenize } from './tokens.js';
 
 export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
+  limitArguments({ paths, texts }, 1);
   const [, file, lineText] = /^(.+?):(\d+)(?::\d+)?$/.exec(paths[0] ?? '') ?? [];
   if (file === undefined) throw new Problem(texts.notOneFile(texts.report.place));
   if (!existsSync(file)) throw new Problem(texts.noFile(file));
@@ -35,9 +36,11 @@ export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
   const language = model.languageOfFile(path, source) ?? 'javascript';
   const code = anonymize(source, [lineMatch.index, ...listLockOffsets(summary, line)], language, model);
 
-  // Away from the project, the messages cannot name its files, and the excerpt has to stand alone.
+  // The excerpt is analysed outside the project, so that it must reproduce the finding alone and no message names a real file.
   const extension = extname(path) || `.${model.LANGUAGES[language].extensions[0]}`;
-  const excerpt = resolve(`/lockproof-report/excerpt${extension}`);
+  // A script's name is evidence that it belongs to a lock.
+  const name = language === 'lua' ? 'lock' : 'excerpt';
+  const excerpt = resolve(`/lockproof-report/${name}${extension}`);
   project.setText(excerpt, code);
   const rules = new Set(summary.findings.filter((finding) => finding.line === line).map(({ rule }) => rule));
   const findings = (await project.summarize(excerpt, { explicit: true })).findings

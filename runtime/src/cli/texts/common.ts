@@ -17,7 +17,7 @@ export const catalog = {
   },
   common: {
     json: { en: 'print one JSON object and nothing else', zh: '只输出一个 JSON 对象' },
-    lang: { en: 'the language; by default that of LANG', zh: '输出语言；默认取自 LANG' },
+    lang: { en: 'the language of the output; by default from LANG', zh: '输出语言；默认取自 LANG' },
     help: { en: 'show this help', zh: '显示本帮助' },
     arg: {
       en: 'a value for a parameter, as text or JSON, once for each: --arg date=2026-01-01',
@@ -32,8 +32,16 @@ export const catalog = {
   keys: { en: 'keys', zh: '键' },
 
   unknownCommand: message({
-    en: (name: string) => `there is no command ${name}; lockproof --help lists them`,
+    en: (name: string) => `unknown command ${name}; lockproof --help lists them`,
     zh: (name) => `未知命令 ${name}；用 lockproof --help 查看全部命令`,
+  }),
+  endedEarly: {
+    en: 'the process ended before the command had finished. Project code that it loaded may have exited, crashed or never resolved',
+    zh: '命令尚未完成，进程就已结束。可能是加载的项目代码主动退出、崩溃或一直没有返回',
+  },
+  extraArgument: message({
+    en: (argument: string) => `unexpected argument ${argument}; --help shows the usage`,
+    zh: (argument) => `多余的参数 ${argument}；用 --help 查看用法`,
   }),
   unknownOption: message({
     en: (name: string) => `unknown option ${name}; --help lists them`,
@@ -48,7 +56,7 @@ export const catalog = {
     zh: (name) => `${name} 不需要值`,
   }),
   unknownLanguage: message({
-    en: (name: string) => `there is no language ${name}; write en or zh-CN`,
+    en: (name: string) => `unknown language ${name}; choose en or zh-CN`,
     zh: (name) => `不支持语言 ${name}；请使用 en 或 zh-CN`,
   }),
   wrongArg: message({

@@ -1,5 +1,5 @@
 /** `--format agent`: one line per finding, for coding agents and scripts. */
-import { ruleName } from '../result.js';
+import { ruleName, verdictOf } from '../result.js';
 import type { Run } from '../run.js';
 import { printSummary } from './summary.js';
 import {
@@ -32,7 +32,7 @@ export function printForAgent(run: Run): void {
       lock.verdict === 'undecided'
         ? `${describeDoubt(lock, run)} → ${describeSettling(lock, run)}`
         : `\`${nameLock(lock)}\``;
-    printLine(`${formatPosition(location)} ${lock.verdict}: ${text}`);
+    printLine(`${formatPosition(location)} ${verdictOf(lock)}: ${text}`);
   }
   printSummary(run, ' ');
 }

@@ -1,7 +1,7 @@
 /** `--json`. Scripts depend on these fields: add new ones, but never remove or rename one. */
 import type { Gap, Location, Lock } from 'eslint-plugin-lockproof/project';
 import { relativePath } from '../../paths.js';
-import { countFiles, countLocks, findingId, ruleName, type ReportedFinding } from '../result.js';
+import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { installCommandOf, listDiffs } from './fixes.js';
 import { describeSettling } from './wording.js';
@@ -60,7 +60,7 @@ function toFinding(finding: ReportedFinding, { model, analyzer, texts }: Run) {
         : null,
     code,
     lockId,
-    fix,
+    fix: fix.kind === 'declined' ? fix : { ...fix, verified: analyzer.setup.verifiesFixes },
   };
 }
 
@@ -71,7 +71,7 @@ function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
     key,
     keyPattern,
     ttlMs,
-    verdict,
+    verdict: verdictOf(lock),
     confidence,
     uses: lock.uses.map((use) => ({
       role: use.role,
@@ -84,6 +84,7 @@ function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
     })),
     gaps: lock.gaps.map(toGap),
     findings: lock.findings.flatMap((finding) => indexes.get(findingId(finding)) ?? []),
+    suppressed: lock.suppressed.map((finding) => ({ ...toLocation(finding), rule: finding.rule })),
     advice: verdict === 'undecided' ? describeSettling(lock, run) : null,
   };
 }

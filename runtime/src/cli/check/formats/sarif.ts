@@ -16,7 +16,7 @@ export function toSarif(run: Run): object {
   const rules = Object.entries(model.RULES).map(([name, { description, url }]) => ({
     id: `lockproof/${name}`,
     shortDescription: { text: description.en },
-    help: { text: `npx lockproof explain ${name}` },
+    help: { text: `npx --no lockproof explain ${name}` },
     helpUri: url,
   }));
   return {

@@ -1,6 +1,6 @@
 /** The end of every text format: the files that were not analysed, the baseline, the fixes and the counts. */
 import { EXIT } from '../../command.js';
-import { countFiles, countLocks, exitCodeOf, listIncomplete, type FileOutcome } from '../result.js';
+import { countChecked, countLocks, exitCodeOf, listIncomplete, type FileOutcome } from '../result.js';
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
 import { formatPosition } from './wording.js';
@@ -20,25 +20,40 @@ export function printSummary(run: Run, separator: string): void {
       `${terminal.styled('yellow', '!')} ${formatPosition(outcome)}: ${check.statuses[outcome.status]}: ${outcome.message}`,
     );
   }
+  const unreached = incomplete.find(({ reason }) => reason === 'unreachedAcquire');
+  if (unreached)
+    terminal.say(`  → ${check.next.review(run.model.annotationFor(unreached.path, 'not-a-lock'))}`);
   if (baseline) {
     const { file, written, old, repaired } = baseline;
-    terminal.say(written === null ? check.baselineKnows(file, old) : check.baselineWritten(file, written));
+    if (written !== null) terminal.say(check.baselineWritten(file, written));
+    else if (old > 0) terminal.say(check.baselineKnows(file, old));
     if (repaired > 0) terminal.say(check.baselineRepaired(file, repaired));
   } else printOutside(run);
   if (plan) printFixes(plan, run);
 
-  const files = countFiles(result);
-  const fixable = findings.filter(({ fix }) => fix.kind === 'safe').length;
+  const files = countChecked(result);
   const failed = incomplete.filter(({ status }) => status === 'failed').length;
-  const { pass, wrong, undecided } = countLocks(result);
+  const { pass, wrong, undecided, suppressed } = countLocks(result);
+  const isClean = incomplete.length + wrong + undecided === 0;
+  const hasLocks = result.locks.length + incomplete.length > 0;
+  if (!hasLocks && files > 0 && findings.length === 0 && run.options.format === 'text')
+    terminal.say(check.noLocks);
   const counts = [
-    (findings.length > 0 || incomplete.length + wrong + undecided === 0) &&
-      check.found(findings.length, files, fixable),
-    result.locks.length + incomplete.length > 0 &&
-      check.lockCount(pass, wrong, undecided) + check.incompleteCount(failed, incomplete.length - failed),
+    (findings.length > 0 || isClean) && check.found(findings.length, files) + describeFixable(run),
+    hasLocks &&
+      check.lockCount(pass, wrong, undecided, suppressed) +
+        check.incompleteCount(failed, incomplete.length - failed),
   ];
-  const color = exitCodeOf(result, run.options) === EXIT.fine ? 'green' : 'red';
+  const isFine = exitCodeOf(result, run.options) === EXIT.fine;
+  const color = !isFine ? 'red' : isClean && files > 0 ? 'green' : 'yellow';
   terminal.say(terminal.styled(color, counts.filter(Boolean).join(separator)));
+}
+
+function describeFixable({ result: { findings }, options, texts: { check } }: Run): string {
+  const fixable = findings.filter(({ fix }) => fix.kind === 'safe').length;
+  // The fixes that `--fix` has left edit an excluded file.
+  if (fixable === 0 || options.fix === 'write') return '';
+  return options.fix === 'preview' ? check.fixable(fixable) : check.maybeFixable(fixable);
 }
 
 /** One line for each reason. */

@@ -1,13 +1,20 @@
 /** The default output: one entry per lock. */
 import type { Location, Lock, Use } from 'eslint-plugin-lockproof/project';
 import { wrapped } from '../../terminal.js';
-import { findingId, listUndecided, type ReportedFinding } from '../result.js';
+import { findingId, listUndecided, verdictOf, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { drawFrame } from './frame.js';
 import { printSummary } from './summary.js';
 import { describeFix, describeSettling, formatExplainCommand, formatPosition, nameLock } from './wording.js';
 
-const COLORS = { pass: 'green', wrong: 'red', undecided: 'yellow', error: 'red', warning: 'yellow' } as const;
+const COLORS = {
+  pass: 'green',
+  suppressed: 'yellow',
+  wrong: 'red',
+  undecided: 'yellow',
+  error: 'red',
+  warning: 'yellow',
+} as const;
 /** A shared helper can have hundreds of callers; `--locks` lists them all. */
 const MAX_FRAMES_PER_ROLE = 2;
 
@@ -51,7 +58,8 @@ function printLock(lock: Lock, conclusion: readonly string[], run: Run): void {
     options,
     texts: { check },
   } = run;
-  const { verdict, ttlMs, confidence } = lock;
+  const { ttlMs, confidence } = lock;
+  const verdict = verdictOf(lock);
   const facts = [
     ttlMs === null ? options.listsLocks && check.unknownTtl : `TTL ${ttlMs} ms`,
     confidence !== 'confirmed' &&
@@ -89,10 +97,11 @@ function formatUses(lock: Lock, run: Run): string[] {
     ]);
 }
 
-function formatReasons({ evidence, gaps }: Lock, run: Run): string[] {
+function formatReasons({ evidence, gaps, suppressed }: Lock, run: Run): string[] {
   const lines = [
     ...evidence.map(({ message }) => `· ${message}`),
     ...gaps.map((gap) => `? ${formatPosition(gap)}: ${gap.message}`),
+    ...suppressed.map((each) => `! ${formatPosition(each)}: ${run.texts.check.disabledRule(each.rule)}`),
   ];
   return [...new Set(lines)].map((line) => paragraph(line, run));
 }

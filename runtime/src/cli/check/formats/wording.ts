@@ -22,6 +22,7 @@ export function describeFix({ fix }: ReportedFinding, { texts, options }: Run): 
   const { next } = texts.check;
   if (fix.kind === 'declined') return next.byHand(fix.reason);
   if (fix.kind === 'unsafe') return next.unsafeFix(fix.title);
+  if (options.fix === null) return next.unverifiedFix;
   return options.fix === 'write' ? next.notApplied : next.fix;
 }
 
@@ -38,16 +39,18 @@ export function describeNextStep(finding: ReportedFinding, run: Run): string {
     : run.texts.check.next.withHelp(step, formatExplainCommand(finding, run));
 }
 
-/** A confirmed lock is undecided only because of its gaps, which no comment closes. */
+/** A confirmed lock is undecided only because of its gaps. A comment closes those that are assumptions. */
 export function describeSettling(lock: Lock, { model, texts: { check } }: Run): string {
   const path = locateLock(lock)?.path ?? '';
   const [isLock, isNotLock] = [model.annotationFor(path, 'lock'), model.annotationFor(path, 'not-a-lock')];
-  return lock.confidence === 'confirmed'
-    ? check.next.review(isNotLock)
-    : check.next.settle(isLock, isNotLock);
+  if (lock.confidence !== 'confirmed') return check.next.settle(isLock, isNotLock);
+  return lock.gaps.every(({ kind }) => model.isAssumption(kind) || model.isAdvisory(kind))
+    ? check.next.confirm(isLock)
+    : check.next.review(isNotLock);
 }
 
-export function describeDoubt(lock: Lock, { texts }: Run): string {
-  const reason = lock.gaps[0]?.message ?? texts.check.confidence[lock.confidence];
+export function describeDoubt(lock: Lock, { model, texts }: Run): string {
+  const reason =
+    lock.gaps.find(({ kind }) => !model.isAdvisory(kind))?.message ?? texts.check.confidence[lock.confidence];
   return `\`${nameLock(lock)}\`: ${reason}`;
 }
