@@ -13,7 +13,7 @@ import {
 } from '../syntax.js';
 import { mayBeLock } from './candidates.js';
 import type { Entry } from './entries.js';
-import { comparesToken } from './key-context.js';
+import { comparesToken, creationKind } from './key-context.js';
 import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { prescan, type Prescan } from './prescan/index.js';
 import { execute, flipBranch, type AnalysisContext, type Trace } from './trace.js';
@@ -45,8 +45,15 @@ function isWorthFlipping(path: Path): boolean {
   if (trace.plan.steps.length > 1 || trace.stopped) return false;
   const { acquireCalls, keyedCalls } = prescan(trace.context.program);
   const calls = nodesWithin(entry.node, acquireCalls, trace.commands.length > 0 ? keyedCalls : []);
-  return calls.length > 0 && !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
+  if (calls.length === 0) return holdsLock(trace);
+  return !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
 }
+
+/** True if the run acquires and releases a key, whatever its helpers are called. */
+const holdsLock = ({ server }: Trace): boolean =>
+  server.acquired.some(
+    (keyState) => creationKind(keyState) === 'acquire' && !server.keyStates.includes(keyState),
+  );
 
 /** True if the path reached every possible acquire, and all of them were cache writes. */
 function onlyCaches(path: Path, calls: readonly Node[]): boolean {

@@ -37,7 +37,8 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
       const lock = locks.at(call) ?? undefined;
       const script = file.commandOf.get(call)?.script;
       if (!error || error.kind === 'runtime' || (call !== command.site && !script)) return [];
-      if (!lock && !isLockScript(command, `${placeOf(call).words} ${sourceCode.getText(call)}`)) return [];
+      const context = `${placeOf(call).words} ${sourceCode.getText(call)}`;
+      if (!lock && !isLockScript(command, context) && !receivesToken(command, locks)) return [];
       const isRelease = lock?.releases.some((release) => release.call === call);
       return {
         ...(script && error.kind !== 'missingArgument'
@@ -78,3 +79,14 @@ const LOCK_IDIOM = /\bget\W+\w+\[\d\]\s*\)\s*[=~]=|\bset\W.*\Wnx\W/i;
 const isLockScript = ({ args, written: [script] }: Command, context: string): boolean =>
   hasLockWord([context, ...args.map(({ id }) => id)].join(' ')) ||
   (script?.kind === 'constant' && LOCK_IDIOM.test(String(script.value)));
+
+/** True if the script is given a key and the generated value that an earlier SET NX stored in it. */
+const receivesToken = ({ args }: Command, { verdict }: Locks): boolean =>
+  verdict.traces.some(({ server }) =>
+    server.acquired.some(
+      ({ acquire, key, value }) =>
+        value.kind === 'fresh' &&
+        acquire.effects.some(({ kind }) => kind === 'acquire') &&
+        [key, value].every((part) => args.some(({ id }) => id === part.id)),
+    ),
+  );

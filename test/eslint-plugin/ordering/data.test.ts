@@ -66,6 +66,9 @@ expectReports('no-release-before-commit', {
 });
 
 expectReports('no-stale-read', {
+  'a list in Redis that is copied and extended': `
+    const cart = JSON.parse((await redis.get('cart:' + id)) ?? '[]'); // ! staleRead
+    await locked(key, 8000, () => redis.set('cart:' + id, JSON.stringify([...cart, amount])));`,
   'read, lock, write': `
     const wallet = await prisma.wallet.findUnique({ where: { id } }); // ! staleRead
     await locked(key, 8000, () => prisma.wallet.update({ where: { id }, data: { balance: wallet.balance - amount } }));`,

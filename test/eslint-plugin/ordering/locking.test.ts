@@ -114,6 +114,17 @@ expectReports('no-nested-acquire', {
 });
 
 expectReports('require-release', {
+  'an exit under a helper and a key with neutral names': `
+    async function alone(name, body) {
+      const token = randomUUID();
+      if (!(await redis.set(name, token, 'PX', 8000, 'NX'))) return;
+      try { await body(); } finally { if (!(await redis.eval(UNLOCK, 1, name, token))) console.warn('lost'); }
+    }
+    export async function migrate(id) {
+      await alone('schema:' + id, async () => {
+        if (!(await wallets.migrate(id))) process.exit(2); // ! exitsLocked
+      });
+    }`,
   'an exit under the lock': `
     await locked(key, 8000, async () => {
       if (!(await wallets.charge(id))) process.exit(1); // ! exitsLocked
@@ -215,6 +226,15 @@ expectReports('require-release', {
 });
 
 expectReports('no-guessed-ttl', {
+  'the default timeout of an axios instance': `
+    import axios from 'axios';
+    const http = axios.create({ timeout: 60000 });
+    export async function pay(id) {
+      await locked('wallet:lock:' + id, 8000, async () => {
+        await http.post('/pay', id, { timeout: 2000 });
+        await http.post('/confirm', id); // ! waitExceedsTtl
+      });
+    }`,
   'seconds by name': `
     const TTL_SECONDS = 600;
     await locked(key, TTL_SECONDS, () => wallets.charge(id)); // ! wrongUnit`,
@@ -349,4 +369,15 @@ test('recommended leaves nested acquires and floating releases to strict', async
     finally { lock.release(); }`);
   expect(await openProgram(code, {}).findings('main.ts')).toEqual([]);
   expect(await openProgram(code).findings('main.ts')).toEqual(['11 nestedAcquire', '12 floatingRelease']);
+});
+
+test('a failing script that receives the token of a SET NX is a lock script', async () => {
+  const script =
+    "local held = redis.call('get', KEYS[1]) if owner == ARGV[1] then return redis.call('del', KEYS[1]) end";
+  const { findings } = openProgram(`export async function ship(id) {
+    const name = 'parcel:' + id, value = randomUUID();
+    if (!(await redis.set(name, value, 'EX', 9, 'NX'))) return;
+    try { await mail.send(id); } finally { await redis.eval("${script}", 1, name, value); }
+  }`);
+  expect(await findings('main.ts')).toEqual([expect.stringContaining('undefinedVariable')]);
 });

@@ -109,13 +109,19 @@ const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
   );
 
 /** The timeout of a queued job or a cache entry does not bound the call that creates it. */
-function timeoutsOf({ kind, name, site, values }: TraceEvent): readonly Value[] {
+function timeoutsOf({ kind, name, site, values, self }: TraceEvent): readonly Value[] {
   if (kind !== 'call' || /^new |(?:\b(?:add|set)|enqueue\w*|schedule\w*)$/i.test(name)) return [];
-  if (name === 'AbortSignal.timeout') return values;
+  if (name === 'AbortSignal.timeout' || name === 'context.WithTimeout') return values.slice(-1);
   if (/^(?:p|with)Timeout$/.test(lastName(site)))
     return values.slice(1, 2).map((limit) => propertyIn(limit, 'milliseconds') ?? limit);
-  return values.flatMap((value) => propertyIn(value, 'timeout') ?? propertyIn(value, 'timeoutMs') ?? []);
+  const own = values.flatMap(timeoutOption);
+  // `axios.create({ timeout })` sets the default of every request.
+  const isInstance = self?.kind === 'unknown' && self.module === 'axios' && self.name === 'create';
+  return own.length === 0 && isInstance ? self.from.flatMap(timeoutOption) : own;
 }
+
+const timeoutOption = (options: Value): Value | [] =>
+  propertyIn(options, 'timeout') ?? propertyIn(options, 'timeoutMs') ?? [];
 
 const isRenewed = ({ traces, keyState: { pattern, acquire } }: Section): boolean =>
   tracesWithKey(traces, pattern).some(({ commands }) =>

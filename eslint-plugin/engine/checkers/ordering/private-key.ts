@@ -13,7 +13,7 @@ export function checkPrivateKey(section: Section): void {
 }
 
 const CONVERSION =
-  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|Unix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|update|(?:hex)?digest|md5|sha\d+|to(?:Lower|Upper)Case)$/;
+  /^(?:\+|String|Number|toString|valueOf|getTime|toISOString|isoformat|[uU]nix\w*|toEpochMilli|timestamp|JSON\.stringify|join|hex|update|(?:hex)?digest|md5|sha\d+|to(?:Lower|Upper)Case)$/;
 const TRUNCATION = /^(?:slice|substring|substr|replace(?:All)?|(?:Math\.)?(?:floor|round))$/;
 
 /** A random number from a smaller range picks a shard. */
@@ -36,7 +36,7 @@ function distinctInputs(value: Value): readonly Value[] | null {
 
 /** Narrower than the platform model, which also treats `user.getUuid()` and `new ObjectId(id)` as fresh. */
 const GENERATOR =
-  /^(?:random(?:UUID|Bytes|String)?|(?:gen|make|new|create)\w*id|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|now|Date|hrtime|bigint)$/i;
+  /^(?:random(?:UUID|Bytes|String)?|(?:gen|make|new|create)\w*id|(?:generate|new|create)?(?:uuid)?(?:v?[147])?|ulid|nanoid|cuid|now|Date|dayjs|moment|hrtime|bigint)$/i;
 
 function isGenerated({ created, site, source }: Fresh, { keyState, baselineTrace }: Section): boolean {
   if (created !== 'perRequest' || !site || !('callee' in site) || !GENERATOR.test(lastName(site.callee)))

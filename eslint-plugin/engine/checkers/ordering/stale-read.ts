@@ -53,7 +53,9 @@ export function checkStaleRead(section: Section): void {
 
 function* findStaleQueries(section: Section): Generator<[read: Located, write: Located]> {
   const locked = queriesUnderLock(section);
-  const writes = locked.filter((query) => isWrite(query) && !query.nouns.some(isBookkeepingName));
+  const writes = locked.filter(
+    (query) => (isWrite(query) || query.operation === 'commit') && !query.nouns.some(isBookkeepingName),
+  );
   if (writes.length === 0) return;
   const { commands, run } = section.baselineTrace;
   const gets = readsAmong(commands, run);
@@ -101,7 +103,8 @@ function* findStaleKeys(section: Section): Generator<[read: Located, write: Loca
     );
     const isStale = /(?:in|de)cr(?:by)?$/i.test(next.name)
       ? isLimitTested && isDiscarded(next.site)
-      : commandSpec(next.name)?.kind === 'write' && next.values.some((value) => derivesFrom(value, reply));
+      : commandSpec(next.name)?.kind === 'write' &&
+        next.values.some((value) => someInput(value, ({ id }) => id === reply.id));
     if (isStale) yield [read, locate(next)];
   }
 }

@@ -1,5 +1,5 @@
 /** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
-import { hasEffect, type KeyUse } from '../../explore/key-context.js';
+import { creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { isWithin, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
@@ -15,11 +15,13 @@ const DAY_S = 24 * HOUR_S;
 export function checkTtlUnit(section: Section): void {
   const { keyState, uses } = section;
   const found = findTtlArguments(keyState);
-  checkArguments(section, found, found[0] ?? readFromCommand(section));
+  // Overwriting a key with a TTL of 1 ms is a way to release it, and so is shortening its TTL.
+  if (found[0]?.amount !== 1 || creationKind(keyState) === 'acquire')
+    checkArguments(section, found, found[0] ?? readFromCommand(section));
   for (const use of uses) {
     if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
     const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) });
-    checkArguments(section, renewal, renewal[0]);
+    if (renewal[0]?.amount !== 1) checkArguments(section, renewal, renewal[0]);
   }
 }
 
@@ -76,8 +78,7 @@ const fitsUnit = ({ amount, msPerUnit }: TtlArgument): boolean =>
 /** `PX 30` expires at once, and `EX 30000` lasts for hours. Whole hours and days are meant as written. */
 function hasWrongSize(argument: TtlArgument): boolean {
   const { amount, msPerUnit } = argument;
-  // A TTL of 1 ms is a way to release.
-  if (msPerUnit === 1) return amount > 1 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
+  if (msPerUnit === 1) return amount > 0 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
   return amount >= 5000 && amount % 1000 === 0 && amount % (amount < DAY_S ? HOUR_S : DAY_S) !== 0;
 }
 

@@ -39,7 +39,9 @@ export function checkUnawaitedWork(section: Section): void {
   if (end === start + 1) checkTimers(section);
   const releasing = callsBelow(owner, release);
   for (const query of queries) {
-    if (query.index > end || finished.includes(query)) continue;
+    // The frontends await each link of a chain, so only its first call may be under the lock.
+    const startsLate = query.index > end && run.events.indexOf(query.calls[0] ?? query.event) > end;
+    if (startsLate || finished.includes(query)) continue;
     const calls = callsBelow(owner, locate(query.event)).filter((call) => !releasing.includes(call));
     const task = calls.findLast(({ fn, endedAt }) => fn?.async && (endedAt ?? Infinity) > end);
     const started = task?.caller ? { site: task.here, activation: task.caller } : locate(query.event);

@@ -72,8 +72,28 @@ export function sharesId(read: Query, other: Query): boolean {
 }
 
 export function isSameRecord(read: Query, write: Query): boolean {
+  if (write.operation === 'commit')
+    return isSameReceiver(read, write) && assignmentsOf(write, read).length > 0;
   if (savesResultOf(write, read)) return read.calls.length > 1 || read.args.length > 0;
-  return !isResultOf(write.receiver, read) && isSameTable(read, write) && sharesId(read, write);
+  return (
+    !isResultOf(write.receiver, read) &&
+    (isSameTable(read, write) || setsFieldOf(write, read)) &&
+    sharesId(read, write)
+  );
+}
+
+/** `repository.updateBalance(id, account.balance - 1)` after `account = repository.getAccount(id)`. */
+const setsFieldOf = (write: Query, read: Query): boolean =>
+  isSameReceiver(read, write) &&
+  write.args.some((arg) => fieldsUsed(arg, read).some((field) => write.nouns.includes(field)));
+
+/** The changes to a loaded entity that a write stores. A session, as in SQLAlchemy, stores them at its commit. */
+function assignmentsOf(write: Query, read: Query): TraceEvent[] {
+  const savesEntity =
+    (write.operation === 'commit' && write.sql === null) ||
+    [write.receiver, ...write.args].some((value) => isResultOf(value, read));
+  const events = savesEntity ? write.event.scope.run.events.slice(read.index + 1, write.index) : [];
+  return events.filter((event) => assignsTo(event, read));
 }
 
 const MAX_NESTING = 3;
@@ -141,10 +161,7 @@ export function changesOf(write: Query, read: Query): { fields: string[]; values
   const data = write.args
     .map((arg) => propertyIn(arg, 'data') ?? arg)
     .filter((arg) => !filters.includes(arg) && !propertyIn(arg, 'where') && !isResultOf(arg, read));
-  const isEntitySaved = [write.receiver, ...write.args].some((value) => isResultOf(value, read));
-  const assignments = write.event.scope.run.events
-    .slice(read.index + 1, write.index)
-    .filter((event) => isEntitySaved && assignsTo(event, read));
+  const assignments = assignmentsOf(write, read);
   const names = [
     ...columnsIn(write.sql?.split(/\bwhere\b/i)[0]),
     ...data.flatMap((arg) => keysIn(arg)),

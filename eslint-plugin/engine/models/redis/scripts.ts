@@ -120,7 +120,8 @@ function runOpaqueScript(
 const hasUnknownArity = ({ written }: Command): boolean =>
   written.some((value, index) => {
     if (value.kind === 'list') return value.open || written[index + 1]?.kind === 'unknown';
-    if (value.kind === 'object')
+    // The Go frontend appends the command's context as an abort signal.
+    if (value.kind === 'object' && !value.properties.has('aborted'))
       return value.open || [...value.properties.values()].some((list) => list.kind !== 'list' || list.open);
     return (
       value.kind === 'unknown' &&

@@ -8,6 +8,7 @@ import { lowerReply, errorOf, isErrorName, lowerErrorResult } from './replies.js
 import { makesContext, openContext } from './contexts.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile, isContext, itemsOf, statementsIn } from './file.js';
+import { lowerGo, lowerWait } from './goroutines.js';
 import { initialLocalValue, sendOnChannel } from './values.js';
 import { argumentsOf, field, lowerJump, childrenOf } from '../syntax.js';
 
@@ -55,7 +56,7 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
       return [tree.run(node, tree.make(node, 'UpdateExpression', { operator, argument, prefix: false }))];
     }
     case 'expression_statement':
-      return first ? [lowerCallStatement(node, first, file)] : [];
+      return first ? [lowerWait(first, file) ?? lowerCallStatement(node, first, file)] : [];
     case 'receive_statement': {
       const [left, right] = [itemsOf(field(node, 'left')), itemsOf(field(node, 'right'))];
       return left.length > 0
@@ -67,7 +68,7 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
       return [tree.run(node, sendOnChannel(node, first?.text ?? '', value, tree))];
     }
     case 'go_statement':
-      return first ? [tree.run(node, unawaited(lowerExpression(first, file)))] : [];
+      return first ? [lowerGo(node, first, file)] : [];
     case 'return_statement':
       return [...signalExit(node, file), lowerReturn(node, file)];
     case 'if_statement':
@@ -93,8 +94,6 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
 }
 
 /** A goroutine is a call that is not awaited. */
-const unawaited = (node: Node): Node => (node.type === 'AwaitExpression' ? node.argument : node);
-
 /** Builds a declaration or an assignment. */
 type Binder = (at: Syntax, target: Node, value: Node | null) => Node;
 

@@ -25,9 +25,8 @@ export function unitIn(unit: string): number | null {
 export function toMilliseconds(amount: Syntax, factor: number, file: JavaFile): Node {
   const value = lowerExpression(amount, file);
   if (factor === 1) return value;
-  return value.type === 'Literal'
-    ? file.tree.literal(amount, Number(value.value) * factor)
-    : file.tree.binary(amount, value, '*', file.tree.literal(amount, factor));
+  // The product is not folded, so that the unit check sees the amount as it is written.
+  return file.tree.binary(amount, value, '*', file.tree.literal(amount, factor));
 }
 
 /** True for a `Duration`, as opposed to a number. */

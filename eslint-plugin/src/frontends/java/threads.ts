@@ -1,7 +1,7 @@
-/** Lowers the start of a project's own `Thread` or `Runnable` class to a call of its `run` method. */
+/** Lowers the start of a lambda, or of a project's `Thread` or `Runnable` class, to a call that is not awaited. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, closest, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
 
@@ -11,6 +11,8 @@ const EXECUTOR_METHOD = /^(?:execute|submit|runAsync|schedule(?:AtFixedRate|With
 export function lowerThreadStart(call: Syntax, file: JavaFile): Node | null {
   const task = findTask(call);
   if (!task) return null;
+  if (task.type === 'lambda_expression')
+    return isNeverJoined(call) ? file.tree.call(call, lowerExpression(task, file), []) : null;
   const type = plainType(field(initializerOf(task) ?? task, 'type')) || declaredType(task, file);
   const methods = file.classes.get(type)?.methods ?? file.imported.get(type)?.methods();
   if (!methods?.has('run') || methods.has('start')) return null;
@@ -24,4 +26,21 @@ function findTask(call: Syntax): Syntax | undefined {
   if (name !== 'start' || !receiver) return undefined;
   const thread = initializerOf(receiver) ?? receiver;
   return field(thread, 'type')?.text === 'Thread' ? argumentsOf(thread)[0] : receiver;
+}
+
+const JOINS = /\.(?:join|await\w*|shutdown|allOf|invokeAll)\(|\btry\s*\(/;
+
+/** True if the task runs on another thread, its future is dropped, and the method waits for no thread. */
+function isNeverJoined(call: Syntax): boolean {
+  const name = field(call, 'name')?.text ?? '';
+  // Templates and callbacks have an `execute` too, which runs on the caller's thread.
+  const isThread =
+    name === 'execute' || name === 'submit'
+      ? /executor|pool/i.test(field(call, 'object')?.text ?? '')
+      : !name.startsWith('schedule');
+  return (
+    isThread &&
+    call.parent?.type === 'expression_statement' &&
+    !JOINS.test(closest(call, ['method_declaration'])?.text ?? '')
+  );
 }

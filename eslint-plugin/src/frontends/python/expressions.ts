@@ -7,6 +7,7 @@ import { lowerCall } from './calls.js';
 import { lowerComprehension } from './comprehensions.js';
 import type { PythonFile } from './file.js';
 import { lowerParameters } from './functions.js';
+import { keyOfLock } from './locks.js';
 import { isSetReply } from './replies.js';
 import { lowerString } from './strings.js';
 import { lowerCondition } from './truthiness.js';
@@ -152,6 +153,8 @@ function lowerAttribute(node: Syntax, file: PythonFile): Node {
     return tree.member(node, tree.name(on, owner.name), name);
   // Decorators may add attributes to a function: `send_mail.delay(order)`.
   if (on.type === 'identifier' && outline.functions.has(on.text)) return tree.name(node, node.text);
+  const key = name === 'name' && keyOfLock(on, file);
+  if (key) return lowerExpression(key, file);
   // Celery gives each task a UUID.
   if (/^(?:self|\w*task)\.request\.id$/.test(node.text)) return tree.name(node, 'request_id');
   // `uuid.uuid4().hex`

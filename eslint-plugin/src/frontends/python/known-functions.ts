@@ -31,6 +31,7 @@ const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] =
 ];
 
 const THREAD = /^(?:threading\.)?(?:get_ident|get_native_id)$|^id$/;
+const THREAD_CLASS = /^(?:threading\.)?(?:Thread|Timer)$/;
 const SLEEPS = /^(?:time|asyncio|gevent|eventlet|trio|anyio)\.sleep$|^sleep$/;
 /** Functions that start a background task. */
 const STARTS =
@@ -91,6 +92,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   if (first) {
     if (CONVERSION.test(path)) return lowerExpression(first, file);
     if (STARTS.test(path)) return lowerTask(first, file);
+    if (isSubmittedAndDropped(at)) return lowerCallOf(at, first, args.slice(1), file);
     if (path === 'bool') return tree.not(at, tree.not(at, lowerExpression(first, file)));
     if (path === 'len') return tree.member(at, lowerExpression(first, file), 'length');
     if (path === 'cast' || path === 'typing.cast') return lowerExpression(second ?? first, file);
@@ -104,8 +106,11 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
       return tree.callGlobal(at, 'JSON', 'stringify', [lowerExpression(first, file)]);
     if (path === 'json.loads') return tree.callGlobal(at, 'JSON', 'parse', [lowerExpression(first, file)]);
   }
-  if (/^(?:threading\.)?(?:Thread|Timer)$/.test(path)) return lowerThread(at, args, file);
+  if (THREAD_CLASS.test(path)) return lowerThread(at, args, file);
   if (path === 'dict') return lowerDict(at, args, file);
+  // A local set may collect the keys that a `finally` releases.
+  if (path === 'set' && !first && isOnlyCollected(at))
+    return tree.make(at, 'NewExpression', { callee: tree.name(at, 'Set'), arguments: [] });
   if (COLLECTION.test(path)) return tree.name(at, `${path}@${tree.idOf(at)}`);
   const on = field(called, 'object');
   return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
@@ -129,6 +134,22 @@ function lowerDict(at: Syntax, args: readonly Syntax[], file: PythonFile): Node 
   );
 }
 
+/** True if a value goes into a local variable that is only added to and iterated over. */
+function isOnlyCollected({ parent }: Syntax): boolean {
+  const name = parent?.type === 'assignment' ? field(parent, 'left') : null;
+  const fn = name?.type === 'identifier' ? closest(name, ['function_definition']) : null;
+  return (
+    fn
+      ?.descendantsOfType('identifier')
+      .filter(({ id, text }) => text === name?.text && id !== name.id)
+      .every(
+        (use) =>
+          /^(?:for_statement|list_splat)$/.test(use.parent?.type ?? '') ||
+          use.parent?.text === `${use.text}.add`,
+      ) ?? false
+  );
+}
+
 function lowerKnownMethod(
   at: Syntax,
   on: Syntax,
@@ -146,6 +167,9 @@ function lowerKnownMethod(
     return tree.format(at, '{}', [value(), ...values]);
   }
   if (RECEIVER_CONVERSION.test(name)) return value();
+  // A thread is lowered to the promise of its target, which starts at once.
+  if (name === 'start' && isThread(on)) return value();
+  if (name === 'join' && !first && isThread(on) && on.type === 'identifier') return tree.wait(at, value());
   if (isClient(on, file) || isQuery(on) || (outline.params.has(name) && isProjectMethod(on, file)))
     return null;
   if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unknown(at);
@@ -199,12 +223,25 @@ function lowerTask(coroutine: Syntax, file: PythonFile): Node {
 
 /** `threading.Thread(target=self._renew, args=(key,))` runs concurrently. */
 function lowerThread(at: Syntax, args: readonly Syntax[], file: PythonFile): Node | null {
-  const { tree } = file;
   const valueOf = (name: string): Syntax | undefined =>
     args.filter((arg) => field(arg, 'name')?.text === name).map((arg) => field(arg, 'value') ?? arg)[0];
   const target = valueOf('target');
-  if (!target) return null;
-  const given = valueOf('args');
-  const passed = (given?.namedChildren ?? []).map((arg) => lowerExpression(arg, file));
-  return tree.call(at, lowerExpression(target, file), passed);
+  return target ? lowerCallOf(at, target, valueOf('args')?.namedChildren ?? [], file) : null;
 }
+
+const isThread = (value: Syntax): boolean =>
+  THREAD_CLASS.test(field(lastValueOf(value) ?? value, 'function')?.text ?? '');
+
+/** A call that is not awaited. */
+function lowerCallOf(at: Syntax, target: Syntax, args: readonly Syntax[], file: PythonFile): Node {
+  const passed = args.map((arg) =>
+    lowerExpression(arg.type === 'keyword_argument' ? (field(arg, 'value') ?? arg) : arg, file),
+  );
+  return file.tree.call(at, lowerExpression(target, file), passed);
+}
+
+/** `executor.submit(task)` without a use of its future. An executor in a `with` block waits for its tasks. */
+const isSubmittedAndDropped = (call: Syntax): boolean =>
+  call.parent?.type === 'expression_statement' &&
+  /(?:executor|pool)\.submit$/i.test(field(call, 'function')?.text ?? '') &&
+  !/Executor\(|\.shutdown\(/.test(closest(call, ['function_definition'])?.text ?? '');

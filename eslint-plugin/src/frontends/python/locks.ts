@@ -36,6 +36,16 @@ function isLock(call: Syntax, file: PythonFile): boolean {
 export const holdsLock = (value: Syntax, file: PythonFile): boolean =>
   isLock(lastValueOf(value) ?? value, file);
 
+/** `Lock(client, name)` takes the client first. */
+const parametersOf = (call: Syntax): string[] =>
+  calleeOf(call).text.endsWith('lock') ? PARAMS : ['client', ...PARAMS];
+
+/** The key that `lock.name` reads, for a library lock in a local variable. */
+export function keyOfLock(variable: Syntax, file: PythonFile): Syntax | null {
+  const call = variable.type === 'identifier' ? lastValueOf(variable) : null;
+  return call && isLock(call, file) ? argumentFor('name', parametersOf(call), argumentsOf(call)) : null;
+}
+
 /** True for a method or module function of the project. */
 const isProjectMethod = (name: string, on: Syntax | null, { outline, modules }: PythonFile): boolean =>
   outline.params.has(name) && (!on || !outline.functions.has(name) || modules.has(on.text));
@@ -44,9 +54,7 @@ const isProjectMethod = (name: string, on: Syntax | null, { outline, modules }: 
 export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
   const { tree } = file;
   if (isLock(call, file)) {
-    const called = calleeOf(call);
-    // `Lock(client, name)` takes the client first.
-    const params = called.text.endsWith('lock') ? PARAMS : ['client', ...PARAMS];
+    const params = parametersOf(call);
     const args = argumentsOf(call);
     const name = argumentFor('name', params, args);
     const ttl = argumentFor('timeout', params, args) ?? args.find(({ type }) => type === 'dictionary_splat');
@@ -69,13 +77,10 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
   );
 }
 
-/** The engine counts in milliseconds. */
+/** The engine counts in milliseconds. The product is not folded, so that the unit check sees the seconds. */
 export function toMilliseconds(seconds: Syntax, file: PythonFile): Node {
   const { tree } = file;
-  const value = lowerExpression(seconds, file);
-  return value.type === 'Literal'
-    ? tree.literal(seconds, Number(value.value) * 1_000)
-    : tree.binary(seconds, value, '*', tree.literal(seconds, 1_000));
+  return tree.binary(seconds, lowerExpression(seconds, file), '*', tree.literal(seconds, 1_000));
 }
 
 /** True if neither the call nor the lock limits the wait, so that it returns only with the lock. */
