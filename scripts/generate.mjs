@@ -36,6 +36,7 @@ const ACCIDENT_PAGES = LANGUAGES.map((language) => ({
 }));
 /** The pictures of the extension's walkthrough. */
 const PICTURES = LANGUAGES.flatMap((language) => {
+  // eslint-disable-next-line lockproof/no-nested-acquire, lockproof/no-unchecked-acquire -- `play` acts out three requests
   const draw = (lock) => async () => drawRace(await play(lock), language);
   const end = language === 'zh' ? '.zh-cn.svg' : '.svg';
   return [

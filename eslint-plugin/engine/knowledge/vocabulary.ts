@@ -90,7 +90,7 @@ export const isHeartbeatWord: NameTest = words('heart ?beats?|(?:keep)?alive|las
 /** A key that records a state, such as `thread:7:locked`. */
 export const isLockedState: NameTest = words('locked$');
 
-export const isClientName: NameTest = words('\\w*(?:redis|valkey|cache|client|kv|store)\\w*');
+export const isClientName: NameTest = words('\\w*(?:redis|valkey|cache|client|kv|store)\\w*', 'rdb');
 
 // Functions
 

@@ -9,6 +9,7 @@ import {
   type Host,
   type KeyNames,
 } from 'lockproof-engine';
+import { isClientName } from 'lockproof-engine/vocabulary';
 import { once } from '../once.js';
 import { clientOfType, libraryBehind, moduleOf, onlyLibrary } from '../project/client-modules.js';
 import { importedType, isTyped } from '../syntax/annotations.js';
@@ -110,7 +111,10 @@ export class CallDescriber {
       const { key } = argumentsOf(command, isInCallback ? command.site : call);
       if (key) return key;
     }
-    const argument = call.arguments[written?.op === 'script' ? 2 : 0] ?? null;
+    const [first, second] = call.arguments;
+    // `release(client, lease)`
+    const skipsClient = second && first?.type === 'Identifier' && isClientName(first.name);
+    const argument = call.arguments[written?.op === 'script' ? 2 : skipsClient ? 1 : 0] ?? null;
     if (argument?.type === 'SpreadElement') return argument.argument;
     return (
       (argument?.type === 'ObjectExpression' ? objectProperty(argument, 'key')?.value : null) ?? argument

@@ -112,6 +112,12 @@ function listConstantTtls(locks: Locks) {
 const quoteTtl = (text: string, { site, keyState: { acquire, ttl } }: Finding): string =>
   quote(acquire.callStack.includes(site) && ttl?.value.kind === 'constant' ? String(ttl.value.value) : text);
 
+/** By their length in milliseconds. */
+const SMALL_UNITS: ReadonlyMap<number, Text> = new Map([
+  [1e-3, { en: 'microseconds', zh: '微秒' }],
+  [1e-6, { en: 'nanoseconds', zh: '纳秒' }],
+]);
+
 function describeWrongUnit(
   { details, keyState, site }: Finding,
   filename: string,
@@ -125,14 +131,16 @@ function describeWrongUnit(
       },
     };
   // Go's libraries and its SET take a `time.Duration`.
-  const isNanoseconds =
+  const isGoDuration =
     filename.endsWith('.go') && keyState.expiry?.name !== 'eval' && site.type === 'Literal';
+  // A Java `TimeUnit` is lowered to a product in milliseconds.
+  const factor =
+    site.type === 'BinaryExpression' && site.right.type === 'Literal' ? Number(site.right.value) : 1;
+  const unit = SMALL_UNITS.get(isGoDuration ? 1e-6 : filename.endsWith('.java') ? factor : 1);
   const isRejected =
     keyState.acquire.library === 'lockproof' && (details.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
   return {
-    meant: isNanoseconds
-      ? { en: 'nanoseconds', zh: '纳秒' }
-      : { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
+    meant: unit ?? { en: 'milliseconds, not seconds', zh: '毫秒，而不是秒' },
     consequence: isRejected
       ? {
           en: 'the runtime rejects so short a TTL, so every acquire fails',

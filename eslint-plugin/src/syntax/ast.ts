@@ -1,4 +1,4 @@
-/** Small, pure questions about the syntax tree. */
+/** Pure helpers for the syntax tree. */
 import type {
   CallExpression,
   ClassNode,
@@ -33,7 +33,7 @@ export function walk(
 /** The node's parent; `undefined` only for the program. */
 export const parentOf = (node: Node): Node | undefined => node.parent;
 
-/** The variable that a name means at a place. */
+/** Resolves a name to its variable in the scope of a node. */
 export function variableNamed(sourceCode: SourceCode, place: Node, name: string): Variable | null {
   for (let scope: Scope | null = sourceCode.getScope(place); scope; scope = scope.upper) {
     const variable = scope.set.get(name);
@@ -42,7 +42,7 @@ export function variableNamed(sourceCode: SourceCode, place: Node, name: string)
   return null;
 }
 
-/** Does the node only change the type or the evaluation order of what it wraps? */
+/** True if the node only changes the type or the evaluation order of its operand. */
 function isTransparent(node: Node): boolean {
   switch (node.type as string) {
     case 'TSAsExpression':
@@ -83,7 +83,7 @@ export function isFunction(node: Node): node is FunctionNode {
   );
 }
 
-/** A function, or a name that node-style callbacks are passed on by. */
+/** True for a function, or an identifier that is named like a Node-style callback. */
 export const isCallback = (node: Node): boolean =>
   isFunction(node) || (node.type === 'Identifier' && /^(?:cb|callback|done|next)$/.test(node.name));
 
@@ -187,7 +187,7 @@ export function calledOn(call: CallExpression): Node | null {
   return callee.type === 'MemberExpression' ? unwrap(callee.object) : null;
 }
 
-/** Does the statement always leave the block it stands in? */
+/** True if the statement always leaves its block. */
 export function leaves(statement: Statement | null | undefined): boolean {
   if (!statement) return false;
   switch (statement.type) {

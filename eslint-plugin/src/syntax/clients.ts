@@ -1,4 +1,4 @@
-/** Which expressions are Redis clients, and of which library. Three-valued: a library, `false` (surely none), `null` (can't tell). */
+/** Identifies Redis clients. The result is a library, `false` for no client, or `null` if it is unknown. */
 import type { Node, SourceCode, TSESTree } from '../types.js';
 import { annotationOf } from './annotations.js';
 import { calleeName, isClass, propertyName, unwrap } from './ast.js';

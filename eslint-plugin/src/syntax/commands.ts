@@ -1,4 +1,4 @@
-/** A call expression -> the Redis command that it sends. */
+/** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, SourceCode, TSESTree } from '../types.js';
 import {
@@ -48,7 +48,7 @@ export interface RedisCommand {
   /** For scripts: the Lua text when it can be seen, and ARGV. */
   script: ScriptSource | null;
   args: Node[];
-  /** Queued in a pipeline or a MULTI: the call's own reply says nothing. */
+  /** Queued in a pipeline or a MULTI: the call does not return the reply. */
   queued: boolean;
   /** A node-style callback that receives the reply. */
   callback: FunctionNode | null;
@@ -161,7 +161,7 @@ function readCommand(
   }
 }
 
-/** Surely no Redis, and not named as one in the settings. */
+/** True if the receiver is known not to be a client, and the settings do not name it as one. */
 const isNoClient = (sourceCode: SourceCode, receiver: Node, clients: readonly string[]): boolean =>
   clientOf(sourceCode, receiver) === false && !clients.includes(sourceCode.getText(unwrap(receiver)));
 

@@ -54,7 +54,7 @@ export function mismatchOf(
   const { receiver, options, call } = command;
   if (command.op !== 'set' || !receiver || !options.nx || command.callback) return null;
   const { spelling } = options;
-  // A raw command is Redis' own language.
+  // A raw command has the same form in every client.
   const callee = unwrap(call.callee);
   const method =
     callee.type === 'MemberExpression' && callee.property.type === 'Identifier' ? callee.property.name : '';

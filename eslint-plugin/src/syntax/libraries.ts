@@ -1,4 +1,4 @@
-/** What is known of the packages a client can come from. Data, not code. */
+/** Tables of client packages and of look-alike APIs. */
 
 /** The client libraries by the package that a client's class, factory or type is imported from. */
 const PACKAGES: Readonly<Record<string, Library>> = {
@@ -20,7 +20,7 @@ const PACKAGES: Readonly<Record<string, Library>> = {
   '@valkey/valkey-glide': 'glide',
   bun: 'bun',
   'redis-mock': 'redis-mock',
-  // Our own: no client, but an object that sends commands as well.
+  // The runtime is not a client, but sends commands too.
   lockproof: 'lockproof',
 };
 

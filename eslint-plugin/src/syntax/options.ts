@@ -10,7 +10,7 @@ export interface SetOptions {
   xx: boolean;
   get: boolean;
   ttl: { node: Node; unit: Unit } | null;
-  /** Is there a part that can't be read here, such as `...options` of a parameter? It may hold anything. */
+  /** True if a part is opaque, such as `...options` of a parameter. It may hold any option. */
   hidden: boolean;
   /** How the options are written: `'NX'`, `{ NX: true }`, `{ nx: true }`, `{ condition: 'NX' }`, `{ conditionalSet: … }`. */
   spelling: 'none' | 'positional' | 'upper' | 'lower' | 'condition' | 'glide';

@@ -1,4 +1,4 @@
-/** Where in the file a command stands: its functions, class and the names around it. */
+/** The names of the functions, class and object that enclose a command. */
 import { once } from '../once.js';
 import type { Node } from '../types.js';
 import { classOf, functionName, functionsAround, isFunction, parentOf, propertyName } from './ast.js';

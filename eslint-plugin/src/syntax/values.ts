@@ -1,4 +1,4 @@
-/** Where an expression's value comes from: through variables written once, class fields, constants of objects. */
+/** Resolves the value of an expression through variables written once, class fields, constants of objects. */
 import type { ClassNode, FunctionNode, Identifier, Node, SourceCode, TSESTree, Variable } from '../types.js';
 import { addTo } from '../groups.js';
 import { once } from '../once.js';
@@ -21,7 +21,7 @@ export type Origin =
   | {
       kind: 'value';
       node: Node;
-      /** where the value was put: the declaration or the assignment */ site: Node;
+      /** The declaration or the assignment. */ site: Node;
     }
   | { kind: 'parameter'; variable: Variable; fn: FunctionNode; fallback: Node | null }
   | { kind: 'import'; source: string; name: string }
@@ -214,7 +214,7 @@ function originOfMember(sourceCode: SourceCode, node: TSESTree.MemberExpression)
   return UNKNOWN;
 }
 
-/** One step back: where does this identifier or member get its value? */
+/** The immediate origin of the value of an identifier or a member. */
 export function originOf(sourceCode: SourceCode, expression: Node): Origin {
   const node = unwrap(expression);
   if (node.type === 'Identifier') {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readMarkdown } from '../../support/markdown.js';
 import { root } from '../lint.js';
-import { found, lintGo } from './lint-go.js';
+import { found, lintGo, lintGoWithContexts } from './lint-go.js';
 
 const COMPARES =
   'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end return 0';
@@ -564,6 +564,6 @@ describe.each(['docs/go.md', 'docs/go.zh-CN.md'])('%s', (page) => {
   test('what it calls wrong is reported, and what it calls right is not', () => {
     expect(found(shown('wrong'))).toEqual(['rdb.SetNX: require-unique-token', 'rdb.Del: no-get-then-del']);
     expect(shown('right')).toContain('unlock.Run');
-    expect(found(shown('right'), { preset: 'strict' })).toEqual([]);
+    expect(lintGoWithContexts(shown('right'), { preset: 'strict' })).toEqual([]);
   });
 });

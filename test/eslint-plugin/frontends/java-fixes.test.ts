@@ -147,15 +147,21 @@ ${body}
       job(`    if (!lock.tryLock()) {
       log.warn("busy");
     }
-    work(id);
-    lock.forceUnlock();`),
+    try {
+      work(id);
+    } finally {
+      lock.forceUnlock();
+    }`),
     );
     expect(text).toContain(`
       log.warn("busy");
       throw new IllegalStateException("The lock is held by another request");
     }
-    work(id);
-    lock.unlock();`);
+    try {
+      work(id);
+    } finally {
+      lock.unlock();
+    }`);
   });
 });
 

@@ -130,3 +130,35 @@ test.each([
   expect(found).toContain('blindDelete');
   expect(found.includes('uncheckedAcquire')).toBe(isUnchecked);
 });
+
+describe('Java: no report for', () => {
+  const released = (release: string, members = ''): string => `import redis.clients.jedis.*;
+    class Guard {
+      void run(String key) {
+        Jedis jedis = Connections.next();
+        String token = UUID.randomUUID().toString();
+        if (jedis.set(key, token, SetParams.setParams().nx().px(8000)) == null) return;
+        try { work.run(); } finally { ${release} }
+      }
+      ${members}
+    }`;
+
+  test('script arguments in a list that shares its name with a parameter', () => {
+    const script =
+      "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+    const release = `List<String> args = new ArrayList<>(); args.add(token);
+      if (jedis.eval("${script}", List.of(key), args).equals(0L)) log.warn("lost");`;
+    const main = 'public static void main(String[] args) {}';
+    expect(ids(lintJava(released(release, main)))).toEqual([]);
+  });
+
+  test('WATCH on a Jedis in a local variable', () => {
+    const release = `jedis.watch(key);
+      if (!token.equals(jedis.get(key))) { log.warn("lost"); return; }
+      Transaction both = jedis.multi();
+      both.del(key);
+      if (both.exec() == null) log.warn("lost");`;
+    expect(ids(lintJava(released(release)))).toEqual([]);
+    expect(ids(lintJava(released(release.replace('jedis.watch(key);', ''))))).toContain('compareInClient');
+  });
+});

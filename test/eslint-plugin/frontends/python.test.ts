@@ -667,7 +667,7 @@ def pay(order_id):
   });
 
   test.each([
-    ['Guard(order_id)', ['missingExpiry']],
+    ['Guard(order_id)', ['missingExpiry', 'throwsLocked']],
     ['Guard(order_id, ttl=8)', []],
     ['Guard(order_id, **options)', []],
     ['OrderGuard(order_id)', []],

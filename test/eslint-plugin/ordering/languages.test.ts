@@ -1,6 +1,6 @@
 /** The ordering checks in Go, Java and Python. `«wrong¦right»` marks where a faulty program differs from its twin. */
 import { describe, expect, test } from 'vitest';
-import { lintGo } from '../frontends/lint-go.js';
+import { lintGoWithContexts as lintGo } from '../frontends/lint-go.js';
 import { lintJava } from '../frontends/lint-java.js';
 import { lintPython } from '../frontends/lint-python.js';
 
@@ -66,6 +66,16 @@ describe('Go', () => {
         'a timeout above the TTL',
         'waitExceedsTtl',
         `${lock}\nwork, cancel := context.WithTimeout(ctx, «time.Minute¦time.Second»)\ndefer cancel()\ns.repo.Reserve(work, id)`,
+      ],
+      [
+        'a release on the context of the request',
+        'cancellableRelease',
+        setNx('time.Minute', ', token').replace('context.Background()', '«ctx¦context.WithoutCancel(ctx)»'),
+      ],
+      [
+        'a library release on the context of the request',
+        'cancellableRelease',
+        `${lock.replace('Lock()', 'LockContext(ctx)').replace('Unlock()', 'UnlockContext(«ctx¦context.Background()»)')}\ns.repo.Reserve(ctx, id)`,
       ],
       ['a TTL in nanoseconds', 'wrongUnit', setNx('30«¦*time.Second»', ', token')],
       ['a script without its token', 'missingArgument', setNx('time.Minute', '«¦, token»')],

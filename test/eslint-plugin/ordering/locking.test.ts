@@ -19,6 +19,13 @@ expectReports('require-shared-key', {
     await locks.withLock(key + Math.floor(Math.random() * 4), () => wallets.charge(id));`,
   'values that only look generated': `
     await locks.withLock(key + amount.getUuid() + new Date(amount.day).getTime(), () => wallets.charge(id));`,
+  'a key that all callers of a method share': `
+    const name = key + randomUUID();
+    const queue = { push: (job) => locks.withLock(name, () => wallets.charge(job)) };
+    await Promise.all([queue.push(1), queue.push(2)]);`,
+  'a key that a method generates': `
+    const queue = { push: (job) => locks.withLock(key + randomUUID(), () => wallets.charge(job)) }; // ! privateKey
+    await queue.push(1);`,
   'a fallback': `
     await locks.withLock(key + (amount.requestId ?? randomUUID()), () => wallets.charge(id));`,
   'the id of a stored record': `

@@ -1,4 +1,5 @@
 /** Reports a key that contains a value which this request has just generated. No other request ever asks for that key. */
+import { callStack } from '../../explore/key-context.js';
 import { somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { sharedPattern } from '../../models/redis/keys.js';
@@ -7,7 +8,10 @@ import { acquireSite, reportOrder, type Section } from './section.js';
 
 export function checkPrivateKey(section: Section): void {
   const isPrivate = (part: Value): boolean =>
-    part.kind === 'fresh' && isGenerated(part, section) && !isPublished(part, section);
+    part.kind === 'fresh' &&
+    isGenerated(part, section) &&
+    !isCaptured(part, section) &&
+    !isPublished(part, section);
   if (somePart(section.keyState.key, isPrivate, distinctInputs))
     reportOrder(section, { defect: 'privateKey', site: acquireSite(section.keyState) });
 }
@@ -52,6 +56,16 @@ function isGenerated({ created, site, source }: Fresh, { keyState, baselineTrace
     return false;
   return !isFallback(site, keyState.acquire.callStack);
 }
+
+/** True if a method or a returned function closes over the value. All its callers then ask for the same key. */
+const isCaptured = (fresh: Fresh, { keyState }: Section): boolean =>
+  callStack(keyState.acquire).some(
+    ({ fn, args, callPath }) =>
+      (fn?.parent.type === 'Property' || fn?.parent.type === 'ReturnStatement') &&
+      ancestorsOf(fn.parent).some(isFunction) &&
+      !fresh.id.includes(callPath) &&
+      !args.some((arg) => someInput(arg, ({ id }) => id === fresh.id)),
+  );
 
 /** In `requestId ?? randomUUID()`, requests without an id are meant not to contend. */
 function isFallback(site: Node, acquires: readonly Node[]): boolean {

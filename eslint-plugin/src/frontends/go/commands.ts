@@ -1,7 +1,7 @@
 /** Lowers client calls to the Redis commands that they send. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { resolveValue, fieldsIn } from './definitions.js';
+import { definitionOf, resolveValue, fieldsIn } from './definitions.js';
 import {
   BUILDER,
   COMMANDS,
@@ -116,7 +116,7 @@ function lowerNamedCommand(
       failsOnNil: false,
     };
   const isScript = command.name === 'eval';
-  const sent = nameOf(command, args, on, call);
+  const sent = nameOf(command, args, on, call, file);
   // A wrapper's TTL has an unknown unit.
   const parts = sent === 'setnx' ? [0, 1, 2] : command.parts;
   const words = isScript
@@ -154,7 +154,14 @@ const all = (nodes: readonly Syntax[], file: GoFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));
 
 /** SETNX without a TTL returns a number, and so may a wrapper's. */
-function nameOf({ name, parts }: Command, args: readonly Syntax[], on: Syntax, call: Syntax): string {
+function nameOf(
+  { name, parts }: Command,
+  args: readonly Syntax[],
+  on: Syntax,
+  call: Syntax,
+  file: GoFile,
+): string {
+  if (name === 'pexpire' && !/\.PExpire/i.test(call.text) && countsSeconds(args[1], file)) return 'expire';
   if (name === 'delete' && /redis|rdb|cache|client|valkey/i.test(on.text)) return 'del';
   const holder = call.parent?.type === 'expression_list' ? call.parent.parent : null;
   const isWrapper = !!holder && itemsOf(field(holder, 'left')).length > 1;
@@ -206,8 +213,15 @@ function lowerPart(part: Part, args: readonly Syntax[], file: GoFile): Node[] {
       tree.literal(arg, 'PX'),
       tree.literal(arg, Math.ceil(Number(arg.text.replaceAll('_', '')) / 1e6)),
     ];
-  // For a wrapper, it is a number of seconds.
-  return [tree.literal(arg, arg.type === 'int_literal' ? 'EX' : 'PX'), lowerExpression(arg, file)];
+  const isSeconds = arg.type === 'int_literal' || countsSeconds(arg, file);
+  return [tree.literal(arg, isSeconds ? 'EX' : 'PX'), lowerExpression(arg, file)];
+}
+
+/** go-redis takes a `time.Duration`. An integer TTL goes to go-zero, GoFrame or a wrapper, which read seconds. */
+function countsSeconds(ttl: Syntax | undefined, file: GoFile): boolean {
+  if (!ttl) return false;
+  if (ttl.type === 'int_literal') return !file.imports.some(({ path }) => path.includes('go-redis'));
+  return /^u?int(?:32|64)?$/.test(definitionOf(ttl, file)?.type ?? '');
 }
 
 /** `redis.SetArgs{Mode: "NX", TTL: ttl}` */

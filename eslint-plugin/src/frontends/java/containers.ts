@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
-import { declaredType, type JavaFile } from './file.js';
+import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
 
 const LIST = /^(?:Array|Linked)?List$/;
 const MAP = /^(?:Concurrent|Linked)?(?:Hash)?Map$/;
@@ -37,7 +37,8 @@ export function lowerContainerCall(at: Syntax, on: Syntax, name: string, file: J
       operator: '??',
       right: lowerExpression(first, file),
     });
-  if (name === 'add' && LIST.test(type))
+  // Declared types are indexed by name for the whole file, where `args` may also be the parameter of `main`.
+  if (name === 'add' && (LIST.test(type) || LIST.test(plainType(field(initializerOf(on) ?? on, 'type')))))
     return tree.call(at, tree.member(at, value(), 'push'), [lowerExpression(first, file)]);
   // `tokens.get(key)` sends no GET.
   const isContainer =

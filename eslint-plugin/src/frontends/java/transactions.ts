@@ -1,9 +1,9 @@
 /** Lowers Spring and Lettuce transactions and pipelines, in which the client itself queues commands. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../types.js';
-import { argumentsOf, closest } from '../syntax.js';
+import { argumentsOf, closest, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
-import type { JavaFile } from './file.js';
+import { declaredType, initializerOf, type JavaFile } from './file.js';
 
 const OPENS = /[\n;{][ \t]*[\w.]+\.multi\(\);/g;
 
@@ -30,6 +30,13 @@ export function lowerTransaction(call: Syntax, client: Syntax, method: string, f
 
 /** The receiver of a command: the queue between `multi()` and `exec()`, otherwise the client. */
 export function receiverOf(call: Syntax, client: Syntax, file: JavaFile): Node {
+  // A `Jedis` is not thread-safe, so a request that has one in a local variable has it to itself.
+  if (
+    field(call, 'name')?.text === 'watch' &&
+    declaredType(client, file) === 'Jedis' &&
+    initializerOf(client)
+  )
+    return file.tree.send(call, lowerExpression(client, file), 'duplicate', []);
   const before = file.tree.text.slice(
     (closest(call, ['method_declaration']) ?? call).startIndex,
     call.startIndex,
