@@ -15,7 +15,7 @@ const IMMUTABLE: ReadonlySet<Value['kind']> = new Set(['constant', 'template', '
 
 export class Files {
   private readonly found = new Map<string, SourceFile | null>();
-  private readonly tags = new Map<string, string>();
+  private tags = new Map<string, string>();
   private readonly exports = new Map<string, Value>();
   /** For each specifier that led to no file, the files that import it. */
   private readonly importers = new Map<string, string[]>();
@@ -44,6 +44,11 @@ export class Files {
     const tag = this.tags.get(path) ?? (this.tags.size === 0 ? '' : `${this.tags.size}:`);
     this.tags.set(path, tag);
     return tag;
+  }
+
+  /** Gives values the same ids as in another analysis of the project, whatever the order in which files load. */
+  shareTags(other: Files): void {
+    this.tags = other.tags;
   }
 
   /** Loads an export once if it is immutable, and otherwise in every run. */

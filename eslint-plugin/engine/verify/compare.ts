@@ -71,9 +71,11 @@ export class PathComparison {
     const own = trace.commands.filter((command) => this.isOnLock(command));
     const keyState = own.flatMap(({ effects }) => effects).find(({ kind }) => kind === 'acquire')?.keyState;
     const acquire = keyState?.acquire;
+    // After a check, a plain SET takes the place of the acquire.
+    const start = acquire ?? own.find(({ effects }) => effects.some(({ kind }) => kind === 'write'));
     const later = own.filter(
       (command) =>
-        command.number > (acquire?.number ?? -1) &&
+        command.number > (start?.number ?? -1) &&
         !command.effects.some((effect) => keyState && isPartOfAcquire({ command, effect }, keyState)),
     );
     // A request that could not acquire does not go on to release.
@@ -113,20 +115,13 @@ export class PathComparison {
       if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
       return [
         {
-          effect:
-            `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`.replaceAll(
-              MODULE_NUMBER,
-              '',
-            ),
+          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
           held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
         },
       ];
     });
   }
 }
-
-/** Modules are numbered in the order of loading, which differs between two analyses. */
-const MODULE_NUMBER = /(?<=‹)\d+(?=:[@>])/g;
 
 const FIRST_FAULT_AFTER_WORK = 2;
 

@@ -65,6 +65,8 @@ export class FixVerifier {
     this.analysis = analysis;
     this.fixed = fixed;
     this.context = createContext(fixed.program, host);
+    const [original] = [...analysis.traces, ...analysis.findings.map(({ baselineTrace }) => baselineTrace)];
+    if (original) this.context.files.shareTags(original.context.files);
     this.entries = listEntries(this.context);
   }
 

@@ -297,6 +297,19 @@ describe('the result', () => {
     expect(files['run.ts']).toContain('await releaseLease(lease);');
   });
 
+  test.each([
+    ['a check and a plain SET', "if (await redis.get(key)) return;\n  await redis.set(key, '1', 'EX', 30);"],
+    [
+      'SETNX and an EXPIRE whose error is swallowed',
+      "if (!(await redis.setnx(key, '1'))) return;\n  try {\n    await redis.expire(key, 30);\n  } catch {}",
+    ],
+  ])('is the usual lease for %s', async (_, acquire) => {
+    const [usual, fixed] = await Promise.all(
+      [local(), local().replace(/if \(!\(await.*/, acquire)].map((code) => fixAll({ 'run.ts': code })),
+    );
+    expect(fixed).toEqual(usual);
+  });
+
   test('can be withLock', async () => {
     const { files, applied } = await fixProject({ 'run.ts': local() }, true);
     expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);

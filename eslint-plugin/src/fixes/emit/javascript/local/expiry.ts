@@ -79,13 +79,15 @@ export function mergeExpiry(acquire: Act, { command, call, isSentElsewhere }: Ac
   return draft && { ...draft, edits: [...draft.edits, removeExpire(statement, acquire.call)] };
 }
 
-/** Also removes the `if`, `else` or `finally` that held nothing else. */
+/** Also removes the `if`, `else`, `try` or `finally` that held nothing else. */
 function removeExpire(statement: Node, acquire: Node): DraftEdit {
   const siblings = statementsIn(statement.parent);
   const branch = siblings?.length === 1 ? statement.parent : statement;
   const owner = branch?.parent;
   if (owner?.type === 'TryStatement' && owner.finalizer === branch && owner.handler)
     return replaceRange(owner, [owner.handler.range[1], owner.range[1]], '');
+  if (owner?.type === 'TryStatement' && owner.block === branch)
+    return owner.finalizer ? decline('largerEdit', owner) : removeExpire(owner, acquire);
   if (owner?.type === 'IfStatement' && owner.alternate === branch)
     return replaceRange(owner, [owner.consequent.range[1], owner.range[1]], '');
   if (
