@@ -155,8 +155,8 @@ export const CHANGES = {
     zh: '出错或提前退出时也会释放锁',
   },
   releasesTwice: {
-    en: 'The finally block releases the lock again, and then reports it as lost',
-    zh: 'finally 会再次释放这把锁，并把它报告为已丢失',
+    en: 'The lock is released a second time, which reports it as lost',
+    zh: '这把锁会被释放两次，第二次会被报告为已丢失',
   },
   renews: {
     en: 'The lease is renewed during the work, and losing it throws',

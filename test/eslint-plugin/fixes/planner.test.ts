@@ -310,6 +310,64 @@ describe('the result', () => {
     expect(fixed).toEqual(usual);
   });
 
+  const SECTION = "if (!(await redis.set('stock:lock', owner, 'EX', 30, 'NX')))";
+  test.each([
+    [
+      'callbacks that run at once',
+      `await Promise.all(jobs.map(async (job) => {\n${SECTION} return;\ntry {\nawait ship(job);\n} finally {\nawait redis.del('stock:lock');\n}\n}));`,
+    ],
+    [
+      'a loop that does not wait for its work',
+      `for (const job of jobs) {\n${SECTION} continue;\nvoid ship(job).finally(() => redis.del('stock:lock'));\n}`,
+    ],
+  ])('has a token per iteration in %s', async (_, loop) => {
+    const code = `${CLIENT}export async function run(jobs) {\nconst owner = String(Date.now());\n${loop}\n}\n`;
+    const { 'run.js': text } = await fixAll({ 'run.js': code });
+    expect(text).toMatch(
+      /job\b.*\{\nconst token = randomUUID\(\);\nif \(!\(await redis.set\('stock:lock', token,/,
+    );
+  });
+
+  test('keeps no token in an object that several callbacks share', async () => {
+    const { 'run.js': text } = await fixAll({
+      'run.js': `${CLIENT}class Mutex {
+  async lock() {
+    return (await redis.set('stock:lock', '1', 'EX', 30, 'NX')) === 'OK';
+  }
+  async unlock() {
+    await redis.del('stock:lock');
+  }
+}
+export function run(jobs) {
+  const mutex = new Mutex();
+  jobs.forEach(async (job) => {
+    if (!(await mutex.lock())) return;
+    await ship(job);
+    await mutex.unlock();
+  });
+}
+`,
+    });
+    expect(text).toContain('await mutex.unlock(token);');
+  });
+
+  test('throws no error into the handler of work that has succeeded', async () => {
+    const code = local({ release: 'clearInterval(timer);\n    await redis.del(key);' })
+      .replace('try {', 'const timer = setInterval(() => redis.expire(key, 30), 10_000);\n  try {')
+      .replace('} finally', '} catch {\n    await refund(id);\n  } finally');
+    const { 'run.ts': text } = (await fixProject({ 'run.ts': code })).files;
+    expect(text).toContain('renewLease(redis, key, token, 30000)');
+    expect(text).not.toContain('throw new');
+  });
+
+  test('leaves a semicolon that protects the next line', async () => {
+    const code = local({ release: 'await redis.del(key);\n    #[id].forEach(done);' })
+      .replaceAll(';', '')
+      .replace('#', ';');
+    const { 'run.ts': text } = await fixAll({ 'run.ts': code });
+    expect(text).toContain('await releaseLease(lease)\n    ;[id].forEach(done)');
+  });
+
   test('can be withLock', async () => {
     const { files, applied } = await fixProject({ 'run.ts': local() }, true);
     expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);
@@ -438,6 +496,16 @@ ${code}
         ),
       },
       'around it',
+    ],
+    [
+      'a release on two events of one response',
+      {
+        'run.ts': local().replace(
+          /try \{[^]*/,
+          "const release = () => redis.del(key);\n  response.on('finish', release).on('close', release);\n  next();\n}\n",
+        ),
+      },
+      'a second time',
     ],
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],

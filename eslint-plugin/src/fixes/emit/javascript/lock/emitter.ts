@@ -16,6 +16,7 @@ import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
 import { makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
+import { sharesValue } from './overlap.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
 import { Threading } from './threading.js';
 import { isRecord, type TokenPlan } from './token.js';
@@ -37,7 +38,10 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     this.sites = selectSites(this.all, reported);
     this.reported = reported;
     this.isUnique =
-      isUnique && !this.sites.some(({ use }) => use.value && constantValueOf(use.value) !== null);
+      isUnique &&
+      !this.sites.some(
+        (site) => (site.use.value && constantValueOf(site.use.value) !== null) || sharesValue(site),
+      );
     const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
     this.uses = [
       ...this.sites.map(({ use }) => use),

@@ -27,12 +27,14 @@ import {
   textOf,
 } from '../flow/workspace.js';
 import { insertAfter, insertBefore, lines, replace } from '../text/edits.js';
+import { isSharedByIterations, sharesValue } from './overlap.js';
 import { isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { existingRef, isString, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 
 /** @param isUnique whether the stored value already differs between acquisitions */
 export function carryExisting(sites: readonly Site[], isUnique: boolean): TokenPlan | null {
+  if (sites.some(sharesValue)) return null;
   const plan = new TokenPlan();
   const owner = perAcquisitionClass(sites);
   const acquires = sites.filter(isAcquire).map(({ use }) => use);
@@ -188,7 +190,12 @@ function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
   const usesOwnObject = (site: Site): boolean => {
     const receiver = site.inner && calledOn(site.call);
     if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
-      return !!receiver && (isAcquire(site) ? isFreshObject(receiver, site.call) : site.partners.length > 0);
+      return (
+        !!receiver &&
+        (isAcquire(site)
+          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
+          : site.partners.length > 0)
+      );
     const isMethod =
       functionsAround(site.call).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent.type ===
       'MethodDefinition';

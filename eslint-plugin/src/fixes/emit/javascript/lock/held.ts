@@ -1,6 +1,7 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
-import { leaves } from '../../../../syntax/ast.js';
+import { calleeName, functionOf, leaves, parentOf, stringValue } from '../../../../syntax/ast.js';
 import type { CallExpression, Node } from '../../../../types.js';
+import { referencesTo } from '../flow/references.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../flow/replies.js';
 import { ancestorsOf, bindingOf, decline, isWithin, nodesIn } from '../flow/workspace.js';
 import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
@@ -47,11 +48,33 @@ const isAssignedAfter = (name: Node, { range: [start] }: Node): boolean =>
     (reference) => reference.isWrite() && !reference.init && reference.identifier.range[0] >= start,
   );
 
-/** True if a `finally` around this release repeats it, under no condition that the release changes. */
+/** True if a request sends this release twice, so that the second would report a lost lease. */
 export function isReleasedAgain(site: Site): boolean {
   const releases = site.partners
     .flatMap(({ partners }) => partners)
     .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+  const events = new Set(releases.flatMap(({ call }) => listUnguardedEvents(call)));
+  // A stream emits `close` after its `finish`, `end` or `error`.
+  return (events.has('close') && events.size > 1) || isRepeatedInFinally(site, releases);
+}
+
+/** The events whose listeners run the release, unless a condition may skip it. */
+function listUnguardedEvents(release: Node): string[] {
+  const fn = functionOf(release);
+  const isGuarded = [release, ...ancestorsOf(release)].some(
+    (node) => fn && isWithin(node, fn.body) && conditionsOf(node).length > 0,
+  );
+  if (!fn || isGuarded) return [];
+  return [fn, ...referencesTo(fn)].flatMap((listener) => {
+    const call = parentOf(listener);
+    return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
+      ? (stringValue(call.arguments[0]) ?? [])
+      : [];
+  });
+}
+
+/** True if a `finally` around this release repeats it, under no condition that the release changes. */
+function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
   return ancestorsOf(site.call).some((region) => {
     const finalizer = region.type === 'TryStatement' && region.finalizer;
     if (!finalizer || isWithin(site.call, finalizer)) return false;

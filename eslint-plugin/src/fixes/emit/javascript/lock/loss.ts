@@ -89,7 +89,8 @@ export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null 
   if (!isTimed && !swallowing) return { statement: fail, edits: [], throws: true };
   const work = swallowing ?? findWorkBesideTimer(renewal);
   const start = work && firstCommonStatement([work, renewal]);
-  if (!work || !start?.parent) return null;
+  // A handler would take the error for a failure of the work, which has succeeded by then.
+  if (!work || !start?.parent || (!swallowing && work.handler)) return null;
   const flag = names.declare(start.parent, 'isLost');
   const check = `if (${flag}) ${fail}`;
   const edits = swallowing ? [insertAfter(swallowing, check)] : checkAtEnd(names, work.block, check);

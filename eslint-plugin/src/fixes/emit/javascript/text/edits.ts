@@ -86,9 +86,19 @@ export const insertAt = (at: Node, offset: number, code: string): DraftEdit =>
 export const prepend = (node: Node, code: string): DraftEdit => insertAt(node, node.range[0], code);
 export const append = (node: Node, code: string): DraftEdit => insertAt(node, node.range[1], code);
 
+/** In code without semicolons, the one in `;[a, b].forEach(…)` ends the previous statement but belongs to the next line. */
+function ownRange(node: Node): Range {
+  const source = sourceOf(node);
+  const last = source.text[node.range[1] - 1] === ';' ? source.getLastToken(node) : null;
+  const previous = last && source.getTokenBefore(last);
+  return previous && last.loc.start.line > previous.loc.end.line
+    ? [node.range[0], previous.range[1]]
+    : node.range;
+}
+
 export function replace(node: Node, code: string): DraftEdit {
   const isShorthand = node.parent?.type === 'Property' && node.parent.shorthand && code !== textOf(node);
-  return replaceRange(node, node.range, isShorthand ? `${textOf(node)}: ${code}` : code);
+  return replaceRange(node, ownRange(node), isShorthand ? `${textOf(node)}: ${code}` : code);
 }
 
 /** Replaces an expression by one of lower precedence. */
@@ -121,7 +131,7 @@ export const insertBefore = (statement: Node, code: string): DraftEdit =>
 export const insertAfter = (statement: Node, code: string): DraftEdit =>
   insertAt(
     statement,
-    endOfLine(sourceOf(statement), statement.range[1]) ?? statement.range[1],
+    endOfLine(sourceOf(statement), ownRange(statement)[1]) ?? ownRange(statement)[1],
     lines('', code),
   );
 
@@ -138,16 +148,17 @@ export function replaceStatement(statement: Node, code: string): DraftEdit {
     return replace(parent, braced.trimStart());
   if (siblings || !(code.includes(BREAK) || code.startsWith('if '))) return replace(statement, code);
   const start = sourceOf(statement).getTokenBefore(statement)?.range[1] ?? statement.range[0];
-  return replaceRange(parent, [start, statement.range[1]], braced);
+  return replaceRange(parent, [start, ownRange(statement)[1]], braced);
 }
 
 /** Removes a statement with its line, and a blank line that would be left over. */
 export function removeStatement(statement: Node, from = statement.range[0]): DraftEdit {
   const { text } = sourceOf(statement);
-  const [above, below] = [text.slice(0, from), text.slice(statement.range[1])];
+  const [, to] = ownRange(statement);
+  const [above, below] = [text.slice(0, from), text.slice(to)];
   const start = above.lastIndexOf('\n') + 1;
   const [rest = '', lineEnd, blank = ''] = /^[ \t]*(\r?\n)?([ \t]*\r?\n)?/.exec(below) ?? [];
-  const end = statement.range[1] + rest.length - blank.length;
+  const end = to + rest.length - blank.length;
   if (above.slice(start).trim() !== '')
     return replaceRange(statement, [from, end - (lineEnd?.length ?? 0)], '');
   if (!lineEnd) return replaceRange(statement, [from, end], '');
