@@ -477,3 +477,30 @@ export async function play(game, token, work) {
 }`;
   expect(reportsOn('play.js', text)).toEqual(['5 blindRenew']);
 });
+
+test.each([
+  [
+    'an import that is exported again',
+    "import { enter } from './locks';",
+    "import { enter } from './redis-lock'; export { enter };",
+  ],
+  [
+    'module.exports',
+    "const { enter } = require('./locks');",
+    "const { enter } = require('./redis-lock'); module.exports = { enter };",
+  ],
+  ['import = require', "import helper = require('./redis-lock'); const { enter } = helper;", ''],
+  ['a dynamic import', "const { enter } = await import('./redis-lock');", ''],
+])('follows a helper through %s', (_, line, barrel) => {
+  write('redis-lock.ts', HELPER);
+  write('locks.ts', barrel);
+  expect(reportsOn('game.ts', finishing(line))).toEqual(BLIND);
+});
+
+test('options that an unreadable module supplies may include NX', () => {
+  const text = finishing("import { OPTIONS } from './missing';").replace(
+    'enter(key)',
+    'redis.set(key, crypto.randomUUID(), ...OPTIONS)',
+  );
+  expect(reportsOn('game.ts', text.replace('`game:', '`game:lock:'))).toEqual(BLIND);
+});

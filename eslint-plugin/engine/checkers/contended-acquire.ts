@@ -34,7 +34,8 @@ export function checkContendedAcquire(lock: LockContext): void {
     isReentry(lock) ||
     contended.replyEscapes ||
     isCalledExternally(keyState.acquire) ||
-    isWokenExternally(lock)
+    isWokenExternally(lock) ||
+    spreadsUnknownOptions(keyState.acquire)
   )
     return;
   const { acquire } = keyState;
@@ -172,3 +173,11 @@ function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => bool
     return !isWrong(other) && !(isWrong === hasDefect && isCacheHit(branch, other.contended.trace));
   });
 }
+
+/** The options in `set(key, token, ...OPTIONS)` may include NX. */
+const spreadsUnknownOptions = ({ site, args, effects }: Command): boolean =>
+  site.type === 'CallExpression' &&
+  site.arguments.at(-1)?.type === 'SpreadElement' &&
+  args.at(-1)?.kind === 'unknown' &&
+  args.at(-2)?.kind !== 'constant' &&
+  effects.some(({ kind }) => kind === 'write');

@@ -62,10 +62,7 @@ function declarationsIn(node: Node): (readonly [string, Declaration])[] {
     case 'TSImportEqualsDeclaration': {
       if (node.moduleReference.type !== 'TSExternalModuleReference') return [];
       return [
-        [
-          node.id.name,
-          { type: 'Import', source: keyName(node.moduleReference.expression), imported: 'default' },
-        ],
+        [node.id.name, { type: 'Import', source: keyName(node.moduleReference.expression), imported: '*' }],
       ];
     }
     default:

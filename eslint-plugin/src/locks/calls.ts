@@ -40,6 +40,13 @@ export interface Act extends KeyNames {
 
 type MutableCall = { -readonly [Member in keyof Act]: Act[Member] };
 
+const isTtl = (argument: Node): boolean =>
+  argument.type === 'Literal' ||
+  argument.type === 'BinaryExpression' ||
+  /ttl|expir|timeout|duration|ms$/i.test(
+    argument.type === 'Identifier' ? argument.name : (propertyName(argument) ?? ''),
+  );
+
 export class CallDescriber {
   private readonly file: FileFacts;
   private readonly host: Host;
@@ -112,6 +119,9 @@ export class CallDescriber {
       if (key) return key;
     }
     const [first, second] = call.arguments;
+    // The only argument of `lock.extend(8000)` is a TTL.
+    const renews = sent.some(({ effects }) => effects.some(({ kind }) => kind === 'extend'));
+    if (renews && !second && calledOn(call) && first && isTtl(first)) return null;
     // `release(client, lease)`
     const skipsClient = second && first?.type === 'Identifier' && isClientName(first.name);
     const argument = call.arguments[written?.op === 'script' ? 2 : skipsClient ? 1 : 0] ?? null;

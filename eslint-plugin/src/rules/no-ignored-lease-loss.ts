@@ -69,9 +69,9 @@ export default defineRule<MessageId>({
     for (const { act, lock, finding } of locks.told('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    const unawaited = orderingProblems(locks, 'unawaitedWork').filter(
-      ({ node }) => options.checkDetachedWork === true || isReturned(node),
-    );
+    const unawaited = orderingProblems(locks, 'unawaitedWork')
+      .map((problem) => ({ ...problem, node: returnedChain(problem.node) ?? problem.node }))
+      .filter(({ node }) => options.checkDetachedWork === true || isReturned(node));
     for (const problem of unawaited) {
       const messageId = isReturned(problem.node) ? 'earlyRelease' : 'unawaitedWork';
       report({ ...problem, messageId, data: { ...problem.data, what: problem.data.key } });
@@ -101,3 +101,10 @@ export default defineRule<MessageId>({
 });
 
 const isReturned = ({ parent }: Node): boolean => parent?.type === 'ReturnStatement';
+
+/** The whole of `return work().then(…)`, for the call that starts it. */
+function returnedChain(node: Node): Node | null {
+  if (isReturned(node)) return node;
+  const call = node.parent?.type === 'MemberExpression' ? node.parent.parent : null;
+  return call?.type === 'CallExpression' ? returnedChain(call) : null;
+}

@@ -1,7 +1,7 @@
 /** Work that a `finally` does not wait for. */
 import type { CallExpression, Node, SourceCode, TSESTree } from '../types.js';
 import { annotationOf } from './annotations.js';
-import { contains, functionOf, isFunction, parentOf, unwrap, walk } from './ast.js';
+import { contains, functionOf, isFunction, parentOf, propertyName, unwrap, walk } from './ast.js';
 import { calledFunction } from './values.js';
 
 /** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */
@@ -24,13 +24,14 @@ function triedBefore(node: Node): TSESTree.BlockStatement | null {
   return null;
 }
 
-/** True if the call receives an async function or calls one. */
+/** True if the call receives an async function, calls one, or continues a promise chain. */
 function isAsync(sourceCode: SourceCode, { callee, arguments: args }: CallExpression): boolean {
   const called = calledFunction(sourceCode, callee);
   const type = annotationOf(sourceCode, unwrap(callee));
   return (
     args.some((arg) => isFunction(arg) && arg.async) ||
     called?.async === true ||
+    /^(?:then|catch|finally)$/.test(propertyName(callee) ?? '') ||
     (type?.type === 'TSFunctionType' && /^: Promise\b/.test(sourceCode.getText(type.returnType)))
   );
 }

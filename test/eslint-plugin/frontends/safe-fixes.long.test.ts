@@ -17,7 +17,7 @@ describe.each([
   });
 });
 
-const GO_END = '\n\twork()\n\treturn rdb.Del(ctx, key).Err()';
+const GO_END = '\n\twork()\n\treturn rdb.Del(context.Background(), key).Err()';
 const PYTHON_END = '\n    work()\n    r.delete(key)';
 const PYTHON_LOCK = pythonJob(pythonAcquire() + PYTHON_END);
 const named = (programs: typeof GO_PROGRAMS, word: string): string =>
@@ -76,7 +76,10 @@ test.each<[string, string, Record<string, string>]>([
   [
     'another file calls the release function',
     'callersToken',
-    { 'job.go': named(GO_PROGRAMS, 'unexported'), 'stop.go': 'package main\n\nvar stop = unlock\n' },
+    {
+      'job.go': named(GO_PROGRAMS, 'unexported').replace('Del(ctx', 'Del(context.Background()'),
+      'stop.go': 'package main\n\nvar stop = unlock\n',
+    },
   ],
   [
     'a variable would become unused',

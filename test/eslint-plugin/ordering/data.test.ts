@@ -253,3 +253,13 @@ test('recommended reports returned work, and leaves detached work to strict', as
   expect(await openProgram(code, {}).findings('main.ts')).toEqual(['12 earlyRelease']);
   expect(await openProgram(code).findings('main.ts')).toEqual(['11 unawaitedWork', '12 earlyRelease']);
 });
+
+expectReports('no-ignored-lease-loss', {
+  'a promise chain that is returned past the release': `
+    const lock = await redlock.acquire([key], 8000);
+    try {
+      return mail.run(id).then(() => amount); // ! earlyRelease
+    } finally {
+      await lock.release();
+    }`,
+});

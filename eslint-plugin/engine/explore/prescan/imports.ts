@@ -3,7 +3,7 @@ import { keyName } from '../../interpreter/classes.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { importedName } from '../../interpreter/top-level.js';
 import { isLibrary } from '../../knowledge/libraries.js';
-import { calledName, lastName, propertyName, type Program, type TSESTree } from '../../syntax.js';
+import { calledName, lastName, propertyName, type Node, type Program, type TSESTree } from '../../syntax.js';
 import type { Host } from '../trace.js';
 import { prescan, prescanWith } from './index.js';
 import { rolesOf, type CallRole, type CallRoles } from './roles.js';
@@ -32,6 +32,10 @@ export function createLinker({
       for (const [name, role] of [...link(file, depth + 1), ...prescan(file.program).helpers])
         (isReexport ? reexported : imported).set(aliases.get(name) ?? name, role);
     }
+    for (const [local, exported] of imported.size > 0 ? exportedNames(program) : []) {
+      const role = imported.get(local);
+      if (role) reexported.set(exported, role);
+    }
     prescanWith(program, {
       roles: new Map([...imported, ...configured]),
       hasLockKeys: !!names.lockKeys?.length,
@@ -52,6 +56,8 @@ interface Import {
 const importsOf = ({ body }: Program): Import[] =>
   body.flatMap((statement) => {
     if (statement.type === 'VariableDeclaration') return statement.declarations.flatMap(requiredBy);
+    if (statement.type === 'TSImportEqualsDeclaration' && 'expression' in statement.moduleReference)
+      return bind(statement.id, statement.moduleReference.expression);
     if (!('source' in statement) || !statement.source) return [];
     const aliases = new Map('specifiers' in statement ? statement.specifiers.map(aliasOf) : []);
     return { source: statement.source.value, aliases, isReexport: statement.type !== 'ImportDeclaration' };
@@ -63,10 +69,29 @@ function aliasOf(specifier: TSESTree.ImportClause | TSESTree.ExportSpecifier): [
 }
 
 function requiredBy({ id, init }: TSESTree.VariableDeclarator): Import[] {
-  const [source] = init?.type === 'CallExpression' && calledName(init) === 'require' ? init.arguments : [];
+  const loaded = init?.type === 'AwaitExpression' ? init.argument : init;
+  if (loaded?.type === 'ImportExpression') return bind(id, loaded.source);
+  return init?.type === 'CallExpression' && calledName(init) === 'require' ? bind(id, init.arguments[0]) : [];
+}
+
+/** The import of a whole module into a variable or a pattern. */
+function bind(id: Node, source: Node | undefined): Import[] {
   if (source?.type !== 'Literal') return [];
   const aliases = new Map([['default', lastName(id)]]);
   for (const property of id.type === 'ObjectPattern' ? id.properties : [])
     if (property.type === 'Property') aliases.set(propertyName(property), lastName(property.value));
   return [{ source: String(source.value), aliases, isReexport: false }];
 }
+
+/** The local and the exported name of each entry in `export { … }` and `module.exports = { … }`. */
+const exportedNames = ({ body }: Program): [string, string][] =>
+  body.flatMap((statement) => {
+    if (statement.type === 'ExportNamedDeclaration' && !statement.source)
+      return statement.specifiers.map(aliasOf);
+    const assignment = statement.type === 'ExpressionStatement' ? statement.expression : null;
+    if (assignment?.type !== 'AssignmentExpression' || lastName(assignment.left) !== 'exports') return [];
+    const properties = assignment.right.type === 'ObjectExpression' ? assignment.right.properties : [];
+    return properties.flatMap((property): [string, string][] =>
+      property.type === 'Property' ? [[lastName(property.value), propertyName(property)]] : [],
+    );
+  });

@@ -93,7 +93,8 @@ export const GO_PROGRAMS: readonly Program[] = [
 	return nil`,
       SCRIPT,
     ),
-    fixed: 'if n, err := unlock.Run(ctx, rdb, []string{key}, token).Int(); err != nil || n == 0 {',
+    fixed:
+      'if n, err := unlock.Run(context.WithoutCancel(ctx), rdb, []string{key}, token).Int(); err != nil || n == 0 {',
   },
   {
     name: 'unexported acquire and release functions',
