@@ -29,6 +29,8 @@ import type { LuaKeys } from './template.js';
 const FOREIGN_HOLDER_MS = 60_000;
 /** How long all clients poll after a failed attempt of a poller. */
 const POLLER_MS = 1_000;
+/** An open handover pops no entry, so it shortens the queue's TTL. Live waiters restore it; crashed ones stop causing a backoff. */
+const OPEN_QUEUE_TTL_MS = 500;
 
 const readState = ({ queue }: LuaKeys): string => `
   local state = redis.pcall('get', ${queue})
@@ -94,7 +96,9 @@ export const handOver = (keys: LuaKeys): string => `
     if state == 'poll!' or state and string.find(state, '^%-.*!') or ${hasLegacyPoller(keys)} then
       reply = ${RELEASED_TO_POLLERS}
     elseif not state and ARGV[2] == 'open' then
-      if redis.pcall('exists', ${keys.queue}) == 1 then reply = ${RELEASED_TO_POLLERS} end
+      local ttl = redis.call('pttl', ${keys.queue})
+      if ttl > 0 then reply = ${RELEASED_TO_POLLERS} end
+      if ttl > ${OPEN_QUEUE_TTL_MS} then redis.call('pexpire', ${keys.queue}, ${OPEN_QUEUE_TTL_MS}) end
     elseif not state then
       repeat
         local channel = redis.pcall('zpopmin', ${keys.queue})[1]
