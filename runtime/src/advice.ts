@@ -1,5 +1,6 @@
 /** Derives a TTL from measured holds. */
 import { checkMs, SHORTEST_TTL_MS } from './arguments.js';
+import { marginOf } from './deadline.js';
 import { START_MS, type LockStats } from './metrics.js';
 
 export interface AdviceOptions {
@@ -91,7 +92,9 @@ export function advise(stats: AdviceStats, { commitMs }: AdviceOptions = {}): Tt
     pauseMarginMs: stats.pauseMs?.p99 ?? 0,
   };
   const { holdP99Ms, commitMarginMs, pauseMarginMs } = basis;
-  const ttlMs = roundUp(holdP99Ms + roundTripMs + commitMarginMs + pauseMarginMs);
+  const neededMs = holdP99Ms + roundTripMs + commitMarginMs + pauseMarginMs;
+  // A lease ends a margin before its TTL does.
+  const ttlMs = roundUp(neededMs + marginOf(roundUp(neededMs)));
   return { ttlMs, holds, basis, warnings };
 }
 

@@ -1,7 +1,7 @@
 /** The time until which a lease can be trusted, whatever the network does. */
 
 /** The part of a TTL that is not trusted, to allow for clock drift and for the work to react. */
-const marginOf = (ttlMs: number): number => Math.max(25, ttlMs * 0.01);
+export const marginOf = (ttlMs: number): number => Math.max(25, ttlMs * 0.01);
 
 /** @param start a time before the command was sent; the server's TTL starts later */
 export const deadlineOf = (start: number, ttlMs: number): number => start + ttlMs - marginOf(ttlMs);

@@ -54,7 +54,7 @@ test('kinds of locks have advice of their own; lines of a log are understood', a
   const [order, report] = await advise([...orders, 'no event', ...reports], '--commit', '150');
   expect(order).toMatchObject({ kind: 'order:*:lock', ttlMs: 1_500, usedMs: 500, tooShort: true });
   expect(order?.warnings.map(({ code }) => code)).toEqual(['hold-near-ttl', 'hold-over-ttl']);
-  expect(report).toMatchObject({ kind: 'report', ttlMs: 200, usedMs: null, tooShort: false });
+  expect(report).toMatchObject({ kind: 'report', ttlMs: 300, usedMs: null, tooShort: false });
 });
 
 test('the metrics that OpenTelemetry exports to Prometheus', async () => {
@@ -107,6 +107,13 @@ test('holds that the advice would lose are counted', async () => {
   expect(stdout).toMatch(/ttlMs: 100 .*\n! 3 of 500 recorded holds .*\n.*Without renewal, 2500 ms/);
   const metrics = await runOn('hold_seconds_bucket{le="1"} 999\nhold_seconds_bucket{le="+Inf"} 1000');
   expect(metrics.stdout).toContain('Up to 1 of 1000 recorded holds');
+});
+
+test('a lease ends a margin before its TTL, which the advice and the count include', async () => {
+  expect((await runOn(holdLines(30, 90))).stdout).toMatch(/ttlMs: 200 [^!]*$/);
+  expect((await runOn(holdLines(497, 50) + holdLines(3, 90))).stdout).toMatch(
+    /ttlMs: 100 .*\n! 3 of 500 recorded holds .*\n.*Without renewal, 200 ms/,
+  );
 });
 
 test.each([

@@ -2,6 +2,7 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { advise, type AdviceStats, type TtlAdvice } from '../../advice.js';
+import { deadlineOf } from '../../deadline.js';
 import { defineCommand, EXIT, Problem, type Call } from '../command.js';
 import { writeInto } from '../project.js';
 import { singleLine } from '../terminal.js';
@@ -25,7 +26,7 @@ interface Advised {
   /** Without renewals, the TTL in use ends before the work does. */
   readonly tooShort: boolean;
   readonly advice: TtlAdvice;
-  /** How many recorded holds exceed the advised TTL, and the TTL that covers them all. */
+  /** How many recorded holds outlast a lease with the advised TTL, and the TTL that covers them all. */
   readonly coverage: { readonly holdsOverAdvice: number; readonly coveringTtlMs: number | null };
   /** Only the bucket of some holds is known. */
   readonly isBucketed: boolean;
@@ -93,7 +94,7 @@ function adviseFor(kind: string, record: LockRecord, commitMs: number | undefine
   const advice = adviseFinite(stats, commitMs);
   const worstCase = { ...stats, holdMs: stats.holdMs && { ...stats.holdMs, p99: stats.holdMs.max } };
   const coverage = {
-    holdsOverAdvice: record.holds.countAbove(advice.ttlMs ?? Infinity),
+    holdsOverAdvice: advice.ttlMs === null ? 0 : record.holds.countAbove(deadlineOf(0, advice.ttlMs)),
     coveringTtlMs: adviseFinite(worstCase, commitMs).ttlMs,
   };
   const usedMs = record.ttlMs || null;
