@@ -41,6 +41,22 @@ interface ReservedConnection {
 /** Connections on which a `once` is running. */
 const reserved = new WeakSet<Queryable>();
 
+export const rejectSharedConnection = (): never =>
+  wrongType('db is a client inside a transaction of another once call: pass the Pool, or await each call');
+
+/**
+ * Marks the current transaction as belonging to one `once` call. Two wrappers around one client pass {@link reserveConnection}
+ * together, and only the server can tell that they share a transaction.
+ *
+ * @returns false if another call has marked it
+ */
+export async function markTransaction(connection: Queryable): Promise<boolean> {
+  const { rows } = await connection.query(
+    "select before, set_config('lockproof.once', 'open', true) from (select current_setting('lockproof.once', true) as before offset 0) as old",
+  );
+  return (rows[0] as { before: string | null } | undefined)?.before !== 'open';
+}
+
 /**
  * Reserves a pool connection, or the caller's own client, for a new transaction.
  *
@@ -49,11 +65,7 @@ const reserved = new WeakSet<Queryable>();
 export async function reserveConnection(db: Queryable): Promise<ReservedConnection> {
   const isClient = has(db, 'release') || has(db, 'escapeIdentifier') || 'connectionParameters' in db;
   const { connection, release: checkIn } = isClient ? { connection: db, release: null } : await checkOut(db);
-  if (reserved.has(connection)) {
-    return wrongType(
-      'db is a client inside a transaction of another once call: pass the Pool, or await each call',
-    );
-  }
+  if (reserved.has(connection)) return rejectSharedConnection();
   reserved.add(connection);
   const release = (isBroken: boolean): void => {
     reserved.delete(connection);

@@ -2,6 +2,8 @@
 import { checkMs, checkWork, show, wrongType } from '../arguments.js';
 import {
   checkQueryable,
+  markTransaction,
+  rejectSharedConnection,
   reserveConnection,
   type ConnectionPool,
   type PooledConnection,
@@ -92,6 +94,10 @@ export async function once<T>(
   let broken = true;
   try {
     await connection.query('begin isolation level read committed');
+    if (!(await markTransaction(connection))) {
+      broken = false;
+      return rejectSharedConnection();
+    }
     try {
       const outcome = await claimOrRead(connection, checked, work);
       await connection.query('commit');

@@ -330,6 +330,23 @@ describe.each(['with', 'without'])('on a pg %s getTransactionStatus', (variant) 
     await first;
     expect([await count('orders'), await count('idempotency_records')]).toEqual([1, 1]);
   });
+
+  test('nor do two wrappers around one client', async () => {
+    const client = await connect();
+    const wrap = (): sql.PooledConnection => ({
+      query: (text, values) => client.query(text, values),
+      release: () => undefined,
+    });
+    const failing = once(wrap(), KEY, async (tx) => {
+      await place(tx);
+      await second;
+      throw new Error('declined');
+    });
+    const second = once(wrap(), { key: 'concurrent' }, place).catch(String);
+    await expect(failing).rejects.toThrow('declined');
+    expect(await second).toMatch(/another once call/);
+    expect([await count('orders'), await count('idempotency_records')]).toEqual([0, 0]);
+  });
 });
 
 test('a transaction that was left open on a pool connection is not committed', async () => {
