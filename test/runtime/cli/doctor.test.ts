@@ -93,6 +93,11 @@ test('a URL argument wins over REDIS_URL, and may have a bare percent sign', asy
   expect(await lockproofHere(['doctor', given.url, '--redis', other.url])).toMatchObject({ code: 2 });
 });
 
+test('a user without a password is examined, not the default user', async () => {
+  const { url } = await server('--user', 'shop', 'on', 'nopass', 'allkeys', '+@all', '-evalsha');
+  expect(await examine(url.replace('//', '//shop@'))).toMatchObject({ code: 1 });
+});
+
 test('under an ACL, it agrees with the runtime and names what it could not check', async () => {
   const { url } = await server();
   const admin = new Redis(url);

@@ -75,7 +75,7 @@ export class RedisConnection {
     const { user, password, db } = this.address;
     try {
       // A Sentinel often has no password although its primary does, and it has no databases.
-      if (password)
+      if (user || password)
         await this.#sendIgnoring(
           /without any password|no password is set/,
           'AUTH',
