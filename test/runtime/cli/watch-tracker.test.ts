@@ -92,6 +92,22 @@ test('the same sequence on a key that is filled like a cache is undecided', () =
   expect(measures.undecided).toEqual([{ kind: 'k', count: 1 }]);
 });
 
+test('locks that are held at the same time do not pass for markers', () => {
+  const held = repeat(100, (index) => `A SET job:${index} a NX PX 500`);
+  const releases = repeat(100, (index) => `A DEL job:${index}`);
+  expect(replay([...held, 'C DEL job:20', ...releases]).faults).toEqual(['deleted job:20']);
+  expect(replay([...held, 'C DEL job:20; A DELIFEQ job:20 a']).faults).toEqual(['deleted job:20']);
+});
+
+test('a read before the acquire hides no accident if only holders delete such keys', () => {
+  const accident = 'A GET k; A SET k a NX PX 500; wait; B GET k; B SET k b NX PX 500; A DEL k; B DEL k';
+  const fills = (deleter: string): string[] =>
+    repeat(20, () => `A GET k; A SET k a NX PX 500; ${deleter} DEL k`);
+  expect(replay([accident, ...fills('A')]).faults).toEqual(['deleted k']);
+  expect(replay(repeat(20, () => accident)).faults).toHaveLength(20);
+  expect(replay([accident, ...fills('C')]).faults).toEqual([]);
+});
+
 test('a lease from before the watch is not attributed to a refused client', () => {
   const renew = 'B EVAL s 1 lock b 500; lua GET lock; lua PEXPIRE lock 500';
   expect(replay(['A SET lock a NX PX 500', renew, 'wait; A EVAL s 1 lock a; lua GET lock']).faults).toEqual(

@@ -72,7 +72,7 @@ export class Checker {
     const own = key.lost.findLast(isOwn);
     const suspect = own ? undefined : key.takeSuspect(isOwn);
     if (suspect) {
-      this.#confirmSuspect(key, suspect);
+      this.#confirmSuspect(key, suspect, hasToken);
       return;
     }
     const hold = own ?? key.lost.findLast(isFromPool);
@@ -161,7 +161,8 @@ export class Checker {
     this.#countSuspect(key, suspect, 1);
   }
 
-  #confirmSuspect(key: WatchedKey, suspect: SuspectDelete): void {
+  /** @param hasToken the holder compared its token, which only the holder of a lock does */
+  #confirmSuspect(key: WatchedKey, suspect: SuspectDelete, hasToken: boolean): void {
     const { origin, hold, stale, isFromOtherProgram } = suspect;
     this.#countSuspect(key, suspect, -1);
     this.#measures.get(key.pattern).counts.lost += 1;
@@ -173,10 +174,9 @@ export class Checker {
       stale,
       isConclusive: isFromOtherProgram,
     } as const;
-    if (stale) {
-      this.#settleStale(key, stale, origin);
-      this.#reporter.report(incident);
-    } else this.#reporter.reportUnlessMarker(incident);
+    if (stale) this.#settleStale(key, stale, origin);
+    if (stale || hasToken) this.#reporter.report(incident);
+    else this.#reporter.reportUnlessMarker(incident);
   }
 
   #countSuspect(key: WatchedKey, { stale, isFromOtherProgram }: SuspectDelete, change: 1 | -1): void {

@@ -75,6 +75,11 @@ export class PatternStats {
     return this.counts.released >= NORM * (this.counts.releasedElsewhere + 1);
   }
 
+  /** Any client invalidates a cache entry, whereas only its holder releases a lock. */
+  get isReleasedOnlyByHolders(): boolean {
+    return this.isNormallyReleased && this.counts.releasedInPool + this.counts.releasedElsewhere === 0;
+  }
+
   /** A lightly loaded pool reuses one connection for a long time, so this takes a larger sample. */
   get isReleasedByOwnConnection(): boolean {
     return this.counts.releasedInPool === 0 && this.counts.released >= NORM * NORM;

@@ -24,6 +24,10 @@ export interface Incident {
 const MAX_DEFERRED = 50;
 const LOCK_WORD = /(?<![a-z])(?:(?:red)?locks?|mutex|lease)(?![a-z])|锁/i;
 
+/** A cache is read before it is filled, but so is a lock whose code checks before it acquires. */
+const isFilledLikeCache = ({ hold, stale }: Incident): boolean =>
+  hold.followsMiss && stale?.claim.followsMiss !== false;
+
 class Deferred {
   readonly incidents: Incident[] = [];
 
@@ -59,11 +63,11 @@ export class Reporter {
 
   /** Reports at once, unless this key was filled like a cache. */
   report(incident: Incident): void {
-    const { fault, key, origin, hold, stale = null, isConclusive } = incident;
-    if (hold.followsMiss && stale?.claim.followsMiss !== false && !this.isNamedLock(key)) {
-      this.#countUndecided(incident);
-      return;
-    }
+    if (isFilledLikeCache(incident)) this.reportUnlessMarker(incident);
+    else this.#emit(incident);
+  }
+
+  #emit({ fault, key, origin, hold, stale = null, isConclusive }: Incident): void {
     const isLock = this.hasDeclaredKeys || this.#measures.get(key.pattern).isNormallyReleased;
     this.#onFinding({
       fault,
@@ -79,15 +83,17 @@ export class Reporter {
     });
   }
 
-  /** For sequences that are normal on a deduplication mark or a cooldown: waits for evidence of what the key is. */
+  /** For sequences that are normal on a deduplication mark, a cooldown or a cache: waits for evidence of what the key is. */
   reportUnlessMarker(incident: Incident): void {
     if (this.isNamedLock(incident.key)) {
-      this.report(incident);
+      this.#emit(incident);
       return;
     }
     const { incidents } = this.#deferred.get(incident.key.pattern);
     incidents.push(incident);
-    if (incidents.length >= MAX_DEFERRED || this.#measures.get(incident.key.pattern).isNormallyReleased)
+    // Locks that are still held look like markers, so an early decision needs evidence for a lock.
+    const { isNormallyReleased, isRarelyReleased } = this.#measures.get(incident.key.pattern);
+    if (incidents.length >= MAX_DEFERRED || (isNormallyReleased && !isRarelyReleased))
       this.#decide(incidents);
   }
 
@@ -97,8 +103,10 @@ export class Reporter {
 
   #decide(incidents: Incident[]): void {
     for (const incident of incidents.splice(0)) {
-      if (this.#measures.get(incident.key.pattern).isRarelyReleased) this.#countUndecided(incident);
-      else this.report(incident);
+      const stats = this.#measures.get(incident.key.pattern);
+      const isLock = isFilledLikeCache(incident) ? stats.isReleasedOnlyByHolders : !stats.isRarelyReleased;
+      if (isLock) this.#emit(incident);
+      else this.#countUndecided(incident);
     }
   }
 
