@@ -139,6 +139,16 @@ describe('on a server of the user', async () => {
     expect(await redis.get('order:lock:1')).toBe('mine');
   });
 
+  test('functions that ignore the key cannot be checked, and their lock is released', async () => {
+    const cwd = project(['ioredis'], {
+      'lock.js': `export const acquire = (redis) => redis.set('nightly', 'x', 'NX');
+        export const release = (redis) => redis.del('nightly');`,
+    });
+    const run = await lockproof(['prove', 'lock.js', '--redis', server.url], { cwd });
+    expect(run).toMatchObject({ code: 2, stderr: expect.stringContaining('its key is not on') as string });
+    expect(await redis.exists('nightly')).toBe(0);
+  });
+
   test.each([
     ['after Ctrl-C', pressCtrlC, 130],
     ['when nobody reads on, as with | head', (child: ChildProcess) => child.stdout?.destroy(), 141],

@@ -46,6 +46,9 @@ export async function calibrate(
     if (first.refused) throw new Problem(prove.refused(null));
     // A temporary server has no other writers.
     const [other] = started ? await keys.find('') : [];
+    // The final clean-up cannot find this key, and the user's program may need it.
+    const releasing = first.lockWith(given.ttlMs)?.release(name, first.handle);
+    if (releasing) await withTimeout(CONNECTING_MS, releasing).catch(() => undefined);
     if (other !== undefined) throw new Problem(prove.otherKey(other, ...called));
     throw new Problem(prove.elsewhere(where ?? prove.inMemory));
   }
@@ -113,7 +116,7 @@ async function withTimeout<T>(ms: number, result: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_resolve, reject) => {
     timer = setTimeout(() => {
-      reject(new Error(`no result withTimeout ${ms / 1_000} s`));
+      reject(new Error(`no result within ${ms / 1_000} s`));
     }, ms);
   });
   try {

@@ -27,8 +27,8 @@ export const catalog = {
   },
   options: {
     redis: {
-      en: 'use this server; only keys that begin with lockproof: are written, and they are removed',
-      zh: '使用指定的服务器；只写入以 lockproof: 开头的键，结束时删除',
+      en: 'use this server; only keys that contain lockproof:prove: are written, and they are removed',
+      zh: '使用指定的服务器；只写入包含 lockproof:prove: 的键，结束时删除',
     },
     memory: {
       en: 'use an in-memory store, for functions that take a client and use the lockproof runtime',
@@ -137,9 +137,9 @@ export const catalog = {
   }),
   elsewhere: message({
     en: (server: string) =>
-      `the acquire succeeded, but its key is not on ${server}: these functions use another Redis. They are given REDIS_URL, REDIS_HOST and REDIS_PORT; or name their server with --redis`,
+      `the acquire succeeded, but its key is not on ${server}: these functions ignore the key that they are passed, or use another Redis. They are given REDIS_URL, REDIS_HOST and REDIS_PORT; or name their server with --redis`,
     zh: (server) =>
-      `加锁成功，但 ${server} 上没有对应的键，说明这些函数连接了其他 Redis。请让它们读取 REDIS_URL 或 REDIS_HOST、REDIS_PORT，或用 --redis 指定它们使用的服务器`,
+      `加锁成功，但 ${server} 上没有对应的键，说明这些函数忽略了传入的键，或连接了其他 Redis。请让它们读取 REDIS_URL 或 REDIS_HOST、REDIS_PORT，或用 --redis 指定它们使用的服务器`,
   }),
 
   functions: { en: 'functions', zh: '函数' },
