@@ -51,18 +51,18 @@ test('starts a Redis of its own, shows everything, and ends with the two lines',
   expect(errors).toBe('');
   expect(lines.slice(-2)).toEqual([
     "before: A's release deleted B's lock",
-    "after: A's release answered 0, B's lock is kept",
+    "after: A's release returned 0, B's lock is kept",
   ]);
   expect(code).toBe(0);
   expect(text).toMatch(/src\/before\/place-order\.ts:\d+:\d+ {2}error {2}lockproof\/require-unique-token/);
   expect(text).toMatch(/A {2}DEL order:lock:10086 → 1 {3}src\/before\/place-order\.ts:\d+/);
   expect(text).not.toContain('\u001b[');
-  // A token of the runtime, which nobody may see.
+  // A token of the runtime, which must not be shown.
   expect(text).not.toMatch(/[\w-]{22}~/);
 });
 
 describe('on a Redis that has other keys', () => {
-  test('touches none of them, leaves none of its own, and tells the executed lines', async () => {
+  test('touches none of them, leaves none of its own, and prints the executed lines', async () => {
     const server = await startRedisServer();
     const redis = new Redis(server.url);
     try {

@@ -1,4 +1,4 @@
-/** The examples for frameworks, on a real Redis and PostgreSQL: who asks at the same time takes turns, and a lost lease ends the work. */
+/** The examples for frameworks, on a real Redis and PostgreSQL: concurrent callers run one at a time, and a lost lease ends the work. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../support/until.js';
 import { bullmq } from './frameworks/bullmq.js';
@@ -48,7 +48,7 @@ describe.concurrent.each(EXAMPLES)('$name', ({ name, start, busy, lost }) => {
     expect(await around.redis.get(`stock:lock:${sku}`)).toBe('of somebody else');
   });
 
-  test('who finds the lock busy is told so, or served later', async () => {
+  test('a caller that finds the lock busy is refused, or served later', async () => {
     const sku = `${name}-pear`;
     await around.takeOver(`stock:lock:${sku}`);
     const counting = example.recount(sku);
@@ -79,7 +79,7 @@ describe.concurrent('cron-leader', () => {
     await own.stop();
   });
 
-  test('a leader that stands still is followed by another, and knows it when it goes on', async () => {
+  test('a paused leader is replaced, and detects that when it resumes', async () => {
     const first = start();
     await first.says('this replica leads');
     await until('the stock is counted', async () => (await own.unitsOf('apple')) === 7);
@@ -89,7 +89,7 @@ describe.concurrent('cron-leader', () => {
     first.send('SIGCONT');
     await first.says('LeaseLostError');
 
-    // Who is asked to end makes room at once.
+    // A leader that shuts down releases the lock at once.
     second.send('SIGTERM');
     await first.says('this replica leads');
     expect(await second.ended).toBe(0);

@@ -47,7 +47,7 @@ describe('one order', () => {
   test.each([
     ['before', BEFORE],
     ['after', AFTER],
-  ])('%s: is placed, takes its units and gives the lock back', async (_name, service) => {
+  ])('%s: is placed, takes its units and releases the lock', async (_name, service) => {
     await stockUp(db, service.TABLES, ORDER.sku, 3);
     const pay = async (): Promise<boolean> => (await redis.exists('order:lock:10086')) === 1;
     expect(await service.placeOrder(redis, { db, pay }, { ...ORDER, units: 2 })).toBe('placed');
@@ -84,7 +84,7 @@ describe('a payment that outlasts the lock', () => {
     });
   });
 
-  test("after: A's release answers 0, B keeps its lock, and C is refused", async () => {
+  test("after: A's release returns 0, B keeps its lock, and C is refused", async () => {
     const facts = await factsOnOwnRedis('after');
     expect(facts).toMatchObject({
       bHeldTheLock: true,
@@ -148,7 +148,7 @@ describe('an order that is sent twice', () => {
     expect(await sold(BEFORE)).toEqual({ orders: 2, units: 3 });
   });
 
-  test('after: is written once, and answered alike', async () => {
+  test('after: is written once, with the same response', async () => {
     await stockUp(db, AFTER.TABLES, ORDER.sku, 5);
     for (let i = 0; i < 2; i++) expect(await AFTER.placeOrder(redis, { db, pay }, ORDER)).toBe('placed');
     expect(await sold(AFTER)).toEqual({ orders: 1, units: 4 });

@@ -63,7 +63,7 @@ test('a request that is sent twice is one order, charged once', async () => {
   expect(await books()).toEqual({ units: 2, placed: ['a'] });
 });
 
-test('money that came for a unit that is gone is given back', async () => {
+test('a payment for a sold-out unit is refunded', async () => {
   await stockUp(db, TABLES, SKU, 1);
   const slow: Payments = {
     ...payments,
@@ -97,7 +97,7 @@ test('an order that its process has left half-written is refunded, and cannot be
   expect(await books()).toEqual({ units: 1, placed: [] });
 });
 
-test('a holder that stood still sells nothing any more when the next one has sold', async () => {
+test('a paused holder sells nothing after the next one has sold', async () => {
   await stockUp(db, TABLES, SKU, 3);
   const stoodStill: Payments = {
     ...payments,
@@ -113,7 +113,7 @@ test('a holder that stood still sells nothing any more when the next one has sol
   expect([...charged]).toEqual(['b']);
 });
 
-test('a payment that is cut off by the loss of the lock is given back', async () => {
+test('a payment that is cut off by the loss of the lock is refunded', async () => {
   await stockUp(db, TABLES, SKU, 1);
   const cutOff: Payments = {
     ...payments,

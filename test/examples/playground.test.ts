@@ -10,7 +10,7 @@ import { startPostgresServer, type PostgresServer } from '../support/postgres-se
 
 const PICTURES = process.env.PICTURES ?? join(import.meta.dirname, '../../artifacts/playground');
 /** A sale takes a fraction of it, unless the machine has much else to do. */
-const PATIENCE_MS = 600_000;
+const TIMEOUTS_MS = 600_000;
 
 let postgres: PostgresServer;
 let playground: Playground;
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 async function openPage(locale: string): Promise<Page> {
   const page = await browser.newPage({ locale, viewport: { width: 1100, height: 800 } });
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(TIMEOUTS_MS);
   await page.goto(playground.url);
   return page;
 }
@@ -60,7 +60,7 @@ test(
     const page = await openPage('en-US');
     await page.click('text=Start the sale');
     await page.click('text=Silence the network');
-    await page.locator('#right p.mishaps', { hasText: 'Redis killed' }).waitFor();
+    await page.locator('#right p.faults', { hasText: 'Redis killed' }).waitFor();
     await page.locator('#customers').fill('80');
     await page.click('text=Pause a holder');
     await page.waitForSelector('#start:enabled');
@@ -70,11 +70,10 @@ test(
     expect(await verdict('wrong')).toMatch(/^[1-9]\d* sold that never existed$/);
     expect(await page.textContent('#right [data-figure=units] .value')).toBe('0');
     expect(await page.textContent('#wrong [data-figure=units] .value')).toMatch(/^−/);
-    const mishaps = await page.textContent('#right p.mishaps');
-    for (const mishap of ['holder paused', 'Redis killed', 'network silent'])
-      expect(mishaps).toContain(mishap);
+    const faults = await page.textContent('#right p.faults');
+    for (const fault of ['holder paused', 'Redis killed', 'network silent']) expect(faults).toContain(fault);
     expect(await page.textContent('output')).toBe('80');
-    // Whoever comes later sees how it ended.
+    // A later visitor sees the result.
     const chinese = await openPage('zh-CN');
     await chinese.locator('#right', { hasText: '库存、订单和付款完全一致' }).waitFor();
 
@@ -82,5 +81,5 @@ test(
     await page.screenshot({ path: join(PICTURES, 'sale.png'), fullPage: true });
     await chinese.screenshot({ path: join(PICTURES, 'sale.zh-CN.png'), fullPage: true });
   },
-  PATIENCE_MS,
+  TIMEOUTS_MS,
 );

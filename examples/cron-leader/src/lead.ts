@@ -1,14 +1,14 @@
-/** One of several replicas leads, and it alone runs the schedule. */
+/** Leader election: only one of several replicas runs the schedule. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cron } from 'croner';
 import { LockError, type LockLease, type Locks } from 'lockproof';
 
 /**
- * Waits until this replica leads, runs the schedule as long as it does, and waits again.
+ * Waits to become the leader, runs the schedule until the lease ends, and waits again.
  *
  * @param key the same for all replicas
- * @param pattern when to work, as cron writes it
- * @param work ends when the signal of its lease aborts: another replica may lead by then
+ * @param pattern a cron expression
+ * @param work must stop when its lease's signal aborts, because another replica may be the leader by then
  * @returns when the locks are closed
  */
 export async function lead(
@@ -27,7 +27,7 @@ export async function lead(
       });
     } catch (error) {
       if (error instanceof LockError && error.code === 'LOCKPROOF_CLOSED') return;
-      // The lease is lost, or Redis is away.
+      // The lease was lost, or Redis is unavailable.
       console.warn(String(error));
       await sleep(1_000);
     }

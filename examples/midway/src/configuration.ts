@@ -1,5 +1,5 @@
 import { Configuration, ESModuleFileDetector, Inject, MidwayDecoratorService } from '@midwayjs/core';
-import { LOCKED, underLock, type Wanted } from './locked.js';
+import { LOCKED, createLockAspect, type LockedMetadata } from './locked.js';
 import { LocksService } from './locks.service.js';
 
 @Configuration({ detector: new ESModuleFileDetector() })
@@ -12,7 +12,7 @@ export class MainConfiguration {
 
   onReady(): Promise<void> {
     this.decorators.registerMethodHandler(LOCKED, ({ metadata }) =>
-      underLock(this.locksService.locks, metadata as Wanted),
+      createLockAspect(this.locksService.locks, metadata as LockedMetadata),
     );
     return Promise.resolve();
   }

@@ -1,30 +1,30 @@
-/** `@Locked`: a method that one caller at a time runs, over all processes. */
+/** `@Locked` runs a method for one caller per key at a time, across processes. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { DecoratorManager, httpError, type IMethodAspect } from '@midwayjs/core';
 import { LockBusyError, type AcquireOptions, type LockLease, type Locks } from 'lockproof';
 
 export const LOCKED = 'decorator:locked';
 
-export interface Wanted {
+export interface LockedMetadata {
   keyOf: (...args: never[]) => string;
   options: AcquireOptions;
 }
 
 /** @param keyOf the key of the lock, from the arguments of the method */
-export const Locked = (keyOf: Wanted['keyOf'], options: AcquireOptions = {}): MethodDecorator =>
-  DecoratorManager.createCustomMethodDecorator(LOCKED, { keyOf, options } satisfies Wanted);
+export const Locked = (keyOf: LockedMetadata['keyOf'], options: AcquireOptions = {}): MethodDecorator =>
+  DecoratorManager.createCustomMethodDecorator(LOCKED, { keyOf, options } satisfies LockedMetadata);
 
 const leases = new AsyncLocalStorage<LockLease>();
 
-/** The lease of the method that runs. */
+/** Returns the lease of the running `@Locked` method. */
 export function currentLease(): LockLease {
   const lease = leases.getStore();
   if (!lease) throw new Error('currentLease() is for methods with @Locked');
   return lease;
 }
 
-/** What Midway does around each method with `@Locked`. A caller whose wait times out gets 409 Conflict. */
-export const underLock = (locks: Locks, { keyOf, options }: Wanted): IMethodAspect => ({
+/** The aspect around each `@Locked` method. A caller whose wait times out gets 409 Conflict. */
+export const createLockAspect = (locks: Locks, { keyOf, options }: LockedMetadata): IMethodAspect => ({
   around: async (call) => {
     const args = call.args as never[];
     try {

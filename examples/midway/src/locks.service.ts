@@ -9,7 +9,7 @@ export class LocksService {
   readonly #redis = new Redis(process.env.REDIS_URL ?? 'redis://127.0.0.1:6379');
   readonly locks = createLocks(this.#redis, { ttlMs: 8_000, fence: true });
 
-  /** Tells the work that is left to end, and gives its locks back. */
+  /** Aborts running work, and waits for it to release its locks. */
   @Destroy()
   async close(): Promise<void> {
     await this.locks.close({ graceMs: 5_000 });

@@ -5,7 +5,7 @@ import { StockService } from './stock.service.js';
 
 @Module({
   imports: [LocksModule],
-  // The pool replaces a connection that the server has ended.
+  // Without a listener, a broken idle connection ends the process. The pool replaces it.
   providers: [{ provide: Pool, useFactory: () => new Pool().on('error', () => undefined) }, StockService],
 })
 export class AppModule implements OnApplicationShutdown {

@@ -1,11 +1,11 @@
-/** `@Locked`: a method that one caller at a time runs, over all processes. */
+/** `@Locked` runs a method for one caller per key at a time, across processes. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { ConflictException, Inject } from '@nestjs/common';
 import { LockBusyError, Locks, type AcquireOptions, type LockLease } from 'lockproof';
 
 const leases = new AsyncLocalStorage<LockLease>();
 
-/** The lease of the method that runs. */
+/** Returns the lease of the running `@Locked` method. */
 export function currentLease(): LockLease {
   const lease = leases.getStore();
   if (!lease) throw new Error('currentLease() is for methods with @Locked');

@@ -21,7 +21,7 @@ export class LocksModule implements OnApplicationShutdown {
     private readonly locks: Locks,
   ) {}
 
-  /** Tells the work that is left to end, and gives its locks back. */
+  /** Aborts running work, and waits for it to release its locks. */
   async onApplicationShutdown(): Promise<void> {
     await this.locks.close({ graceMs: 5_000 });
     await this.redis.quit();

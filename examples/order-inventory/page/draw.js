@@ -18,7 +18,7 @@ export function drawShelf(shelf, { units, left, sold }) {
   shelf.querySelector('.oversold').setAttribute('d', books(units, Math.max(units, sold)));
 }
 
-/** Draws one or two values over time, from 0 to the largest of them, and a line for each mishap. */
+/** Draws one or two values over time, from 0 to the largest of them, and a line for each fault. */
 export function drawChart(chart, history, valuesOf) {
   const x = (index) => (100 * index) / Math.max(1, history.length - 1);
   const largest = Math.max(1, ...history.flatMap((side) => valuesOf(side)));
@@ -30,8 +30,8 @@ export function drawChart(chart, history, valuesOf) {
     });
     line.setAttribute('points', points.join(' '));
   }
-  const mishaps = history.flatMap((side, index) =>
-    side.mishaps > (history[index - 1]?.mishaps ?? 0) ? [`M${x(index)} 0V20`] : [],
+  const faults = history.flatMap((side, index) =>
+    side.faults > (history[index - 1]?.faults ?? 0) ? [`M${x(index)} 0V20`] : [],
   );
-  chart.querySelector('.mishaps').setAttribute('d', mishaps.join(''));
+  chart.querySelector('.faults').setAttribute('d', faults.join(''));
 }

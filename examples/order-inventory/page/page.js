@@ -85,9 +85,9 @@ async function refresh() {
     state.units.toLocaleString(language),
   );
   for (const name of Object.keys(history)) {
-    const mishaps = state.mishaps.filter(({ where }) => where.includes(name));
-    if (state.running || ended) history[name].push({ ...state[name], mishaps: mishaps.length });
-    document.querySelector(`#${name} p.mishaps`).textContent = mishaps
+    const faults = state.faults.filter(({ where }) => where.includes(name));
+    if (state.running || ended) history[name].push({ ...state[name], faults: faults.length });
+    document.querySelector(`#${name} p.faults`).textContent = faults
       .map(({ what }) => texts[`${what}Broke`])
       .join(' · ');
     show(name, state);

@@ -1,8 +1,8 @@
 import type { Redis } from 'ioredis';
-import { unusable } from './server-address.js';
+import { createConnectionError } from './server-address.js';
 
 /**
- * Connects a client that was made with `lazyConnect`. What breaks later is told by its commands.
+ * Connects a client that was created with `lazyConnect`. Its commands report later failures.
  *
  * @throws Error that names the server at `url` when it does not answer
  */
@@ -13,7 +13,7 @@ export async function connected<Client extends Redis>(client: Client, url: strin
     await client.connect();
   } catch (error) {
     client.disconnect();
-    throw unusable('Redis', url, cause ?? error);
+    throw createConnectionError('Redis', url, cause ?? error);
   }
   return client;
 }

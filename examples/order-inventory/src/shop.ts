@@ -8,7 +8,7 @@ export interface Order {
   readonly units: number;
 }
 
-/** Charges an order; `false` when the payment is declined. May take longer than anybody expects. */
+/** Charges an order; `false` if the payment is declined. It can outlast the TTL. */
 export type Pay = (order: Order) => Promise<boolean>;
 
 export interface Shop {

@@ -5,12 +5,12 @@ export interface Example {
   readonly lost: object;
   /** What a caller gets whose wait times out; null: the call is put off. */
   readonly busy: object | null;
-  /** Is called when the environment tells where Redis, the database and the warehouse are. */
+  /** Called once the environment has the addresses of Redis, the database and the warehouse. */
   readonly start: () => Promise<Running>;
 }
 
 export interface Running {
-  /** Takes over the units that the warehouse has counted. */
+  /** Stores the warehouse's stock count. */
   recount(sku: string): Promise<number>;
   /** How many calls are put off, as their lock is busy. */
   putOff?(): Promise<number>;

@@ -13,7 +13,7 @@ export interface Replica {
   readonly ended: Promise<number | null>;
 }
 
-/** @param environment tells where Redis, the database and the warehouse are */
+/** @param environment the addresses of Redis, the database and the warehouse */
 export function startReplica(environment: Readonly<Record<string, string>>): Replica {
   const child = spawn(process.execPath, [MAIN], {
     env: { ...process.env, ...environment, SCHEDULE: '* * * * * *' },

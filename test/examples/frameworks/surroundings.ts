@@ -7,22 +7,22 @@ import { startRedisServer } from 'lockproof/testing';
 import { fenceColumnSql } from 'lockproof/sql';
 import { startPostgresServer } from '../../support/postgres-server.js';
 
-/** A service that tells how many units of an item there are. */
+/** A service that returns the stock count of an item. */
 interface Warehouse {
-  /** Answers 7 for an item, but nothing as long as it is in here. */
+  /** The response for an item, always 7, is withheld while the item is in here. */
   readonly silentAbout: Set<string>;
   /** The most requests that ever waited for the same item at the same time. */
   mostAsking(sku: string): number;
 }
 
 export interface Surroundings {
-  /** Tells the examples where all of it is. */
+  /** The addresses for the examples. */
   readonly environment: Readonly<Record<string, string>>;
   readonly redis: Redis;
   readonly warehouse: Warehouse;
   /** The units of an item, as the database has them. */
   unitsOf(sku: string): Promise<number | undefined>;
-  /** Somebody takes a lock, also one that is held: as after a pause past the TTL. */
+  /** Overwrites a lock as another holder would after a pause past the TTL. */
   takeOver(key: string): Promise<unknown>;
   stop(): Promise<void>;
 }
@@ -70,7 +70,7 @@ async function openWarehouse(): Promise<{ warehouse: Warehouse; url: string; clo
     asking.set(sku, now);
     most.set(sku, Math.max(now, most.get(sku) ?? 0));
     response.once('close', () => asking.set(sku, (asking.get(sku) ?? 0) - 1));
-    // Late enough for others to ask as well, if nothing keeps them.
+    // Long enough for concurrent requests to arrive unless the lock blocks them.
     setTimeout(() => {
       if (!silentAbout.has(sku)) response.end(JSON.stringify({ units: 7 }));
     }, 50);

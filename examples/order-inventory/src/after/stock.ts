@@ -11,7 +11,7 @@ export async function unitsLeft(db: Database, sku: string): Promise<number> {
   return Number(rows[0]?.units ?? 0);
 }
 
-/** Writes the order once, and only while its units are in stock: right even for a request that lost its lock. */
+/** Writes the order once, and only if its units are in stock. This is correct even after the lock was lost. */
 export async function writeOrder(db: Database, { id, sku, units }: Order): Promise<boolean> {
   return db.transaction(async (tx) => {
     const written = await tx.query(

@@ -11,7 +11,7 @@ export async function unitsLeft(db: Database, sku: string): Promise<number> {
   return Number(rows[0]?.units ?? 0);
 }
 
-/** Writes the order and takes its units out of stock; trusts that the lock kept everybody else away. */
+/** Writes the order and decrements the stock. It relies on the lock alone. */
 export async function writeOrder(db: Database, { id, sku, units }: Order): Promise<boolean> {
   return db.transaction(async (tx) => {
     await tx.query('insert into orders (id, sku, units) values ($1, $2, $3)', [id, sku, units]);

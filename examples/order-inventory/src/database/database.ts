@@ -1,10 +1,10 @@
-/** The little that the service asks of an SQL database, and the choice between the two that it runs on. */
+/** The service's SQL interface, on PGlite or PostgreSQL. */
 import { openPglite } from './pglite.js';
 import { openPostgres } from './postgres.js';
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** As a pool or a client of pg has it. */
+/** Compatible with a pool or client of pg. */
 export interface Queries {
   query(sql: string, params?: unknown[]): Promise<{ rows: Row[] }>;
 }
@@ -14,7 +14,7 @@ export interface Database extends Queries {
   /**
    * Runs the work in one transaction.
    *
-   * @returns what the work answered: `true` committed, `false` rolled back. An error rolls back, too, and is thrown on.
+   * @returns the work's result: `true` commits, `false` rolls back. An error rolls back and is rethrown
    */
   transaction(work: (tx: Queries) => Promise<boolean>): Promise<boolean>;
   /** Drops what was created and disconnects. */
@@ -22,13 +22,13 @@ export interface Database extends Queries {
 }
 
 /**
- * A database without tables: the embedded PGlite, or a schema of its own on a PostgreSQL server.
+ * Opens an empty database: embedded PGlite, or a new schema on a PostgreSQL server.
  *
  * @param url address of the server, as in `DATABASE_URL`; embedded when left out
  */
 export const openDatabase = (url?: string): Promise<Database> => (url ? openPostgres(url) : openPglite());
 
-/** Gives the shop its tables, and the stock item its units; tables of an earlier run go. */
+/** Recreates the tables, and stocks one item. */
 export async function stockUp(
   db: Database,
   tables: readonly string[],

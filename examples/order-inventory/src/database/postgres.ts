@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import pg from 'pg';
-import { unusable } from '../server-address.js';
+import { createConnectionError } from '../server-address.js';
 import type { Database, Queries, Row } from './database.js';
 
-/** A schema of its own on a server, dropped by `close`: no table that was there before is seen or touched. */
+/** Uses a new schema, which `close` drops, so existing tables are never touched. */
 export async function openPostgres(url: string): Promise<Database> {
   const schema = `lockproof_demo_${randomBytes(6).toString('hex')}`;
   const pool = new pg.Pool({
@@ -11,7 +11,7 @@ export async function openPostgres(url: string): Promise<Database> {
     // eslint-disable-next-line @typescript-eslint/no-misused-promises -- the pool waits for it, its types don't say so
     onConnect: (client) => client.query(`set search_path to ${schema}`),
   });
-  // An idle connection that breaks is replaced by the pool, and the next query tells of a server that is gone.
+  // The pool replaces a broken idle connection, and the next query reports an outage.
   pool.on('error', () => undefined);
   const close = async (): Promise<void> => {
     try {
@@ -24,7 +24,7 @@ export async function openPostgres(url: string): Promise<Database> {
     await pool.query(`create schema ${schema}`);
   } catch (error) {
     await pool.end();
-    throw unusable('PostgreSQL', url, error);
+    throw createConnectionError('PostgreSQL', url, error);
   }
   return { name: 'PostgreSQL', ...queriesOf(pool), transaction: (work) => transaction(pool, work), close };
 }

@@ -1,4 +1,4 @@
-/** What the service sent to Redis, as lines to read. */
+/** Formats the commands that the service sent to Redis. */
 import { hashToken } from 'lockproof/events';
 import type { Exchange } from './recorded-redis.js';
 import type { SourceLine } from './service-line.js';
@@ -12,7 +12,7 @@ export interface Call {
   readonly sentAt: number;
 }
 
-/** A script that the server did not know is sent again as text: the line that led to it is that of the first try. */
+/** After NOSCRIPT a script is resent as text, and keeps the source line of its first attempt. */
 export function callsOf(exchanges: readonly Exchange[]): Call[] {
   const refused = new Map<string, SourceLine | null>();
   return exchanges.flatMap(({ who, reply, sentAt, ...exchange }) => {
@@ -33,8 +33,8 @@ function textOf({ command, args }: Pick<Exchange, 'command' | 'args'>): string {
   const companions = Number(keys) - 1;
   const [token = '', ...rest] = given.slice(companions);
   const shown = command === 'EVALSHA' ? `${script.slice(0, 7)}…` : '<script>';
-  return [command, shown, keys, companions > 0 ? `${key} …` : key, hidden(token), ...rest].join(' ');
+  return [command, shown, keys, companions > 0 ? `${key} …` : key, maskToken(token), ...rest].join(' ');
 }
 
-/** A token as it may be logged. */
-export const hidden = (token: string): string => `#${hashToken(token)}`;
+/** Hashes a token for display. */
+export const maskToken = (token: string): string => `#${hashToken(token)}`;

@@ -7,11 +7,11 @@ import { withoutPassword } from '../server-address.js';
 import { RecordedRedis, type Exchange } from './recorded-redis.js';
 
 export interface DemoRedis {
-  /** Where it is, without a password. */
+  /** The address, without a password. */
   readonly where: string;
-  /** Put before every key, so that nothing else on the server is touched. */
+  /** Prefixes every key, so that no other data is touched. */
   readonly prefix: string;
-  /** A connection that looks at keys and is not recorded. */
+  /** Inspects keys, and is not recorded. */
   readonly observer: Redis;
   /** A connection for one request of the service. */
   connect(who: string, log: Exchange[]): Promise<RecordedRedis>;
@@ -19,8 +19,8 @@ export interface DemoRedis {
   close(): Promise<void>;
 }
 
-/** A server that is gone or silent ends the demo with an error. */
-const PATIENCE = { connectTimeout: 5_000, commandTimeout: 5_000, retryStrategy: () => null };
+/** An unreachable or unresponsive server ends the demo with an error. */
+const TIMEOUTS = { connectTimeout: 5_000, commandTimeout: 5_000, retryStrategy: () => null };
 
 /**
  * @param url as in REDIS_URL; a server is started when it is left out
@@ -38,7 +38,7 @@ export async function openRedis(url: string | undefined): Promise<DemoRedis | nu
 
 async function connectTo(url: string, stop: () => Promise<void>): Promise<DemoRedis> {
   const prefix = `lockproof-demo:${randomBytes(4).toString('hex')}:`;
-  const options = { ...PATIENCE, keyPrefix: prefix, lazyConnect: true } satisfies RedisOptions;
+  const options = { ...TIMEOUTS, keyPrefix: prefix, lazyConnect: true } satisfies RedisOptions;
   const observer = new Redis(url, options);
   const clients: Redis[] = [observer];
   const logs = new Set<Exchange[]>();

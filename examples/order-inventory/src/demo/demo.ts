@@ -1,4 +1,4 @@
-/** The demo: lint the service, race it before and after the repair, and say what was seen. */
+/** The demo: lints the service, and races it before and after the fix. */
 import { openDatabase } from '../database/database.js';
 import { openRedis, type DemoRedis } from './demo-redis.js';
 import { factsOf, verdictOf, type Facts } from './facts.js';
@@ -7,7 +7,7 @@ import { findingText, raceText, stockText, title } from './print.js';
 import { race, type Version } from './race.js';
 
 export interface Result {
-  /** Could everything be shown? */
+  /** True if every expected result was observed. */
   readonly ok: boolean;
   readonly findings: Readonly<Record<Version, readonly Finding[]>>;
   /** Null without a Redis. */
@@ -23,7 +23,7 @@ type Say = (text: string) => void;
 
 /**
  * @param env REDIS_URL and DATABASE_URL are read
- * @param say gets the text as it comes
+ * @param say receives the output as it is produced
  * @throws Error when Redis or the database can't be used
  */
 export async function demo(env: NodeJS.ProcessEnv, say: Say): Promise<Result> {

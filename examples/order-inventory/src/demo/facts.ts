@@ -1,6 +1,6 @@
 /** What was observed in a race, as plain data, and what that proves. */
 import type { Outcome } from '../shop.js';
-import { callsOf, hidden, type Call } from './calls.js';
+import { callsOf, maskToken, type Call } from './calls.js';
 import type { Buyer, Race, Version } from './race.js';
 
 export interface Facts {
@@ -8,14 +8,14 @@ export interface Facts {
   readonly key: string;
   readonly ttlMs: number;
   readonly calls: readonly Call[];
-  /** A's lock expired while A worked, and B held it when A came to its release. */
+  /** A's lease expired during its work, and B held the lock when A released. */
   readonly bHeldTheLock: boolean;
   /** The command of A's release; null when none was sent. */
   readonly release: Call | null;
-  /** What GET answered right after it; a token is hashed. */
+  /** The key's value right after that release; a token is hashed. */
   readonly keyAfterRelease: string | null;
   readonly keyIsBs: boolean;
-  /** What the runtime told of A's lease; null before the fix, where nobody is told. */
+  /** The loss that the runtime reported for A; null before the fix, where it goes unnoticed. */
   readonly loss: { readonly reason: string; readonly at: string } | null;
   readonly outcomes: Readonly<Partial<Record<Buyer, Outcome>>>;
   readonly unitsLeft: number;
@@ -44,16 +44,16 @@ export function factsOf({ version, report, exchanges, losses, outcomes, stock }:
   };
 }
 
-/** A value of the key as it may be shown: the fixed one as it is, a token hashed; null for no value. */
+/** Formats the key's value: a token is hashed, and a missing key is null. */
 export function valueText(version: Version, value: unknown): string | null {
   if (typeof value !== 'string') return null;
-  return version === 'after' ? hidden(value) : value;
+  return version === 'after' ? maskToken(value) : value;
 }
 
 export interface Verdict {
-  /** The lines of what has been seen to be so. */
+  /** The claims that were confirmed. */
   readonly shown: readonly string[];
-  /** What could not be shown, and what was observed instead. */
+  /** The other claims, with what was observed instead. */
   readonly missing: readonly string[];
 }
 
@@ -63,7 +63,7 @@ interface Claim {
   readonly seen: boolean;
 }
 
-/** What the two races prove, each claim backed by every observation that it rests on. */
+/** Checks each claim against the observations of both races. */
 export function verdictOf(before: Facts, after: Facts): Verdict {
   const sales: Claim[] = [
     {
@@ -84,7 +84,7 @@ export function verdictOf(before: Facts, after: Facts): Verdict {
       seen: before.bHeldTheLock && before.release?.reply === 1 && before.keyAfterRelease === null,
     },
     {
-      line: "after: A's release answered 0, B's lock is kept",
+      line: "after: A's release returned 0, B's lock is kept",
       facts: after,
       seen: after.bHeldTheLock && after.release?.reply === 0 && after.keyIsBs && after.loss !== null,
     },
@@ -98,11 +98,11 @@ export function verdictOf(before: Facts, after: Facts): Verdict {
 }
 
 function observed({ bHeldTheLock, release, keyAfterRelease, unitsLeft, orders }: Facts): string {
-  const answer = release ? `answered ${String(release.reply)}` : 'sent nothing';
+  const answer = release ? `returned ${String(release.reply)}` : 'sent nothing';
   return [
     `B ${bHeldTheLock ? 'held' : 'did not hold'} the lock`,
     `A's release ${answer}`,
-    `GET answered ${keyAfterRelease ?? 'null'}`,
+    `GET returned ${keyAfterRelease ?? 'null'}`,
     `${String(orders)} orders`,
     `stock ${String(unitsLeft)}`,
   ].join(', ');

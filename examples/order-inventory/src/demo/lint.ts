@@ -1,4 +1,4 @@
-/** What a user of the ESLint plugin sees for a folder of this example. */
+/** Lints a folder of this example with the `recommended` rules. */
 import { fileURLToPath } from 'node:url';
 import { relative } from 'node:path';
 import typescript from '@typescript-eslint/parser';
@@ -6,7 +6,7 @@ import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 
 export interface Finding {
-  /** From the folder that the demo was started in, so that a terminal can open it. */
+  /** Relative to the directory where the demo was started, so that a terminal can open it. */
   readonly file: string;
   readonly line: number;
   readonly column: number;

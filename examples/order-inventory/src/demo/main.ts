@@ -1,12 +1,12 @@
 /**
- * `npm run demo`: exit code 0 when everything could be shown, 1 when not, 2 for a wrong argument.
+ * `npm run demo`: exits with 0 if every claim was confirmed, 1 if not, and 2 for a wrong argument.
  * With `--json` it prints one object with the same facts, and nothing else.
  */
-// Before the service is loaded: its lines are those of the TypeScript files.
+// Must precede the import, so that stack traces have TypeScript line numbers.
 process.setSourceMapsEnabled(true);
 const { demo } = await import('./demo.js');
 
-// An end by signal is an exit as well, so that a server started here ends, too.
+// Exiting on a signal runs the exit hook that stops the temporary server.
 for (const [signal, code] of [
   ['SIGINT', 130],
   ['SIGTERM', 143],

@@ -43,7 +43,7 @@ function callText(call: Call | null | undefined): string | null {
   return `${who}  ${text} → ${String(reply)}${place}`;
 }
 
-/** What became of the three requests and of the stock, and what let C in or kept it out. */
+/** Formats the three outcomes, the stock, and the reply to C's acquire. */
 export function stockText({ version, calls, outcomes, orders, unitsLeft }: Facts): string {
   const each = Object.entries(outcomes)
     .sort()

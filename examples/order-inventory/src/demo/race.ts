@@ -1,4 +1,4 @@
-/** Replays the founding timeline on one version of the service, with a third request after A has left. */
+/** Replays the late release on one version of the service, with a third request after A's release. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { LOST_CHANNEL, type Lost } from 'lockproof/events';
 import { lateReleaseTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
@@ -23,14 +23,14 @@ export interface Race {
   readonly report: TimelineReport;
   /** What the requests sent to Redis, in order. */
   readonly exchanges: readonly Exchange[];
-  /** The lost leases that the runtime told of. */
+  /** The lost leases that the runtime reported. */
   readonly losses: readonly Lost[];
   readonly outcomes: ReadonlyMap<Buyer, Outcome>;
   /** What the database holds in the end. */
   readonly stock: { readonly units: number; readonly orders: number };
 }
 
-/** A request that runs up to its payment, pays for as long as it is told, and ends. */
+/** Places an order whose payment lasts until `whilePaying` resolves. */
 type Request = (buyer: Buyer, whilePaying: () => Promise<unknown>) => Promise<void>;
 
 /** One unit is in stock. A's payment outlasts its lock and is declined; B buys meanwhile; C comes while B pays. */
@@ -54,25 +54,25 @@ export async function race(version: Version, redis: DemoRedis, db: Database): Pr
   };
 
   const losses: Lost[] = [];
-  // The channel tells of all leases of the process.
-  const hear = (loss: unknown): void => {
+  // The channel carries the losses of all locks in the process.
+  const onLoss = (loss: unknown): void => {
     if ((loss as Lost).key === KEY) losses.push(loss as Lost);
   };
-  subscribe(LOST_CHANNEL, hear);
+  subscribe(LOST_CHANNEL, onLoss);
   try {
     const report = await replay(request, redis, LOCK_TTL_MS);
     const { rows } = await db.query('select count(*) as orders from orders');
     const stock = { units: await unitsLeft(db, SKU), orders: Number(rows[0]?.orders) };
     return { version, report, exchanges, losses, outcomes, stock };
   } finally {
-    unsubscribe(LOST_CHANNEL, hear);
+    unsubscribe(LOST_CHANNEL, onLoss);
   }
 }
 
 async function replay(request: Request, redis: DemoRedis, ttlMs: number): Promise<TimelineReport> {
   let third = Promise.resolve();
   const section = fromSection((work, who) => request(who, work));
-  /** Resolves when C pays, which it does until B has ended, or when C was refused. */
+  /** Starts C, whose payment lasts until B ends. Resolves when C starts to pay or is refused. */
   const meet = (bEnded: Promise<unknown>): Promise<void> =>
     new Promise((resolve) => {
       third = request('C', () => {

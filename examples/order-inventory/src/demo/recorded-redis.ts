@@ -1,4 +1,4 @@
-/** An ioredis client that keeps what the service sent to Redis, from which line, and what Redis answered. */
+/** An ioredis client that records each command, its source line and its reply. */
 import { Redis, type RedisOptions } from 'ioredis';
 import { serviceLine, type SourceLine } from './service-line.js';
 
@@ -14,7 +14,7 @@ export interface Exchange {
   readonly from: SourceLine | null;
   /** On the clock of `performance.now()`. */
   readonly sentAt: number;
-  /** What Redis answered: an `Error` when it refused, undefined until then. */
+  /** The reply, or an `Error`; undefined while it is pending. */
   reply: unknown;
 }
 
@@ -55,9 +55,9 @@ export class RecordedRedis extends Redis {
       reply: undefined,
     };
     this.#log.push(exchange);
-    const answered = (reply: unknown): void => {
+    const recordReply = (reply: unknown): void => {
       exchange.reply = reply;
     };
-    command.promise.then(answered, answered);
+    command.promise.then(recordReply, recordReply);
   }
 }

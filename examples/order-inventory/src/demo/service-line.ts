@@ -1,11 +1,11 @@
-/** Which line of the service is running, told by a stack trace with source maps. */
+/** Finds the running line of the service in a source-mapped stack trace. */
 
 export interface SourceLine {
   readonly file: string;
   readonly line: number;
 }
 
-/** ioredis and the runtime stand between the service and the wire. */
+/** Deep enough to reach the service below the frames of ioredis and the runtime. */
 const DEPTH = 50;
 const SERVICE = /[\\/](src[\\/](?:before|after)[\\/][\w-]+\.ts):(\d+):\d+/;
 

@@ -1,4 +1,4 @@
-/** Colours where somebody looks at a terminal, plain text everywhere else. */
+/** Colours on a terminal, plain text elsewhere. */
 import { styleText } from 'node:util';
 
 type Style = Parameters<typeof styleText>[0];

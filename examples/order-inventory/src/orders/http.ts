@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Order } from '../shop.js';
 import type { Outcome } from './place-order.js';
 
-/** What is not decided yet is asked again, with the same key. */
+/** On 202 and 503 the client retries with the same idempotency key. */
 const STATUS: Readonly<Record<Outcome, number>> = {
   placed: 201,
   received: 202,
@@ -36,9 +36,9 @@ interface Request {
 }
 
 /**
- * `POST /orders` places an order once for each `Idempotency-Key`; sent again it answers what became of it.
+ * `POST /orders` places an order once for each `Idempotency-Key`. A repeated request returns the order's state.
  *
- * @param options.place places an order or says what became of it
+ * @param options.place places an order, or returns the state of an existing one
  */
 export function ordersApi(
   app: FastifyInstance,

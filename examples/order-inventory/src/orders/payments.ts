@@ -1,12 +1,12 @@
 import type { Order } from '../shop.js';
 
-/** The payment provider. Both calls know the order by its id: sent twice they act once. */
+/** The payment provider. Both calls are idempotent by order id. */
 export interface Payments {
   /**
-   * @param signal ends the call when the lock is lost; nobody knows then whether the customer was charged
+   * @param signal aborts the call if the lease is lost; it is then unknown whether the customer was charged
    * @returns false when the payment is declined
    */
   charge(order: Order, signal: AbortSignal): Promise<boolean>;
-  /** Gives back what was charged; nothing when nothing was. */
+  /** Refunds the charge, if there was one. */
   refund(id: string): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Places orders that survive everything that can happen to a lock. */
+/** Places orders correctly even if the lock is lost. */
 import { LockError, type LockLease, type Locks } from 'lockproof';
 import { guardedUpdate } from 'lockproof/sql';
 import type { Database, Queries } from '../database/database.js';
@@ -15,17 +15,17 @@ export interface Shop {
 /** `busy`: nothing was done, and the same request may be sent again. */
 export type Outcome = State | 'busy';
 
-/** How long a customer waits for those before them. */
+/** The longest wait for the lock. */
 const WAIT_MS = 5_000;
 
 /**
  * Places an order once, however often its request is sent.
  *
- * The lock keeps the customers of one item in line, so that few are charged and then refunded. It may be lost at any time: what the database
- * accepts is right without it.
+ * The lock serialises the orders for one item, so that few are charged and then refunded. Correctness does not depend on it:
+ * the database guards each write.
  */
 export async function placeOrder(shop: Shop, order: Order): Promise<Outcome> {
-  // Nobody has to stand in line to hear that nothing is left.
+  // A sold-out item is rejected without waiting for the lock.
   if ((await receive(shop.db, order)) && !(await soldOut(shop.db, order))) await sellInTurn(shop, order);
   return (await stateOf(shop.db, order.id)) ?? 'busy';
 }
@@ -50,7 +50,7 @@ async function receive(db: Queries, { id, sku, units }: Order): Promise<boolean>
   return rows.length > 0;
 }
 
-/** Rejects an order that asks for more than there is. */
+/** Rejects an order that exceeds the stock. */
 async function soldOut(db: Queries, { id, sku, units }: Order): Promise<boolean> {
   if ((await unitsLeft(db, sku)) >= units) return false;
   await move(db, id, 'received', 'rejected');
@@ -60,7 +60,7 @@ async function soldOut(db: Queries, { id, sku, units }: Order): Promise<boolean>
 async function sell({ db, payments }: Shop, order: Order, lease: LockLease): Promise<void> {
   const { id } = order;
   if (await soldOut(db, order)) return;
-  // Written before the money moves: whoever finds it later knows that there may be something to give back.
+  // Committed before the charge, so that recovery knows that a refund may be due.
   if (!(await move(db, id, 'received', 'paying'))) return;
   if (!(await payments.charge(order, lease.signal))) {
     await move(db, id, 'paying', 'rejected');
@@ -80,22 +80,22 @@ async function take(tx: Queries, { sku, units }: Order, fence: number): Promise<
   return written;
 }
 
-/** @param lock keeps the row as it is until the transaction ends */
+/** @param lock `for update` locks the row until the transaction ends */
 async function unitsLeft(db: Queries, sku: string, lock: 'for update' | '' = ''): Promise<number> {
   const { rows } = await db.query(`select units from stock where sku = $1 ${lock}`, [sku]);
   return Number(rows[0]?.units ?? 0);
 }
 
-/** Ends an order whose work was cut off: as if it had never come when nothing was begun, else with its money given back. */
+/** Compensates an interrupted order: deletes it if its payment has not started, and refunds it otherwise. */
 async function undo({ db, payments }: Shop, id: string): Promise<void> {
   await db.query("delete from orders where id = $1 and state = 'received'", [id]);
   await refund({ db, payments }, id);
 }
 
-/** Gives the money of an order back that will not be placed any more. */
+/** Refunds an order that will not be placed. */
 export async function refund({ db, payments }: Pick<Shop, 'db' | 'payments'>, id: string): Promise<void> {
   await move(db, id, 'paying', 'refunding');
-  // Another one may have placed it, or be refunding it: the provider refunds once.
+  // Another process may have placed it. Concurrent refunds are safe, because the provider is idempotent.
   if ((await stateOf(db, id)) !== 'refunding') return;
   await payments.refund(id);
   await move(db, id, 'refunding', 'refunded');

@@ -1,13 +1,13 @@
-/** Ends orders that a process has left half-written. */
+/** Completes orders that a crashed process left unfinished. */
 import { refund, type Shop } from './place-order.js';
 import { move } from './states.js';
 
 /**
- * Refunds what was charged and not placed, and rejects what was never charged. It may run anywhere and at any time, also beside
- * the request that it takes for dead: one of them moves the order on.
+ * Refunds orders that may have been charged, and rejects the others. It is safe beside a request that is only slow, because
+ * each state change succeeds once.
  *
- * @param olderThanMs orders that have changed since are left alone
- * @returns how many were ended
+ * @param olderThanMs orders that changed more recently are skipped
+ * @returns the number of orders handled
  */
 export async function recover(shop: Pick<Shop, 'db' | 'payments'>, olderThanMs: number): Promise<number> {
   const { rows } = await shop.db.query(

@@ -1,9 +1,9 @@
-/** The life of an order. Each step is one conditional update, so that of two who try the same one succeeds. */
+/** The states of an order. Each transition is one conditional update, so only one of two concurrent attempts succeeds. */
 import type { Queries } from '../database/database.js';
 
 /**
  * `received` → `paying` → `placed`: the customer is charged, then the units are taken.
- * `paying` → `refunding` → `refunded`: the money came, the units did not.
+ * `paying` → `refunding` → `refunded`: the customer may have been charged, but gets no units.
  * `rejected`: nothing was charged.
  */
 export type State = 'received' | 'paying' | 'placed' | 'refunding' | 'refunded' | 'rejected';
@@ -23,7 +23,7 @@ export const TABLES = [
    )`,
 ];
 
-/** @returns false when the order was not in the state that it should leave: somebody else has moved it on */
+/** @returns false if the order was no longer in the state `from` */
 export async function move(db: Queries, id: string, from: State, to: State): Promise<boolean> {
   const { rows } = await db.query(
     'update orders set state = $3, changed_at = now() where id = $1 and state = $2 returning id',

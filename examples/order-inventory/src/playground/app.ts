@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import staticFiles from '@fastify/static';
 import Fastify, { type FastifyInstance } from 'fastify';
 import { ordersApi } from '../orders/http.js';
-import { MOST_CUSTOMERS } from './customers.js';
-import { MISHAPS, type Sale } from './sale.js';
+import { MAX_CUSTOMERS } from './customers.js';
+import { FAULTS, type Sale } from './sale.js';
 import type { Name } from './services.js';
 import type { Shop } from './shop.js';
 
@@ -12,7 +12,7 @@ const PAGE = fileURLToPath(new URL('../../page', import.meta.url));
 const CUSTOMERS = {
   type: 'object',
   required: ['customers'],
-  properties: { customers: { type: 'integer', minimum: 1, maximum: MOST_CUSTOMERS } },
+  properties: { customers: { type: 'integer', minimum: 1, maximum: MAX_CUSTOMERS } },
 };
 
 export function buildApp(shops: Readonly<Record<Name, Shop>>, sale: Sale): FastifyInstance {
@@ -37,13 +37,13 @@ export function buildApp(shops: Readonly<Record<Name, Shop>>, sale: Sale): Fasti
       return reply.code(204).send();
     },
   );
-  for (const mishap of MISHAPS) {
-    app.post(`/break/${mishap}`, (_request, reply) => {
-      sale.break(mishap);
+  for (const fault of FAULTS) {
+    app.post(`/break/${fault}`, (_request, reply) => {
+      sale.break(fault);
       return reply.code(204).send();
     });
   }
-  // As Ctrl-C does, once the answer is sent.
+  // Acts like Ctrl-C, after the response is sent.
   const onResponse = (): void => void process.kill(process.pid, 'SIGINT');
   app.post('/stop', { onResponse }, (_request, reply) => reply.code(202).send());
   app.addHook('preClose', () => {

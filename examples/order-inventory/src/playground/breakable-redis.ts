@@ -1,41 +1,41 @@
-/** A Redis that can be broken on purpose. */
+/** A Redis with fault injection. */
 import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { startFaultProxy, startRedisServer, type FaultProxy } from 'lockproof/testing';
 import { connected } from '../connected.js';
 
-/** A client with a line of its own to the server. */
-export interface Line {
+/** A client behind its own fault proxy. */
+export interface ProxiedClient {
   readonly redis: Redis;
-  /** Nothing goes through for a while, in neither direction, and nobody is told. */
+  /** Simulates a network partition: both directions stall, and no error is raised. */
   silence(ms: number): void;
 }
 
 export interface BreakableRedis {
   /**
-   * @param name parts the keys of those who must not meet
+   * @param name a namespace for this client's keys
    * @throws Error that names the server when it does not answer
    */
-  connect(name: string): Promise<Line>;
-  /** Ends the server; an empty one takes its place. On a server that is not ours: cuts off the clients and removes their keys. */
+  connect(name: string): Promise<ProxiedClient>;
+  /** Replaces the server with an empty one. On the user's own server, it disconnects the clients and removes their keys. */
   kill(): Promise<void>;
-  /** Silences every line. */
+  /** Partitions every client. */
   silence(ms: number): void;
   close(): Promise<void>;
 }
 
-/** The embedded databases start in the same process, and take their time on a busy machine. */
+/** The embedded databases start in the same process, and can block it for long. */
 const CONNECT_MS = 60_000;
 
 /** @param url of a server to use, as in `REDIS_URL`; one is started when it is left out */
 export async function openRedis(url?: string): Promise<BreakableRedis> {
-  const others = url ? await connected(new Redis(url, { lazyConnect: true }), url) : null;
+  const external = url ? await connected(new Redis(url, { lazyConnect: true }), url) : null;
   let own = url ? null : await startRedisServer();
   const address = new URL(own?.url ?? url ?? '');
   const target = { host: address.hostname, port: Number(address.port || 6379) };
   const prefix = `lockproof-shop:${randomBytes(4).toString('hex')}:`;
-  const lines: (Line & { readonly proxy: FaultProxy })[] = [];
-  /** One after the other: each starts a server. */
+  const clients: (ProxiedClient & { readonly proxy: FaultProxy })[] = [];
+  /** Restarts are serialised, because each starts a server. */
   let kills = Promise.resolve();
 
   /** Removes what was written here, and nothing else. */
@@ -45,14 +45,14 @@ export async function openRedis(url?: string): Promise<BreakableRedis> {
     }
   };
   const killNow = async (): Promise<void> => {
-    for (const { proxy } of lines) proxy.refuse();
-    if (others) await removeKeys(others);
+    for (const { proxy } of clients) proxy.refuse();
+    if (external) await removeKeys(external);
     if (own) {
       await own.stop();
       own = await startRedisServer();
       target.port = own.port;
     }
-    for (const { proxy } of lines) proxy.flow();
+    for (const { proxy } of clients) proxy.flow();
   };
   return {
     connect: async (name) => {
@@ -66,12 +66,12 @@ export async function openRedis(url?: string): Promise<BreakableRedis> {
           proxy.flow();
         }, ms).unref();
       };
-      lines.push({ redis, proxy, silence });
+      clients.push({ redis, proxy, silence });
       await connected(redis, address.href);
       return { redis, silence };
     },
     silence: (ms) => {
-      for (const line of lines) line.silence(ms);
+      for (const client of clients) client.silence(ms);
     },
     kill: () => {
       kills = kills.then(killNow).catch(console.error);
@@ -79,12 +79,12 @@ export async function openRedis(url?: string): Promise<BreakableRedis> {
     },
     close: async () => {
       await kills;
-      for (const { redis, proxy } of lines) {
+      for (const { redis, proxy } of clients) {
         redis.disconnect();
         await proxy.stop();
       }
-      if (others) await removeKeys(others);
-      others?.disconnect();
+      if (external) await removeKeys(external);
+      external?.disconnect();
       await own?.stop();
     },
   };

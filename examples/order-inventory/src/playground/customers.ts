@@ -1,16 +1,16 @@
-/** Customers who all want the same book, and send their order until it is decided: also when no answer comes. */
+/** Simulated customers, who all order the same book and retry until their order is decided. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SKU } from './shop.js';
 
-export const MOST_CUSTOMERS = 200;
+export const MAX_CUSTOMERS = 200;
 const RETRY_MS = 500;
-const NO_ANSWER = 0;
-const UNDECIDED = new Set([202, 500, 503, NO_ANSWER]);
+const NO_RESPONSE = 0;
+const UNDECIDED = new Set([202, 500, 503, NO_RESPONSE]);
 
 export interface Crowd {
-  /** How many customers are at it at the same time; may change while they are. */
+  /** The number of concurrent customers; it may change during a sale. */
   size: number;
-  /** How many orders they send in all. */
+  /** The total number of orders. */
   readonly orders: number;
 }
 
@@ -27,12 +27,12 @@ export async function sendOrders(urls: readonly string[], crowd: Crowd, signal: 
       else await sleep(RETRY_MS);
     }
   };
-  await Promise.all(Array.from({ length: MOST_CUSTOMERS }, (_, number) => customer(number)));
+  await Promise.all(Array.from({ length: MAX_CUSTOMERS }, (_, number) => customer(number)));
 }
 
 async function order(url: string, id: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
-    const status = await send(url, id).catch(() => NO_ANSWER);
+    const status = await send(url, id).catch(() => NO_RESPONSE);
     if (!UNDECIDED.has(status)) return;
     await sleep(RETRY_MS * (0.5 + Math.random()));
   }

@@ -1,8 +1,8 @@
-/** One sale in both shops: the same customers, the same number of books, and the same mishaps. */
+/** One sale in both shops, with the same customers, stock and faults. */
 import type { BreakableRedis } from './breakable-redis.js';
 import { sendOrders, type Crowd } from './customers.js';
 import type { Name } from './services.js';
-import type { Figures, Mishaps, Shop } from './shop.js';
+import type { Figures, Faults, Shop } from './shop.js';
 
 export const UNITS = 200;
 const ORDERS = 1_000;
@@ -10,17 +10,17 @@ const CUSTOMERS = 50;
 /** Past the TTL of both locks. */
 const SILENCE_MS = 2_000;
 
-/** A holder stands still, Redis is killed, the network falls silent. */
-export type Mishap = 'holder' | 'redis' | 'network';
-export const MISHAPS: readonly Mishap[] = ['holder', 'redis', 'network'];
+/** A paused holder, a Redis restart or a network partition. */
+export type Fault = 'holder' | 'redis' | 'network';
+export const FAULTS: readonly Fault[] = ['holder', 'redis', 'network'];
 
 export interface State extends Readonly<Record<Name, Figures>> {
   readonly running: boolean;
   readonly units: number;
   readonly orders: number;
   readonly customers: number;
-  /** What went wrong since the sale began, and in which shops. */
-  readonly mishaps: readonly { readonly what: Mishap; readonly where: readonly Name[] }[];
+  /** The faults injected since the sale began, and the shops that they hit. */
+  readonly faults: readonly { readonly what: Fault; readonly where: readonly Name[] }[];
 }
 
 const BOTH: readonly Name[] = ['wrong', 'right'];
@@ -30,7 +30,7 @@ export class Sale {
   readonly #shops: Readonly<Record<Name, Shop>>;
   readonly #redis: BreakableRedis;
   readonly #closing = new AbortController();
-  #mishaps: State['mishaps'][number][] = [];
+  #faults: State['faults'][number][] = [];
   #running = false;
 
   constructor(shops: Readonly<Record<Name, Shop>>, redis: BreakableRedis) {
@@ -47,7 +47,7 @@ export class Sale {
   async start(url: string): Promise<boolean> {
     if (this.#running) return false;
     this.#running = true;
-    this.#mishaps = [];
+    this.#faults = [];
     await Promise.all(BOTH.map((name) => this.#shops[name].open(UNITS, this.#planned(name))));
     const sales = BOTH.map((name) => {
       const urls = this.#shops[name].places.map((_, number) => `${url}/${name}/${number}`);
@@ -59,8 +59,8 @@ export class Sale {
     return true;
   }
 
-  /** What goes wrong without a hand on a switch. The last two who stand still wake up when the books are gone. */
-  #planned(name: Name): Mishaps {
+  /** The faults that every sale injects. The last two paused holders resume after the stock has run out. */
+  #planned(name: Name): Faults {
     const pause = (): void => {
       this.break('holder', [name]);
     };
@@ -74,8 +74,8 @@ export class Sale {
     };
   }
 
-  break(what: Mishap, where = BOTH): void {
-    this.#mishaps.push({ what, where });
+  break(what: Fault, where = BOTH): void {
+    this.#faults.push({ what, where });
     if (what === 'holder') for (const name of where) this.#shops[name].pauseHolder();
     if (what === 'redis') void this.#redis.kill();
     if (what === 'network') this.#redis.silence(SILENCE_MS);
@@ -89,7 +89,7 @@ export class Sale {
       units: UNITS,
       orders: ORDERS,
       customers: crowd.size,
-      mishaps: this.#mishaps,
+      faults: this.#faults,
       wrong,
       right,
     };

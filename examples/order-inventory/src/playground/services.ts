@@ -13,7 +13,7 @@ import type { Order } from '../shop.js';
 export { LOCK_TTL_MS };
 export type Name = 'wrong' | 'right';
 
-/** An instance of a service at work. */
+/** A running instance of a service. */
 export interface Instance {
   readonly place: (order: Order) => Promise<Outcome>;
   readonly stop: () => Promise<void>;
@@ -23,15 +23,15 @@ export interface Service {
   readonly tables: readonly string[];
   /** Counts the orders that were placed. */
   readonly countSql: string;
-  /** Is it told when a lease is lost? */
-  readonly hearsLosses: boolean;
+  /** True if the service is notified of lost leases. */
+  readonly detectsLosses: boolean;
   readonly start: (db: Database, redis: Redis, payments: Payments) => Instance;
 }
 
 const wrong: Service = {
   tables: WRONG_TABLES,
   countSql: 'select count(*) from orders',
-  hearsLosses: false,
+  detectsLosses: false,
   start: (db, redis, payments) => {
     const pay = (order: Order): Promise<boolean> => payments.charge(order, new AbortController().signal);
     const place = async (order: Order): Promise<Outcome> => {
@@ -43,13 +43,13 @@ const wrong: Service = {
 };
 
 const RECOVER_EVERY_MS = 10_000;
-/** Longer than any order takes that is still at work. */
+/** Longer than any live request takes. */
 const DEAD_AFTER_MS = 60_000;
 
 const right: Service = {
   tables: RIGHT_TABLES,
   countSql: "select count(*) from orders where state = 'placed'",
-  hearsLosses: true,
+  detectsLosses: true,
   start: (db, redis, payments) => {
     const shop = { db, payments, locks: createLocks(redis, { ttlMs: LOCK_TTL_MS }) };
     const recovery = setInterval(() => {

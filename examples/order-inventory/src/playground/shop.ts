@@ -1,4 +1,4 @@
-/** One of the two services at work: a database, and instances that each have a line of their own to Redis. */
+/** One running service: a database, and instances that each have their own Redis connection. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LOST_CHANNEL } from 'lockproof/events';
@@ -9,21 +9,21 @@ import { LOCK_TTL_MS, SERVICES, type Instance, type Name } from './services.js';
 import { Till, type Quantiles } from './till.js';
 
 export const SKU = 'book';
-/** Some of them may stand still, and the others sell on. */
+/** With several instances, sales continue while one is paused. */
 const INSTANCES = 4;
-/** Long enough for the others to take the lock and sell on, before the one that stood still goes on as well. */
+/** Long enough for other instances to acquire the lock and sell before the paused one resumes. */
 const PAUSE_MS = 3 * LOCK_TTL_MS;
 
-/** What happens when so many payments were made. */
-export type Mishaps = Readonly<Record<number, () => void>>;
+/** The fault to inject after each given number of payments. */
+export type Faults = Readonly<Record<number, () => void>>;
 
 export interface Figures {
   readonly units: number;
   readonly placed: number;
   readonly charged: number;
-  /** How many pay now, each sure to hold the lock. */
+  /** The number of requests that believe that they hold the lock. */
   readonly holders: number;
-  /** Lost leases that the service heard of; null when nobody tells it. */
+  /** The number of reported losses; null if the service cannot detect them. */
   readonly lost: number | null;
   readonly waitMs: Quantiles;
   readonly holdMs: Quantiles;
@@ -31,38 +31,38 @@ export interface Figures {
 
 export interface Shop {
   readonly places: readonly Instance['place'][];
-  /** Empties the shop and puts so many units in stock. */
-  open(units: number, mishaps?: Mishaps): Promise<void>;
-  /** The next one who has paid stands still past the TTL of its lock, and so does its connection to Redis. */
+  /** Resets the shop and its stock. */
+  open(units: number, faults?: Faults): Promise<void>;
+  /** Pauses the next holder and its Redis connection past the TTL, right after its payment. */
   pauseHolder(): void;
   figures(): Promise<Figures>;
   close(): Promise<void>;
 }
 
 export async function openShop(name: Name, redis: BreakableRedis, databaseUrl?: string): Promise<Shop> {
-  const { tables, countSql, hearsLosses, start } = SERVICES[name];
+  const { tables, countSql, detectsLosses, start } = SERVICES[name];
   const db = await openDatabase(databaseUrl);
   let till = new Till();
-  let mishaps: Mishaps = {};
+  let faults: Faults = {};
   let payments = 0;
   let pauseNext = false;
   let lost = 0;
-  const hear = (): void => void (lost += 1);
-  if (hearsLosses) subscribe(LOST_CHANNEL, hear);
+  const onLoss = (): void => void (lost += 1);
+  if (detectsLosses) subscribe(LOST_CHANNEL, onLoss);
 
   const startInstance = async (): Promise<Instance> => {
-    const line = await redis.connect(name);
+    const client = await redis.connect(name);
     const charge: Payments['charge'] = async (order) => {
       const paid = await till.charge(order);
-      mishaps[(payments += 1)]?.();
+      faults[(payments += 1)]?.();
       if (pauseNext) {
         pauseNext = false;
-        line.silence(PAUSE_MS);
+        client.silence(PAUSE_MS);
         await sleep(PAUSE_MS);
       }
       return paid;
     };
-    return start(db, line.redis, { charge, refund: (id) => till.refund(id) });
+    return start(db, client.redis, { charge, refund: (id) => till.refund(id) });
   };
   const instances = await Promise.all(Array.from({ length: INSTANCES }, startInstance));
 
@@ -75,7 +75,7 @@ export async function openShop(name: Name, redis: BreakableRedis, databaseUrl?: 
     open: async (units, planned = {}) => {
       await stockUp(db, tables, SKU, units);
       till = new Till();
-      mishaps = planned;
+      faults = planned;
       payments = 0;
       lost = 0;
     },
@@ -88,13 +88,13 @@ export async function openShop(name: Name, redis: BreakableRedis, databaseUrl?: 
       return {
         units: Number(books?.units),
         placed: Number(books?.placed),
-        lost: hearsLosses ? lost : null,
+        lost: detectsLosses ? lost : null,
         ...till.figures(),
       };
     },
     close: async () => {
       await Promise.all(instances.map(({ stop }) => stop()));
-      unsubscribe(LOST_CHANNEL, hear);
+      unsubscribe(LOST_CHANNEL, onLoss);
       await db.close();
     },
   };

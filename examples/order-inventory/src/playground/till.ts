@@ -1,4 +1,4 @@
-/** Where the orders pay. Whoever pays holds the lock, or thinks so: here the holders are counted and timed. */
+/** A simulated payment provider. Payments happen under the lock, so it also counts and times the holders. */
 import { createHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Payments } from '../orders/payments.js';
@@ -12,16 +12,16 @@ export interface Quantiles {
 const PAYMENT_MS = 5;
 
 export class Till implements Payments {
-  /** Orders whose money the shop has. */
+  /** Orders that were charged and not refunded. */
   readonly #charged = new Set<string>();
   /** When each order was sent first. */
   readonly #sentAt = new Map<string, number>();
-  /** Since when each holder of the lock holds it. */
+  /** When each current holder started its payment. */
   readonly #holders = new Map<string, number>();
   readonly #waitMs = createHistogram();
   readonly #holdMs = createHistogram();
 
-  /** Watches a request until it has given its lock back. */
+  /** Times a request until it has released its lock. */
   async serve<T>({ id }: Order, request: () => Promise<T>): Promise<T> {
     if (!this.#sentAt.has(id)) this.#sentAt.set(id, performance.now());
     try {

@@ -1,4 +1,4 @@
-/** `placeOrder` as `lockproof prove` takes a lock: a function that holds it while its work runs. */
+/** Adapts `placeOrder` for `lockproof prove`: a function that holds the lock while its work runs. */
 import type { Redis } from 'ioredis';
 import type { Database } from '../database/database.js';
 import type { Order, Outcome, Shop } from '../shop.js';

@@ -1,13 +1,13 @@
-/** `POST /api/stock/apple` takes over what the warehouse has counted. */
+/** `POST /api/stock/apple` stores the warehouse's stock count. */
 import { Redis } from 'ioredis';
 import { createLocks, LeaseLostError, LockBusyError, LockUnavailableError } from 'lockproof';
 import { guardedUpdate } from 'lockproof/sql';
 import { Pool } from 'pg';
 
-// `next build` loads this file, too, where there is no Redis: it connects with the first command.
+// `next build` loads this file without a Redis, so the client connects on its first command.
 const redis = new Redis(process.env.REDIS_URL ?? 'redis://127.0.0.1:6379', { lazyConnect: true });
 const locks = createLocks(redis, { ttlMs: 8_000, waitMs: 2_000, fence: true });
-// The pool replaces a connection that the server has ended.
+// Without a listener, a broken idle connection ends the process. The pool replaces it.
 const db = new Pool().on('error', () => undefined);
 
 export async function POST(
@@ -16,15 +16,15 @@ export async function POST(
 ): Promise<Response> {
   const { sku } = await params;
   try {
-    // Who closes the page waits no longer.
+    // A client that disconnects stops waiting.
     return await locks.withLock(
       `stock:lock:${sku}`,
       { signal: request.signal },
       async ({ signal, fence }) => {
-        // The lease's signal ends the request when the lock is lost: somebody else is counting now.
+        // The lease's signal aborts the request if the lease is lost.
         const counted = await fetch(`${process.env.WAREHOUSE_URL}/${encodeURIComponent(sku)}`, { signal });
         const { units } = (await counted.json()) as { units: number };
-        // The fence lets the database refuse an old count that comes late.
+        // The fencing token makes the database reject a stale write.
         const outcome = await guardedUpdate(db, { table: 'stock', key: { sku }, set: { units }, fence });
         return outcome.written
           ? Response.json({ sku, units })
@@ -32,12 +32,12 @@ export async function POST(
       },
     );
   } catch (error) {
-    return answerTo(error);
+    return toErrorResponse(error);
   }
 }
 
-/** Nothing wrong was written: the client may send the same request again. */
-function answerTo(error: unknown): Response {
+/** No stale data was written, so the client can retry. */
+function toErrorResponse(error: unknown): Response {
   const isOurs = [LockBusyError, LeaseLostError, LockUnavailableError].some((Kind) => error instanceof Kind);
   if (!isOurs) throw error;
   return Response.json({ error: 'try again' }, { status: 503, headers: { 'retry-after': '1' } });
