@@ -11,13 +11,13 @@ export interface AdviceOptions {
   commitMs?: number;
 }
 
-/** What the advice is made of, in milliseconds. */
+/** The components of the advised TTL, in milliseconds. */
 export interface AdviceBasis {
   holdP95Ms: number;
   holdP99Ms: number;
   /** The P99 of a round trip. */
   roundTripMs: number;
-  /** As given, or the P99 of a round trip once more. */
+  /** The `commitMs` option, or else the P99 of a round trip. */
   commitMarginMs: number;
   /** The P99 of the pauses of this process. */
   pauseMarginMs: number;
@@ -62,17 +62,17 @@ export type AdviceStats = Pick<
 >;
 
 const NEEDED_HOLDS = 20;
-/** One loss is no cluster. */
-const LEAST_LOSSES = 2;
+/** A single loss is no pattern. */
+const MIN_LOSSES = 2;
 
 /**
- * The TTL that follows from what was measured: the P99 of the holds, a round trip, and margins for the commit and for pauses.
- * Locks of one kind of work make good advice: make one `createLocks` for each kind.
+ * Advises a TTL: the P99 of the holds, a round trip, and margins for the commit, pauses and clock drift.
+ * The advice is only meaningful for similar work, so use one `createLocks` for each kind.
  *
  * @param stats what `locks.stats()` returns
  * @param options.commitMs from the last check of the lease to the commit of the write, in milliseconds
  * @returns `ttlMs`, or null with fewer than 20 holds, and warnings
- * @throws TypeError, RangeError when `commitMs` is no number of milliseconds from 0 on
+ * @throws TypeError, RangeError unless `commitMs` is a non-negative number
  */
 export function advise(stats: AdviceStats, { commitMs }: AdviceOptions = {}): TtlAdvice {
   if (commitMs !== undefined) checkMs('commitMs', commitMs);
@@ -98,7 +98,7 @@ export function advise(stats: AdviceStats, { commitMs }: AdviceOptions = {}): Tt
   return { ttlMs, holds, basis, warnings };
 }
 
-/** To a figure that people would write: hundreds of milliseconds, then half seconds, then seconds. */
+/** Rounds up to 100 ms, to 500 ms above one second, and to a second above ten. */
 function roundUp(ms: number): number {
   const step = ms <= 1_000 ? 100 : ms <= 10_000 ? 500 : 1_000;
   return Math.max(SHORTEST_TTL_MS, Math.ceil(ms / step) * step);
@@ -122,14 +122,14 @@ function warningsOfHolds({ ttlUsedPercent, holdsOverTtl, holdMs, renewals }: Adv
 
 function warningsOfLosses({ losses, lossesAtStart, processMs }: AdviceStats): AdviceWarning[] {
   const allLosses = Object.values(losses).reduce((sum, count) => sum + count, 0);
-  const isCluster = (count: number): boolean => count >= LEAST_LOSSES && count * 2 >= allLosses;
+  const isPattern = (count: number): boolean => count >= MIN_LOSSES && count * 2 >= allLosses;
   const warnings: AdviceWarning[] = [];
-  if (isCluster(losses.stalled)) {
+  if (isPattern(losses.stalled)) {
     const message = `${losses.stalled} of ${allLosses} losses came when the process was paused: avoid blocking the event loop; a longer TTL only hides this`;
     warnings.push({ code: 'losses-at-stalls', losses: losses.stalled, allLosses, message });
   }
-  // In a process that has just started every loss is an early one, which says nothing.
-  if (isCluster(lossesAtStart) && processMs >= 2 * START_MS) {
+  // In a new process every loss is early, which is no evidence.
+  if (isPattern(lossesAtStart) && processMs >= 2 * START_MS) {
     const message = `${lossesAtStart} of ${allLosses} losses came in the first ${START_MS / 1_000} s of the process: acquire locks after warm-up`;
     warnings.push({
       code: 'losses-at-start',

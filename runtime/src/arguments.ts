@@ -1,8 +1,8 @@
 /** Checks arguments. Each error names the argument, what was given and what is expected. */
 
-/** The shortest TTL: below it, the margin for clocks and pauses would eat the lease. */
+/** Below this TTL, the margin for clock drift would leave almost no lease. */
 export const SHORTEST_TTL_MS = 100;
-/** The longest TTL: 2^53 - 1 would overflow Redis' clock; a hundred years are enough. */
+/** A hundred years. Much larger values overflow Redis' expiry time. */
 const LONGEST_TTL_MS = 100 * 365 * 24 * 3_600_000;
 
 /** A Redis key. Numbers and UTF-8 buffers are converted to strings, as clients do. */
@@ -59,7 +59,7 @@ export interface CheckedOptions {
 
 const KNOWN = ['ttlMs', 'waitMs', 'signal', 'fair', 'renew', 'fence', 'maxHoldMs', 'reentrant'];
 
-/** Shows a value in an error: short, and on one line. */
+/** Formats a value for an error message, briefly and on one line. */
 export function show(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function';
@@ -122,7 +122,7 @@ export function checkExactTtl(value: unknown): number {
   return wrongType(`ttlMs must be an integer number of milliseconds, got ${show(value)}`);
 }
 
-const A_TTL = `an integer number of milliseconds from ${SHORTEST_TTL_MS} on`;
+const A_TTL = `an integer number of milliseconds, at least ${SHORTEST_TTL_MS}`;
 
 export function checkTtl(value: unknown): number {
   const ttlMs = coerceInteger(value);
@@ -136,13 +136,13 @@ export function checkTtl(value: unknown): number {
   return fail(RangeError, `ttlMs must be ${A_TTL}, got ${ttlMs}${seconds}`);
 }
 
-/** Checks a duration: `Infinity` is one only where `to` says so. */
+/** Checks a duration. `Infinity` is accepted only if it is the upper bound `to`. */
 export function checkMs(name: string, value: unknown, from = 0, to = Number.MAX_VALUE): number {
   if (typeof value === 'number' && value >= from && value <= to) return value;
-  const range = to < Number.MAX_VALUE ? `from ${from} to ${to}` : `from ${from} on`;
+  const range = to < Number.MAX_VALUE ? ` from ${from} to ${to}` : `, at least ${from}`;
   return fail(
     typeof value === 'number' ? RangeError : TypeError,
-    `${name} must be a number of milliseconds ${range}, got ${show(value)}`,
+    `${name} must be a number of milliseconds${range}, got ${show(value)}`,
   );
 }
 

@@ -9,16 +9,16 @@ export interface Timer {
 }
 
 interface TimerOptions {
-  /** Keep the process alive until then; for a caller who awaits it. */
+  /** Keep the process alive until the timer fires. */
   awaited?: boolean;
 }
 
 export interface Clock {
-  /** Milliseconds since some moment. It never jumps, and goes on while the machine sleeps. */
+  /** Monotonic milliseconds, including system sleep. */
   now(): number;
   /**
-   * Calls `fn` once, no sooner than in `ms` milliseconds, in the asynchronous context of the caller. Where that is weeks away, it may
-   * call sooner: `fn` looks at the time.
+   * Calls `fn` once after at least `ms` milliseconds, in the caller's async context. A delay of weeks may fire early, so `fn`
+   * must check the time.
    */
   startTimer(ms: number, fn: () => void, options?: TimerOptions): Timer;
 }
@@ -57,7 +57,7 @@ export function sleepProof({ monotonic, wall, uptime }: Sources): () => number {
 
 const os = builtin('node:os');
 
-/** Lets the process end before a timer does. Where timers are numbers, none keeps anything alive. */
+/** Lets the process exit before the timer fires. Runtimes with numeric timers have no `unref`. */
 export function unref(timer: NodeJS.Timeout | number): void {
   if (typeof timer === 'object') timer.unref();
 }
@@ -69,7 +69,7 @@ export const systemClock: Clock = {
     uptime: () => (os ? os.uptime() * 1_000 : performance.now()),
   }),
   startTimer(ms, fn, { awaited = false } = {}) {
-    // Node counts from the whole millisecond that has begun.
+    // Node rounds the start down to a whole millisecond, so a timer could fire early.
     const timer = setTimeout(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
     if (!awaited) unref(timer);
     return {

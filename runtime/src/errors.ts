@@ -1,4 +1,4 @@
-/** The errors of the runtime. Each has a `code` that stays the same over versions; none shows a token. */
+/** The runtime's errors. Each has a stable `code`, and none contains a token. */
 
 /** A code of {@link LockError}. */
 export type LockErrorCode =
@@ -10,7 +10,7 @@ export type LossCause =
   | 'expired'
   /** The key has another holder. */
   | 'taken'
-  /** The process was paused past the deadline: a blocked event loop, a pause, a machine that slept. */
+  /** The process was paused past the deadline, for example by a blocked event loop or system sleep. */
   | 'stalled'
   /** Redis did not confirm a renewal before the deadline. */
   | 'unreachable';
@@ -28,7 +28,7 @@ export abstract class LockError extends Error {
   }
 }
 
-/** Someone else holds the lock, and `waitMs` is over. */
+/** Another client holds the lock, and `waitMs` has elapsed. */
 export class LockBusyError extends LockError {
   override readonly code = 'LOCKPROOF_BUSY';
 

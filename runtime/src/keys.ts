@@ -44,7 +44,7 @@ export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fen
 
 const rejectStrayBrace = (key: string): never =>
   wrongType(
-    `key ${JSON.stringify(key)} has a brace that is no hash tag, so its fence could not share its Cluster slot: ` +
+    `key ${JSON.stringify(key)} has a brace that forms no hash tag, so its fence key cannot share its Cluster slot: ` +
       'use a key without braces or with a whole {tag}, or leave out fence: true',
   );
 
@@ -55,7 +55,7 @@ function checkSameSlot(locks: readonly string[], keyPrefix: string): void {
   const other = others.find((lock) => hashedPart(keyPrefix + lock) !== hashedPart(keyPrefix + first));
   if (other === undefined) return;
   wrongType(
-    `keys ${JSON.stringify(first)} and ${JSON.stringify(other)} may lie in different slots of the Cluster, ` +
+    `keys ${JSON.stringify(first)} and ${JSON.stringify(other)} may be in different slots of the Cluster, ` +
       `which cannot lock them atomically: ${SAME_TAG_HINT}`,
   );
 }

@@ -316,7 +316,7 @@ export class Locks {
  */
 export function createLocks(client: RedisClient, defaults: OptionsInput = {}): Locks {
   const redis = adapterOf(client);
-  // A TTL may also be given per call alone.
+  // The TTL may be missing here if every call gives one.
   checkOptions({ ttlMs: 1_000 }, defaults, false);
   return new Locks(redis, defaults);
 }

@@ -1,4 +1,4 @@
-/** A lost lease is never silent. */
+/** Reports lost leases, as an event or else as a process warning. */
 import { channelOf, publish, type LockEvent, type Lost } from './events/publish.js';
 import { emitWarning, WARNING_INTERVAL_MS } from './warnings.js';
 

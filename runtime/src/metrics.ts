@@ -48,7 +48,7 @@ export interface LockStats {
   workMs: Distribution | null;
   /** From sending a renewal or a release to its reply, in milliseconds. */
   roundTripMs: Distribution | null;
-  /** How late timers came while locks were in use, in milliseconds: the process paused for as long. */
+  /** Event-loop lag while locks were in use, in milliseconds. */
   pauseMs: Distribution | null;
   /** A hold's share of its TTL, in percent. */
   ttlUsedPercent: Distribution | null;
@@ -56,9 +56,9 @@ export interface LockStats {
   processMs: number;
 }
 
-/** A loss this soon counts as one of the start of the process. */
+/** A loss within this time of the process start counts as a start-up loss. */
 export const START_MS = 10_000;
-/** How long a probe of the event loop takes; the next one starts with the next event. */
+/** The duration of one event-loop lag probe. The next event starts another. */
 const PROBE_MS = 20;
 const BATCH_SIZE = 100;
 
@@ -173,11 +173,11 @@ export class Metrics {
     this.#losses[reason] += 1;
     if (processMs() < START_MS) this.#lossesAtStart += 1;
     if (stalledMs > 0) this.#pause.record(stalledMs);
-    // After the other losses a release follows, which knows the whole hold.
+    // Other losses are followed by a release event, which has the full hold time.
     if (at === 'renewal' && holdMs !== null) this.#hold.record(holdMs);
   }
 
-  /** Measures how late a timer comes: one at a time, and only while locks are in use. */
+  /** Samples event-loop lag, with one timer at a time and only while locks are in use. */
   #probe(): void {
     const now = performance.now();
     // Compares times, because a faked timer may never fire.
@@ -196,7 +196,7 @@ const processMs = (): number => Math.round(performance.now());
 const PARTS = 1_000;
 const LARGEST = 24 * 60 * 60 * 1_000 * PARTS;
 
-/** A histogram that takes no room before its first value; it stays empty in a runtime that has none. */
+/** Allocates its histogram on the first value. It stays empty outside Node. */
 class LazyHistogram {
   #histogram: RecordableHistogram | null = null;
 

@@ -66,7 +66,7 @@ class Timeout {
     this.#timer = clock.startTimer(this.#ms, read, AWAITED);
   }
 
-  /** @returns whether there was time left */
+  /** @returns false if the timeout has already fired */
   stop(): boolean {
     if (this.#timer) this.#timer.stop();
     else this.#batch.timeouts.remove(this.#entry);

@@ -7,11 +7,11 @@ export const PACKAGE_MARK = '~';
 export const TOKEN_MARK = `.${PACKAGE_MARK}`;
 
 const TOKEN_BYTES = 16;
-/** Random bytes for many tokens. This takes a third of the time of `randomUUID`, which other runtimes than Node use. */
+/** A pool of random bytes, which takes a third of the time of `randomUUID`. Runtimes other than Node use the latter. */
 const pool = builtin('node:buffer')?.Buffer.alloc(256 * TOKEN_BYTES);
 let next = Infinity;
 
-/** No byte is used twice. */
+/** Returns a new token. No random byte is reused. */
 export function newToken(): string {
   if (!pool) return crypto.randomUUID() + TOKEN_MARK;
   if (next >= pool.length) {

@@ -20,7 +20,7 @@ const anything = (value: unknown): never => value as never;
 describe('wrong TTLs', () => {
   test.each<[unknown, RegExp]>([
     [undefined, /ttlMs is missing/],
-    [30, /ttlMs must be .*from 100 on, got 30 .*write 30000/],
+    [30, /ttlMs must be .*at least 100, got 30 .*write 30000/],
     [0, /ttlMs .*got 0/],
     [-1, /ttlMs .*got -1/],
     [99.5, /ttlMs .*got 99.5/],
@@ -63,7 +63,7 @@ describe('wrong keys and tokens', () => {
     );
   });
 
-  test('a lease of nobody', async () => {
+  test('a value that is not a lease', async () => {
     await expect(releaseLease(anything({ key: 'a' }))).rejects.toThrow(
       /lease must be one that acquire returned/,
     );

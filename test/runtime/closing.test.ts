@@ -18,7 +18,7 @@ function connect(): Redis {
   return client;
 }
 
-test('work that ends after close() gives its lock back', async () => {
+test('work that ends after close() releases its lock', async () => {
   const locks = createLocks(connect(), { ttlMs: 60_000 });
   let finish: () => void = () => undefined;
   const running = new Promise<void>((resolve) => (finish = resolve));
@@ -36,7 +36,7 @@ test('work that ends after close() gives its lock back', async () => {
   expect(await redis.exists('job')).toBe(0);
 });
 
-test.each(['waited', 'still wait'])('close() ends the connection of those who %s', async (what) => {
+test.each(['waited', 'still wait'])('close() ends the connection of requests that %s', async (what) => {
   const locks = createLocks(connect(), { ttlMs: 60_000, waitMs: 1_800_000 });
   const subscribers = async (): Promise<number> =>
     ((await redis.pubsub('CHANNELS', 'lockproof:*')) as string[]).length;
@@ -54,7 +54,7 @@ test.each(['waited', 'still wait'])('close() ends the connection of those who %s
   await until('it has ended', async () => (await subscribers()) === 0);
 });
 
-test('a second connection that is never answered keeps no process alive', async () => {
+test('a second connection that never opens keeps no process alive', async () => {
   const proxy = await startFaultProxy(server);
   onTestFinished(() => proxy.stop());
   void proxy

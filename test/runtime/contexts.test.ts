@@ -1,4 +1,4 @@
-/** Locks in a process that does more: requests beside each other, tests that fake the time, somebody who sets the clock. */
+/** Locks in a process that does more: requests beside each other, tests that fake the time, changes of the system time. */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -45,7 +45,7 @@ test('renewals, losses and aborts run in the context of the request that took th
   expect([...new Set(heard)].sort()).toEqual(expected.sort());
 });
 
-test('whoever renews a lease, its loss is heard in the context of the request that took it', async () => {
+test('a loss is published in the context of the acquire, not of the renewal', async () => {
   const requests = new AsyncLocalStorage<string>();
   const heard: unknown[] = [];
   const hear = (): void => void heard.push(requests.getStore());
@@ -60,7 +60,7 @@ test('whoever renews a lease, its loss is heard in the context of the request th
   expect(heard).toEqual(['request']);
 });
 
-test('whoever ends a lease, its abort is heard in the context of the request that works under it', async () => {
+test('abort listeners run in the context of the work, not of the release', async () => {
   const requests = new AsyncLocalStorage<string>();
   const heard: unknown[] = [];
   const locks = createLocks(redis, { ttlMs: 10_000 });
@@ -76,7 +76,7 @@ test('whoever ends a lease, its abort is heard in the context of the request tha
   expect(heard).toEqual(['first', 'second']);
 });
 
-test('a lock that a test asks for while it fakes process.nextTick does not block the client', async () => {
+test('an acquire while a test fakes process.nextTick does not block the client', async () => {
   const client = new Redis(server.url);
   onTestFinished(() => {
     client.disconnect();
@@ -104,7 +104,7 @@ test('after a test has faked the time while it used a lock, leases are renewed a
   expect(locks.stats().acquired).toBe(3);
 });
 
-describe('a clock that somebody sets', () => {
+describe('a change of the system time', () => {
   test('loses no lease', async () => {
     const now = Date.now.bind(Date);
     const result = await createLocks(redis, { ttlMs: 8_000 }).withLock('clock', async ({ held, signal }) => {
@@ -116,7 +116,7 @@ describe('a clock that somebody sets', () => {
     expect(result).toEqual([true, false]);
   });
 
-  test('is told from a machine that slept, which counts', () => {
+  test('is distinguished from system sleep, which counts', () => {
     const time = { monotonic: 1_000, wall: 5_000_000, uptime: 90_000 };
     const clock = sleepProof({
       monotonic: () => time.monotonic,

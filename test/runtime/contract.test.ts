@@ -30,7 +30,7 @@ import { until } from '../support/until.js';
 interface Subject extends Pick<ClientKind, 'keyPrefix'> {
   name: string;
   connect: () => Promise<Connected>;
-  /** Somebody else on the same keys. */
+  /** Another client on the same keys. */
   somebody: (client: RedisClient) => Somebody;
 }
 
@@ -68,7 +68,7 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         expect(next?.token).not.toBe(lease?.token);
       });
 
-      test('is busy while somebody else holds the key', async () => {
+      test('is busy while another client holds the key', async () => {
         const lease = await acquireLease(client, key, { ttlMs: 60_000 });
         expect(await tryAcquireLease(client, key, { ttlMs: 60_000 })).toBeNull();
         await expect(acquireLease(client, key, { ttlMs: 60_000 })).rejects.toThrow(LockBusyError);
@@ -81,7 +81,7 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         expect(await stored()).toBe('lock-owner');
       });
 
-      test('waits for a lock that is given back', async () => {
+      test('waits for a lock until it is released', async () => {
         const lease = await acquireLease(client, key, { ttlMs: 60_000 });
         const waiting = acquireLease(client, key, { ttlMs: 60_000, waitMs: 60_000 });
         await sleep(50);
@@ -138,7 +138,7 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         },
       );
 
-      test('tells who holds a lock, and that nobody does', async () => {
+      test('inspects a held lock and a free one', async () => {
         const locks = createLocks(client, { ttlMs: 60_000 });
         expect(await locks.inspect(key)).toBeNull();
         const { token } = await locks.acquire(key);
@@ -226,7 +226,7 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         expect(await stored()).toBe('somebody-else');
       });
 
-      test('close lets work end, gives the locks back and takes no more', async () => {
+      test('close lets work end, releases the locks and acquires no more', async () => {
         const locks = createLocks(client, { ttlMs: 60_000 });
         const lease = await locks.acquire(`${key}:held`);
         lease.signal.addEventListener('abort', () => void lease.release());

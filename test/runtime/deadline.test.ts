@@ -39,7 +39,7 @@ describe.each([100, 1_000, 60_000, DAY_MS, 60 * DAY_MS])('a TTL of %i ms', (ttlM
   });
 });
 
-test('maxHoldMs ends a lease that is renewed, and its key is given back', async () => {
+test('maxHoldMs ends a lease that is renewed, and its key is released', async () => {
   const redis = new InMemoryRedis();
   const locks = createLocks(redis, { ttlMs: 1_000, maxHoldMs: 4_500 });
   const work = locks.withLock('long', ({ signal }) => {

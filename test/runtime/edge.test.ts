@@ -1,4 +1,4 @@
-/** Runtimes at the edge know the web's own names and none of Node's modules. */
+/** Edge runtimes have the web's globals and none of Node's modules. */
 import { EdgeVM } from '@edge-runtime/vm';
 import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,7 +7,7 @@ import { startUpstashFront } from '../support/upstash-front.js';
 
 const { server } = await ownRedis();
 
-test('a lock is taken, waited for, renewed and released', async () => {
+test('a lock is acquired, waited for, renewed and released', async () => {
   const front = await startUpstashFront(server.url);
   onTestFinished(() => {
     front.stop();

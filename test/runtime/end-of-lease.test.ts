@@ -1,4 +1,4 @@
-/** A lease ends in many ways. Its work is told in each, also the part that nobody awaits. */
+/** A lease ends in many ways. Each aborts its work, including work that is not awaited. */
 import { createLocks, LeaseLostError, releaseLease, type LockLease } from 'lockproof';
 import { describe, expect, test } from 'vitest';
 import { hear } from '../support/hear.js';
@@ -8,7 +8,7 @@ const { redis } = await ownRedis();
 const locks = createLocks(redis, { ttlMs: 10_000 });
 
 describe('work that runs on after the release', () => {
-  test('is stopped by signal and throwIfLost, while somebody else holds the lock', async () => {
+  test('is stopped by signal and throwIfLost, while another client holds the lock', async () => {
     let forgotten: LockLease | undefined;
     const heard: unknown[] = [];
     await locks.withLock('cart', (lease) => {
@@ -21,7 +21,7 @@ describe('work that runs on after the release', () => {
     expect(() => forgotten?.signal.throwIfAborted()).toThrow('has been released');
   });
 
-  test('is told as well when it asks for the signal only then', async () => {
+  test('gets an aborted signal if it reads the signal only then', async () => {
     const lease = await locks.acquire('asked:late');
     await lease.release();
     expect(lease.signal.aborted).toBe(true);
@@ -29,7 +29,7 @@ describe('work that runs on after the release', () => {
   });
 });
 
-test('work is told as well when somebody releases the lock by its token', async () => {
+test('a release by token also aborts the work', async () => {
   const lost = hear('lost');
   const lease = await locks.acquire('by:token', { renew: true });
   const { signal } = lease;
@@ -40,7 +40,7 @@ test('work is told as well when somebody releases the lock by its token', async 
   expect(lost.filter(({ key }) => key === 'by:token')).toEqual([]);
 });
 
-test('a second release answers what the first did', async () => {
+test('a second release returns the first outcome', async () => {
   const lease = await locks.acquire('twice');
   const released = { released: true };
   expect(await Promise.all([lease.release(), lease.release()])).toEqual([released, released]);
@@ -66,7 +66,7 @@ test('work that releases its lock early returns its result, unless the lock was 
   await expect(late).rejects.toMatchObject({ reason: 'taken', result: 'done' });
 });
 
-test('a lease that is left to its TTL is renewed by nobody', async () => {
+test('a lease that is left to its TTL is not renewed', async () => {
   const lease = await locks.acquire('left');
   lease.letExpire();
   expect(await lease.renew(60_000)).toBe(false);

@@ -17,7 +17,7 @@ function standStill(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-describe('a holder that stands still past its TTL', () => {
+describe('a holder that pauses past its TTL', () => {
   test('knows in the next statement that the lease is lost', async () => {
     const lease = await acquireLease(redis, 'stall', { ttlMs: 1_000, renew: true });
     const { signal } = lease;
@@ -99,7 +99,7 @@ test('the founding timeline breaks a fixed value with a plain DEL, at the check 
   expect(report.steps.findIndex((step) => !step.ok)).toBe(5);
 });
 
-test('a late release is published, and answers taken', async () => {
+test('a late release is published, and returns taken', async () => {
   const heard: unknown[] = [];
   const listener = (loss: unknown): void => void heard.push(loss);
   subscribe(LOST_CHANNEL, listener);

@@ -28,7 +28,7 @@ describe('locks on a virtual clock', () => {
     expect(await redis.pttl(KEY)).toBeGreaterThan(5_000);
   });
 
-  test('a process that stands still loses its lease before any timer runs', async () => {
+  test('a paused process loses its lease before any timer runs', async () => {
     const redis = new InMemoryRedis();
     const lease = await acquireLease(redis, KEY, { ttlMs: 8_000, renew: true });
     redis.clock.standStill(10_000);
@@ -107,7 +107,7 @@ describe('the virtual clock', () => {
 
   test.each([-1, NaN, Infinity, '5'])('refuses to move by %s', async (ms) => {
     await expect(new VirtualClock().advance(ms as number)).rejects.toThrow(
-      /ms must be a number of milliseconds from 0 on/,
+      /ms must be a number of milliseconds, at least 0/,
     );
   });
 

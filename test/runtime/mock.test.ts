@@ -3,7 +3,7 @@ import RedisMock from 'ioredis-mock';
 import { createLocks } from 'lockproof';
 import { expect, test } from 'vitest';
 
-test('ioredis-mock takes, refuses, renews, hands over and releases locks', async () => {
+test('ioredis-mock acquires, refuses, renews, hands over and releases locks', async () => {
   const locks = createLocks(new RedisMock(), { ttlMs: 10_000, fence: true });
   const lease = await locks.acquire('order:lock:1');
   expect(await locks.tryAcquire('order:lock:1')).toBeNull();

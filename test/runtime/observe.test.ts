@@ -1,4 +1,4 @@
-/** `observe`: which commands of real clients hit somebody else's lock, and which only look so. */
+/** `observe`: which commands of real clients hit another request's lock, and which only look so. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
@@ -83,7 +83,7 @@ function watch({ client }: Service): void {
 
 const gone = (): Promise<void> => until('the lease has ended', async () => (await cleaner.exists(KEY)) === 0);
 
-/** Works, and gives back whatever is there. */
+/** Works, then deletes the key without comparing. */
 async function order(service: Service, ttlMs: number, work: () => Promise<unknown>): Promise<void> {
   try {
     if (await service.acquire(ttlMs)) await work();
@@ -113,7 +113,7 @@ test.each(Object.entries(LIBRARIES))(
   },
 );
 
-test('who was refused deletes the lock in a finally', async () => {
+test('a refused request deletes the lock in a finally', async () => {
   const service = ioredis();
   watch(service);
   await order(service, LONG_MS, () => order(service, LONG_MS, () => Promise.resolve()));
@@ -142,11 +142,11 @@ test('right locks, and a test that cleans up after itself, give no alarm', async
   const service = ioredis();
   watch(service);
   const clean = (): Promise<unknown> => service.del();
-  // Before the client has connected; and nobody else is hit.
+  // Before the client has connected; no other holder is hit.
   await service.acquire(LONG_MS);
   for (let times = 0; times < 2; times += 1) await service.del();
   await createLocks(service.client as Redis).withLock(KEY, { ttlMs: LONG_MS }, () => Promise.resolve());
-  // One gets it; the test gives it back, and cleans up twice.
+  // One gets it; the test releases it, and cleans up twice.
   await Promise.all([service.acquire(LONG_MS), service.acquire(LONG_MS)]);
   await service.del();
   await clean();
@@ -160,7 +160,7 @@ test('right locks, and a test that cleans up after itself, give no alarm', async
   expect(reported).toEqual([]);
 });
 
-test("a pipeline gets its errors, and they are nobody else's", async () => {
+test('a pipeline gets its errors, and they reach no other command', async () => {
   const redis = new Redis(server.url);
   onTestFinished(() => {
     redis.disconnect();

@@ -26,7 +26,7 @@ describe('a token from another process', () => {
     expect(await redis.exists('report')).toBe(0);
   });
 
-  test('is null when the lock is over, or somebody else has it, and takes nothing', async () => {
+  test('is null for an expired lock or another holder, and acquires nothing', async () => {
     const first = await scheduler.acquire('over');
     await first.release();
     expect(await worker.resume('over', first.token)).toBeNull();
@@ -46,7 +46,7 @@ describe('a token from another process', () => {
   });
 });
 
-test('inspect tells who holds a lock and for how long, without the token', async () => {
+test('inspect returns the holder and the TTL, without the token', async () => {
   expect(await worker.inspect('looked:at')).toBeNull();
   const { token } = await scheduler.acquire('looked:at', { ttlMs: 60_000 });
   const holder = await worker.inspect('looked:at');

@@ -1,4 +1,4 @@
-/** What the pages of the runtime show is so, in both languages. */
+/** The samples on the runtime's pages work, in both languages. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

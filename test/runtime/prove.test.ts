@@ -201,7 +201,7 @@ test('a machine that is held up past the TTL breaks no right lock', async () => 
   const report = await proveLock(
     {
       acquire(key) {
-        // The first time that B asks.
+        // B's first attempt.
         if ((asked += 1) === 2) memory.clock.standStill(TTL_MS);
         return locks.tryAcquire(key);
       },
@@ -225,7 +225,7 @@ describe('locks of other kinds', () => {
     expect(verdicts(report, 'broken')).toEqual([]);
   });
 
-  test('one that renews itself expires when its holder stands still', async () => {
+  test('one that renews itself expires when its holder pauses', async () => {
     const locks = createLocks(redis, { ttlMs: TTL_MS, renew: true });
     const report = await proveLock(
       { acquire: (key) => locks.tryAcquire(key), release: (_key, lease) => lease.release() },

@@ -1,4 +1,4 @@
-/** Locks on several independent servers: real ones, of which some are silent, gone or in somebody else's hand. */
+/** Locks on several independent servers: real ones, of which some are unresponsive, down or held by another client. */
 import { Redis } from 'ioredis';
 import { createLocks, LockUnavailableError, type LockLease, type Locks } from 'lockproof';
 import {
@@ -62,11 +62,11 @@ afterAll(async () => {
 });
 
 const stored = (): Promise<(string | null)[]> => Promise.all(nodes.map(({ direct }) => direct.get(key)));
-/** An acquire answers as soon as most have it. */
+/** An acquire returns as soon as a majority has granted it. */
 const untilAllHave = ({ token }: LockLease): Promise<void> =>
   until('all have it', async () => (await stored()).every((each) => each === token));
 
-test('one token on all servers; another holder is refused until it is given back', async () => {
+test('one token on all servers; another holder is refused until the release', async () => {
   const lease = await locks.acquire(key);
   await untilAllHave(lease);
   expect(await locks.tryAcquire(key)).toBeNull();
@@ -75,15 +75,15 @@ test('one token on all servers; another holder is refused until it is given back
   await until('all are free', async () => (await stored()).every((token) => token === null));
 });
 
-test('a silent server holds up nobody: the answers of the others are enough for each step', async () => {
+test('an unresponsive server delays no step', async () => {
   nodes[2].proxy.silence();
-  // Who waits for the third server does so for the TTL, and longer than the test.
+  // Waiting for the third server would take the TTL, which outlasts the test.
   const lease = await locks.acquire(key, { ttlMs: 1_800_000 });
   expect(await lease.renew()).toBe(true);
   expect(await lease.release()).toEqual({ released: true });
 });
 
-test('somebody else on one server is outvoted; on two, nothing of ours stays behind', async () => {
+test('another client on one server is outvoted; on two, nothing of ours stays behind', async () => {
   await nodes[0].direct.set(key, 'somebody', 'PX', 30_000);
   const lease = await locks.acquire(key);
   expect(await lease.release()).toEqual({ released: true });
@@ -93,7 +93,7 @@ test('somebody else on one server is outvoted; on two, nothing of ours stays beh
   expect(await stored()).toEqual(['somebody', 'somebody', null]);
 });
 
-test('without a majority it is no lock, and the error says why', async () => {
+test('without a majority the acquire fails, and the error says why', async () => {
   for (const { proxy } of nodes.slice(1)) proxy.silence();
   await expect(locks.acquire(key, { waitMs: 100 })).rejects.toThrow(LockUnavailableError);
   await until('the one that answered is free', async () => (await nodes[0].direct.get(key)) === null);
@@ -124,7 +124,7 @@ test('a lease outlives a restart of one server after the other, each of which co
   await until('all are free', async () => (await stored()).every((token) => token === null));
 });
 
-test('many at once: one holder at a time, and nobody goes without', async () => {
+test('many at once: one holder at a time, and none starves', async () => {
   let holders = 0;
   let most = 0;
   const work = async (): Promise<void> => {
@@ -137,7 +137,7 @@ test('many at once: one holder at a time, and nobody goes without', async () => 
   expect(most).toBe(1);
 });
 
-test('the fence rises whichever servers answer, though their clocks differ', async () => {
+test('the fence rises whichever servers reply, though their clocks differ', async () => {
   const fences: number[] = [];
   const ahead = 10n ** 9n;
   for (let i = 0; i < 6; i += 1) {
@@ -148,14 +148,14 @@ test('the fence rises whichever servers answer, though their clocks differ', asy
     await lease.release();
     silent?.proxy.flow();
     if (i > 0) continue;
-    // As if the clock of the server that answered were ahead by a quarter of an hour.
+    // As if the clock of the server that replied were ahead by a quarter of an hour.
     const [companion = ''] = await nodes[1].direct.keys(`${key}*fence`);
     await nodes[1].direct.hset(companion, 'fence', String(BigInt(lease.fence) + ahead));
   }
   expect(fences).toEqual([...new Set(fences)].sort((a, b) => a - b));
 });
 
-test('another process goes on with a lock, under a larger fence', async () => {
+test('another process resumes a lock, under a larger fence', async () => {
   const first = await locks.acquire(key, { fence: true });
   first.letExpire();
   const lease = await locks.resume(key, first.token, { fence: true });
@@ -165,7 +165,7 @@ test('another process goes on with a lock, under a larger fence', async () => {
   expect(await locks.inspect(key)).toBeNull();
 });
 
-test('what is no quorum is refused with the way out', () => {
+test('an invalid quorum is refused with a hint', () => {
   const [{ client: a }, { client: b }] = nodes;
   expect(() => createLocks([a, b])).toThrow(
     /at least 3 independent servers, got 2: pass one client alone, or more/,

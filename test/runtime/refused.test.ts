@@ -34,7 +34,7 @@ describe('the error of an acquire names', () => {
     });
   });
 
-  test('BUSY: somebody runs a script that does not end', async () => {
+  test('BUSY: a client runs a script that does not end', async () => {
     const { server, client } = await start('--busy-reply-threshold', '50');
     const other = new Redis(server.url);
     const endless = other.eval('while true do end', 0).catch(() => undefined);
@@ -63,7 +63,7 @@ test.each([{ keys: 'job' }, { keys: ['job', 'job:2'] }])(
   },
 );
 
-test('a key that is no lock is not called busy: nobody would ever release it', async () => {
+test('a key of another type is an error, not a busy lock', async () => {
   await redis.hset('order:1', 'state', 'paid');
   await expect(createLocks(redis, TTL).tryAcquire('order:1')).rejects.toThrow(/WRONGTYPE/);
 });
@@ -75,7 +75,7 @@ test('a replica that knows nothing of the lock does not call it lost', async () 
   expect(await releaseLease(client, 'held', 'a-token')).toEqual({ released: false, reason: 'unconfirmed' });
 });
 
-test('on a client with an open MULTI nothing is taken, and the error says why', async () => {
+test('on a client with an open MULTI nothing is acquired, and the error says why', async () => {
   const { client } = await start();
   await client.multi({ pipeline: false });
   await expect(createLocks(client, TTL).tryAcquire('queued')).rejects.toThrow(/is a MULTI open/);
@@ -83,7 +83,7 @@ test('on a client with an open MULTI nothing is taken, and the error says why', 
   await until('it is free', async () => (await client.exists('queued')) === 0);
 });
 
-test('an outage holds up no call for as long as the TTL', async () => {
+test('an outage blocks no call for as long as the TTL', async () => {
   const { server, client } = await start();
   const locks = createLocks(client, { ttlMs: 3_600_000 });
   const lease = await locks.acquire('away');

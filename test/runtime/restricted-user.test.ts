@@ -12,7 +12,7 @@ import { until } from '../support/until.js';
 
 const { server, redis } = await ownRedis();
 
-/** What the page tells to allow: for locks, for a fence, for who waits in turn. */
+/** The ACL rules that the page lists for locks, fencing tokens and wake-ups. */
 const page = readFileSync(new URL('../../runtime/docs/clients.md', import.meta.url), 'utf8');
 const [LOCKS = [], FENCE = [], WAITING = []] = Array.from(
   page.slice(page.indexOf('## ACL permissions')).matchAll(/^(?:~|&|\+).*$/gm),

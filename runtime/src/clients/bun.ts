@@ -20,7 +20,7 @@ export function bun(client: BunClient): ClientAdapter {
     library: 'Bun',
     clock: systemClock,
     keyPrefix: '',
-    // It connects with the first command: `connected` is false before it, too.
+    // The client connects lazily, so `connected: false` does not mean closed.
     isClosed: () => false,
     ...withResend(byCommand((command, args) => callable.send(command, args))),
   };

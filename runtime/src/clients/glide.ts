@@ -11,7 +11,7 @@ export interface GlideClient {
 
 interface Callable {
   isClosed?: boolean;
-  /** Only a cluster has it. */
+  /** Present only on a Cluster client. */
   invokeScriptWithRoute?: unknown;
   customCommand(command: string[]): Promise<unknown>;
 }

@@ -16,7 +16,7 @@ export type RedisClient = SingleClient | readonly SingleClient[];
 type SingleClient =
   IoredisClient | NodeRedisClient | GlideClient | UpstashClient | BunClient | EvalOnlyClient | OwnClient;
 
-/** A client that brings its adapter, such as the store in memory. */
+/** A client that provides its own adapter, such as `InMemoryRedis`. */
 interface OwnClient {
   readonly [ADAPTER]: RedisAdapter;
 }
@@ -27,7 +27,7 @@ const EXPECTED =
 const adapters = new WeakMap<object, ClientAdapter>();
 const quorums = new WeakMap<readonly unknown[], RedisAdapter>();
 
-/** The adapter of a client or of a quorum; throws a TypeError that says what was given and what to pass. */
+/** Returns the adapter of a client or quorum. Throws a TypeError for an unsupported value. */
 export function adapterOf(client: unknown): RedisAdapter {
   if (!Array.isArray(client)) return adapterOfOne(client);
   let quorum = quorums.get(client);

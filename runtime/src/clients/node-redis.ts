@@ -31,7 +31,7 @@ interface Callable extends Partial<SingleClient> {
   isOpen?: boolean;
   /** Version 6: the only place where a client, a pool, a cluster and a sentinel all expose the prefix. */
   _self?: { _keyPrefix?: string | Buffer };
-  /** Only a cluster has them. */
+  /** Present only on a Cluster client. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
   sendCommand(firstKey: string | undefined, isReadonly: boolean, command: string[]): Promise<unknown>;

@@ -13,7 +13,7 @@ export interface Acquired {
   attempts: number;
 }
 
-/** Someone else holds the lock, and the time to wait is over. */
+/** Another client holds the lock, and `waitMs` has elapsed. */
 export interface Busy {
   type: 'busy';
   key: string;
@@ -45,7 +45,7 @@ export interface RenewalFailed {
   error: unknown;
 }
 
-/** The holder released the lock; also when it came late. */
+/** The holder released the lock, in time or late. */
 export interface Released {
   type: 'released';
   key: string;
@@ -64,7 +64,7 @@ export interface Lost {
   type: 'lost';
   key: string;
   reason: LossCause;
-  /** When it was found. */
+  /** When the loss was detected. */
   at: 'renewal' | 'deadline' | 'release';
   /** From acquiring the lock to finding the loss, in milliseconds; null for code that keeps its own token. */
   holdMs: number | null;
@@ -72,7 +72,7 @@ export interface Lost {
   stalledMs: number;
 }
 
-/** The work of a `withLock` has ended, well or not. */
+/** The work of a `withLock` has returned or thrown. */
 export interface Worked {
   type: 'worked';
   key: string;

@@ -21,10 +21,10 @@ export interface ObserveLocksOptions {
 const SCOPE = 'lockproof';
 
 /**
- * Sends what happens to all locks of this process to OpenTelemetry. Start the SDK first.
+ * Exports the events of all locks in this process to OpenTelemetry. Start the SDK first.
  *
  * @returns a function that unsubscribes
- * @throws TypeError when `nameOf` is no function
+ * @throws TypeError unless `nameOf` is a function
  */
 export function observeLocks(options: ObserveLocksOptions = {}): () => void {
   const { meterProvider = metrics, tracerProvider = trace, nameOf = () => null } = options;
@@ -36,16 +36,16 @@ export function observeLocks(options: ObserveLocksOptions = {}): () => void {
       const name = nameOf(key);
       return name === null ? {} : { 'lockproof.lock': name };
     } catch (error) {
-      // Thrown out of a subscriber it would end the process.
+      // An exception in a subscriber would end the process.
       diag.error('lockproof: nameOf threw, the event is sent without a name', error);
       return {};
     }
   };
-  const measure = metricsInto(meterProvider.getMeter(SCOPE));
-  const draw = spansInto(tracerProvider.getTracer(SCOPE));
+  const recordMetrics = metricsInto(meterProvider.getMeter(SCOPE));
+  const recordSpans = spansInto(tracerProvider.getTracer(SCOPE));
   return listen((event) => {
     const attributes = attributesOf(event);
-    measure(event, attributes);
-    draw(event, attributes);
+    recordMetrics(event, attributes);
+    recordSpans(event, attributes);
   });
 }

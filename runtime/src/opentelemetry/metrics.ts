@@ -1,8 +1,8 @@
-/** Events into counters and histograms. */
+/** Converts events to counters and histograms. */
 import type { Attributes, Meter } from '@opentelemetry/api';
 import type { LockEvent } from '../events/publish.js';
 
-/** Seconds, as OpenTelemetry wants durations: from a fast round trip to a long hold. */
+/** In seconds, OpenTelemetry's unit for durations: from a fast round trip to a long hold. */
 const BOUNDARIES = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
 /** The name of an error for `error.type`: its code, else its class. */
@@ -11,7 +11,7 @@ export function errorType(error: unknown): string {
   return 'code' in error && typeof error.code === 'string' ? error.code : error.name;
 }
 
-/** @returns takes an event, and what its lock is called */
+/** @returns a recorder for an event and its lock's attributes */
 export function metricsInto(meter: Meter): (event: LockEvent, lock: Attributes) => void {
   const counter = (name: string, unit: string, description: string) =>
     meter.createCounter(name, { unit, description });

@@ -3,9 +3,9 @@ import { SpanStatusCode, trace, type Attributes, type Tracer } from '@openteleme
 import type { LockEvent } from '../events/publish.js';
 import { errorType } from './metrics.js';
 
-/** @returns takes an event, and what its lock is called; the span that is active then is the parent */
+/** @returns a recorder for an event and its lock's attributes; the active span becomes the parent */
 export function spansInto(tracer: Tracer): (event: LockEvent, lock: Attributes) => void {
-  const draw = (name: string, ms: number, attributes: Attributes, error?: unknown): void => {
+  const recordSpan = (name: string, ms: number, attributes: Attributes, error?: unknown): void => {
     const endTime = Date.now();
     const span = tracer.startSpan(name, { startTime: endTime - ms, attributes });
     if (error !== undefined) {
@@ -21,7 +21,7 @@ export function spansInto(tracer: Tracer): (event: LockEvent, lock: Attributes) 
       case 'acquired':
       case 'busy': {
         const { type, waitMs, attempts } = event;
-        draw('lockproof.acquire', waitMs, {
+        recordSpan('lockproof.acquire', waitMs, {
           ...lock,
           'lockproof.outcome': type,
           'lockproof.attempts': attempts,
@@ -29,10 +29,15 @@ export function spansInto(tracer: Tracer): (event: LockEvent, lock: Attributes) 
         break;
       }
       case 'failed':
-        draw('lockproof.acquire', event.waitMs, { ...lock, 'lockproof.outcome': 'failed' }, event.error);
+        recordSpan(
+          'lockproof.acquire',
+          event.waitMs,
+          { ...lock, 'lockproof.outcome': 'failed' },
+          event.error,
+        );
         break;
       case 'worked':
-        draw('lockproof.work', event.workMs, lock);
+        recordSpan('lockproof.work', event.workMs, lock);
         break;
       case 'lost': {
         // A loss has no duration, so it becomes an event of the active span.

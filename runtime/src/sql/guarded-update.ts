@@ -1,4 +1,4 @@
-/** The write that only the newest holder of a lock can make. */
+/** An UPDATE that is guarded by a fencing token. */
 import { show, wrongType } from '../arguments.js';
 import { checkQueryable, type Queryable } from './connection.js';
 import { quoteColumn, quoteTable } from './names.js';
@@ -84,9 +84,9 @@ export function guardedUpdateOutcome(rows: readonly unknown[]): GuardedUpdateOut
 /**
  * Updates one row unless a newer holder of the lock has written it: `update … where <key> and fence <= <fence>`, in one statement.
  *
- * The fence rises with each acquisition of a key, so a larger one in the row is a newer holder's. An equal one is this lease's
- * own, since no two acquisitions share a fence: a lease may write its row as often as it likes. Guard a row by the fences of
- * one lock key; those of two keys tell nothing about each other.
+ * Fencing tokens rise with each acquisition, so a larger one in the row comes from a newer holder. An equal one comes from this
+ * lease, which may write repeatedly. Tokens of different lock keys are not comparable, so guard each row with the tokens of
+ * one key.
  *
  * @param db anything with `query(text, values)`: a `Pool`, `Client` or `PoolClient` of pg
  * @returns the outcome; `fenced` is a lost lease: stop, and write nothing more
@@ -99,7 +99,7 @@ export async function guardedUpdate(db: Queryable, update: GuardedUpdate): Promi
 }
 
 /**
- * The migration that gives a table its fence column: `alter table … add column … bigint not null default 0`.
+ * Returns the migration that adds a fence column: `alter table … add column … bigint not null default 0`.
  *
  * @param options the table, and the column where it is not called `fence`
  * @returns one statement without parameters
@@ -120,11 +120,11 @@ function checkUpdate(update: unknown): GuardedUpdate {
 function checkFence(fence: unknown): bigint {
   if (typeof fence === 'number' && Number.isSafeInteger(fence)) return checkFence(BigInt(fence));
   if (typeof fence !== 'bigint') {
-    const wayOut =
+    const hint =
       fence === undefined
         ? 'acquire the lease with { fence: true } and pass lease.fence'
         : 'pass lease.fence, or BigInt(text) for one that travelled as text';
-    return wrongType(`fence must be a safe integer or a bigint, got ${show(fence)}: ${wayOut}`);
+    return wrongType(`fence must be a safe integer or a bigint, got ${show(fence)}: ${hint}`);
   }
   if (fence < 1n || fence > LARGEST_FENCE) {
     return wrongType(`fence must be from 1 to ${LARGEST_FENCE}, got ${fence}: pass lease.fence`);

@@ -1,4 +1,4 @@
-/** Writes that survive a lost lock, for PostgreSQL: guarded by a fence, or done once under an idempotency key. */
+/** PostgreSQL writes that stay correct after a lost lock: guarded by a fencing token, or by an idempotency key. */
 export type { ConnectionPool, PooledConnection, Queryable } from './connection.js';
 export {
   fenceColumnSql,

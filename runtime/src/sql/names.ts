@@ -1,12 +1,12 @@
-/** Names of tables and columns, quoted: whatever they hold, they stay names. */
+/** Quotes table and column names as SQL identifiers. */
 import { show, wrongType } from '../arguments.js';
 
-/** PostgreSQL cuts longer names without an error, and would then mean another table or column. */
+/** PostgreSQL silently truncates longer names, which could then refer to another table or column. */
 const LONGEST_NAME_BYTES = 63;
 
 function quote(name: string, argument: string): string {
   if (name === '') return wrongType(`${argument} has an empty name`);
-  if (name.includes('\0')) return wrongType(`${argument} ${show(name)} holds a NUL character`);
+  if (name.includes('\0')) return wrongType(`${argument} ${show(name)} contains a NUL character`);
   if (Buffer.byteLength(name) > LONGEST_NAME_BYTES) {
     return wrongType(
       `${argument} ${show(name)} is longer than the ${LONGEST_NAME_BYTES} bytes that PostgreSQL keeps of a name`,

@@ -1,4 +1,4 @@
-/** Work that is done once for each idempotency key, together with its record, in one transaction. */
+/** Runs work once per idempotency key, in the transaction that records the key. */
 import { checkMs, checkWork, show, wrongType } from '../arguments.js';
 import {
   checkQueryable,
@@ -15,33 +15,33 @@ const TABLE = 'idempotency_records';
 const WAIT_MS = 5_000;
 /** The largest lock_timeout of PostgreSQL, an integer of milliseconds. */
 const LONGEST_WAIT_MS = 2 ** 31 - 1;
-/** PostgreSQL's code for a lock_timeout that is over. */
+/** PostgreSQL's error code for an exceeded lock_timeout. */
 const LOCK_NOT_AVAILABLE = '55P03';
 
 export interface OnceOptions {
-  /** Names the request: chosen by the caller, and the same when it is sent again. */
+  /** The idempotency key. A retry of a request must use the same one. */
   key: string;
   /** The table of the records, by default `idempotency_records`. {@link idempotencyTableSql} makes it. */
   table?: string;
-  /** How long to wait for another call with this key that is still at work, in milliseconds; by default 5000. */
+  /** How long to wait for a running call with this key, in milliseconds; 5000 by default. */
   waitMs?: number;
 }
 
 export interface OnceOutcome<T> {
-  /** What the work returned, as JSON keeps it: the same for the first call and for each repeat. */
+  /** The work's result after a JSON round trip, so the first call and each repeat get the same value. */
   result: T;
   /** True when the work had been done by an earlier call. */
   repeated: boolean;
 }
 
-/** Another call with the same key is still at work, and the time to wait is over. Ask again later. */
+/** Another call with the same key is still running after `waitMs`. Retry later. */
 export class OnceInProgressError extends Error {
   readonly code = 'LOCKPROOF_IN_PROGRESS';
   /** The idempotency key. */
   readonly key: string;
 
   constructor(key: string, waitMs: number) {
-    super(`another call with the key ${show(key)} is still at work after ${waitMs} ms`);
+    super(`another call with the key ${show(key)} is still running after ${waitMs} ms`);
     this.name = 'OnceInProgressError';
     this.key = key;
   }
@@ -58,18 +58,18 @@ export function idempotencyTableSql({ table = TABLE }: Pick<OnceOptions, 'table'
 }
 
 /**
- * Runs the work in a transaction that also stores the key and the work's result: either both are there afterwards, or
- * neither. A repeat gets the stored result. A call that comes while the first is at work waits for it, at most `waitMs`; when
- * the first fails, the waiting one does the work. Work that throws, a process that dies and a connection that breaks leave no
- * record. The work must use `tx` for all that belongs to it: what it does elsewhere, such as an HTTP call, can't be rolled back.
+ * Runs the work in a transaction that also stores the key and the result, so both commit or neither does.
+ * A repeat gets the stored result. A concurrent call waits for at most `waitMs`, and runs the work itself if the first fails.
+ * An exception, a crash or a broken connection leaves no record.
+ * The work must write through `tx`. Other effects, such as an HTTP call, cannot be rolled back.
  *
  * The transaction is READ COMMITTED and ends with the work; the work must not commit or roll back itself.
  *
  * @param db a `Pool` of pg, of which one connection is taken, or a client that is in no transaction and that nothing else uses meanwhile
- * @param work gets the connection of the transaction and returns what JSON can keep
+ * @param work receives the transaction's connection, and returns a JSON-serialisable value
  * @returns the result, and whether it is an earlier call's
- * @throws the work's own error; OnceInProgressError when another call is still at work; TypeError (`LOCKPROOF_ARGUMENT`) for
- *   wrong arguments and for a result that JSON can't keep; the database's own errors as they are (after one at the commit,
+ * @throws the work's own error; OnceInProgressError if another call is still running; TypeError (`LOCKPROOF_ARGUMENT`) for
+ * wrong arguments or a result that cannot be serialised; database errors unchanged (after one at the commit,
  *   call again: the record tells whether the work was done)
  */
 export function once<Connection extends PooledConnection, T>(
@@ -152,9 +152,9 @@ async function claimOrRead<T>(
   }
 }
 
-/** Inserts the key, waiting for another transaction that has done so: the transaction's id, or null when there is a record. */
+/** Inserts the key, waiting for a concurrent insert. Returns this transaction's id, or null if a record exists. */
 async function claim(tx: Queryable, { key, records, waitMs }: CheckedOptions): Promise<string | null> {
-  // The work keeps the lock_timeout that it would have had; the inner select reads it before it is set.
+  // The inner select reads the previous lock_timeout, which is restored for the work.
   const { rows: settings } = await tx.query(
     "select before, set_config('lock_timeout', $1, true) from (select current_setting('lock_timeout') as before offset 0) as old",
     [String(Math.max(1, Math.ceil(waitMs)))],
@@ -196,7 +196,7 @@ function toJson(value: unknown): string | null {
     return text ?? null;
   } catch (error) {
     return wrongType(
-      `the work must return what JSON can keep, got ${show(value)}: ${error instanceof Error ? error.message : String(error)}`,
+      `the work must return a JSON-serialisable value, got ${show(value)}: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
 }

@@ -6,7 +6,7 @@ import type { Actor } from './timelines.js';
 
 /** How much longer than its TTL a key may live before the timeline gives up on it. */
 const TIMEOUT_MS = 5_000;
-/** How long the next holder's lock lives at least while a late release is under way. */
+/** The next holder's TTL while a late release is in progress. */
 const LONG_MS = 60_000;
 
 type KeyOptions = Pick<RunOptions<never>, 'observer' | 'key' | 'ttlMs' | 'early'>;
@@ -25,7 +25,7 @@ export async function pauseUntilExpired(
   else time.block(Math.max(0, left) + 1);
   const gone = async (): Promise<boolean | null> => {
     if ((await observer.get(key)) === null) return true;
-    // Without a TTL it stays for ever.
+    // A key without a TTL never expires.
     return (await readTtl(observer, key)) === -1 ? false : null;
   };
   return (await until(gone, TIMEOUT_MS, time)) ?? false;
@@ -35,7 +35,7 @@ export async function pauseUntilExpired(
 export const keepAlive = ({ observer, key }: KeyOptions): Promise<void> => writeTtl(observer, key, LONG_MS);
 
 export interface Overtaken<Handle> {
-  /** What the next holder got; null when it did not get the lock. */
+  /** The next holder's handle; null if it did not acquire the lock. */
   taken: Handle | null;
   /** What it stored. */
   value: unknown;

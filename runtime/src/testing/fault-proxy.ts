@@ -8,14 +8,14 @@ export interface FaultProxy {
   url: string;
   host: string;
   port: number;
-  /** Cuts every connection at once; what is under way is lost. New ones are let through. */
+  /** Resets every connection and drops the data in flight. New connections are accepted. */
   cut(): void;
   /** Cuts every connection, and new ones as well, until {@link FaultProxy.flow}. */
   refuse(): void;
   /** Resolves when the next client connects. */
   nextConnection(): Promise<void>;
   /**
-   * Loses the next bytes that the server sends and cuts their connection: the command has run, and its caller does not know.
+   * Drops the server's next reply and resets its connection, so the caller cannot know that the command ran.
    *
    * @returns resolves when it has happened
    */
@@ -58,7 +58,7 @@ class Direction {
     this.#gate = null;
   }
 
-  /** Resolves when bytes that came at `receivedAt` may go on. */
+  /** Resolves when data that arrived at `receivedAt` may be forwarded. */
   async passes(receivedAt: number): Promise<void> {
     const leftMs = receivedAt + this.delayMs - performance.now();
     if (leftMs > 0) await sleep(leftMs);

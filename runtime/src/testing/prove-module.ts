@@ -17,7 +17,7 @@ export interface ProveModuleOptions {
 
 /**
  * Replays the timelines against the lock functions that a module exports, as `lockproof prove` does. They run in a process of
- * their own: their connections keep no test alive.
+ * their own, so their connections do not keep the test alive.
  *
  * @param module its absolute path or address
  * @throws Error when a timeline was broken, with the picture of each and the step that broke it; also when one could not be run

@@ -80,7 +80,7 @@ const REASONS = {
   'mute-release': 'release returns nothing, so its caller cannot detect a lost lock',
 } as const;
 
-/** Why a timeline says nothing about a lock. */
+/** Why a timeline could not check a lock. */
 export type NotApplicable = keyof typeof REASONS;
 
 const notApplicable = (timeline: Timeline, code: NotApplicable): TimelineProof => ({

@@ -101,7 +101,7 @@ async function start(program: string, args: readonly string[]): Promise<RedisSer
 
 const running = new Set<ChildProcess>();
 
-/** A server must not outlive a caller that forgets it. */
+/** Stops the servers that were not stopped before the process exits. */
 function killAll(): void {
   for (const child of running) child.kill('SIGKILL');
 }

@@ -57,15 +57,15 @@ export interface TimelineReport {
   steps: readonly ObservedStep[];
 }
 
-/** How much of the TTL passes before a renewal, so that it shows; a second of a long one will do. */
+/** The wait before a renewal, so that the longer TTL is measurable. */
 const beforeRenewal = (ttlMs: number): number => Math.min(ttlMs * 0.4, 1_000);
 /** An acquire that blocks for this long counts as refused. */
 const untilBusy = (ttlMs: number): number => Math.min(ttlMs * 0.5, 2_000);
-/** What clocks and rounding may add to a TTL. */
+/** The tolerance for clock drift and rounding. */
 const TTL_SLACK = 1.05;
 /** A timeline needs half of the TTL; using more than this share indicates a stalled machine. */
 const MAX_TTL_SHARE = 0.8;
-/** No command of a release that was to be overtaken came through the proxy. */
+/** The observation for a release that sent no command through the proxy. */
 export const UNSEEN = 'unseen';
 
 /**

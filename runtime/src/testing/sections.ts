@@ -12,7 +12,7 @@ export interface Entered {
   ended: Promise<unknown>;
 }
 
-/** Makes acquire and release of a critical section: acquired once its work has begun, released when the section has ended. */
+/** Adapts a critical section: it has acquired once its work starts, and released once it returns. */
 export function fromSection(section: Section): LockUnderTest<Entered> {
   return {
     acquire: (who) =>
@@ -35,8 +35,8 @@ export function fromSection(section: Section): LockUnderTest<Entered> {
 }
 
 /**
- * Makes lock functions for `proveLock` of a function such as `withLock(key, work)`. A section that ends with an error refuses;
- * one that ends well says nothing about its lock.
+ * Adapts a function such as `withLock(key, work)` for `proveLock`. A section that throws reports a lost lock;
+ * one that returns reports nothing.
  */
 export function functionsOfSection(
   section: (key: string, work: () => Promise<void>) => Promise<unknown>,

@@ -20,7 +20,7 @@ export type Step =
   | { who: 'redis'; what: 'race'; expected: 'one' }
   /** Inspects the key's TTL. */
   | { who: 'redis'; what: 'ttl'; expected: 'limited' }
-  /** Did A and B store different values? */
+  /** Compares the values that A and B stored. */
   | { who: 'redis'; what: 'values'; expected: 'different' }
   /** Inspects whose value the key holds. */
   | { who: 'redis'; what: 'check'; expected: Actor | 'nobody' };

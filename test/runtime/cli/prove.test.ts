@@ -55,15 +55,13 @@ describe.concurrent('on a server that it starts', () => {
     expect(run.code).toBe(broken.length > 0 ? 1 : 0);
   });
 
-  test('a first answer that comes late does not shorten the TTL that a lock is held to', async ({
-    expect,
-  }) => {
+  test('a late first reply does not shorten the TTL that a lock is held to', async ({ expect }) => {
     const run = await lockproof(['prove', `${LOCKS}/cold-start.js`, '--only', 'ttl', '--json']);
     expect(proofOf(run)).toMatchObject({ held: true });
     expect(proofOf(run).ttlMs).toBeGreaterThanOrEqual(1_950);
   });
 
-  test('an error that nobody catches is told, not died of', async ({ expect }) => {
+  test('an uncaught error is reported and does not end the run', async ({ expect }) => {
     const run = await lockproof(['prove', `${LOCKS}/throws-later.js`, '--only', 'founding', '--json']);
     expect(proofOf(run)).toMatchObject({ held: true, thrownOutside: ['lost, and nobody to tell'] });
   });
@@ -118,7 +116,7 @@ test('in memory, functions that take a client and use the runtime need no server
   expect(run.code).toBe(0);
 });
 
-/** As under `npx`, which passes on what the command has heard already. */
+/** As under `npx`, which passes on a signal that the command has already received. */
 function pressCtrlC(child: ChildProcess): void {
   child.kill('SIGINT');
   setTimeout(() => child.kill('SIGINT'), 5);
@@ -182,7 +180,7 @@ test.each([
     [`${LOCKS}/get-then-del.js`, '--redis', 'redis://:secret@127.0.0.1:1'],
     /redis:\/\/127\.0\.0\.1:1: .*ECONNREFUSED/,
   ],
-])('%j is refused with the way out', async (args, message) => {
+])('%j is refused with a hint', async (args, message) => {
   const run = await lockproof(['prove', ...args]);
   expect(run.code).toBe(2);
   expect(run.stderr).toMatch(message);

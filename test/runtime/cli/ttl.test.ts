@@ -18,7 +18,7 @@ interface Advice {
   warnings: { code: string }[];
 }
 
-/** Writes the lines into a file, and answers what `lockproof ttl` makes of it. */
+/** Writes the lines into a file, and returns the advice of `lockproof ttl`. */
 async function advise(lines: readonly unknown[], ...args: string[]): Promise<Advice[]> {
   const folder = project([], { 'events.ndjson': lines.map((line) => `${JSON.stringify(line)}\n`).join('') });
   const { stdout } = await lockproofHere(['ttl', 'events.ndjson', '--json', ...args], { cwd: folder });
@@ -91,7 +91,7 @@ test.each([
     /package\.json has no hold times \(lines skipped: \d+\)\. A line looks like \{"type":"released"/,
   ],
   [['package.json', '--commit', 'soon'], /--commit needs a number of milliseconds/],
-])('%j is refused with the way out', async (args, message) => {
+])('%j is refused with a hint', async (args, message) => {
   const { code, stderr } = await lockproofHere(['ttl', ...args]);
   expect(code).toBe(2);
   expect(stderr).toMatch(message);

@@ -76,7 +76,7 @@ test('the first accident is reported, with less certainty', async () => {
   expect(describeFindings(seen)).toEqual(['probably deleted lock:1 stock-2 orders-1']);
 });
 
-test('who got no lock, and deletes it nevertheless in a finally', async () => {
+test('a refused client deletes the lock in a finally block', async () => {
   const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
     await warmUp('lock', orders, stock);
@@ -87,7 +87,7 @@ test('who got no lock, and deletes it nevertheless in a finally', async () => {
   expect(describeFindings(seen)).toEqual(['surely deleted lock:1 stock-2 orders-1']);
 });
 
-test('who got no lock, and gives it a new TTL nevertheless', async () => {
+test('a refused client renews the lock', async () => {
   const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
     await warmUp('lock', orders, stock);
@@ -99,7 +99,7 @@ test('who got no lock, and gives it a new TTL nevertheless', async () => {
   expect(describeFindings(seen)).toEqual(['surely extended lock:1 stock-2 orders-1']);
 });
 
-test('work that takes longer than its lease, though nobody else came', async () => {
+test('work that takes longer than its lease, without a competitor', async () => {
   const seen = await watched(server, async ({ connect, gone }) => {
     const [orders, pay] = [connect('orders-1'), connect('pay-1')];
     await warmUp('lock', orders);
@@ -156,7 +156,7 @@ test('connections of a pool release what another one has taken', async () => {
     await warmUp('lock', one);
     await acquire(one, 'lock:1');
     await other.del('lock:1');
-    // A request is refused, and then its connection releases the lock for the one who has it.
+    // A request is refused, and then its connection releases the lock for the holder.
     await acquire(one, 'lock:1');
     await acquire(other, 'lock:1');
     await other.del('lock:1');

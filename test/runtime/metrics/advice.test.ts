@@ -59,7 +59,7 @@ describe('the TTL', () => {
     expect(advise(stats(alone)).ttlMs).toBe(ttlMs);
   });
 
-  test('leaves time for a commit of which it is told', () => {
+  test('leaves time for a given commit time', () => {
     expect(advise(stats(), { commitMs: 500 })).toMatchObject({ ttlMs: 900, basis: { commitMarginMs: 500 } });
   });
 

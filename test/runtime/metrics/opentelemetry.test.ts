@@ -195,7 +195,7 @@ test('a nameOf that throws costs the name, not the process', async () => {
   expect(span?.attributes).toEqual({ 'lockproof.outcome': 'acquired', 'lockproof.attempts': 1 });
 });
 
-test('refuses a nameOf that is no function', () => {
+test('refuses a nameOf that is not a function', () => {
   expect(() => opentelemetry.observeLocks({ nameOf: 'order' as never })).toThrow(/nameOf must be a function/);
 });
 

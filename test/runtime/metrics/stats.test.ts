@@ -114,7 +114,7 @@ test('renewals, and a loss by its cause', async () => {
   expect(holdMs?.count).toBe(1);
 });
 
-test('a process that stands still is seen as a pause', async () => {
+test('a paused process is seen as a pause', async () => {
   const locks = createLocks(redis, { ttlMs: 5_000 });
   const lease = await locks.acquire('pause');
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);

@@ -42,13 +42,13 @@ describe('one writer', () => {
     expect(await row()).toEqual({ units: 8, fence: '7' });
   });
 
-  test('is fenced off by a newer one, and told so', async () => {
+  test('is fenced off by a newer one', async () => {
     await guardedUpdate(pool, update(7n, 9));
     expect(await guardedUpdate(pool, update(6n, 1))).toEqual({ written: false, reason: 'fenced' });
     expect(await row()).toEqual({ units: 9, fence: '7' });
   });
 
-  test('is told of a row that is not there', async () => {
+  test('reports a missing row', async () => {
     expect(await guardedUpdate(pool, update(7n, 9, 6))).toEqual({ written: false, reason: 'absent' });
   });
 
@@ -204,7 +204,7 @@ describe('wrong arguments', () => {
     ['a table of three parts', { table: 'a.b.c' }, /table must be a name or schema.name, got "a.b.c"/],
     ['a table without a name', { table: 'shop.' }, /table has an empty name/],
     ['no table', { table: undefined }, /table must be a string such as "stock"/],
-    ['a name with NUL', { table: 'a\0b' }, /holds a NUL/],
+    ['a name with NUL', { table: 'a\0b' }, /contains a NUL/],
     ['a name that would be cut', { table: 'ö'.repeat(32) }, /longer than the 63 bytes/],
     ['no key', { key: {} }, /key names no column: give \{ id: 5 \}/],
     ['a key that is a value', { key: 5 }, /key must be an object such as \{ id: 5 \}, got 5/],

@@ -63,7 +63,7 @@ describe('repeats', () => {
     ['null', null, null],
     ['a date, as its text', { at: new Date(0) }, { at: '1970-01-01T00:00:00.000Z' }],
     ['a string that JSON must escape', '\u0000 "\ud800', '\u0000 "\ud800'],
-  ])('the first call and its repeat answer alike: %s', async (_, returned, expected) => {
+  ])('the first call and its repeat return the same: %s', async (_, returned, expected) => {
     expect(await once(pool, KEY, () => returned)).toEqual({ result: expected, repeated: false });
     expect(await once(pool, KEY, () => 'again')).toEqual({ result: expected, repeated: true });
   });
@@ -173,12 +173,12 @@ describe('work that fails', () => {
     expect(await once(pool, KEY, place)).toMatchObject({ repeated: false });
   });
 
-  test('because JSON cannot keep its result', async () => {
+  test('because its result is not JSON-serialisable', async () => {
     const call = once(pool, KEY, async (tx) => {
       await place(tx);
       return { units: 3n };
     });
-    await expect(call).rejects.toThrow(/the work must return what JSON can keep, got an object/);
+    await expect(call).rejects.toThrow(/the work must return a JSON-serialisable value, got an object/);
     expect([await count('orders'), await count('idempotency_records')]).toEqual([0, 0]);
   });
 

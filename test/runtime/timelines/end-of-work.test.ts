@@ -7,7 +7,7 @@ import { until } from '../../support/until.js';
 
 const faulty = useFaultyRedis();
 
-describe('a renewal that is answered after the end of the work', () => {
+describe('a renewal whose reply arrives after the end of the work', () => {
   test('changes nothing when it was kept', async () => {
     const redis = await faulty.connect();
     const events = await faulty.watch('kept');

@@ -1,4 +1,4 @@
-/** Clients can be told to reject what was under way when their connection ended, or to forget it without a word. */
+/** Clients can be configured to reject pending commands on a disconnect, or to drop them silently. */
 import type { RedisOptions } from 'ioredis';
 import { acquireLease, tryAcquireLease } from 'lockproof';
 import { describe, expect, test } from 'vitest';
@@ -6,7 +6,7 @@ import { useFaultyRedis } from '../../support/faulty-redis.js';
 import { until } from '../../support/until.js';
 
 const faulty = useFaultyRedis();
-/** Who waits for the TTL waits longer than the test. */
+/** A waiter that waited for the TTL would outlast the test. */
 const HALF_AN_HOUR = 1_800_000;
 const settings: RedisOptions[] = [
   { autoResendUnfulfilledCommands: false },
@@ -30,7 +30,7 @@ describe.each(settings)('%j', (options) => {
     await isFree('release');
   });
 
-  test('an acquire whose answer was lost leaves no orphan', async () => {
+  test('an acquire whose reply was lost leaves no orphan', async () => {
     const redis = await faulty.connect(options);
     const dropped = faulty.proxy.dropReply();
     const acquiring = tryAcquireLease(redis, 'acquire', { ttlMs: HALF_AN_HOUR });
@@ -38,7 +38,7 @@ describe.each(settings)('%j', (options) => {
     await isFree('acquire');
   });
 
-  test('who waits gets the lock all the same', async () => {
+  test('a waiter still gets the lock', async () => {
     const redis = await faulty.connect(options);
     void faulty.proxy.dropReply();
     const lease = await acquireLease(redis, 'waits', { ttlMs: HALF_AN_HOUR, waitMs: HALF_AN_HOUR });

@@ -6,7 +6,7 @@ import { until } from '../../support/until.js';
 const faulty = useFaultyRedis();
 const TTL_MS = 30_000;
 
-/** The acquire that nobody waits for any more lands, and is given back; B need not wait for its TTL. */
+/** The abandoned acquire succeeds and is released; B need not wait for its TTL. */
 async function landsAndIsGivenBack(key: string): Promise<void> {
   const events = await faulty.watch(key);
   faulty.proxy.flow();
@@ -16,7 +16,7 @@ async function landsAndIsGivenBack(key: string): Promise<void> {
   expect(next.held).toBe(true);
 }
 
-test('who asks once is not held up by a second question when the first took all the time', async () => {
+test('a single attempt is not repeated after it has used up its time', async () => {
   const redis = await faulty.connect();
   const sent = vi.spyOn(redis, 'sendCommand');
   faulty.proxy.delayReplies(1_850);

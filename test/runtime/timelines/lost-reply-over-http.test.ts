@@ -1,4 +1,4 @@
-/** Clients that send a command again by themselves: a release whose first answer was lost is no lost lease. */
+/** Clients that send a command again by themselves: a release whose first reply was lost is not a lost lease. */
 import { Redis as Upstash } from '@upstash/redis';
 import { acquireLease, releaseLease } from 'lockproof';
 import { expect, test } from 'vitest';

@@ -5,7 +5,7 @@ import { useFaultyRedis } from '../../support/faulty-redis.js';
 import { until } from '../../support/until.js';
 
 const faulty = useFaultyRedis();
-/** The client sends again what was not answered, as ioredis does by default, after this time. */
+/** The client resends pending commands, as ioredis does by default, after this time. */
 const sendsAgainAfter = (ms: number) => faulty.connect({ retryStrategy: () => ms });
 
 describe('the reply of an acquire is lost, and the client sends it again', () => {
@@ -31,7 +31,7 @@ describe('the reply of an acquire is lost, and the client sends it again', () =>
     expect(lease.held).toBe(false);
   });
 
-  test('it is busy when the key went to somebody else meanwhile', async () => {
+  test('it is busy when the key went to another client meanwhile', async () => {
     const redis = await sendsAgainAfter(300);
     const dropped = faulty.proxy.dropReply();
     const acquiring = tryAcquireLease(redis, 'passed:on', { ttlMs: 30_000 });
@@ -41,7 +41,7 @@ describe('the reply of an acquire is lost, and the client sends it again', () =>
     expect(await faulty.direct.get('passed:on')).toBe('somebody-else');
   });
 
-  test('a lease with too little left is given back and taken anew', async () => {
+  test('a lease with too little left is released and acquired again', async () => {
     const redis = await sendsAgainAfter(3_650);
     const dropped = faulty.proxy.dropReply();
     const acquiring = acquireLease(redis, 'late', { ttlMs: 4_000, waitMs: 10_000 });

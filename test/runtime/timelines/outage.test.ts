@@ -36,7 +36,7 @@ test('an outage that is over before the TTL is costs nothing', async () => {
   expect(await lease.release()).toEqual({ released: true });
 });
 
-test('a renewal that you ask for does not hang for the rest of a long TTL', async () => {
+test('a manual renewal does not hang for the rest of a long TTL', async () => {
   const redis = await faulty.connect();
   const lease = await acquireLease(redis, 'renew', { ttlMs: 1_800_000 });
   faulty.proxy.silence();
@@ -44,7 +44,7 @@ test('a renewal that you ask for does not hang for the rest of a long TTL', asyn
   expect(lease.held).toBe(true);
 });
 
-test('who waits goes on when Redis is back, though the client had given up on a question', async () => {
+test('a waiter continues when Redis is back, although the client rejected an attempt', async () => {
   const redis = await faulty.connect({ maxRetriesPerRequest: 0, retryStrategy: () => 50 });
   const holder = await acquireLease(faulty.direct, 'restart', { ttlMs: 1_800_000 });
   const questions = vi.spyOn(redis, 'evalsha');

@@ -28,7 +28,7 @@ test('a holder that stops until another has the lock knows at once, and touches 
   const failed = faulty.hear('renewal-failed');
   const lease = await acquireLease(redis, key, { ttlMs: 2_000, renew: true, fence: true });
   const worker = new Worker(B, { eval: true, workerData: { url: faulty.server.url, key, flag } });
-  // No timer, no reply, no event: this thread stands still until B has the lock.
+  // No timer, no reply, no event: this thread blocks until B has the lock.
   expect(Atomics.wait(flag, 1, 0, 120_000)).toBe('ok');
   expect(lease.signal.aborted).toBe(true);
   expect(lease.held).toBe(false);
@@ -46,7 +46,7 @@ test('a holder that stops until another has the lock knows at once, and touches 
   expect(lost).toHaveLength(1);
   await worker.terminate();
 
-  // The database refuses A's write: B's acquisition has the larger number.
+  // The database refuses A's write: B's acquisition has the larger fencing token.
   const last = await faulty.direct.keys(`${key}*fence`);
   expect(Number(await faulty.direct.hget(last[0] ?? '', 'fence'))).toBeGreaterThan(lease.fence);
 });

@@ -42,7 +42,7 @@ const untilItFollows = ({ redis }: { redis: Redis }): Promise<void> =>
     (await redis.info('replication')).includes('role:slave'),
   );
 
-test('several keys that may lie in different slots are refused before anything is sent', async () => {
+test('several keys that may be in different slots are refused before anything is sent', async () => {
   const refused = clients.all('LOCKPROOF_ARGUMENT');
   expect(await clients.codes((client) => tryAcquireLease(client, ['a', 'b'], { ttlMs: 1_000 }))).toEqual(
     refused,
@@ -82,7 +82,7 @@ test('a lease outlives the move of its slot to another shard', async () => {
   expect(await to.redis.call('CLUSTER', 'COUNTKEYSINSLOT', slot)).toBe(0);
 });
 
-test('while a slot moves, locks are taken, handed over and numbered', async () => {
+test('while a slot moves, locks are acquired, handed over and fenced', async () => {
   const { tag, slot } = await tagOn(0, 'moving');
   const [from, to] = cluster.shards.map(({ primary }) => primary);
   if (!from || !to) throw new Error('no two shards');
@@ -113,7 +113,7 @@ test('a lease outlives a fail-over', async () => {
   expect(await clients.answers(leases, (lease) => lease.release())).toEqual(clients.all({ released: true }));
 });
 
-test('a fail-over that loses the lock: another holder takes it, and the next renewal hears of it', async () => {
+test('a fail-over that loses the lock: another holder acquires it, and the next renewal detects that', async () => {
   const { tag } = await tagOn(2);
   const { primary, replica } = cluster.shards[2] ?? {};
   if (!primary || !replica) throw new Error('no third shard');
@@ -147,7 +147,7 @@ test('a primary that dies: a lease is held just as long as Redis has it', async 
   const stored = async ({ key, token }: LockLease, i: number): Promise<boolean> =>
     (await somebody.get(`${clients.kinds[i]?.keyPrefix ?? ''}${key}`)) === token;
   expect(await clients.answers(leases, stored)).toEqual(holds);
-  // node-redis looks for a new primary only when the old one answers; version 6 also after some seconds.
+  // node-redis looks for a new primary only when the old one replies; version 6 also after some seconds.
   expect(holds).toMatchObject({
     'ioredis 5': true,
     'ioredis 6': true,

@@ -51,7 +51,7 @@ test('a lease outlives a fail-over', () =>
     );
   }));
 
-test('a fail-over that loses the lock: another holder takes it, and the next renewal hears of it', () =>
+test('a fail-over that loses the lock: another holder acquires it, and the next renewal detects that', () =>
   onStage(async ({ clients, primary, replica, failOver }) => {
     const lost = hear('lost');
     await stopReplication(primary, replica);

@@ -1,4 +1,4 @@
-/** Those who can't be woken want the same lock: other code, clients of several keys. Nobody may go without. */
+/** Pollers, such as other libraries and multi-key locks, compete with queued waiters. None may starve. */
 import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
@@ -31,7 +31,7 @@ function connect(): Redis {
 
 test.each([
   { asksAgain: 'after a pause', pauseMs: WORK_MS, enough: 300 },
-  // Each keeps the lock from the others then, until one asks at the right moment.
+  // Each keeps the lock from the others then, until an attempt comes at the right moment.
   { asksAgain: 'at once', pauseMs: 0, enough: 1_500 },
 ])(
   'while a service moves from redlock to lockproof, old and new processes get their share: each asks again $asksAgain',
@@ -71,7 +71,7 @@ test.each([
   },
 );
 
-/** In their own way, each asks again after a pause; answers whether it had a turn. */
+/** Each polls in its own way, and returns whether it had a turn. */
 const asking: { who: string; pauseMs: number; take: (redis: Redis, key: string) => Promise<boolean> }[] = [
   {
     who: 'other code that asks every 10 ms',
@@ -95,7 +95,7 @@ const asking: { who: string; pauseMs: number; take: (redis: Redis, key: string) 
   },
 ];
 
-test.each(asking)('$who and those who wait both get their share', async ({ who, pauseMs, take }) => {
+test.each(asking)('$who and queued waiters both get their share', async ({ who, pauseMs, take }) => {
   const turns = { loops: 0, waits: 0 };
   let isCounted = false;
   const isOver = (): boolean => turns.loops + turns.waits >= 200;
@@ -124,7 +124,7 @@ test.each(asking)('$who and those who wait both get their share', async ({ who, 
   expect(Math.min(turns.loops, turns.waits)).toBeGreaterThan(200 / 8);
 });
 
-test('who needs several busy locks at once gets them', async () => {
+test('a multi-key lock is acquired while its keys are contended', async () => {
   let isOver = false;
   const busy = ['a', 'a', 'a', 'b', 'b', 'b'].map(async (key) => {
     const locks = createLocks(connect(), WAIT);

@@ -24,7 +24,7 @@ class OwnAbortController {
   }
 }
 
-describe('who gives up waiting leaves nothing behind', () => {
+describe('a waiter that gives up leaves nothing behind', () => {
   test('when the time to wait is over', async () => {
     const redis = await faulty.connect();
     const holder = await acquireLease(faulty.direct, 'over', WAIT);
@@ -82,7 +82,7 @@ describe('who gives up waiting leaves nothing behind', () => {
         async () => (await faulty.direct.zcard(`${key}{${key}}:lockproof:v3:queue`)) === 2,
       );
       const releasing = holder.release();
-      // Before the message, between the message and the question, and after the answer.
+      // Before the message, between the message and the attempt, and after the reply.
       const end = performance.now() + Math.random() * 2;
       while (performance.now() < end) await new Promise(setImmediate);
       caller.abort();

@@ -1,4 +1,4 @@
-/** Who gets a lock next, when many want it. */
+/** The order in which waiters get a lock. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
 import { acquireLease, createLocks, type AcquireOptions } from 'lockproof';
@@ -7,7 +7,7 @@ import { startOtherProcess } from '../../support/other-process.js';
 import { startTopology, type Topology, type TopologyName } from '../../support/topologies.js';
 import { until } from '../../support/until.js';
 
-/** Who waits for the TTL instead of the release waits longer than the test. */
+/** A waiter that waited for the TTL would outlast the test. */
 const HALF_AN_HOUR = 1_800_000;
 const WAIT: AcquireOptions = { ttlMs: HALF_AN_HOUR, waitMs: HALF_AN_HOUR };
 
@@ -47,7 +47,7 @@ describe.each<TopologyName>(['one server', 'Cluster'])('%s', (name) => {
     },
   );
 
-  test('who takes a lock that has expired waits no longer: it is kept for nobody later', async () => {
+  test('a waiter that acquires an expired lock leaves the queue', async () => {
     const redis = connect();
     await acquireLease(redis, 'expired', WAIT);
     const waiting = acquireLease(connect(), 'expired', WAIT);
@@ -57,7 +57,7 @@ describe.each<TopologyName>(['one server', 'Cluster'])('%s', (name) => {
     expect(await queued(redis, 'expired')).toBe(0);
   });
 
-  test('who gives it back and asks again at once does not keep it from the others', async () => {
+  test('a client that reacquires at once does not starve the others', async () => {
     const turns = [0, 0, 0, 0];
     const total = (): number => turns.reduce((sum, count) => sum + count, 0);
     const work = async (_: number, i: number): Promise<void> => {

@@ -21,7 +21,7 @@ afterAll(() => {
 
 const chance = (part: number): boolean => Math.random() < part;
 
-/** What may befall those who wait. */
+/** The faults that waiters can meet. */
 const mishaps = [
   () => redis.client('KILL', 'TYPE', 'pubsub'),
   () => redis.client('KILL', 'TYPE', 'normal', 'SKIPME', 'yes'),

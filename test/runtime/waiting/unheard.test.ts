@@ -1,4 +1,4 @@
-/** Locks whose end nobody can be told of: waiters ask now and then. */
+/** Releases that wake no waiter, so that waiters poll. */
 import { Redis } from 'ioredis';
 import { acquireLease, createLocks, type AcquireOptions } from 'lockproof';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -6,11 +6,11 @@ import { useFaultyRedis } from '../../support/faulty-redis.js';
 import { until } from '../../support/until.js';
 
 const faulty = useFaultyRedis();
-/** Who waits for the TTL instead of the release waits longer than the test. */
+/** A waiter that waited for the TTL would outlast the test. */
 const HALF_AN_HOUR = 1_800_000;
 const WAIT: AcquireOptions = { ttlMs: HALF_AN_HOUR, waitMs: HALF_AN_HOUR };
 
-test('behind other code, which deletes its key and tells nobody', async () => {
+test('behind other code, which deletes its key without a wake-up', async () => {
   const redis = await faulty.connect();
   const other = await faulty.connect();
   await faulty.direct.set('foreign', 'some-value', 'PX', HALF_AN_HOUR);
@@ -47,7 +47,7 @@ describe('with an ACL', () => {
     { what: 'the channels', rules: ['~job:*', 'resetchannels', '+@all'] },
     { what: 'the queue', rules: ['~job:1', '&*', '+@all'] },
     { what: 'sorted sets', rules: ['~job:*', '&*', '+@all', '-@sortedset'] },
-  ])('that forbids $what, a lock is waited for and given back all the same', async ({ rules }) => {
+  ])('that forbids $what, a lock is still waited for and released', async ({ rules }) => {
     const first = await connectAs('first', ...rules);
     const second = await connectAs('second', ...rules);
     const holder = await acquireLease(first, 'job:1', WAIT);

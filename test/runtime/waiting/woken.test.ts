@@ -33,7 +33,7 @@ describe.each(Object.keys(startTopology) as TopologyName[])('%s', (name) => {
       await until('it has a place in the queue', async () => (await somebody.zcard(queue)) === 1);
       const [channel = ''] = await somebody.zrange(queue, 0, 0);
       await holder.release();
-      // The lock is kept for it until it has heard that and asked.
+      // The lock is reserved for it until its next attempt.
       const lease = await waiting;
       expect(channel).toMatch(/^lockproof:/);
       expect(await lease.release()).toEqual({ released: true });

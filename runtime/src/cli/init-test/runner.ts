@@ -10,7 +10,7 @@ export interface Project {
   /** Where its package.json is. */
   readonly folder: string;
   readonly runner: Runner;
-  /** Are its `.js` files ES modules? */
+  /** True if its `.js` files are ES modules. */
   readonly esm: boolean;
 }
 

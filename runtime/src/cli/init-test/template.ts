@@ -14,7 +14,7 @@ export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {
 /** How to run one file of tests. */
 export const COMMANDS = { vitest: 'npx vitest run', jest: 'npx jest', 'node:test': 'node --test' } as const;
 
-/** Longer than all timelines together wait. */
+/** Longer than the pauses of all timelines together. */
 const TIMEOUT = '60_000';
 
 const quote = (text: string): string => (/['\\\p{Cc}]/u.test(text) ? JSON.stringify(text) : `'${text}'`);

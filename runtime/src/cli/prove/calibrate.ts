@@ -21,7 +21,7 @@ const RETRY_MS = 50;
 /** How long a release may continue after it has returned. */
 const RELEASE_GRACE_MS = 100;
 
-/** What JavaScript writes where a value is missing. */
+/** The text that a missing value leaves in a template string. */
 const MISSING_VALUE = /undefined|NaN|\[object/;
 
 /**

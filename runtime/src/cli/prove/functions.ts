@@ -6,7 +6,7 @@ import { flatten, readParameters, type FunctionRole, type Parameter } from './pa
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
-/** A function of the module, with what its parameters stand for. */
+/** A function of the module, with the roles of its parameters. */
 export interface Call {
   readonly name: string;
   readonly parameters: readonly Parameter[];
@@ -151,7 +151,7 @@ function namesIn(object: object): string[] {
   return parent === null || parent === Object.prototype ? own : [...new Set([...own, ...namesIn(parent)])];
 }
 
-/** A default export is called what its function is called. */
+/** A default export takes the name of its function. */
 function nameOf(object: object, name: string): string {
   return name === 'default' ? (functionOf(object, name)?.name ?? name) : name;
 }

@@ -25,7 +25,7 @@ export async function loadModule(path: string, texts: Texts): Promise<object> {
 
 async function importFile(file: string, texts: Texts): Promise<object> {
   const load = async (): Promise<object> =>
-    // Imported, such a module could not require others in TypeScript on Node 20.
+    // On Node 20, an imported `.cts` module cannot require other TypeScript modules.
     file.endsWith('.cts')
       ? (createRequire(file)(file) as object)
       : unwrapCommonJs((await import(pathToFileURL(file).href)) as object);
@@ -41,7 +41,7 @@ async function importFile(file: string, texts: Texts): Promise<object> {
   });
 }
 
-/** A CommonJS module whose names Node does not see has all of them in its default export. */
+/** If Node cannot detect the named exports of a CommonJS module, they are only in its default export. */
 function unwrapCommonJs(module: object): object {
   const { default: exported } = module as { default?: unknown };
   const hidden = Object.keys(module).every((name) =>

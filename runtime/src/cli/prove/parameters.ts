@@ -29,7 +29,7 @@ export interface Parameter {
 /** Parameters that no lock needs, such as an AbortSignal: they are left out. */
 const LEFT_OUT = /signal|logger|retr/i;
 
-/** The first that fits a name wins. */
+/** The first matching pattern decides the role. */
 const NAMES: readonly (readonly [Role, RegExp])[] = [
   ['keys', /^(?:keys|resources|names)$/i],
   ['key', /key$|name$|^resource/i],
@@ -72,7 +72,7 @@ export function readParameters(
     const same = flatten(before).find((each) => each.name === name);
     if (same) return same.role;
     const role = NAMES.find(([, pattern]) => pattern.test(name))?.[0];
-    // Before a lock is taken there is no handle: `acquire(lock)` means its name.
+    // An acquire has no handle yet, so in `acquire(lock)` the parameter is the key.
     return role === 'handle' && !POSITIONAL_ROLES[act].includes(role as never) ? undefined : role;
   };
   const known = flatten(signature).map(({ name }) => (given.has(name) ? undefined : roleOf(name)));

@@ -16,7 +16,7 @@ interface Start {
   prefix: string;
 }
 
-/** What is about to be called, and what it will touch. */
+/** Prints the functions, the server and the keys that the run uses. */
 export function printHeader({ terminal, texts }: Output, { module, found, target, prefix }: Start): void {
   terminal.sayFirst([
     [texts.prove.functions, `${formatSignatures(found)}  ${terminal.styled('dim', module)}`],
@@ -36,7 +36,7 @@ function describeTarget(
 const STYLES = { held: 'green', broken: 'red', 'not applicable': 'dim' } as const;
 const MARKS = { held: '✓', broken: '✗', 'not applicable': '–' } as const;
 
-/** A timeline as it ran, with the step that broke it. */
+/** Prints a timeline and the step that broke it. */
 export function printProof({ terminal, texts: { prove } }: Output, proof: TimelineProof): void {
   const { verdict, timeline } = proof;
   const mark = terminal.styled(STYLES[verdict], `${MARKS[verdict]} ${prove.verdicts[verdict]}`);
@@ -65,7 +65,7 @@ function brokenBy({ report }: Broken, { faults }: Texts['prove']): { number: num
   return { number, sentence: faults[fault]({ who, other }) };
 }
 
-/** What the functions threw, each once. */
+/** The distinct messages of the errors that the functions threw. */
 const messagesOf = ({ errors }: Broken): string[] => [...new Set(errors.map(messageOf))];
 
 const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
@@ -74,7 +74,7 @@ export interface Result {
   module: string;
   /** The address of the server, without a password; null in memory. */
   redis: string | null;
-  /** Null: the lock has none. */
+  /** Null for a lock without a TTL. */
   ttlMs: number | null;
   proofs: readonly TimelineProof[];
   /** What the functions threw outside of every call. */
@@ -105,7 +105,7 @@ export function printSummary(
     terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.repair}`);
 }
 
-/** The same facts as data, without the values that the lock stored. */
+/** Omits the stored values, which may be tokens. */
 export function toJson({ module, redis, ttlMs, proofs, uncaught }: Result, { prove }: Texts): object {
   const complete = findUnproven(proofs).length === 0;
   return {

@@ -4,7 +4,7 @@ import type { Keys } from './target.js';
 export interface Probe {
   /** The key as Redis has it, for the name that a function was given. */
   readonly redisKey: (name: string) => string;
-  /** Null: it has none. */
+  /** Null for a key without a TTL. */
   readonly ttlMs: number | null;
 }
 

@@ -58,7 +58,7 @@ export class RedisConnection {
     socket.on('close', () => {
       this.#end('the connection was closed');
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.#receive(chunk);
     });
     return socket;
@@ -160,7 +160,7 @@ export class RedisConnection {
   }
 }
 
-/** A name with several addresses that all refuse gives an error without a message of its own. */
+/** If every address of a host refuses, Node throws an AggregateError without a message. */
 function describeError(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(describeError).join('; ');
   return error instanceof Error ? error.message : String(error);

@@ -15,8 +15,8 @@ export interface InMemoryRedisOptions {
 }
 
 /**
- * Pass it to `createLocks` and the functional forms in place of a client. It keeps keys of one process: it proves what code
- * does with its locks, not that they exclude another process.
+ * Pass it to `createLocks` and the functional forms in place of a client. Its keys exist in one process, so it tests how code
+ * uses its locks, not exclusion between processes.
  */
 export class InMemoryRedis {
   /** @internal The runtime finds it here. */

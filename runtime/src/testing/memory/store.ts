@@ -1,4 +1,4 @@
-/** Keys with a TTL, as Redis keeps them. */
+/** In-memory keys with Redis' expiry semantics. */
 
 interface Entry {
   value: string;

@@ -1,4 +1,4 @@
-/** Time that passes when a test says so. */
+/** A clock that tests advance manually. */
 import { setImmediate as turn } from 'node:timers/promises';
 import { checkMs } from '../../arguments.js';
 import type { Clock, Timer } from '../../clock.js';
