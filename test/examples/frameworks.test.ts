@@ -1,5 +1,6 @@
 /** The examples for frameworks, on a real Redis and PostgreSQL: concurrent callers run one at a time, and a lost lease ends the work. */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Redis } from 'ioredis';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { until } from '../support/until.js';
 import { bullmq } from './frameworks/bullmq.js';
 import type { Running } from './frameworks/example.js';
@@ -11,15 +12,23 @@ import { startSurroundings, type Surroundings } from './frameworks/surroundings.
 
 const EXAMPLES = [nestjs, nextjs, bullmq, midway];
 
+/** A Next.js route never closes its client, which would keep reconnecting in the shared test process. */
+const connect = vi.spyOn(Redis.prototype, 'connect');
+
 let around: Surroundings;
 beforeAll(async () => {
   const items = EXAMPLES.flatMap(({ name }) =>
     ['apple', 'fig', 'pear', 'plum'].map((item) => `${name}-${item}`),
   );
   around = await startSurroundings(items);
-  Object.assign(process.env, around.environment);
+  for (const [name, value] of Object.entries(around.environment)) vi.stubEnv(name, value);
 });
-afterAll(() => around.stop());
+afterAll(async () => {
+  for (const client of connect.mock.contexts as Redis[]) client.disconnect();
+  connect.mockRestore();
+  vi.unstubAllEnvs();
+  await around.stop();
+});
 
 describe.concurrent.each(EXAMPLES)('$name', ({ name, start, busy, lost }) => {
   let example: Running;

@@ -9,8 +9,8 @@ import { startBrowser } from '../e2e/workbench/browser.js';
 import { startPostgresServer, type PostgresServer } from '../support/postgres-server.js';
 
 const PICTURES = process.env.PICTURES ?? join(import.meta.dirname, '../../artifacts/playground');
-/** A sale takes a fraction of it, unless the machine has much else to do. */
-const TIMEOUTS_MS = 600_000;
+/** Below the test's own timeout, so that a failure names the step. */
+const STEP_TIMEOUT_MS = 240_000;
 
 let postgres: PostgresServer;
 let playground: Playground;
@@ -32,9 +32,23 @@ afterAll(async () => {
 
 async function openPage(locale: string): Promise<Page> {
   const page = await browser.newPage({ locale, viewport: { width: 1100, height: 800 } });
-  page.setDefaultTimeout(TIMEOUTS_MS);
+  page.setDefaultTimeout(STEP_TIMEOUT_MS);
   await page.goto(playground.url);
   return page;
+}
+
+/** The fault buttons are enabled only during a sale, which a slow browser could miss. Returns a function that resumes the updates. */
+async function freezeOnceRunning(page: Page): Promise<() => void> {
+  let resume = (): void => undefined;
+  const resumed = new Promise<void>((resolve) => (resume = resolve));
+  let hasSeenSale = false;
+  await page.route('**/state', async (route) => {
+    if (hasSeenSale) return resumed.then(() => route.continue());
+    const response = await route.fetch();
+    hasSeenSale = response.ok() && ((await response.json()) as { running: boolean }).running;
+    await route.fulfill({ response });
+  });
+  return resume;
 }
 
 test('an order is placed once for each idempotency key', async () => {
@@ -54,32 +68,29 @@ test('an order is placed once for each idempotency key', async () => {
   expect(await send({}, 1)).toEqual([400, undefined]);
 });
 
-test(
-  '1,000 orders, 50 in flight: the usual lock oversells, with Lockproof stock, orders and payments agree',
-  async () => {
-    const page = await openPage('en-US');
-    await page.click('text=Start the sale');
-    await page.click('text=Silence the network');
-    await page.locator('#right p.faults', { hasText: 'Redis killed' }).waitFor();
-    await page.locator('#customers').fill('80');
-    await page.click('text=Pause a holder');
-    await page.waitForSelector('#start:enabled');
+test('1,000 orders, 50 in flight: the usual lock oversells, with Lockproof stock, orders and payments agree', async () => {
+  const page = await openPage('en-US');
+  const resumeUpdates = await freezeOnceRunning(page);
+  await page.click('text=Start the sale');
+  await page.click('text=Silence the network');
+  await page.locator('#customers').fill('80');
+  await page.click('text=Pause a holder');
+  resumeUpdates();
+  await page.waitForSelector('#start:enabled');
 
-    const verdict = (shop: string): Promise<string | null> => page.textContent(`#${shop} .verdict`);
-    expect(await verdict('right')).toBe('Stock, orders and payments agree');
-    expect(await verdict('wrong')).toMatch(/^[1-9]\d* sold that never existed$/);
-    expect(await page.textContent('#right [data-figure=units] .value')).toBe('0');
-    expect(await page.textContent('#wrong [data-figure=units] .value')).toMatch(/^−/);
-    const faults = await page.textContent('#right p.faults');
-    for (const fault of ['holder paused', 'Redis killed', 'network silent']) expect(faults).toContain(fault);
-    expect(await page.textContent('output')).toBe('80');
-    // A later visitor sees the result.
-    const chinese = await openPage('zh-CN');
-    await chinese.locator('#right', { hasText: '库存、订单和付款完全一致' }).waitFor();
+  const verdict = (shop: string): Promise<string | null> => page.textContent(`#${shop} .verdict`);
+  expect(await verdict('right')).toBe('Stock, orders and payments agree');
+  expect(await verdict('wrong')).toMatch(/^[1-9]\d* sold that never existed$/);
+  expect(await page.textContent('#right [data-figure=units] .value')).toBe('0');
+  expect(await page.textContent('#wrong [data-figure=units] .value')).toMatch(/^−/);
+  const faults = await page.textContent('#right p.faults');
+  for (const fault of ['holder paused', 'Redis killed', 'network silent']) expect(faults).toContain(fault);
+  expect(await page.textContent('output')).toBe('80');
+  // A later visitor sees the result.
+  const chinese = await openPage('zh-CN');
+  await chinese.locator('#right', { hasText: '库存、订单和付款完全一致' }).waitFor();
 
-    await page.mouse.move(0, 0);
-    await page.screenshot({ path: join(PICTURES, 'sale.png'), fullPage: true });
-    await chinese.screenshot({ path: join(PICTURES, 'sale.zh-CN.png'), fullPage: true });
-  },
-  TIMEOUTS_MS,
-);
+  await page.mouse.move(0, 0);
+  await page.screenshot({ path: join(PICTURES, 'sale.png'), fullPage: true });
+  await chinese.screenshot({ path: join(PICTURES, 'sale.zh-CN.png'), fullPage: true });
+});
