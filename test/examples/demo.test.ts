@@ -55,7 +55,7 @@ test('starts a Redis of its own, shows everything, and ends with the two lines',
   ]);
   expect(code).toBe(0);
   expect(text).toMatch(/src\/before\/place-order\.ts:\d+:\d+ {2}error {2}lockproof\/require-unique-token/);
-  expect(text).toMatch(/A {2}DEL order:lock:10086 → 1 {3}src\/before\/place-order\.ts:\d+/);
+  expect(text).toMatch(/A {2}DEL inventory:lock:10086 → 1 {3}src\/before\/place-order\.ts:\d+/);
   expect(text).not.toContain('\u001b[');
   // A token of the runtime, which must not be shown.
   expect(text).not.toMatch(/[\w-]{22}~/);
@@ -67,7 +67,7 @@ describe('on a Redis that has other keys', () => {
     const redis = new Redis(server.url);
     try {
       await redis.mset(
-        'order:lock:10086',
+        'inventory:lock:10086',
         'somebody',
         'lockproof-demo',
         'mine',
@@ -83,7 +83,7 @@ describe('on a Redis that has other keys', () => {
       expect(result.ok).toBe(true);
       expect(code).toBe(0);
       expect((await redis.keys('*')).sort()).toEqual(keys);
-      expect(await redis.mget(...keys)).toEqual(['mine', 'mine, too', 'somebody']);
+      expect(await redis.mget(...keys)).toEqual(['somebody', 'mine', 'mine, too']);
 
       expect(result.findings.after).toEqual([]);
       expect(result.findings.before.map(({ rule }) => rule)).toEqual([

@@ -49,10 +49,10 @@ describe('one order', () => {
     ['after', AFTER],
   ])('%s: is placed, takes its units and releases the lock', async (_name, service) => {
     await stockUp(db, service.TABLES, ORDER.sku, 3);
-    const pay = async (): Promise<boolean> => (await redis.exists('order:lock:10086')) === 1;
+    const pay = async (): Promise<boolean> => (await redis.exists('inventory:lock:10086')) === 1;
     expect(await service.placeOrder(redis, { db, pay }, { ...ORDER, units: 2 })).toBe('placed');
     expect(await sold(service)).toEqual({ orders: 1, units: 1 });
-    expect(await redis.exists('order:lock:10086')).toBe(0);
+    expect(await redis.exists('inventory:lock:10086')).toBe(0);
   });
 
   test.each([
@@ -63,9 +63,9 @@ describe('one order', () => {
     const pay = (): Promise<boolean> => Promise.resolve(false);
     expect(await service.placeOrder(redis, { db, pay }, ORDER)).toBe('declined');
     expect(await service.placeOrder(redis, { db, pay }, { ...ORDER, units: 2 })).toBe('sold out');
-    await redis.set('order:lock:10086', 'somebody', 'PX', 5_000);
+    await redis.set('inventory:lock:10086', 'somebody', 'PX', 5_000);
     expect(await service.placeOrder(redis, { db, pay }, ORDER)).toBe('busy');
-    expect(await redis.getdel('order:lock:10086')).toBe('somebody');
+    expect(await redis.getdel('inventory:lock:10086')).toBe('somebody');
     expect(await sold(service)).toEqual({ orders: 0, units: 1 });
   });
 });
@@ -75,7 +75,7 @@ describe('a payment that outlasts the lock', () => {
     const facts = await factsOnOwnRedis('before');
     expect(facts).toMatchObject({
       bHeldTheLock: true,
-      release: { text: 'DEL order:lock:10086', reply: 1 },
+      release: { text: 'DEL inventory:lock:10086', reply: 1 },
       keyAfterRelease: null,
       outcomes: { A: 'declined', B: 'placed', C: 'placed' },
       orders: 2,
@@ -109,7 +109,7 @@ describe('a payment that outlasts the lock', () => {
     const a = service.placeOrder(redis, { db, pay }, { ...ORDER, id: 'order-A' });
     await until(
       "A's lock has expired",
-      async () => paying === 1 && (await redis.exists('order:lock:10086')) === 0,
+      async () => paying === 1 && (await redis.exists('inventory:lock:10086')) === 0,
     );
     const b = service.placeOrder(redis, { db, pay }, { ...ORDER, id: 'order-B' });
     return Promise.all([a, b]);

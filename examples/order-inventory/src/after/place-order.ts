@@ -1,4 +1,5 @@
 import { Redis } from 'ioredis';
+import { randomUUID } from 'node:crypto';
 import { releaseLease } from 'lockproof';
 import type { Order, Outcome, Shop } from '../shop.js';
 import { unitsLeft, writeOrder } from './stock.js';
@@ -7,8 +8,8 @@ export const LOCK_TTL_MS = 1_500;
 
 /** Places an order while holding the lock of its stock item. */
 export async function placeOrder(redis: Redis, shop: Shop, order: Order): Promise<Outcome> {
-  const key = `order:lock:${order.sku}`;
-  const token = crypto.randomUUID();
+  const key = `inventory:lock:${order.sku}`;
+  const token = randomUUID();
   const ok = await redis.set(key, token, 'PX', LOCK_TTL_MS, 'NX');
   if (!ok) return 'busy';
   try {

@@ -6,7 +6,7 @@ export const LOCK_TTL_MS = 1_500;
 
 /** Places an order while holding the lock of its stock item. */
 export async function placeOrder(redis: Redis, shop: Shop, order: Order): Promise<Outcome> {
-  const key = `order:lock:${order.sku}`;
+  const key = `inventory:lock:${order.sku}`;
   const ok = await redis.set(key, 'lock-owner', 'PX', LOCK_TTL_MS, 'NX');
   if (!ok) return 'busy';
   try {

@@ -16,7 +16,7 @@ export type Version = keyof typeof VERSIONS;
 export type Buyer = 'A' | 'B' | 'C';
 
 const SKU = '10086';
-const KEY = `order:lock:${SKU}`;
+const KEY = `inventory:lock:${SKU}`;
 
 export interface Race {
   readonly version: Version;
