@@ -6,12 +6,12 @@ import { REASONS, type Reason } from './texts.js';
 
 const BY_HAND: Text = { en: 'Repair it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
 const BY_CLI: Text = {
-  en: 'Run `npx lockproof check --fix`, because {{reason}}',
-  zh: '请运行 `npx lockproof check --fix`，因为{{reason}}',
+  en: 'Run `lockproof check --fix`, because {{reason}}',
+  zh: '请运行 `lockproof check --fix`，因为{{reason}}',
 };
 const ENDING: Text = {
-  en: ' {{advice}}. See `npx lockproof explain {{rule}}`.',
-  zh: '{{advice}}。详见 `npx lockproof explain {{rule}}`。',
+  en: ' {{advice}}. See `lockproof explain {{rule}}`.',
+  zh: '{{advice}}。详见 `lockproof explain {{rule}}`。',
 };
 
 /** @param rule its name without the prefix */

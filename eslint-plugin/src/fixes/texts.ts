@@ -71,6 +71,7 @@ export type Title = keyof typeof SUGGESTIONS;
 /** Each is read after "because". */
 export const REASONS = {
   answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
+  blindRelease: { en: 'the release has to compare a token first', zh: '要先让释放锁的命令比较令牌' },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
@@ -82,7 +83,7 @@ export const REASONS = {
     en: 'an error thrown in a timer would not reach the work',
     zh: '定时器里抛出的错误无法传给业务代码',
   },
-  otherClient: { en: 'lockproof has no adapter for this client', zh: 'lockproof 不支持这个客户端' },
+  otherClient: { en: 'the client is unknown or not supported', zh: '无法识别或不支持这个客户端' },
   otherCommand: {
     en: "lockproof can't rewrite one of its commands",
     zh: 'lockproof 不会改写其中的一条命令',

@@ -184,6 +184,16 @@ export class Jobs {
     expect(files['jobs.ts']).toContain('this.store.delIfOwner(key, token)');
   });
 
+  test("a release script in the caller's helper gains the check of its reply", async () => {
+    const script =
+      "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+    const files = await fixAll({
+      'finish.js': `${CLIENT}export async function finish(key, work) {\n  try {\n    return await work();\n  } finally {\n    await redis.eval("${script}", 1, key, '1');\n  }\n}\n`,
+      'run.js': `import { finish } from './finish.js';\n${CLIENT}export async function run(id, work) {\n  const key = 'job:lock:' + id;\n  if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;\n  return finish(key, work);\n}\n`,
+    });
+    expect(files['finish.js']).toContain('1, key, token);\n    if (released === 0) console.warn(');
+  });
+
   test('tests of the helpers change too', async () => {
     const files = await fixAll({
       'locks.ts': LOCKS,

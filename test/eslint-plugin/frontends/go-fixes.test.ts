@@ -310,7 +310,7 @@ func Del(key string) error { return Client.Del(context.Background(), key).Err() 
       },
     },
   );
-  expect(found?.message).toContain('no adapter for this client');
+  expect(found?.message).toContain('the client is unknown or not supported');
 });
 
 test('a time of day that serves as a token is made anew, also in a field', () => {
@@ -399,5 +399,5 @@ func job(ctx context.Context, cache *Cache, id string) error {
 	return work(ctx, id)
 }`);
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toMatch(/no adapter for this client.*lockproof explain/);
+  expect(found?.message).toMatch(/the client is unknown or not supported.*lockproof explain/);
 });

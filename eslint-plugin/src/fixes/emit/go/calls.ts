@@ -22,7 +22,7 @@ export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft |
   switch (source.finding.defect) {
     case 'cancellableRelease':
     case 'neverSent':
-      return finish(detachContext(call, file, writer));
+      return finish(detachContext(call, source, file, writer));
     case 'uncheckedRelease':
       return finish(logLoss(call, source, file, writer) ?? returnLoss(call, source, file, writer));
     case 'nonAtomicExpiry':
@@ -36,7 +36,10 @@ export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft |
   }
 }
 
-function detachContext(call: Syntax, file: GoFile, { detach }: GoWriter): Draft | null {
+function detachContext(call: Syntax, source: Source, file: GoFile, { detach }: GoWriter): Draft | null {
+  // A plain DEL would now be sent just after a timeout, when another request is most likely to hold the lock.
+  const isBlind = source.lock.releases.some(({ compares, command }) => !compares && command?.op === 'del');
+  if (isBlind) throw obstacleAt(source, 'blindRelease', call);
   const context = contextOf(call, file);
   return context && { title: 'openContext', edits: [replace(context, detach(context))] };
 }

@@ -62,6 +62,7 @@ export const carryInVariable: CarrierStrategy = (lock, dialect, writer) => {
     definition && inSameFunction(definition, start) && enclosingFunction(start) && assignedValue(definition);
   if (
     initial &&
+    !outlivesIteration(definition, start) &&
     isReplaceable(initial, dialect) &&
     findReferences(value.text, scopeOf(value)).every(
       (each) => each.id === definition.id || isTokenPosition(each, lock),
@@ -82,7 +83,21 @@ export function findDeclarationPoint(acquires: readonly Syntax[], actions: reado
   if (!first || actions.length === 0 || !actions.every((action) => followsAcquire(action, acquires)))
     return null;
   const start = commonStatement(first, others);
-  return acquires.every((acquire) => inSameFunction(acquire, start)) ? start : null;
+  // A Python closure sees the variable's latest value, which the next iteration replaces.
+  const bindsLate =
+    closest(start, LOOPS) !== null &&
+    actions.some(
+      (action) => !inSameFunction(action, start) && closest(action, ['function_definition', 'lambda']),
+    );
+  return !bindsLate && acquires.every((acquire) => inSameFunction(acquire, start)) ? start : null;
+}
+
+const LOOPS = ['do_statement', 'enhanced_for_statement', 'for_statement', 'while_statement'];
+
+/** True if a loop around the critical section would reuse the variable for each acquisition. */
+function outlivesIteration(definition: Syntax, start: Syntax): boolean {
+  const loop = closest(start, LOOPS);
+  return !!loop && !contains(loop, definition);
 }
 
 /** False if the action can run without this call having tried to acquire: it would then release an earlier call's lock. */

@@ -14,7 +14,7 @@ import { identifyClient } from './client.js';
 import { carryExisting, carryInField } from './existing.js';
 import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
-import { makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
+import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { sharesValue } from './overlap.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
@@ -101,7 +101,11 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     if (!token) return [];
     const sendsOwnCommand =
       use.role === 'acquire' || use.role === 'compareOwner' || (use.isAtomic && !token.isLease);
-    return sendsOwnCommand ? replaceValue(plan, use, token) : makeAtomic(plan, use, token, this);
+    if (!sendsOwnCommand) return makeAtomic(plan, use, token, this);
+    // The file of a lone release may not look like a lock, so no finding there would add the check later.
+    const isApart =
+      use.role === 'release' && this.sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
+    return [...replaceValue(plan, use, token), ...(isApart ? checkScriptReply(plan, use, token) : [])];
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {

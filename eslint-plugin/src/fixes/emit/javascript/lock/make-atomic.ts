@@ -5,7 +5,15 @@ import type { DraftEdit } from '../../../plan/draft.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../flow/functions.js';
 import { isDropped } from '../flow/replies.js';
 import { ancestorsOf, decline, spanOf, textOf } from '../flow/workspace.js';
-import { prepend, quote, replace, replaceOperand } from '../text/edits.js';
+import {
+  ifStatement,
+  insertAfter,
+  prepend,
+  quote,
+  replace,
+  replaceOperand,
+  statementsIn,
+} from '../text/edits.js';
 import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
@@ -74,6 +82,30 @@ export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable
   if (!value || textOf(value) === text) return [];
   plan.replaced.push(value);
   return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
+}
+
+const RETURNS_COUNT = /return\s+redis\.call\(\s*['"](?:del|unlink)['"][^]*return\s+0\b/i;
+
+/** Records a lost lease after the user's own release script, if its reply is dropped. */
+export function checkScriptReply(
+  { names }: TokenPlan,
+  { call, command, key }: Use,
+  token: TokenRef,
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
+  if (
+    statement?.type !== 'ExpressionStatement' ||
+    !statementsIn(statement.parent) ||
+    !RETURNS_COUNT.test(command.script?.text ?? '')
+  )
+    return [];
+  const name = names.declare(statement.parent, 'released');
+  const test = `${token.isNullable ? `${token.text} && ` : ''}${name} === 0`;
+  return [
+    prepend(statement, `const ${name} = `),
+    insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
+  ];
 }
 
 const hasErrorHandler = (site: Site): boolean =>
