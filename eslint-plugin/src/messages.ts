@@ -1,5 +1,5 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
-import type { Act, Lock } from './locks/index.js';
+import type { LockCall, Lock } from './locks/index.js';
 import { unwrap } from './syntax/ast.js';
 import type { Text, TextData } from './text.js';
 import type { Node, SourceCode } from './types.js';
@@ -18,7 +18,7 @@ export function quote(text: string): string {
 export const lineOf = (node: Node): string => String(node.loc.start.line);
 
 /** Where a lock is released or acquired. */
-const describePlace = (act: Act | null | undefined, { elsewhere }: Lock): Text | null => {
+const describePlace = (act: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
   if (act) return { en: `on line ${lineOf(act.call)}`, zh: `第 ${lineOf(act.call)} 行` };
   const name = elsewhere?.replace(/.*[\\/]/, '');
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
@@ -35,7 +35,7 @@ export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lo
   };
 }
 
-export const describeRelease = (lock: Lock, release: Act): TextData => {
+export const describeRelease = (lock: Lock, release: LockCall): TextData => {
   const { acquire } = lock;
   const place = describePlace(acquire, lock);
   return {

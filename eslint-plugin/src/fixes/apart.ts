@@ -1,5 +1,5 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
-import type { Act, Lock } from '../locks/index.js';
+import type { LockCall, Lock } from '../locks/index.js';
 import type { OpenFile } from '../open-file.js';
 import type { LockParts } from '../outline.js';
 import { attempt } from '../project/errors.js';
@@ -31,8 +31,8 @@ export function partsOf(
 
 export function describeParts(
   file: OpenFile,
-  acquire: Act | null,
-  releases: readonly Act[],
+  acquire: LockCall | null,
+  releases: readonly LockCall[],
 ): LockParts | null {
   const first = acquire ?? releases[0];
   if (!first || file.language) return null;
@@ -65,7 +65,7 @@ export function describeParts(
 }
 
 /** The arguments of `tryAcquireLease`; null if the runtime cannot replace this acquire. */
-function describeLease({ command, keyNode }: Act): { args: string; isSafe: boolean } | null {
+function describeLease({ command, keyNode }: LockCall): { args: string; isSafe: boolean } | null {
   if (!keyNode || command?.op !== 'set' || !command.receiver || command.options.get) return null;
   const client = attempt(() => identifyClient(command));
   const ttl = ttlOf({ command, wrappers: [] });

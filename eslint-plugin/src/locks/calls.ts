@@ -21,7 +21,7 @@ import type { Library } from '../syntax/libraries.js';
 import type { CallExpression, Node } from '../types.js';
 
 /** One call that acts on a lock. */
-export interface Act extends KeyNames {
+export interface LockCall extends KeyNames {
   readonly call: CallExpression;
   /** The command as written; null if a lock library or a helper sends it. */
   readonly command: RedisCommand | null;
@@ -38,7 +38,7 @@ export interface Act extends KeyNames {
   readonly library: Client;
 }
 
-type MutableCall = { -readonly [Member in keyof Act]: Act[Member] };
+type MutableCall = { -readonly [Member in keyof LockCall]: LockCall[Member] };
 
 const isTtl = (argument: Node): boolean =>
   argument.type === 'Literal' ||
@@ -88,7 +88,7 @@ export class CallDescriber {
   });
 
   /** One call may send several commands; the first one names the key. */
-  describeCommand(command: Command, site: Node = localSite(command)): Act {
+  describeCommand(command: Command, site: Node = localSite(command)): LockCall {
     const call = this.describeSite(site);
     if (call.names.length === 0) Object.assign(call, keyNamesOf(command));
     call.compares ||= comparesToken(command);

@@ -2,19 +2,23 @@
 import { isDeliberateRelease } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from '../project/pairing.js';
 import type { Range } from '../types.js';
-import type { Act, Locks } from './index.js';
+import type { LockCall, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */
 export function groupCommands(
   { locks, unpaired, verdict: analysis }: Locks,
   reports: readonly Range[] = [],
 ): CommandGroup[] {
-  const describe = (role: GroupedCommand['role'], act: Act, ttlMs: number | null = null): GroupedCommand => {
+  const describe = (
+    role: GroupedCommand['role'],
+    act: LockCall,
+    ttlMs: number | null = null,
+  ): GroupedCommand => {
     const { call, key, compares, names, words } = act;
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
     return { role, range: call.range, key, ttlMs, isUnsafe, compares, names, words };
   };
-  const describeUnpaired = (role: GroupedCommand['role'], act: Act, ttlMs?: number): CommandGroup => ({
+  const describeUnpaired = (role: GroupedCommand['role'], act: LockCall, ttlMs?: number): CommandGroup => ({
     isLock: false,
     pattern: act.pattern,
     acts: [describe(role, act, ttlMs)],

@@ -22,9 +22,9 @@ import { addTo, groupBy } from '../groups.js';
 import { contains } from '../syntax/ast.js';
 import type { FileFacts } from '../syntax/file.js';
 import type { Node } from '../types.js';
-import { CallDescriber, type Act } from './calls.js';
+import { CallDescriber, type LockCall } from './calls.js';
 
-export type { Act };
+export type { LockCall };
 
 type Trace = LockOnPath['baselineTrace'];
 
@@ -39,15 +39,15 @@ export interface Lock {
   readonly confidence: Confidence;
   readonly evidence: readonly Evidence[];
   /** Null if another file acquires it. */
-  readonly acquire: Act | null;
+  readonly acquire: LockCall | null;
   readonly token: Token;
   /** Null unless it is a known number. */
   readonly ttl: TimeToLive | null;
   readonly isRenewed: boolean;
   /** In source order, like `renewals` and `reads`. */
-  readonly releases: readonly Act[];
-  readonly renewals: readonly Act[];
-  readonly reads: readonly Act[];
+  readonly releases: readonly LockCall[];
+  readonly renewals: readonly LockCall[];
+  readonly reads: readonly LockCall[];
   readonly commands: readonly TracedCommand[];
   /** The file with its other half. */
   readonly elsewhere: string | null;
@@ -56,10 +56,10 @@ export interface Lock {
 interface LocatedFinding<D extends Defect = Defect> {
   readonly defect: D;
   /** The reported call. */
-  readonly act: Act;
+  readonly act: LockCall;
   readonly lock: Lock;
   /** The related command, such as the GET before a DEL. */
-  readonly other: Act | null;
+  readonly other: LockCall | null;
   /** The related command, or the call of a helper that only forwards it. */
   readonly otherAt: Node | null;
   readonly finding: Finding;
@@ -72,15 +72,15 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt' | 'libraryOf'> {
   readonly undecided: readonly Lock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
   readonly unpaired: {
-    readonly acquires: readonly { readonly act: Act; readonly ttl: TimeToLive | null }[];
-    readonly deletes: readonly (TracedCommand & { readonly act: Act })[];
+    readonly acquires: readonly { readonly act: LockCall; readonly ttl: TimeToLive | null }[];
+    readonly deletes: readonly (TracedCommand & { readonly act: LockCall })[];
   };
   /** Every traced command, on any key. */
   readonly commands: readonly TracedCommand[];
   /** True if the call is on the stack of a traced command. */
   readonly isTraced: (call: Node) => boolean;
   /** The findings of some defects, in source order. */
-  readonly told: <D extends Defect>(...defects: readonly D[]) => readonly LocatedFinding<D>[];
+  readonly findingsOf: <D extends Defect>(...defects: readonly D[]) => readonly LocatedFinding<D>[];
   /** The lock that a node is part of. */
   readonly at: (node: Node) => Lock | null;
 }
@@ -128,7 +128,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     },
     commands,
     isTraced: (call) => byCall.has(call),
-    told: <D extends Defect>(...defects: readonly D[]) =>
+    findingsOf: <D extends Defect>(...defects: readonly D[]) =>
       findings.filter((each): each is LocatedFinding<D> =>
         (defects as readonly Defect[]).includes(each.defect),
       ),
@@ -167,7 +167,7 @@ function mergePaths(
     ...findings.flatMap(findReleaseAfterFailure),
   ];
   const expiries = new Set(paths.map((path) => path.keyState.expiry));
-  const select = (test: (effect: Effect) => boolean): Act[] => {
+  const select = (test: (effect: Effect) => boolean): LockCall[] => {
     const selected = later.filter(({ command, effect }) => !expiries.has(command) && test(effect));
     const distinct = new Set(selected.map(({ command }) => calls.describeCommand(command)));
     return [...distinct].sort((a, b) => a.call.range[0] - b.call.range[0]);
@@ -214,6 +214,6 @@ function locateFinding(finding: Finding, lock: Lock, calls: CallDescriber): Loca
 }
 
 function isPartOf({ acquire, releases, renewals }: Lock, node: Node): boolean {
-  const overlaps = ({ call }: Act): boolean => contains(call, node) || contains(node, call);
+  const overlaps = ({ call }: LockCall): boolean => contains(call, node) || contains(node, call);
   return (!!acquire && overlaps(acquire)) || releases.some(overlaps) || renewals.some(overlaps);
 }

@@ -2,7 +2,7 @@
 import { contains } from '../syntax/ast.js';
 import type { LockOutline, LockStep } from '../outline.js';
 import type { Node } from '../types.js';
-import type { Act, Lock } from './index.js';
+import type { LockCall, Lock } from './index.js';
 
 export function outlineOf(lock: Lock): LockOutline {
   const { acquire, releases, renewals, reads, ttl } = lock;
@@ -23,7 +23,7 @@ export function outlineOf(lock: Lock): LockOutline {
   };
 }
 
-function stepsOf(role: LockStep['role'], { call, command }: Act): LockStep[] {
+function stepsOf(role: LockStep['role'], { call, command }: LockCall): LockStep[] {
   const text = command?.script?.node;
   return [stepAt(role, call), ...(text && !contains(call, text) ? [stepAt('script', text)] : [])];
 }

@@ -37,7 +37,7 @@ export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Loc
       hasLockName: hasLockWord(words),
       isReleaseOrRenewal: lock !== null && !place.names.some(isForcedName),
       hits: locks
-        .told('unguardedScript')
+        .findingsOf('unguardedScript')
         .flatMap(({ act, finding: { range } }) => (act.call === call && range ? [range] : [])),
     });
     if (effects.length === 0) return [];

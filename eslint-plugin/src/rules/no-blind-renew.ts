@@ -20,7 +20,7 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
     },
   },
   check({ locks, report }) {
-    for (const { defect, act, lock, other, finding } of locks.told('blindRenew', 'compareThenRenew')) {
+    for (const { defect, act, lock, other, finding } of locks.findingsOf('blindRenew', 'compareThenRenew')) {
       report({
         node: act.call,
         lock,

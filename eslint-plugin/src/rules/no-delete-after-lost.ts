@@ -16,7 +16,7 @@ export default defineRule<'deleteAfterLost'>({
     },
   },
   check({ locks, report }) {
-    for (const { act, lock, other, finding } of locks.told('deleteAfterLost')) {
+    for (const { act, lock, other, finding } of locks.findingsOf('deleteAfterLost')) {
       report({
         node: act.call,
         lock,

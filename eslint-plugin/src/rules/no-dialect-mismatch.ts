@@ -59,7 +59,7 @@ export default defineRule<
   check({ sourceCode, filename, file, language, locks, report }) {
     // A frontend writes the calls of other languages in forms of its own choice.
     if (language) return;
-    for (const { act, lock, finding } of locks.told('missingMethod')) {
+    for (const { act, lock, finding } of locks.findingsOf('missingMethod')) {
       const { callee } = act.call;
       const library = finding.keyState.acquire.library ?? '';
       const method = callee.type === 'MemberExpression' ? callee.property : callee;
@@ -73,7 +73,7 @@ export default defineRule<
         data: { library, missing, present, key: quote((lock.acquire ?? act).key) },
       });
     }
-    for (const { act, lock, other, finding } of locks.told('outdatedLock')) {
+    for (const { act, lock, other, finding } of locks.findingsOf('outdatedLock')) {
       const extension = (other ?? act).call;
       report({
         node: act.call,

@@ -34,7 +34,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
     },
   },
   check({ sourceCode, language, locks, options, report }) {
-    for (const { act, lock, other, finding } of locks.told('compareInClient')) {
+    for (const { act, lock, other, finding } of locks.findingsOf('compareInClient')) {
       report({
         node: act.call,
         lock,
@@ -44,7 +44,7 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
       });
     }
     if (options.checkSharedWatch !== true) return;
-    for (const { act, lock } of locks.told('sharedWatch'))
+    for (const { act, lock } of locks.findingsOf('sharedWatch'))
       report({ node: act.call, lock, messageId: 'sharedWatch', data: describeRelease(lock, act) });
   },
 });

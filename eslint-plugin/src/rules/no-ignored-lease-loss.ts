@@ -63,10 +63,10 @@ export default defineRule<MessageId>({
     },
   },
   check({ sourceCode, locks, options, report }) {
-    for (const { defect, act, lock, finding } of locks.told('droppedRenewal', 'swallowedLoss')) {
+    for (const { defect, act, lock, finding } of locks.findingsOf('droppedRenewal', 'swallowedLoss')) {
       report({ node: act.call, lock, messageId: defect, data: { what: quote(act.key) }, finding });
     }
-    for (const { act, lock, finding } of locks.told('endlessRenewal')) {
+    for (const { act, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
     const unawaited = orderingProblems(locks, 'unawaitedWork')
@@ -93,7 +93,7 @@ export default defineRule<MessageId>({
           report({ node: work, lock, messageId: 'earlyRelease', data, race });
         }
     if (options.checkLoops !== true) return;
-    for (const { act, lock, finding } of locks.told('deafLoop')) {
+    for (const { act, lock, finding } of locks.findingsOf('deafLoop')) {
       const data = { line: lineOf(act.call) };
       report({ node: act.call, lock, messageId: 'deafLoop', data, finding });
     }

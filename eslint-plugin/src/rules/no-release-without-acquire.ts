@@ -26,7 +26,10 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releas
   },
   check({ locks, report }) {
     orderingProblems(locks, 'releaseByNonHolder').forEach(report);
-    for (const { defect, act, lock, finding } of locks.told('releaseWithoutAcquire', 'releaseOfNothing')) {
+    for (const { defect, act, lock, finding } of locks.findingsOf(
+      'releaseWithoutAcquire',
+      'releaseOfNothing',
+    )) {
       report({ node: act.call, lock, messageId: defect, data: describeRelease(lock, act), finding });
     }
   },

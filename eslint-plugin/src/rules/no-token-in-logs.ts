@@ -16,7 +16,7 @@ export default defineRule<'loggedToken'>({
     },
   },
   check({ sourceCode, locks, report }) {
-    for (const { finding, lock } of locks.told('loggedToken')) {
+    for (const { finding, lock } of locks.findingsOf('loggedToken')) {
       const node = finding.site;
       report({
         node,

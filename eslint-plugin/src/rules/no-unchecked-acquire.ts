@@ -1,7 +1,7 @@
 import type { ReplyComparison } from 'lockproof-engine';
 import { defineRule } from '../define-rule.js';
 import { lineOf, quote } from '../messages.js';
-import type { Act } from '../locks/index.js';
+import type { LockCall } from '../locks/index.js';
 import type { Text } from '../text.js';
 
 const DEFECTS = ['uncheckedAcquire', 'cannotFail', 'checkThenSet', 'invertedReply', 'setWithoutNx'] as const;
@@ -39,7 +39,7 @@ export default defineRule<MessageId>({
     },
   },
   check({ language, locks, report }) {
-    for (const { defect, act, lock, other, finding } of locks.told(...DEFECTS)) {
+    for (const { defect, act, lock, other, finding } of locks.findingsOf(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;
       report({
@@ -59,7 +59,7 @@ export default defineRule<MessageId>({
 });
 
 /** What follows for B when the release of A compares no token. */
-const harmOf = ({ call }: Act): Text => ({
+const harmOf = ({ call }: LockCall): Text => ({
   en: `, and its release on line ${lineOf(call)} deletes B's lock`,
   zh: `，还会在第 ${lineOf(call)} 行释放时删掉 B 的锁`,
 });

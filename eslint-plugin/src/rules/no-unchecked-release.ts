@@ -18,7 +18,7 @@ export default defineRule<'uncheckedRelease'>({
     },
   },
   check({ sourceCode, locks, report }) {
-    for (const { act, lock, finding } of locks.told('uncheckedRelease')) {
+    for (const { act, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(sourceCode, act.call)) continue;
       report({

@@ -18,7 +18,7 @@ export const orderingProblems = <D extends Defect>(
   locks: Locks,
   ...defects: readonly D[]
 ): OrderingProblem<D>[] =>
-  locks.told(...defects).map(({ defect, finding, lock }) => ({
+  locks.findingsOf(...defects).map(({ defect, finding, lock }) => ({
     node: finding.site,
     messageId: defect,
     lock,

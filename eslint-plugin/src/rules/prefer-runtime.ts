@@ -17,7 +17,7 @@ export default defineRule<'handWritten'>({
     },
   },
   check({ sourceCode, locks, report }) {
-    for (const { act, lock, finding } of locks.told('handWritten')) {
+    for (const { act, lock, finding } of locks.findingsOf('handWritten')) {
       report({
         node: act.call,
         lock,

@@ -20,7 +20,10 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
     },
   },
   check({ locks, report }) {
-    for (const { defect, act, lock, otherAt, finding } of locks.told('missingExpiry', 'nonAtomicExpiry')) {
+    for (const { defect, act, lock, otherAt, finding } of locks.findingsOf(
+      'missingExpiry',
+      'nonAtomicExpiry',
+    )) {
       report({
         node: act.call,
         lock,

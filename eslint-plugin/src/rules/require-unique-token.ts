@@ -48,7 +48,7 @@ export default defineRule<MessageId>({
     },
   },
   check({ sourceCode, locks, report }) {
-    for (const { defect, act, lock, finding } of locks.told(...DEFECTS)) {
+    for (const { defect, act, lock, finding } of locks.findingsOf(...DEFECTS)) {
       const value = finding.part ?? act.command?.value;
       const release = releaseIn(finding);
       // On another path, the lock may store something else.

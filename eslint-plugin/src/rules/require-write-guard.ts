@@ -16,7 +16,7 @@ export default defineRule<'unguardedWrite'>({
     },
   },
   check({ locks, report }) {
-    for (const { finding, lock } of locks.told('unguardedWrite')) {
+    for (const { finding, lock } of locks.findingsOf('unguardedWrite')) {
       report({
         node: finding.site,
         lock,

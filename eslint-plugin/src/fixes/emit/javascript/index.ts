@@ -1,6 +1,6 @@
 /** Which fixes JavaScript and TypeScript have for each message. */
 import type { Finding } from 'lockproof-engine';
-import type { Act, Lock } from '../../../locks/index.js';
+import type { LockCall, Lock } from '../../../locks/index.js';
 import { unguardedEffects } from '../../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../../syntax/dialects.js';
 import { attempt, Obstacle, type Candidate } from '../../plan/draft.js';
@@ -37,8 +37,8 @@ const OWNERSHIP = new Set([
 
 /** An engine finding with the calls that it is about. */
 interface Located {
-  readonly act: Act;
-  readonly other: Act | null;
+  readonly act: LockCall;
+  readonly other: LockCall | null;
   readonly lock: Lock;
   readonly finding: Finding;
 }
@@ -133,7 +133,7 @@ export function listAlternatives(request: FixRequest): Candidate[] {
 const locate = ({ file, messageId, node, finding }: FixRequest): Located | undefined =>
   file
     .locks()
-    .told(messageId as Finding['defect'])
+    .findingsOf(messageId as Finding['defect'])
     .find((one) => (finding ? one.finding === finding : one.act.call === node));
 
 /** Rejects a draft that would drop a comment, other than the doc comment of a declaration that it removes. */

@@ -60,7 +60,7 @@ export function listCandidates(dialect: Dialect): Candidate[] {
 const hasDefect = ({ file, lock }: Source, ...defects: readonly Defect[]): boolean =>
   file
     .locks()
-    .told(...defects)
+    .findingsOf(...defects)
     .some((each) => each.lock === lock);
 
 function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> {
@@ -123,7 +123,7 @@ function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dial
   // A comparison that was not recognised may accept more values than the token.
   const comparesInClient = source.file
     .locks()
-    .told('compareInClient', 'compareThenRenew')
+    .findingsOf('compareInClient', 'compareThenRenew')
     .some(({ act }) => act.call.range[0] === call.startIndex);
   if (!check && comparesInClient) throw obstacleAt(source, 'largerEdit', call);
   if (!check) return [replace(call, guarded)];

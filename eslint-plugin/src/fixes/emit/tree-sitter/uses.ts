@@ -3,7 +3,7 @@ import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains, field } from '../../../frontends/syntax.js';
 import { distinct } from '../../../groups.js';
-import type { Act, Lock } from '../../../locks/index.js';
+import type { LockCall, Lock } from '../../../locks/index.js';
 import { Obstacle, type Span } from '../../plan/draft.js';
 import type { LockUse } from '../../plan/lock.js';
 import { binderOf, findDefinitions, listVariables } from './bindings.js';
@@ -37,7 +37,7 @@ export interface LockSyntax {
   readonly uses: readonly Use[];
 }
 
-const actionsOf = ({ releases, renewals }: Lock): Act[] => [...releases, ...renewals];
+const actionsOf = ({ releases, renewals }: Lock): LockCall[] => [...releases, ...renewals];
 
 /** Throws an `Obstacle` if a command cannot be rewritten. Acquires that share a release form one lock. */
 export function readLock(dialect: Dialect): LockSyntax {
@@ -46,7 +46,9 @@ export function readLock(dialect: Dialect): LockSyntax {
   const locks = source.file
     .locks()
     .locks.filter((lock) => lock === source.lock || actionsOf(lock).some((act) => own.includes(act)));
-  const collect = (select: (lock: Lock) => readonly Act[]): Act[] => [...new Set(locks.flatMap(select))];
+  const collect = (select: (lock: Lock) => readonly LockCall[]): LockCall[] => [
+    ...new Set(locks.flatMap(select)),
+  ];
   const traced = collect(({ acquire }) => (acquire ? [acquire] : [])).map((act) =>
     readAcquire(findCall(act, source), dialect),
   );
@@ -87,7 +89,7 @@ export function readLock(dialect: Dialect): LockSyntax {
 const isRecorded = (span: Span, { file, lock }: Source): boolean =>
   file.recordOf(lock).uses.some((use) => overlaps(use, span));
 
-function findCall({ call, isSentElsewhere }: Act, { root, path }: Source): Syntax {
+function findCall({ call, isSentElsewhere }: LockCall, { root, path }: Source): Syntax {
   const found = isSentElsewhere ? null : callAt(root, call);
   if (!found) throw new Obstacle('sentElsewhere', { path, range: call.range });
   return found;
@@ -101,7 +103,7 @@ function readAcquire(call: Syntax, { source, commandOf }: Dialect): Acquire {
 }
 
 function readAction(
-  act: Act,
+  act: LockCall,
   role: OwnerAction['role'],
   checks: readonly (OwnerCheck | null)[],
   { source, commandOf }: Dialect,

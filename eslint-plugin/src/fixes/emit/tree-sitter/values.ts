@@ -48,7 +48,7 @@ export function isAnonymous(value: Syntax, { file, lock }: Source): boolean {
     lock.token.isUnique ||
     file
       .locks()
-      .told('fixedValue')
+      .findingsOf('fixedValue')
       .some((each) => each.lock === lock)
   );
 }

@@ -19,7 +19,7 @@ import { ancestorsOf, bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from
 export interface Flow {
   readonly node: Node;
   readonly stack: CallStack;
-  /** The properties under which `node` holds the value, outermost first. Arrays are not told from their elements. */
+  /** The properties under which `node` holds the value, outermost first. An array counts as its elements. */
   readonly path: readonly string[];
   /** The start of the flow, or the last string that was built from it. */
   readonly source: { readonly node: Node; readonly stack: CallStack };

@@ -1,5 +1,5 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
-import type { Act } from '../../../../locks/index.js';
+import type { LockCall } from '../../../../locks/index.js';
 import { calleeName, leaves } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { Draft } from '../../../plan/draft.js';
@@ -20,7 +20,7 @@ import {
 import { Names } from '../text/names.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
 
-export function mergeCheckIntoSet({ call, command }: Act, check: Act): Draft | null {
+export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall): Draft | null {
   const [read, another] = readsOfReply(check.call);
   if (
     !command?.receiver ||

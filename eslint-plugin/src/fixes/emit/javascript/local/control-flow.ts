@@ -1,5 +1,5 @@
 /** Fixes for when the work and the release run. */
-import type { Act } from '../../../../locks/index.js';
+import type { LockCall } from '../../../../locks/index.js';
 import { variableNamed } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { Node } from '../../../../types.js';
@@ -18,7 +18,7 @@ import {
   statementsIn,
 } from '../text/edits.js';
 
-export function removeDelete({ call, command }: Act): Draft | null {
+export function removeDelete({ call, command }: LockCall): Draft | null {
   const statement = replyNode(call).parent;
   if (statement?.type !== 'ExpressionStatement' || command?.keys.length !== 1) return null;
   const note = '/* a 0 means that the lock was lost: it is left to its next holder */';
@@ -28,7 +28,7 @@ export function removeDelete({ call, command }: Act): Draft | null {
   };
 }
 
-export function throwWhenBusy({ call, command }: Act): Draft | null {
+export function throwWhenBusy({ call, command }: LockCall): Draft | null {
   const reply = replyNode(call);
   if (reply.type !== 'AwaitExpression' || reply.parent.type !== 'ExpressionStatement' || command?.options.get)
     return null;
@@ -51,7 +51,7 @@ export const awaitWork = (work: Node): Draft => ({
 });
 
 /** Only where the acquire and its test are the first statements of the block. */
-export function acquireBeforeTry(acquire: Act, release: Act): Draft | null {
+export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | null {
   const source = sourceOf(release.call);
   const region = ancestorsOf(release.call)
     .filter((node) => node.type === 'TryStatement')

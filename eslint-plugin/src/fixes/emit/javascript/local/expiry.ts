@@ -1,5 +1,5 @@
 /** Sets the key and its TTL in one command. */
-import type { Act } from '../../../../locks/index.js';
+import type { LockCall } from '../../../../locks/index.js';
 import { calleeName, functionOf, unwrap } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { Node } from '../../../../types.js';
@@ -39,7 +39,7 @@ import {
 } from '../text/edits.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
 
-export function mergeExpiry(acquire: Act, { command, call, isSentElsewhere }: Act): Draft | null {
+export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
   identifyClient(command);
   const [fn, helper] = [functionOf(acquire.call), functionOf(call)];
@@ -102,7 +102,7 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
 
 const DEFAULT_TTL_SECONDS = 600;
 
-export function addExpiry(acquire: Act): Draft | null {
+export function addExpiry(acquire: LockCall): Draft | null {
   const draft =
     acquire.command?.op === 'script' ? null : setWithTtl(acquire, 'EX', String(DEFAULT_TTL_SECONDS));
   return (
@@ -110,7 +110,11 @@ export function addExpiry(acquire: Act): Draft | null {
   );
 }
 
-function setWithTtl({ command, call, isSentElsewhere }: Act, unit: 'EX' | 'PX', ttl: string): Draft | null {
+function setWithTtl(
+  { command, call, isSentElsewhere }: LockCall,
+  unit: 'EX' | 'PX',
+  ttl: string,
+): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
   const {
     receiver,

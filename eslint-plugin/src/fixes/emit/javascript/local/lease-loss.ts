@@ -1,5 +1,5 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
-import type { Act } from '../../../../locks/index.js';
+import type { LockCall } from '../../../../locks/index.js';
 import { functionOf, isFunction } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { CallExpression } from '../../../../types.js';
@@ -66,7 +66,7 @@ function checkReply(
     : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
 }
 
-export function warnWhenLost({ call, command, keyNode }: Act, acquire: Act | null): Draft {
+export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
   if (command?.queued) decline('inPipeline', call);
   if (command?.callback) decline('answersCallback', call);
   const plan = new TokenPlan();
@@ -115,7 +115,10 @@ export function rethrowLoss(renewal: CallExpression): Draft | null {
     : null;
 }
 
-export function stopRenewal({ parent: statement }: CallExpression, releases: readonly Act[]): Draft | null {
+export function stopRenewal(
+  { parent: statement }: CallExpression,
+  releases: readonly LockCall[],
+): Draft | null {
   const ends = releases.flatMap(({ call }) => statementOf(call) ?? []);
   if (
     statement.type !== 'ExpressionStatement' ||

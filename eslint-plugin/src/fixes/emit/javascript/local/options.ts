@@ -1,5 +1,5 @@
 /** Fixes for the options and arguments of one command. */
-import type { Act } from '../../../../locks/index.js';
+import type { LockCall } from '../../../../locks/index.js';
 import type { RedisCommand } from '../../../../syntax/commands.js';
 import { SCRIPT_CALLS, type Mismatch } from '../../../../syntax/dialects.js';
 import type { Library } from '../../../../syntax/libraries.js';
@@ -73,7 +73,7 @@ export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({
   caveats: [{ change: 'deletesAllKeys' }],
 });
 
-export function addNx({ command, library, call }: Act): Draft | null {
+export function addNx({ command, library, call }: LockCall): Draft | null {
   const spelling = library && SPELLINGS[library];
   const last = call.arguments.at(-1);
   if (command?.op !== 'set' || command.callback || !spelling || !last) return null;

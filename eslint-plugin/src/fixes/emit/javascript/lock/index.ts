@@ -17,7 +17,7 @@ import { findUses, type Use } from './uses.js';
 function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
   const hasValueFinding = fileOf(reported)
     .locks()
-    .told('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
+    .findingsOf('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
     .some((one) => one.lock === lock);
   return new JavaScriptEmitter(
     findUses(lock, reported),

@@ -1,7 +1,7 @@
 /** Turns the places that a key reaches into commands with roles. */
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isForcedName, isGenericName } from 'lockproof-engine/vocabulary';
-import type { Act, Lock } from '../../../../locks/index.js';
+import type { LockCall, Lock } from '../../../../locks/index.js';
 import {
   calledOn,
   calleeName,
@@ -147,7 +147,7 @@ const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 function readSink(
   { node, stack, isDistinctive }: KeySink,
   lock: Lock,
-  acts: readonly Act[],
+  acts: readonly LockCall[],
 ): Use | 'gap' | null {
   const sender = node.parent;
   if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
@@ -229,7 +229,7 @@ interface Description {
 function describeCommand(
   command: RedisCommand,
   call: CallExpression,
-  executed: { act: Act; lock: Lock } | undefined,
+  executed: { act: LockCall; lock: Lock } | undefined,
 ): Description {
   switch (command.op) {
     case 'set':
@@ -284,7 +284,7 @@ function describeRead(call: CallExpression): Description {
 
 function describeScript(
   { script, args, call }: RedisCommand,
-  executed: { act: Act; lock: Lock } | undefined,
+  executed: { act: LockCall; lock: Lock } | undefined,
 ): Description {
   const [first] = call.arguments;
   const text = script?.text ?? (first ? identityOf(evaluateString(first)) : '');
