@@ -24,7 +24,7 @@ import {
   textOf,
 } from '../flow/workspace.js';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
-import { liftOperand } from '../lock/uses.js';
+import { liftOperand } from '../lock/generic-wrappers.js';
 import { isPure } from '../text/dead-code.js';
 import {
   operandText,

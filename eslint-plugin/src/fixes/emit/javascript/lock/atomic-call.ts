@@ -10,7 +10,8 @@ import { decline, fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../flo
 import { formatCall, operandText, quote } from '../text/edits.js';
 import { clientText, identifyClient } from './client.js';
 import { isString, type TokenPlan, type TokenRef } from './token.js';
-import { liftOperand, type Use } from './uses.js';
+import type { Use } from './uses.js';
+import { liftOperand } from './generic-wrappers.js';
 
 export interface AtomicCall {
   /** @param before the code in front of the call on its line */

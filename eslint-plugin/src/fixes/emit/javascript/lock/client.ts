@@ -13,7 +13,8 @@ import { isDropped } from '../flow/replies.js';
 import { isLogCall } from '../flow/trace.js';
 import { bindingOf, decline, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { operandText } from '../text/edits.js';
-import { liftOperand, type Use } from './uses.js';
+import type { Use } from './uses.js';
+import { liftOperand } from './generic-wrappers.js';
 
 export interface Client {
   readonly library: Library | null;

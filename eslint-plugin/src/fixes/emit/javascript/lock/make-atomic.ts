@@ -21,7 +21,8 @@ import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
 import type { TokenPlan, TokenRef } from './token.js';
-import { returnsRawValue, type Use } from './uses.js';
+import type { Use } from './uses.js';
+import { returnsRawValue } from './generic-wrappers.js';
 import { callAtomicTwin } from './wrapper.js';
 
 export interface LockContext {

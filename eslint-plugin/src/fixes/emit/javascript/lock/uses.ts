@@ -1,27 +1,21 @@
-/** Turns the places that a key reaches into commands with roles. */
+/** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
-import { hasLockWord, isForcedName, isGenericName } from 'lockproof-engine/vocabulary';
+import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { LockCall, Lock } from '../../../../locks/index.js';
-import {
-  calledOn,
-  calleeName,
-  functionName,
-  functionOf,
-  functionsAround,
-  propertyName,
-} from '../../../../syntax/ast.js';
-import { replyNode, type RedisCommand } from '../../../../syntax/commands.js';
+import { calledOn, calleeName, functionOf, propertyName } from '../../../../syntax/ast.js';
+import type { RedisCommand } from '../../../../syntax/commands.js';
 import { NOT_REDIS } from '../../../../syntax/libraries.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../types.js';
+import type { CallExpression, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
 import type { LockUse } from '../../../plan/lock.js';
-import { isEmptyValue, targetOf, valuesOf } from '../flow/definitions.js';
-import { activationOf, asParameter, resultsOf } from '../flow/functions.js';
-import { isEquality, otherOperand, readsOfReply, testsPresence } from '../flow/replies.js';
+import { targetOf, valuesOf } from '../flow/definitions.js';
+import { activationOf } from '../flow/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../flow/strings.js';
 import { fileOf, isWithin, spanOf, textOf } from '../flow/workspace.js';
+import { isWrapper, liftOperand } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import { traceKey, type KeySink } from './key-uses.js';
+import { describeCommand, namesAround, refineRole } from './roles.js';
 import { findValueReaders } from './value-readers.js';
 
 export interface Use extends LockUse {
@@ -111,35 +105,6 @@ function findNamesakes(key: Node): Node[] {
     });
 }
 
-const namesAround = (node: Node): string[] => functionsAround(node).flatMap((fn) => functionName(fn) ?? []);
-
-/** Ends the name of a wrapper method's atomic copy. */
-export const OWNER_SUFFIX = 'IfOwner';
-
-/** True for a function such as `cache.del(key)`, which serves any key. */
-function isWrapper(fn: FunctionNode | null, key: Node): boolean {
-  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
-  const isGeneric =
-    isGenericName(name) ||
-    /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
-      name,
-    );
-  const parts = evaluateString(key);
-  return (
-    isGeneric &&
-    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
-    parts.some(({ node }) => asParameter(node)?.fn === fn)
-  );
-}
-
-/** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
-export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {
-  return wrappers.reduce<Node | null>(
-    (node, call) => call.arguments[(node && asParameter(node))?.index ?? -1] ?? null,
-    operand ?? null,
-  );
-}
-
 const HARMLESS_COMMANDS =
   /^(?:p?ttl|type|watch|publish|(?:un)?subscribe|startsWith|endsWith|includes|replace)$/i;
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
@@ -219,148 +184,6 @@ const isLocalCollection = (receiver: Node | null): boolean =>
   valuesOf(receiver).every(
     ({ node }) => node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? ''),
   );
-
-interface Description {
-  readonly role: Use['role'];
-  readonly value?: Node | null | undefined;
-  readonly isAtomic?: boolean;
-}
-
-function describeCommand(
-  command: RedisCommand,
-  call: CallExpression,
-  executed: { act: LockCall; lock: Lock } | undefined,
-): Description {
-  switch (command.op) {
-    case 'set':
-    case 'setnx':
-    case 'setex':
-      return { role: command.options.nx ? 'acquire' : 'overwrite', value: command.value };
-    case 'acquireHelper':
-      return { role: 'acquire', value: command.value };
-    case 'releaseHelper':
-    case 'renewHelper':
-      return command.args[0]
-        ? { role: command.op === 'renewHelper' ? 'renew' : 'release', value: command.args[0], isAtomic: true }
-        : { role: 'unknown' };
-    case 'del':
-      return { role: !executed && namesAround(call).some(isForcedName) ? 'forceRelease' : 'release' };
-    case 'expire':
-      return { role: 'renew' };
-    case 'get':
-      return command.callback || command.queued ? { role: 'readValue' } : describeRead(call);
-    case 'mget':
-      return { role: 'readValue' };
-    case 'delex':
-      return { role: 'release', value: command.args.at(-1), isAtomic: true };
-    case 'releaseLease':
-    case 'renewLease':
-      if (command.call.arguments.length < 3) return { role: 'testExists' };
-      return {
-        role: command.op === 'renewLease' ? 'renew' : 'release',
-        value: command.call.arguments[2],
-        isAtomic: true,
-      };
-    case 'script':
-      return describeScript(command, executed);
-    // A lease brings its own token, and depends only on whether the key exists.
-    case 'acquireLease':
-    case 'withLock':
-    case 'exists':
-    case 'watch':
-      return { role: 'testExists' };
-    default:
-      return { role: 'unknown' };
-  }
-}
-
-function describeRead(call: CallExpression): Description {
-  const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node));
-  if (!read) return { role: 'testExists' };
-  return !another && isEquality(read.parent)
-    ? { role: 'compareOwner', value: otherOperand(read.parent, read) }
-    : { role: 'readValue' };
-}
-
-function describeScript(
-  { script, args, call }: RedisCommand,
-  executed: { act: LockCall; lock: Lock } | undefined,
-): Description {
-  const [first] = call.arguments;
-  const text = script?.text ?? (first ? identityOf(evaluateString(first)) : '');
-  if (/^\s*(?:return\s+)?redis\.call\(\s*['"](?:del|unlink)['"]\s*,\s*KEYS\[1\]\s*\);?\s*$/i.test(text))
-    return { role: 'release' };
-  if (/cjson|string\.|:(?:sub|match|find)\b|tonumber\((?!ARGV)/.test(text)) return { role: 'readValue' };
-  if (/['"]p?set(?:nx|ex)?['"]/i.test(text) || (executed && !executed.act.compares))
-    return { role: 'unknown' };
-  const compared = /[=~]=\s*ARGV\[(\d)\]|ARGV\[(\d)\]\s*[=~]=/.exec(text);
-  const position = Number(compared?.[1] ?? compared?.[2] ?? (executed && args.length === 1 ? 1 : 0));
-  const value = args[position - 1];
-  // The value may also be published or stored, and is then more than a token.
-  if (!value || text.split(`ARGV[${position}]`).length > 2) return { role: 'unknown' };
-  const releases = executed
-    ? executed.lock.releases.includes(executed.act)
-    : /['"](?:del|unlink)['"]/i.test(text);
-  return { role: releases ? 'release' : 'renew', value, isAtomic: true };
-}
-
-/** A wrapper that parses the value compares something else than Redis would. */
-export function returnsRawValue({ wrappers, command }: Use): boolean {
-  const fn = functionOf(command.call);
-  return (
-    wrappers.length === 0 ||
-    (wrappers.length === 1 &&
-      !!fn &&
-      resultsOf(fn).every((result) => isEmptyValue(result) || result === replyNode(command.call)))
-  );
-}
-
-/** A GET behind a wrapper that parses it may throw on a token, even if its caller only tests for presence. */
-const parsesValue = (use: Use): boolean =>
-  use.command.op === 'get' &&
-  !returnsRawValue(use) &&
-  [use.command.call, ...use.wrappers.slice(0, -1)].some((call) =>
-    /parse|decod|deserial|decompress|Number\(/i.test(textOf(functionOf(call) ?? call)),
-  );
-
-/** Roles that depend on the acquire. */
-function refineRole(use: Use, all: readonly Use[]): Use {
-  const acquires = all.filter(({ role }) => role === 'acquire');
-  const { role, value, command, call } = use;
-  if (
-    role === 'overwrite' &&
-    value &&
-    (command.op === 'setex' || command.options.ttl) &&
-    !command.options.get
-  ) {
-    const storesSame = acquires.some(
-      (acquire) =>
-        acquire.value && identityOf(evaluateString(acquire.value)) === identityOf(evaluateString(value)),
-    );
-    return storesSame ? { ...use, role: 'renew' } : use;
-  }
-  if (role === 'testExists' && parsesValue(use)) return { ...use, role: 'readValue' };
-  if (role === 'release' && isOnSecondClient(use, all)) return { ...use, role: 'unknown' };
-  // The EXPIRE after SETNX is the second half of the acquire, and has a fix of its own.
-  const completesAcquire =
-    command.op === 'expire' &&
-    acquires.some(
-      (acquire) =>
-        !acquire.command.options.ttl &&
-        all[all.indexOf(acquire) + 1] === use &&
-        activationOf(acquire.call) === activationOf(call),
-    );
-  return completesAcquire ? { ...use, role: 'testExists' } : use;
-}
-
-/** A function that acquires and releases on one client, and also deletes on another, may talk to two servers. */
-function isOnSecondClient({ call }: Use, all: readonly Use[]): boolean {
-  const clientOf = (one: CallExpression): string => textOf(calledOn(one) ?? one.callee);
-  const others = all.filter(
-    (use) => functionOf(use.call) === functionOf(call) && clientOf(use.call) !== clientOf(call),
-  );
-  return ['acquire', 'release'].every((role) => others.some((use) => use.role === role));
-}
 
 /** Merges each client-side check into the release or renewal that it guards. */
 function attachGuards(uses: readonly Use[]): Use[] {

@@ -7,7 +7,8 @@ import { decline, fileOf, isTypeScript, isWithin, nodesIn, textOf } from '../flo
 import { append, formatCall, insertAfter, lines, replace } from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
-import { OWNER_SUFFIX, type Use } from './uses.js';
+import type { Use } from './uses.js';
+import { OWNER_SUFFIX } from './generic-wrappers.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
