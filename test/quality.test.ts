@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { checkOut } from '../scripts/quality/checkout.js';
-import { computeFigures } from '../scripts/quality/figures.js';
+import { computeFigures, countByCheck } from '../scripts/quality/figures.js';
 import { parseLabels, readLabels, selectSample } from '../scripts/quality/sample.js';
 import { score } from '../scripts/quality/score.js';
 
@@ -95,6 +95,14 @@ describe('the score', () => {
       { confidence: 'confirmed', verdict, gaps: [], uses: [{ ...report(9, ''), callStack: [] }] },
     ];
     expect(score({ findings: [], locks }, [label('no-blind-release')]).faults).toMatchObject([{ outcome }]);
+  });
+
+  it('counts the reports of each check', () => {
+    const findings = [9, 50, 90].map((line) => ({ ...report(line, 'require-release'), messageId: 'leavesLocked' }));
+    const labels = [label('require-release'), { ...label('right'), line: 50 }];
+    expect(countByCheck([score({ findings }, labels)])).toEqual({
+      'require-release leavesLocked': { reports: 3, 'false alarms': 1, unlabelled: 1 },
+    });
   });
 
   it('counts every report for precision, no report label for recall, and fixes per lock', () => {

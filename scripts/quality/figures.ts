@@ -28,3 +28,15 @@ export function computeFigures(scores: readonly Score[]): Record<string, string 
     'locks with any fix': share(fixes, 'safe', 'unsafe'),
   };
 }
+
+/** The outcomes of the reports of each message of each rule. */
+export function countByCheck(scores: readonly Score[]): Record<string, Record<string, number>> {
+  const reports = scores.flatMap((each) => each.reports);
+  return Object.fromEntries(
+    [...new Set(reports.map(({ check }) => check))].sort().map((name) => {
+      const outcomes = reports.filter(({ check }) => check === name).map(({ outcome }) => outcome);
+      const count = (wanted: string): number => outcomes.filter((outcome) => outcome === wanted).length;
+      return [name, { reports: outcomes.length, 'false alarms': count('false alarm'), unlabelled: count('unlabelled') }];
+    }),
+  );
+}

@@ -4,6 +4,7 @@
  *   --languages go,java  measure only these
  *   --checkouts DIR      keep the checkouts here, as LANGUAGE/OWNER+NAME
  *   --results DIR        keep each repository's JSON output here, and reuse what is there
+ *   --checks             instead, count the reports of each check, with `strict` on the wider set
  *   --list               also print each false alarm, unlabelled report and unreported fault
  */
 import { spawnSync } from 'node:child_process';
@@ -12,8 +13,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkOut, folderName } from './checkout.js';
-import { computeFigures } from './figures.js';
-import { readLabels, SAMPLE_SIZES, selectSample, type Language, type Repository } from './sample.js';
+import { computeFigures, countByCheck } from './figures.js';
+import { readLabels, SAMPLE_SIZES, selectSample, WIDER_SET_SIZES, type Language, type Repository } from './sample.js';
 import { score, type CheckOutput, type Score } from './score.js';
 
 const CLI = join(import.meta.dirname, '../../runtime/bin/lockproof.js');
@@ -24,6 +25,7 @@ const { values: options } = parseArgs({
     // Outside this project, whose installed packages would otherwise count as the checkout's.
     checkouts: { type: 'string', default: join(tmpdir(), 'lockproof-quality') },
     results: { type: 'string' },
+    checks: { type: 'boolean' },
     list: { type: 'boolean' },
   },
 });
@@ -36,7 +38,7 @@ function parseLanguage(name: string): Language {
 function runCheck(repository: Repository, language: Language): string {
   const saved = options.results && join(options.results, language, `${folderName(repository.name)}.json`);
   if (saved && existsSync(saved)) return readFileSync(saved, 'utf8');
-  const { stdout, stderr } = spawnSync(process.execPath, [CLI, 'check', '--json'], {
+  const { stdout, stderr } = spawnSync(process.execPath, [CLI, 'check', '--json', ...(options.checks ? ['--preset', 'strict'] : [])], {
     cwd: checkOut(repository, join(options.checkouts, language)),
     encoding: 'utf8',
     maxBuffer: Infinity,
@@ -57,13 +59,19 @@ function listErrors({ name }: Repository, { reports, faults }: Score): void {
 }
 
 const reportLabels = new Map(readLabels('reports').map(({ name, labels }) => [name, labels]));
-for (const language of options.languages.split(',').map(parseLanguage)) {
-  console.log(language);
-  const scores = selectSample(readLabels(language), SAMPLE_SIZES[language]).map((repository) => {
-    const output = JSON.parse(runCheck(repository, language)) as CheckOutput;
-    const result = score(output, repository.labels, reportLabels.get(repository.name));
-    if (options.list) listErrors(repository, result);
-    return result;
+const sizes = options.checks ? WIDER_SET_SIZES : SAMPLE_SIZES;
+const allScores = options.languages
+  .split(',')
+  .map(parseLanguage)
+  .flatMap((language) => {
+    console.log(language);
+    const scores = selectSample(readLabels(language), sizes[language]).map((repository) => {
+      const output = JSON.parse(runCheck(repository, language)) as CheckOutput;
+      const result = score(output, repository.labels, reportLabels.get(repository.name));
+      if (options.list) listErrors(repository, result);
+      return result;
+    });
+    if (!options.checks) console.table(computeFigures(scores));
+    return scores;
   });
-  console.table(computeFigures(scores));
-}
+if (options.checks) console.table(countByCheck(allScores));

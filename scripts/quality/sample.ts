@@ -5,6 +5,9 @@ import { join } from 'node:path';
 
 export const SAMPLE_SIZES = { javascript: 60, go: 20, java: 20, python: 20 } as const;
 
+/** The sample and the repositories that follow it in the same order. Only those that follow may be tuned on. */
+export const WIDER_SET_SIZES = { javascript: 200, go: 30, java: 30, python: 30 } as const;
+
 export type Language = keyof typeof SAMPLE_SIZES;
 
 export interface Label {

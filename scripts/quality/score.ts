@@ -9,6 +9,8 @@ interface Span {
 
 interface Report extends Span {
   readonly rule: string;
+  /** Older versions do not print it. */
+  readonly messageId?: string;
   readonly lockId?: string | null;
   readonly fix?: { readonly kind: FixKind };
 }
@@ -38,7 +40,7 @@ interface Scored<Outcome> {
 
 export interface Score {
   /** Every report. */
-  readonly reports: readonly Scored<'correct' | 'false alarm' | 'unlabelled'>[];
+  readonly reports: readonly (Scored<'correct' | 'false alarm' | 'unlabelled'> & { readonly check: string })[];
   /** Every call that is labelled as a severe fault. */
   readonly faults: readonly Scored<'reported' | 'listed' | 'missed'>[];
   /** For each lock with findings, the weakest fix among them. */
@@ -82,7 +84,8 @@ export function score(
 }
 
 function scoreReport(report: Report, labels: readonly Label[]): Score['reports'][number] {
-  const place = { rule: ruleOf(report), path: report.file, line: report.line };
+  const rule = ruleOf(report);
+  const place = { rule, check: `${rule} ${report.messageId ?? ''}`, path: report.file, line: report.line };
   const verdicts = labels.filter((label) => isNear(label, report)).map(({ verdict }) => verdict);
   if (verdicts.includes(place.rule)) return { ...place, outcome: 'correct' };
   return { ...place, outcome: verdicts.includes('right') ? 'false alarm' : 'unlabelled' };
