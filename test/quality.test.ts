@@ -98,7 +98,10 @@ describe('the score', () => {
   });
 
   it('counts the reports of each check', () => {
-    const findings = [9, 50, 90].map((line) => ({ ...report(line, 'require-release'), messageId: 'leavesLocked' }));
+    const findings = [9, 50, 90].map((line) => ({
+      ...report(line, 'require-release'),
+      messageId: 'leavesLocked',
+    }));
     const labels = [label('require-release'), { ...label('right'), line: 50 }];
     expect(countByCheck([score({ findings }, labels)])).toEqual({
       'require-release leavesLocked': { reports: 3, 'false alarms': 1, unlabelled: 1 },

@@ -36,7 +36,10 @@ export function countByCheck(scores: readonly Score[]): Record<string, Record<st
     [...new Set(reports.map(({ check }) => check))].sort().map((name) => {
       const outcomes = reports.filter(({ check }) => check === name).map(({ outcome }) => outcome);
       const count = (wanted: string): number => outcomes.filter((outcome) => outcome === wanted).length;
-      return [name, { reports: outcomes.length, 'false alarms': count('false alarm'), unlabelled: count('unlabelled') }];
+      return [
+        name,
+        { reports: outcomes.length, 'false alarms': count('false alarm'), unlabelled: count('unlabelled') },
+      ];
     }),
   );
 }

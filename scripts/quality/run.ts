@@ -14,7 +14,14 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkOut, folderName } from './checkout.js';
 import { computeFigures, countByCheck } from './figures.js';
-import { readLabels, SAMPLE_SIZES, selectSample, WIDER_SET_SIZES, type Language, type Repository } from './sample.js';
+import {
+  readLabels,
+  SAMPLE_SIZES,
+  selectSample,
+  WIDER_SET_SIZES,
+  type Language,
+  type Repository,
+} from './sample.js';
 import { score, type CheckOutput, type Score } from './score.js';
 
 const CLI = join(import.meta.dirname, '../../runtime/bin/lockproof.js');
@@ -38,11 +45,15 @@ function parseLanguage(name: string): Language {
 function runCheck(repository: Repository, language: Language): string {
   const saved = options.results && join(options.results, language, `${folderName(repository.name)}.json`);
   if (saved && existsSync(saved)) return readFileSync(saved, 'utf8');
-  const { stdout, stderr } = spawnSync(process.execPath, [CLI, 'check', '--json', ...(options.checks ? ['--preset', 'strict'] : [])], {
-    cwd: checkOut(repository, join(options.checkouts, language)),
-    encoding: 'utf8',
-    maxBuffer: Infinity,
-  });
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [CLI, 'check', '--json', ...(options.checks ? ['--preset', 'strict'] : [])],
+    {
+      cwd: checkOut(repository, join(options.checkouts, language)),
+      encoding: 'utf8',
+      maxBuffer: Infinity,
+    },
+  );
   if (!stdout.includes('"findings"'))
     throw new Error(`check failed in ${repository.name}: ${stdout}${stderr}`);
   if (saved) {

@@ -40,7 +40,9 @@ interface Scored<Outcome> {
 
 export interface Score {
   /** Every report. */
-  readonly reports: readonly (Scored<'correct' | 'false alarm' | 'unlabelled'> & { readonly check: string })[];
+  readonly reports: readonly (Scored<'correct' | 'false alarm' | 'unlabelled'> & {
+    readonly check: string;
+  })[];
   /** Every call that is labelled as a severe fault. */
   readonly faults: readonly Scored<'reported' | 'listed' | 'missed'>[];
   /** For each lock with findings, the weakest fix among them. */

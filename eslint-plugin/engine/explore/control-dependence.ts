@@ -13,6 +13,8 @@ export const guardsCommand = (read: Command, act: Command, { run, commands }: Tr
   const keys = new Set(act.effects.map(({ key }) => symbolicKeyOf(key)));
   if (!effects.some(({ kind, key }) => kind === 'read' && keys.has(symbolicKeyOf(key)))) return false;
   if (!readsValue(read) || !reply || number >= act.number) return false;
+  // A clean-up of many keys may read one of them, for example to list the others.
+  if (act.name === 'del' && keys.size > effects.length + 1) return false;
   // A read before the key was set tests availability, not ownership.
   const between = commands.slice(number, act.number).flatMap((command) => command.effects);
   if (

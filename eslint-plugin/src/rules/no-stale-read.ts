@@ -7,7 +7,7 @@ export default defineRule<'staleRead'>({
     en: 'disallow basing a write under a lock on a read from before the acquire',
     zh: '禁止用加锁前读到的值决定锁内的写入',
   },
-  preset: 'recommended',
+  preset: 'strict',
   level: 'warn',
   fix: 'none',
   messages: {

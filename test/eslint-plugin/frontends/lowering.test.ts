@@ -162,3 +162,12 @@ describe('Java: no report for', () => {
     expect(ids(lintJava(released(release.replace('jedis.watch(key);', ''))))).toContain('compareInClient');
   });
 });
+
+test('Go: a clean-up that reads one of its keys compares no owner', () => {
+  const body = `func clear(ctx context.Context, rdb *redis.Client, id string) {
+    if rdb.Get(ctx, "players:"+id).Val() != "none" {
+      rdb.Del(ctx, "players:"+id, "history:"+id, "votes:"+id, "lock:"+id)
+    }
+  }`;
+  expect(ids(lintGo(body))).toEqual([]);
+});

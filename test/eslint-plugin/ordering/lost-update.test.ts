@@ -65,10 +65,13 @@ test.each([
   },
 ])('$order: two requests add $coins', async ({ order, pauseA, untilB, found, coins }) => {
   const code = programOf(order);
-  const { summarize, at } = setUp({
-    'jar.ts': code,
-    'jar.mjs': code.replace(/^import.*/, '').replace(': Locks', ''),
-  });
+  const { summarize, at } = setUp(
+    {
+      'jar.ts': code,
+      'jar.mjs': code.replace(/^import.*/, '').replace(': Locks', ''),
+    },
+    { configFor: () => ({ rules: { 'lockproof/no-stale-read': 'warn' } }) },
+  );
   const { findings } = await summarize('jar.ts');
   expect(
     findings.filter(({ rule }) => rule !== 'lockproof/require-release').map(({ messageId }) => messageId),

@@ -35,6 +35,7 @@ const STRICT_CHECKS: HostConfig = {
   rules: {
     'lockproof/no-ignored-lease-loss': ['error', { checkDetachedWork: true }],
     'lockproof/no-nested-acquire': 'warn',
+    'lockproof/no-stale-read': 'warn',
     'lockproof/require-release': ['warn', { checkBackOff: false, checkFloatingRelease: true }],
   },
 };
