@@ -42,15 +42,27 @@ interface ReservedConnection {
 const reserved = new WeakSet<Queryable>();
 
 export const rejectSharedConnection = (): never =>
-  wrongType('db is a client inside a transaction of another once call: pass the Pool, or await each call');
+  wrongType(
+    'db is a client inside a transaction of another once call or of other code: pass the Pool, or await each call',
+  );
+
+const ACTIVE_SQL_TRANSACTION = '25001';
 
 /**
- * Marks the current transaction as belonging to one `once` call. Two wrappers around one client pass {@link reserveConnection}
- * together, and only the server can tell that they share a transaction.
+ * Begins a transaction. Other code can begin one after {@link reserveConnection} has checked, which the server reports only as a
+ * notice. Wrappers around a client emit no notices, so each `once` also marks its transaction with a local setting.
  *
- * @returns false if another call has marked it
+ * @returns false if the connection was in a transaction already, which must then be left open
  */
-export async function markTransaction(connection: Queryable): Promise<boolean> {
+export async function beginTransaction(connection: Queryable): Promise<boolean> {
+  const notices: unknown[] = [];
+  const stopListening = listen(connection, 'notice', ({ code }) => void notices.push(code));
+  try {
+    await connection.query('begin isolation level read committed');
+  } finally {
+    stopListening();
+  }
+  if (notices.includes(ACTIVE_SQL_TRANSACTION)) return false;
   const { rows } = await connection.query(
     "select before, set_config('lockproof.once', 'open', true) from (select current_setting('lockproof.once', true) as before offset 0) as old",
   );
@@ -91,7 +103,8 @@ async function checkOut(pool: Queryable): Promise<ReservedConnection> {
     );
   }
   const connection = await (pool as unknown as ConnectionPool).connect();
-  const stopIgnoring = ignoreErrorEvents(connection);
+  // An unhandled `error` event between two statements would end the process. The next statement reports the failure anyway.
+  const stopIgnoring = listen(connection, 'error', () => undefined);
   return {
     connection,
     release: (isBroken) => {
@@ -123,13 +136,16 @@ async function isInTransaction(
   }
 }
 
-/** An unhandled `error` event between two statements would end the process. The next statement reports the failure anyway. */
-function ignoreErrorEvents(connection: object): () => void {
+/** Returns a function that removes the listener. Does nothing on a connection without events. */
+function listen(
+  connection: object,
+  event: string,
+  listener: (detail: { code?: unknown }) => void,
+): () => void {
   if (!has(connection, 'on') || !has(connection, 'off')) return () => undefined;
   const emitter = connection as EventEmitter;
-  const ignore = (): void => undefined;
-  emitter.on('error', ignore);
+  emitter.on(event, listener);
   return () => {
-    emitter.off('error', ignore);
+    emitter.off(event, listener);
   };
 }

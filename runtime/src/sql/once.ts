@@ -1,8 +1,8 @@
 /** Runs work once per idempotency key, in the transaction that records the key. */
 import { checkMs, checkWork, show, wrongType } from '../arguments.js';
 import {
+  beginTransaction,
   checkQueryable,
-  markTransaction,
   rejectSharedConnection,
   reserveConnection,
   type ConnectionPool,
@@ -93,8 +93,7 @@ export async function once<T>(
   // The connection can only be reused if its transaction has certainly ended.
   let broken = true;
   try {
-    await connection.query('begin isolation level read committed');
-    if (!(await markTransaction(connection))) {
+    if (!(await beginTransaction(connection))) {
       broken = false;
       return rejectSharedConnection();
     }

@@ -320,6 +320,16 @@ describe.each(['with', 'without'])('on a pg %s getTransactionStatus', (variant) 
     await begin;
   });
 
+  test('so does a BEGIN right after the call', async () => {
+    const client = await connect();
+    const call = once(client, KEY, place).catch(String);
+    await client.query('begin');
+    await place(client);
+    expect(await call).toMatch(/inside a transaction/);
+    await client.query('rollback');
+    expect(await count('orders')).toBe(0);
+  });
+
   test('concurrent and nested calls on one client do not share a transaction', async () => {
     const client = await connect();
     const first = once(client, KEY, async (tx) => {
