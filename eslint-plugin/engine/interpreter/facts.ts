@@ -1,6 +1,7 @@
 /** Syntactic facts about subtrees, computed once for all runs. */
 import { memoizeByNode } from '../memoize.js';
 import {
+  ancestorsOf,
   boundNames,
   childrenOf,
   endsWithThrow,
@@ -105,10 +106,18 @@ export const writtenIn = memoizeByNode(
   (inside: Node) => new Set(writesIn(inside).flatMap(({ target }) => namesOf(target))),
 );
 
-/** For each assigned name, whether it receives only string literals: `this.state = 'ready'`. */
+/** True for `this.name = …` in a constructor, which sets the initial value rather than changing it. */
+function isInitialization(target: Node): boolean {
+  if (target.type !== 'MemberExpression' || target.object.type !== 'ThisExpression') return false;
+  const method = ancestorsOf(target).find(isFunction)?.parent;
+  return method?.type === 'MethodDefinition' && method.kind === 'constructor';
+}
+
+/** For each name that changes, whether it receives only string literals: `this.state = 'ready'`. */
 const statesIn = memoizeByNode((inside: Node) => {
   const states = new Map<string, boolean>();
   for (const { target, value } of writesIn(inside)) {
+    if (isInitialization(target)) continue;
     const isWord = value?.type === 'Literal' && typeof value.value === 'string';
     for (const name of namesOf(target)) states.set(name, isWord && states.get(name) !== false);
   }

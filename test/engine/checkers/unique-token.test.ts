@@ -10,6 +10,12 @@ const busy = (name: string): string => `
   }`;
 
 expectMarked(['businessValue', 'fixedValue', 'weakToken'], {
+  'a constant that the constructor puts in a field': `${START}
+    export class Mutex {
+      constructor(id) { this.key = 'lock:' + id; this.value = 'running'; }
+      acquire() { return redis.set(this.key, this.value, 'EX', 9, 'NX'); } // ! fixedValue
+      release() { return redis.eval(UNLOCK, 1, this.key, this.value); }
+    }`,
   'a counter that gives each entry its number keeps nobody out': `${START}
     const NEXT = "local id = redis.call('INCR', KEYS[1]); redis.call('EXPIRE', KEYS[1], ARGV[1]); return id";
     export async function append(log, entry) {
