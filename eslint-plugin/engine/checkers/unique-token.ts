@@ -261,6 +261,8 @@ export interface Token {
   readonly isUnique: boolean;
   /** Two concurrent requests store different values, assuming that callers pass unique ones. */
   readonly isOwn: boolean;
+  /** It consists of constants and parts of the key, so all competitors for the key store the same. */
+  readonly followsFromKey: boolean;
   /** Its varying part that is not unique. */
   readonly weak: Exclude<FreshSource, 'unique'> | null;
 }
@@ -269,7 +271,11 @@ export interface Token {
 export function tokenOf(keyState: KeyState): Token {
   const sources = tokenSourcesOf(keyState);
   const weak = (['clock', 'random', 'pid', 'host', 'counter'] as const).find((source) => sources.has(source));
-  return { isUnique: sources.has('unique'), isOwn: isUnique(sources), weak: weak ?? null };
+  const inKey = new Set(leavesOf(keyState.key).map(({ id }) => id));
+  const followsFromKey = leavesOf(keyState.value).every(
+    ({ kind, id }) => kind === 'constant' || inKey.has(id),
+  );
+  return { isUnique: sources.has('unique'), isOwn: isUnique(sources), followsFromKey, weak: weak ?? null };
 }
 
 /**

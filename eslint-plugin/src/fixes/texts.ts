@@ -93,6 +93,10 @@ export const REASONS = {
   ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
   sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
   severalKeys: { en: 'one of its commands acts on several keys', zh: '有一条命令涉及多个键' },
+  sharedState: {
+    en: 'the token is kept where the next acquire of this process overwrites it',
+    zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',
+  },
   takenUnknown: {
     en: 'the release has to know whether the lock was acquired',
     zh: '释放时要先知道有没有拿到锁',

@@ -517,6 +517,29 @@ ${code}
       },
       'a second time',
     ],
+    ...[
+      ['a map', 'const kept = new Map();', 'kept.set(key, token)', 'kept.get(key)'],
+      ['an object', 'const kept = {};', 'kept[key] = token', 'kept[key]'],
+      ['a variable', 'let kept;', 'kept = token', 'kept'],
+    ].map(([name = '', declare = '', write = '', read = '']): [string, Files, string] => [
+      `a token that is kept in ${name} of the process`,
+      {
+        'locks.js': `${CLIENT}${declare}
+export async function acquireLock(key) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return false;
+  ${write};
+  return true;
+}
+export async function releaseLock(key) {
+  const owner = ${read};
+  if ((await redis.get(key)) === owner) await redis.del(key);
+}
+onShutdown(releaseLock);
+`,
+      },
+      'next acquire of this process',
+    ]),
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],
     [

@@ -7,8 +7,8 @@ import { findTestsOfValue } from '../../../plan/readers.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { outcomeAt } from '../flow/replies.js';
-import { evaluateString, identityOf, keyPatternOf } from '../flow/strings.js';
-import { decline, fileOf, projectOf } from '../flow/workspace.js';
+import { evaluateString, keyPatternOf } from '../flow/strings.js';
+import { decline, fileOf, projectOf, textOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { identifyClient } from './client.js';
 import { carryExisting, carryInField } from './existing.js';
@@ -16,10 +16,10 @@ import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
-import { sharesValue } from './overlap.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
+import { isKeptPerProcess, sharesValue } from './shared-state.js';
 import { Threading } from './threading.js';
-import { isRecord, type TokenPlan } from './token.js';
+import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
 import { constantValueOf } from './value-readers.js';
 
@@ -37,11 +37,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     this.all = pairUses(uses);
     this.sites = selectSites(this.all, reported);
     this.reported = reported;
-    this.isUnique =
-      isUnique &&
-      !this.sites.some(
-        (site) => (site.use.value && constantValueOf(site.use.value) !== null) || sharesValue(site),
-      );
+    this.isUnique = isUnique && !this.sites.some((site) => followsFromKey(site.use) || sharesValue(site));
     const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
     this.uses = [
       ...this.sites.map(({ use }) => use),
@@ -85,11 +81,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       findMocks(this.reported).length > 0
     )
       return null;
-    const { value, key } = section.acquire;
-    const inKey = identityOf(evaluateString(key));
-    return value && evaluateString(value).every((part) => 'text' in part || inKey.includes(part.hole))
-      ? carryInLease(section)
-      : null;
+    return followsFromKey(section.acquire) ? carryInLease(section) : null;
   }
 
   changesValue(plan: TokenPlan): boolean {
@@ -127,6 +119,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
         })),
     ];
     if (plan.changesValue) caveats.push(...this.sites.flatMap(({ use }) => listTestsOfValue(use)));
+    for (const [use, { text }] of plan.refs)
+      if (use.value && textOf(use.value) === text && needsToken(use) && isKeptPerProcess(use.value, use.key))
+        decline('sharedState', use.value);
     if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
     if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
       caveats.push({ change: 'partialSearch' });

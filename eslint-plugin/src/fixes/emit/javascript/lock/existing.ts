@@ -27,8 +27,8 @@ import {
   textOf,
 } from '../flow/workspace.js';
 import { insertAfter, insertBefore, lines, replace } from '../text/edits.js';
-import { isSharedByIterations, sharesValue } from './overlap.js';
 import { isAcquire, pairedSitesOf, type Site } from './pairing.js';
+import { isSharedByIterations, isSharedState, sharesValue } from './shared-state.js';
 import { existingRef, isString, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 
@@ -71,28 +71,6 @@ function findOrigin(value: Node, acquire: Use, owner: ClassNode | null): Node | 
     activationOf(origin.node) === activationOf(acquire.call) ||
     (owner && classOf(origin.node) === owner && !('static' in origin.site && origin.site.static));
   return isOwn ? (findOrigin(origin.node, acquire, owner) ?? origin.node) : null;
-}
-
-/** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
-function isSharedState(expression: Node): boolean {
-  const node = unwrap(expression);
-  const variable = bindingOf(node);
-  if (variable)
-    return (
-      isReassigned(variable) &&
-      variable.references.some(
-        (reference) =>
-          reference.isWrite() && activationOf(reference.identifier) !== variable.scope.variableScope.block,
-      )
-    );
-  const owner =
-    node.type === 'MemberExpression' && node.object.type === 'ThisExpression' ? classOf(node) : null;
-  return (
-    !!owner &&
-    writesToField(owner, propertyName(node) ?? '').some(
-      (write) => functionOf(write) && propertyName(functionOf(write)?.parent ?? write) !== 'constructor',
-    )
-  );
 }
 
 /** A variable, parameter, handle property or own field that holds the stored value at a blind release. */

@@ -14,15 +14,17 @@ import { makeAtomic } from './make-atomic.js';
 import { existingRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
 
-function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
-  const hasValueFinding = fileOf(reported)
+const hasValueFinding = (lock: Lock, reported: Node): boolean =>
+  fileOf(reported)
     .locks()
     .findingsOf('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
     .some((one) => one.lock === lock);
+
+function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
   return new JavaScriptEmitter(
     findUses(lock, reported),
     reported,
-    !hasValueFinding && (lock.token.isOwn || !lock.acquire),
+    !hasValueFinding(lock, reported) && (!lock.acquire || (lock.token.isOwn && !lock.token.followsFromKey)),
   );
 }
 
@@ -46,9 +48,11 @@ function* planOwnership(lock: Lock, reported: Node, read?: CallExpression): Gene
     yield emitter;
     return;
   }
+  // Comparing a value that every holder stores keeps the race, and no finding would remain to say so.
+  const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(lock, reported);
   const plans = [
     () => planLock(emitter),
-    () => (read ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
+    () => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
   ];
   // A check that parses the value has to stay, and then the value that it read is the token at hand.
   if (emitter.uses.some((use) => use.role === 'readValue' && 'call' in use && use.call === read))

@@ -80,6 +80,12 @@ export function existingRef(
   };
 }
 
+/** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
+export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): boolean {
+  const inKey = identityOf(evaluateString(key));
+  return !!value && evaluateString(value).every((part) => 'text' in part || inKey.includes(`‹${part.hole}›`));
+}
+
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
   if (!isPure(value)) decline('largerEdit', value);
