@@ -2,8 +2,8 @@ import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
 
 /**
- * They hear what happens in the whole process, or change its clock: each file has a process of its own. All others share.
- * These start first, so one that waits for a minute or more belongs here, too.
+ * Files that listen to process-wide events or change the clock get a process each; all others share one.
+ * These start first, so a file that waits for a minute or more belongs here too.
  */
 const ALONE = [
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
@@ -11,7 +11,7 @@ const ALONE = [
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.test.ts',
 ];
-/** They take half of the time; `LONG=1` and `FULL=1` run them, too. */
+/** The slowest files, which run only with `LONG=1` or `FULL=1`. */
 const LONG = [
   'test/**/*.long.test.ts',
   'test/examples/{demo,order-inventory,playground,readme}.test.ts',
@@ -20,7 +20,7 @@ const LONG = [
   'test/generated.test.ts',
   'test/runtime/cli/{check-over-files,init-test}.test.ts',
 ];
-/** They have a configuration of their own. */
+/** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
 
 const { LONG: withLong, FULL: withAll } = process.env;
@@ -36,7 +36,9 @@ export default defineConfig({
     // Many tests mostly wait for a server.
     maxWorkers: 2 * availableParallelism(),
     maxConcurrency: 12,
-    // Ends what hangs, and judges nobody's speed: a busy machine may take minutes, and a first run downloads a server.
+    // Tests lose leases on purpose. Listeners still receive these warnings.
+    execArgv: ['--disable-warning=LockproofWarning'],
+    // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
     testTimeout: 600_000,
     hookTimeout: 600_000,
     projects: [
