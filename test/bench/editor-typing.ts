@@ -12,8 +12,9 @@ import { createProject } from '../extension/support/project.js';
 import { until } from '../support/until.js';
 import { writeServices } from './editor/services.js';
 
-const WARM_UP = 5;
-const ROUNDS = 5;
+/** V8 is still compiling both the parser and the analysis during these rounds. */
+const WARM_UP = 30;
+const ROUNDS = 11;
 const BURST_KEYS = 10;
 const KEY_INTERVAL_MS = 120;
 const MAX_RATIO = 4;
@@ -29,36 +30,45 @@ const peakMemoryMbOf = (pid: number): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /** @param prepare sets up a round, and returns the part to measure */
-async function medianCpuMs(pid: number, prepare: (typed: string) => Promise<() => unknown>): Promise<number> {
+async function sampleCpuMs(
+  pid: number,
+  rounds: number,
+  prepare: (typed: string) => Promise<() => unknown>,
+): Promise<number[]> {
   const samples: number[] = [];
-  for (let round = 1; round <= WARM_UP + ROUNDS; round++) {
+  for (let round = 1; round <= rounds; round++) {
     const act = await prepare('x'.repeat(round));
     const before = cpuMsOf(pid);
     await act();
-    if (round > WARM_UP) samples.push(cpuMsOf(pid) - before);
+    samples.push(cpuMsOf(pid) - before);
   }
-  return samples.sort((a, b) => a - b)[ROUNDS >> 1] ?? NaN;
+  return samples;
 }
+
+const median = (samples: readonly number[]): number =>
+  [...samples].sort((a, b) => a - b)[samples.length >> 1] ?? NaN;
 
 async function measure(path: string) {
   const text = readFileSync(path, 'utf8');
   const options = { filePath: path, range: true, loc: true, tokens: true, comment: true };
-  const parse = await medianCpuMs(process.pid, () =>
+  const parses = await sampleCpuMs(process.pid, WARM_UP + ROUNDS, () =>
     Promise.resolve(() => parser.parseForESLint(text, options)),
   );
+  const parse = median(parses.slice(WARM_UP));
 
   const server = await LanguageServer.start([]);
   const pid = server.process.pid ?? 0;
   const document = await server.open(dirname(path), basename(path), 'typescript', text);
   const other = await server.open(dirname(path), 'one-line.ts', 'typescript', 'export {};');
-  const type = (edit: (typed: string) => string): Promise<number> =>
-    medianCpuMs(pid, (typed) =>
+  const type = (rounds: number, edit: (typed: string) => string): Promise<number[]> =>
+    sampleCpuMs(pid, rounds, (typed) =>
       Promise.resolve(() => document.change(edit(typed)).then(() => document.diagnostics())),
     );
   const inCode = (typed: string): string => `${text}\nconst typed${typed} = 1;\n`;
-  const code = await type(inCode);
-  const comment = await type((typed) => `${text}\n// ${typed}\n`);
-  const afterCancel = await medianCpuMs(pid, async (typed) => {
+  const keys = await type(WARM_UP + ROUNDS, inCode);
+  const code = median(keys.slice(WARM_UP));
+  const comment = median(await type(ROUNDS, (typed) => `${text}\n// ${typed}\n`));
+  const afterCancel = await sampleCpuMs(pid, ROUNDS, async (typed) => {
     await document.change(inCode(typed));
     const source = new CancellationTokenSource();
     const params = { textDocument: { uri: document.uri } };
@@ -71,12 +81,13 @@ async function measure(path: string) {
     return () => other.diagnostics();
   });
   const beforeBurst = cpuMsOf(pid);
+  const pulls: Promise<unknown>[] = [];
   for (let key = 1; key <= BURST_KEYS; key++) {
     await document.change(inCode('y'.repeat(key)));
-    void document.diagnostics();
+    pulls.push(document.diagnostics());
     await delay(KEY_INTERVAL_MS);
   }
-  await document.diagnostics();
+  await Promise.all(pulls);
   const burst = (cpuMsOf(pid) - beforeBurst) / BURST_KEYS;
   const memory = peakMemoryMbOf(pid);
   await server.stop();
@@ -87,10 +98,11 @@ async function measure(path: string) {
     file: basename(path),
     lines: text.split('\n').length,
     parse: `${parse.toFixed(0)} ms`,
-    'key in code': withRatio(code),
+    'keys 6–10': `${median(keys.slice(5, 10)).toFixed(0)} ms`,
+    'warm key in code': withRatio(code),
     [`per key of ${BURST_KEYS}`]: withRatio(burst),
     'key in comment': withRatio(comment),
-    'other file after cancel': withRatio(afterCancel),
+    'other file after cancel': withRatio(median(afterCancel)),
     'peak MB': Math.round(memory),
   };
 }

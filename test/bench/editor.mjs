@@ -1,5 +1,6 @@
 // How soon the editor shows a finding, beside a server that runs the project's ESLint with the same rules and parser. Set
 // VSCODE_ESLINT_SERVER to the server script of the ESLint extension to measure that one as well.
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -137,3 +138,8 @@ for (const [name, value, limit] of figures) {
   console.log(`${missed ? 'MISSED' : 'met   '}  ${name}: ${value.toFixed(2)}, at most ${limit.toFixed(2)}`);
   if (missed) process.exitCode = 1;
 }
+
+console.log('\nA project with imports');
+const typing = join(import.meta.dirname, 'editor-typing.ts');
+if (spawnSync(process.execPath, ['--import', 'tsx', typing], { stdio: 'inherit' }).status !== 0)
+  process.exitCode = 1;
