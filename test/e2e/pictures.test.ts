@@ -6,7 +6,7 @@ import { createProject } from '../extension/support/project.js';
 import { FINISH, GUARDED_KV, KV_CALLER, MUTEX, mutexCaller } from '../extension/support/samples.js';
 import { ownVscode } from './workbench/vscode.js';
 
-/** Nothing that a reader would have to look past. */
+/** Hides decorations that would clutter the pictures. */
 const SETTINGS = {
   'breadcrumbs.enabled': false,
   'editor.stickyScroll.enabled': false,
@@ -58,12 +58,11 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, com
     await page.keyboard.press('Control+B'); // the side bar would hide half of the code
     await workbench.waitForSquiggle('error');
     await workbench.waitForProblems('lockproof', FOUND);
-    const rows = page.locator('.markers-panel .monaco-list-row');
-    await workbench.screenshot(`findings${end}`, tabs, rows.last());
+    await workbench.saveArtifact(`findings${end}`);
     await page.keyboard.press('Control+J');
 
     expect(await workbench.openQuickFixes(15, 11)).toContain(title);
-    await workbench.screenshot(`quick-fix${end}`, tabs, page.locator('.action-widget').first());
+    await workbench.saveArtifact(`quick-fix${end}`);
     await page.keyboard.press('Escape');
 
     const hover = await workbench.openHover(15, 25); // behind the call, where TypeScript has nothing to add
