@@ -17,7 +17,7 @@ const textsOf = ({ folder }: Project) =>
     }),
   );
 
-it('repairs a lock and its callers, after a preview, and takes it back in one step', async () => {
+it('fixes a lock and its callers after a preview, and undoes that in one step', async () => {
   const shop = createShop();
   onTestFinished(shop.remove);
   const before = textsOf(shop);

@@ -93,6 +93,6 @@ it('finds a wrong lock in the cell of a notebook', async () => {
   await workbench.waitForProblems('lockproof', [inParts, ...FOUND]);
 });
 
-it('never wants to leave the machine', () => {
+it('makes no network request', () => {
   expect(vscode.refused).toEqual([]);
 });

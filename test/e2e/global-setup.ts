@@ -1,4 +1,4 @@
-/** Finds, and where needed prepares, the VS Code server and the browser; finds the packed extension and packs its neighbour. */
+/** Prepares the VS Code server and the browser, finds the packed extension, and packs the ESLint stand-in. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -11,7 +11,7 @@ const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 const vscode = await ownVscode();
 
 // https://github.com/oxc-project/oxc-vscode/issues/254
-it('comes back from a failed start, and tells about itself', async () => {
+it('restarts after a failed start, and copies debug information', async () => {
   const project = createProject();
   onTestFinished(project.remove);
   const server = join(vscode.installed, 'dist/server.js');

@@ -10,7 +10,7 @@ const vscode = await ownVscode();
 
 // https://github.com/microsoft/vscode/issues/280515
 // https://github.com/microsoft/vscode-languageserver-node/issues/1821
-it('shows what holds for the text after it was closed and opened at once, after fast typing, and after a pause', async () => {
+it('keeps findings current after a quick reopen, fast typing and a pause', async () => {
   const project = createProject();
   onTestFinished(project.remove);
   const workbench = await vscode.open(project.folder);

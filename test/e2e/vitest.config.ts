@@ -1,6 +1,6 @@
 import { configDefaults, defineConfig } from 'vitest/config';
 
-/** What a change need not wait for; `FULL=1` runs it, too. */
+/** Slow files that run only with `FULL=1`. */
 const LATER = [
   'commands.test.ts',
   'pictures.test.ts',

@@ -16,7 +16,7 @@ it('has a README without addresses that VS Code cannot resolve', () => {
   expect(links.filter((link) => !link?.startsWith('https://'))).toEqual([]);
 });
 
-it('shows the race, finds it in an example that is on no disk, and opens the page of a rule from its finding, without a network', async () => {
+it('walks through the race, an untitled example and a rule page, offline', async () => {
   const project = createProject();
   onTestFinished(project.remove);
   const workbench = await vscode.open(project.folder);

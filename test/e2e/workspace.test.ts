@@ -105,7 +105,7 @@ describe('in the window of one folder', () => {
     await workbench.waitForProblems('lockproof', [SPLIT]);
   });
 
-  it('lists the locks: both halves stand together, whatever file they are in, and lead to their lines', async () => {
+  it('lists a lock across files as one row, with links to its commands', async () => {
     const { page } = workbench;
     const rows = workbench.lockRows;
     // The scan has opened it.

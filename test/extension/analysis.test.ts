@@ -54,7 +54,7 @@ it.each([
 });
 
 it.each([
-  ['a disabled rule', 'a.js', `/* eslint-disable ${RULE} */ ${LOCK}`, 'clean'],
+  ['a disabled rule', 'a.js', `/* eslint-disable ${RULE} */ ${LOCK}`, 'inconclusive'],
   ['an installed package', 'node_modules/x/index.js', LOCK, 'skipped'],
   ['a test', 'a.test.js', LOCK, 'skipped'],
   ['a syntax error', 'a.js', `${LOCK}\nconst x =`, 'skipped'],
@@ -194,10 +194,14 @@ describe('the configuration', () => {
   });
 });
 
-it('warns once if the installed plugin has another version', async () => {
+it.each([
+  ['eslint-plugin-lockproof', '9.9.9'],
+  ['lockproof/eslint-plugin', '8.8.8'],
+])('warns once if the plugin in %s has another version', async (folder, version) => {
+  server.messages.length = 0;
   const { open } = createWorkspace(server, {
-    'node_modules/eslint-plugin-lockproof/package.json': '{ "version": "9.9.9" }',
+    [`app/node_modules/${folder}/package.json`]: JSON.stringify({ version }),
   });
-  for (const name of ['a.ts', 'src/b.ts']) await (await open(name, wrongLock)).diagnostics();
-  expect(server.messages).toEqual([expect.stringContaining('eslint-plugin-lockproof 9.9.9')]);
+  for (const name of ['app/a.ts', 'app/src/b.ts']) await (await open(name, wrongLock)).diagnostics();
+  expect(server.messages).toEqual([expect.stringContaining(`eslint-plugin-lockproof ${version}`)]);
 });

@@ -1,4 +1,4 @@
-/** What a finding brings along: the other half of its bug, the story behind it, in the user's language; also in Lua. */
+/** A finding's related locations, hover and translation, also in Lua. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { DebugInfoRequest } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from './support/language-server.js';
@@ -23,7 +23,7 @@ async function related(document: OpenDocument) {
   );
 }
 
-it('leads from each half of the bug to the other', async () => {
+it('links the acquire and the release to each other', async () => {
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
   expect(await related(document)).toEqual([
     ['The lock is released here. redis.del(key)'],
@@ -51,7 +51,7 @@ it('lists the race in the hover of an editor without the panel', async () => {
   expect(await document.hover('import')).toBeNull();
 });
 
-it('speaks Chinese to those whose editor does', async () => {
+it('answers in Chinese for a Chinese locale', async () => {
   const chinese = await LanguageServer.start(project.folder, { locale: 'zh-cn' });
   onTestFinished(async () => {
     await chinese.stop();
@@ -87,7 +87,7 @@ describe('Lua', () => {
     expect(await document.diagnostics()).toEqual([]);
   });
 
-  it('is linted in strings, at its place; there no comment is offered that would become a part of it', async () => {
+  it('is linted in strings, at its place; offers no comment that would land in the string', async () => {
     const text = `import { Redis } from 'ioredis';
 const redis = new Redis();
 const UNLOCK = \`
@@ -115,7 +115,7 @@ export async function run(lockKey: string, token: string, work: () => Promise<vo
   });
 });
 
-it('gives a report for an issue that holds no text and no names of files', async () => {
+it('returns debug information without source text or file names', async () => {
   const document = await server.open(project.folder, 'secret.ts', 'typescript', wrongLock);
   await document.diagnostics();
   const { markdown } = await server.connection.sendRequest(DebugInfoRequest.type);

@@ -1,6 +1,5 @@
 /**
- * What users of other linters complain about, and what the server does instead. The links lead to one of the complaints each. Those
- * that are about the editor's side are tested in a real VS Code.
+ * Regression tests for failures that were reported against other linters' servers. Each link is one such report.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -68,7 +67,7 @@ it('answers for a text without locks before it loads the TypeScript parser', asy
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1033
-it('lints the latest text once, however many ask during typing', async () => {
+it('merges the pulls of a burst of keystrokes', async () => {
   const server = await start();
   const document = await openLock(server);
   const asked = [];
@@ -81,11 +80,11 @@ it('lints the latest text once, however many ask during typing', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/458
-it('leaves a text alone that took the linter down twice, says so, and lints all others', async () => {
+it('quarantines a text that crashed the analysis twice, and still checks other files', async () => {
   const server = await start(project.folder, { nodeArguments: ['--max-old-space-size=100'] });
   const other = await openLock(server);
   expect(codes(await other.diagnostics())).toEqual([TOKEN, RELEASE]);
-  // More of a syntax tree than this memory holds.
+  // Its syntax tree exceeds the heap limit.
   const poison = `${wrongLock}export const all = [${'[],'.repeat(160_000)}];`;
   const document = await server.open(project.folder, 'poison.ts', 'typescript', poison);
   expect(await document.diagnostics()).toEqual([]);
@@ -113,8 +112,8 @@ it.each([
 // https://github.com/biomejs/biome-vscode/issues/743
 it.each([
   ['waits for ever', 'setInterval(() => {}, 1000);\nawait new Promise(() => {});'],
-  ['never lets go', 'for (;;);'],
-])('ends when its editor was killed, and takes along an ESLint configuration that %s', async (_, code) => {
+  ['blocks its thread', 'for (;;);'],
+])('exits when its editor is killed, and kills an ESLint configuration that %s', async (_, code) => {
   installEslint();
   write('eslint.config.js', `// lockproof\n${code}\n`);
   const editor = spawn(process.execPath, ['--eval', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
@@ -147,7 +146,7 @@ it('pushes nothing to an editor that pulls', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/2035
-it('hears of a new ESLint configuration without a restart', async () => {
+it('reloads a changed ESLint configuration without a restart', async () => {
   installEslint();
   write('eslint.config.js', eslintConfig({ [TOKEN]: 'off', [RELEASE]: 'warn' }));
   const server = await start(project.folder, { trusted: true });
@@ -232,8 +231,17 @@ it('says nothing of a document that was closed', async () => {
   expect(await document.diagnostics()).toEqual([]);
 });
 
+it('reports no failure for an unsaved document that is closed during its analysis', async () => {
+  const server = await start();
+  const document = await openLock(server, 'unsaved.ts');
+  await Promise.all([document.diagnostics(), document.close()]);
+  await (await openLock(server)).diagnostics();
+  expect(server.statusOf(document)?.state).not.toBe('failed');
+  expect(server.log).toEqual([]);
+});
+
 // https://github.com/microsoft/vscode/issues/280515
-it('reminds an editor that no longer asks after the typing has stopped', async () => {
+it('requests a pull after the typing has stopped', async () => {
   const server = await start();
   const document = await openLock(server);
   await document.diagnostics();
@@ -258,7 +266,7 @@ it('never makes a save wait for long, and says that it ran out of time', async (
 const fixAll = (document: OpenDocument, only = 'source.fixAll.lockproof') =>
   document.codeActions(document.rangeOf(''), [only]);
 
-/** A save gives up on repairs that take long, as on a busy machine. Whoever saves again gets them. */
+/** Fix on save can time out on a busy machine, so this retries. */
 async function saveUntilFixed(document: OpenDocument, only?: string) {
   const actions: CodeAction[] = [];
   await until('the save repairs', async () => actions.push(...(await fixAll(document, only))) > 0);
@@ -288,7 +296,7 @@ it('applies no unsafe fix on save', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1737
-it('sees a package of a monorepo as that package does', async () => {
+it('uses the dependencies of each package in a monorepo', async () => {
   write('packages/shop/package.json', project.read('package.json'));
   write('packages/web/package.json', '{ "name": "web", "type": "module" }');
   const server = await start();
@@ -301,7 +309,7 @@ it('sees a package of a monorepo as that package does', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1215
-it('needs nothing that is installed, so that Yarn Plug’n’Play is no case of its own', async () => {
+it('works without node_modules, as under Yarn Plug’n’Play', async () => {
   const server = await start('/elsewhere');
   expect(codes(await (await openLock(server, 'stock.ts', '/elsewhere')).diagnostics())).toEqual([
     TOKEN,
@@ -333,7 +341,7 @@ it('finds no `node` on the path, and needs none', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1245
-it('is as strong in a workspace that is not trusted, and runs none of its code', async () => {
+it('finds and fixes locks in an untrusted workspace, without running its code', async () => {
   installEslint();
   const evidence = join(project.folder, 'was-run');
   write(
@@ -373,7 +381,7 @@ it('keeps its findings while a text does not parse, at their places, but not for
 });
 
 // https://github.com/denoland/vscode_deno/issues/39
-it('asks for its own settings and for nobody else’s', async () => {
+it('requests only its own settings', async () => {
   const server = await start();
   await (await openLock(server)).diagnostics();
   expect([...server.sections]).toEqual(['lockproof']);

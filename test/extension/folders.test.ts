@@ -19,7 +19,7 @@ it('finds none for a file outside of all folders', () => {
   expect(rootOf('/home/developer/stock.ts')).toBeUndefined();
 });
 
-it('takes a document that was never saved for one of the first folder', () => {
+it('places an untitled document in the first folder', () => {
   expect(modelPathOf('untitled:1', 'typescriptreact', folders)).toBe('/home/dev/untitled-1.tsx');
 });
 
@@ -31,7 +31,7 @@ it('puts the cell of a notebook beside it, also in a remote window', () => {
   );
 });
 
-it('knows no path of a document that is not on disk, nor of a URI that is none', () => {
+it('has no path for an untitled document or an invalid URI', () => {
   expect(pathOf('file:///home/dev/a%20b.ts')).toBe('/home/dev/a b.ts');
   expect(pathOf('untitled:Untitled-1')).toBeUndefined();
   expect(pathOf('file:///a%2Fb')).toBeUndefined();

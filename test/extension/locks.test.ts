@@ -61,7 +61,23 @@ it('gives each lock its own id, a label and a verdict, which includes that of it
     ['acquire', 1],
     ['release', 1],
   ]);
+  expect(locks[0]?.otherFindings.map(({ uri, range }) => [uri, range.start.line])).toEqual([
+    [uriOf('mutex.js'), 4],
+    [uriOf('mutex.js'), 8],
+  ]);
+  expect(locks[1]?.otherFindings).toEqual([]);
   expect(unchecked).toMatchObject([{ uri: uriOf('broken.js'), range: { start: { line: 10 } } }]);
+});
+
+it('does not pass a lock whose findings are disabled', async () => {
+  const { locks, open } = await scan({ 'mutex.js': `/* eslint-disable */\n${MUTEX}` });
+  expect(locks.map(({ verdict }) => verdict)).toEqual(['suppressed']);
+  const document = await open('mutex.js');
+  expect(await document.diagnostics()).toEqual([]);
+  expect(server.statusOf(document)).toMatchObject({
+    state: 'inconclusive',
+    reason: 'A comment suppresses the finding in mutex.js:6.',
+  });
 });
 
 it('settles an undecided lock with a comment, and replaces that comment later', async () => {

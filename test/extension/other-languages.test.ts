@@ -14,7 +14,7 @@ async function open(settings?: object, text = WRONG, file = 'order.go', language
   return server.open(project.folder, file, language, text);
 }
 
-it('marks wrong locks in Go, and leads from each half of the bug to the other', async () => {
+it('marks wrong locks in Go, and links the acquire and the release to each other', async () => {
   const document = await open();
   const found = await document.diagnostics();
   expect(found.map(({ code, range }) => `${String(code)} ${document.textAt(range)}`)).toEqual([

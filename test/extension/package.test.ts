@@ -92,7 +92,7 @@ it('lets each folder of a window have its own value of each setting', () => {
   expect(new Set(Object.values(properties).map(({ scope }) => scope))).toEqual(new Set(['resource']));
 });
 
-it('wakes up for the languages that it lints, and for nothing else', () => {
+it('activates only for the languages that it checks', () => {
   expect(manifest.activationEvents).toEqual(
     Object.keys(EDITOR_LANGUAGES).map((language) => `onLanguage:${language}`),
   );

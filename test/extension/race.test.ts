@@ -1,4 +1,4 @@
-/** The race as a picture: asked for at a place of a document, in the user's words and with the lines of the user's code. */
+/** The race of a finding: its steps, hover and page. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { MarkupContent } from 'vscode-languageserver/node';
 import { renderPage } from '../../extension/src/client/race/page.js';
@@ -6,7 +6,7 @@ import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.j
 import { LanguageServer } from './support/language-server.js';
 import type { OpenDocument } from './support/open-document.js';
 import { createProject, wrongLock, type Project } from './support/project.js';
-import { FINISH, START } from './support/samples.js';
+import { FINISH, REDIS, START } from './support/samples.js';
 import { createWorkspace } from './support/workspace.js';
 
 let project: Project;
@@ -30,7 +30,7 @@ const raceAt = (document: OpenDocument, part: string, findingId?: string) =>
     findingId,
   });
 
-it('tells who does what, in which function, and whose lock it is then', async () => {
+it('lists each step with its function, code and lock holder', async () => {
   const race = await raceAt(stock, 'redis.del(key)');
   expect(race?.key).toBe('order:lock:*');
   expect(await raceAt(stock, 'await redis.del(key)')).toEqual(race); // the cursor is on the line, before the call
@@ -70,6 +70,39 @@ it('starts a message with the harm, and leaves the code in it as written', async
     ),
   );
   expect((await raceAt(document, 'redis.del('))?.steps.at(-1)?.code).toBe(`redis.del(${key})`);
+});
+
+it('starts with the harm also where a finding has no race', async () => {
+  const text = `${REDIS}export async function start(id, queue) {
+  if (!(await redis.set(\`job:lock:\${id}\`, '1', 'PX', 8000, 'NX'))) return false;
+  await queue.add(id);
+  return true;
+}`;
+  const start = await createWorkspace(server, { 'start.js': text, 'finish.js': FINISH }).open('start.js');
+  expect(await start.diagnostics()).toMatchObject([
+    { message: expect.stringMatching(/^Can mistake another request's lock for its own\. Every/) as string },
+  ]);
+});
+
+it('explains the error, not a warning that overlaps it', async () => {
+  const text = `import { releaseLease } from 'lockproof';
+${REDIS}export async function run(work) {
+  if (!(await redis.set('job:lock', '1', 'PX', 8000, 'NX'))) return;
+  await work();
+  await releaseLease(redis, 'job:lock', '1');
+}`;
+  const config = { 'lockproof.config.json': '{ "preset": "all", "rules": { "require-release": "warn" } }' };
+  const document = await createWorkspace(server, config).open('job.js', text);
+  expect(await document.diagnostics()).toMatchObject([
+    {
+      code: 'lockproof/require-release',
+      severity: 2,
+      range: { start: document.rangeOf('redis.set(').start },
+    },
+    { code: 'lockproof/require-unique-token', severity: 1 },
+  ]);
+  const { value } = (await document.hover('redis.set('))?.contents as MarkupContent;
+  expect(value).toContain("A deletes B's lock");
 });
 
 it('follows its finding through edits, and ends well on the lines of the fixed code', async () => {
@@ -113,7 +146,7 @@ it('shows the GET of a release that compares in the client', async () => {
   expect(await stepsAt('redis.set(')).toContain("A reads B's value and mistakes it for its own");
 });
 
-it('has no picture away from findings, and where two requests do not meet', async () => {
+it('has no race away from findings, or for a finding with only one request', async () => {
   expect(await raceAt(stock, 'import')).toBeNull();
   const script = "return redis.call('DEL', KEYS[1])\n";
   const lua = await server.open(project.folder, 'release.lua', 'lua', `-- KEYS[1]: lock\n${script}`);
@@ -121,7 +154,7 @@ it('has no picture away from findings, and where two requests do not meet', asyn
   expect(await raceAt(lua, "redis.call('DEL', KEYS[1])")).toBeNull();
 });
 
-it('draws code as text, whatever stands in it', () => {
+it('escapes markup in code', () => {
   const step = {
     who: 'A',
     within: '<b>',

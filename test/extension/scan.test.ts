@@ -53,7 +53,7 @@ async function scan(
   return { result, parts };
 }
 
-it('finds all that is wrong in 5,000 files, and says how far it is', async () => {
+it('scans 5,000 files and reports its progress', async () => {
   const { result, parts } = await scan();
   expect(result).toMatchObject({
     looked: FILES,
@@ -93,7 +93,7 @@ it('stops when it is cancelled, and says what it has found until then', async ()
   });
 });
 
-it('skips what is not there, and what it does not know', async () => {
+it('skips missing and unsupported files', async () => {
   const strange = ['file:///nowhere/a.ts', 'file:///nowhere/a.bin', 'untitled:Untitled-1'];
   const result = await server.connection.sendRequest(ScanRequest.type, { uris: strange });
   expect(result).toMatchObject({ looked: 3, files: 0, cancelled: false });

@@ -23,7 +23,7 @@ describe('the manifest', () => {
   });
 });
 
-it('the client says nothing that has no translation', () => {
+it('every message of the client has a translation', () => {
   const sources = readdirSync(join(extension, 'src/client'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts'))
     .map((path) => read(join('src/client', path)))

@@ -1,11 +1,11 @@
-/** An editor's day: thousands of edits in one session must not grow the server. */
+/** Thousands of edits in one session must not grow the server. */
 import { readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject, wrongLock } from '../extension/support/project.js';
 
 const EDITS = 5_000;
-/** V8 compiles and sizes its heap during the first four thousand; from then on nothing grows, as 15,000 edits have shown. */
+/** V8 is still compiling and sizing its heap during these edits. */
 const SETTLING = 5_000;
 
 it('does not grow in 5,000 edits, once it has settled', async () => {
@@ -16,7 +16,7 @@ it('does not grow in 5,000 edits, once it has settled', async () => {
     project.remove();
   });
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
-  /** In MB. The least of a thousand edits: between two collections of garbage it swings by more than it may grow. */
+  /** The minimum per 1,000 edits, in MB, because garbage collection swings by more than the allowed growth. */
   const sizes: number[] = [];
   for (let edit = 0; edit < SETTLING + EDITS; edit++) {
     await document.change(`${wrongLock}export const edit${edit} = ${'1 + '.repeat(edit % 50)}1;\n`);

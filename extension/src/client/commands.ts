@@ -1,4 +1,4 @@
-/** All commands. They exist from the start, whatever state the server is in. */
+/** Registers the commands at activation, so that they exist even if the server is down. */
 import {
   commands,
   env,
@@ -42,9 +42,9 @@ export function registerCommands(
       log.show();
     },
     copyDebugInfo: async () => {
-      await env.clipboard.writeText(await debugInfo(context, server));
+      await env.clipboard.writeText(await collectDebugInfo(context, server));
       window.setStatusBarMessage(
-        l10n.t('Lockproof: the debug information is in the clipboard'),
+        l10n.t('Lockproof: debug information copied to the clipboard'),
         STATUS_MESSAGE_MS,
       );
     },
@@ -55,7 +55,7 @@ export function registerCommands(
 }
 
 /** A report to paste into an issue. It includes the versions even if the server is down. */
-async function debugInfo({ extension }: ExtensionContext, { client }: Server): Promise<string> {
+async function collectDebugInfo({ extension }: ExtensionContext, { client }: Server): Promise<string> {
   const { version: own } = extension.packageJSON as { version: string };
   const head = `Lockproof ${own}, ${env.appName} ${version}, ${env.language}`;
   const rest = await client.sendRequest(DebugInfoRequest.type).then(

@@ -1,4 +1,4 @@
-/** Which findings another extension shows already, because it runs the same rules. VS Code itself merges nothing. */
+/** Detects findings that another extension already shows. VS Code does not merge equal diagnostics. */
 import type { Diagnostic } from 'vscode';
 import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 
@@ -6,8 +6,8 @@ import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 const LINTERS: ReadonlySet<string | undefined> = new Set(['eslint', 'oxc']);
 
 /** The compared part of a diagnostic. */
-export type Marker = Pick<Diagnostic, 'source' | 'code'> & { readonly range: { readonly start: Place } };
-interface Place {
+export type Marker = Pick<Diagnostic, 'source' | 'code'> & { readonly range: { readonly start: Position } };
+interface Position {
   readonly line: number;
   readonly character: number;
 }
@@ -15,10 +15,10 @@ interface Place {
 /**
  * The findings that no other extension shows.
  *
- * During typing, the other extension's positions lag behind the text. So when it has as many findings of a rule as we have, they
- * are taken to be the same ones: else each new line would make ours flash up.
+ * During typing, the other extension's positions lag behind the text. If it has at least as many findings of a rule, they count as
+ * duplicates wherever they are; otherwise ours would flicker with each new line.
  * @param ours findings of one document
- * @param all what all extensions show in this document
+ * @param all the document's diagnostics from all extensions
  */
 export function withoutDuplicates<Ours extends Marker>(
   ours: readonly Ours[],
@@ -28,8 +28,8 @@ export function withoutDuplicates<Ours extends Marker>(
   return ours.filter((finding) => {
     const rule = ruleOf(finding);
     const same = theirs.filter((marker) => ruleOf(marker) === rule);
-    const asMany = same.length >= ours.filter((other) => ruleOf(other) === rule).length;
-    return !asMany && !same.some((marker) => startsAt(marker, finding.range.start));
+    const isCovered = same.length >= ours.filter((other) => ruleOf(other) === rule).length;
+    return !isCovered && !same.some((marker) => startsAt(marker, finding.range.start));
   });
 }
 
@@ -40,6 +40,6 @@ export function ruleOf({ code, source }: Pick<Marker, 'code' | 'source'>): strin
   return name.replace(new RegExp(`^${LOCKPROOF}\\((.+)\\)$`), `${LOCKPROOF}/$1`);
 }
 
-function startsAt({ range: { start } }: Marker, place: Place): boolean {
-  return start.line === place.line && start.character === place.character;
+function startsAt({ range: { start } }: Marker, { line, character }: Position): boolean {
+  return start.line === line && start.character === character;
 }

@@ -1,4 +1,4 @@
-/** A wrong lock to try things on, in an untitled document. */
+/** Opens the walkthrough's wrong lock in an untitled document. */
 import { l10n, window, workspace } from 'vscode';
 
 export async function openExample(): Promise<void> {
@@ -6,7 +6,7 @@ export async function openExample(): Promise<void> {
 
 const redis = new Redis();
 
-// ${l10n.t('Put the cursor on an underlined place and press Ctrl+. (Cmd+. on a Mac).')}
+// ${l10n.t('Put the cursor on the underlined code and press Ctrl+. (Cmd+. on a Mac).')}
 export async function placeOrder(orderId: string, takeFromStock: () => Promise<void>) {
   const key = \`order:lock:\${orderId}\`;
   const locked = await redis.set(key, 'lock-owner', 'PX', 8000, 'NX');

@@ -34,7 +34,7 @@ export async function deactivate(): Promise<void> {
 async function askToRestart(): Promise<void> {
   const restart = l10n.t('Restart');
   const output = l10n.t('Show Output');
-  const message = l10n.t('Lockproof ended several times within a few minutes and is off now.');
+  const message = l10n.t('The Lockproof server crashed repeatedly and will not be restarted.');
   const choice = await window.showErrorMessage(message, restart, output);
   if (choice === restart) await commands.executeCommand(`${LOCKPROOF}.restartServer`);
   if (choice === output) await commands.executeCommand(`${LOCKPROOF}.showOutput`);

@@ -1,4 +1,4 @@
-/** What Lockproof shows in the editor and in the Problems panel: one collection, however a finding was found. */
+/** Merges the findings of open documents and of the scan into one diagnostic collection. */
 import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vscode';
 import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 import { ruleOf, withoutDuplicates } from './duplicates.js';
@@ -11,12 +11,12 @@ export class Findings implements Disposable {
     this.#update(uri);
   };
 
-  /** Of open documents, as they are now. */
+  /** The findings of open documents. */
   readonly open: Layer;
-  /** Of files on disk, from the last scan; out of sight while a document is open. */
+  /** The findings of the scan. Those of an open document take precedence. */
   readonly scanned: Layer;
 
-  // Our own events end here: what is shown already is not set again.
+  // Our own updates fire this event too. `#update` ends the loop, because it skips unchanged lists.
   readonly #listener = languages.onDidChangeDiagnostics(({ uris }) => {
     uris.forEach(this.#show);
   });
@@ -26,7 +26,7 @@ export class Findings implements Disposable {
       [...this.open.uris(), ...this.scanned.uris()].forEach(this.#show);
   });
 
-  /** @param extension its folder, which holds the pages that findings link to */
+  /** @param extension the extension's folder, which contains the rule pages */
   constructor(extension: Uri) {
     // VS Code writes `source(code)`, so the code goes without the prefix.
     const link = (finding: Diagnostic): Diagnostic =>
@@ -37,12 +37,12 @@ export class Findings implements Disposable {
     this.scanned = new Layer(link, this.#show);
   }
 
-  /** How many findings of a document are left to another extension that shows them. */
+  /** The number of findings that are hidden as duplicates. */
   hiddenIn(uri: Uri): number {
     return this.#of(uri).length - (this.#shown.get(uri)?.length ?? 0);
   }
 
-  /** Is this finding, as the server repeats it, among the shown ones? */
+  /** True if a finding is shown. It compares by value, because code actions carry copies. */
   shows(uri: Uri, finding: Diagnostic): boolean {
     const shown = this.#shown.get(uri) ?? [];
     return shown.some((other) => ruleOf(other) === ruleOf(finding) && other.range.isEqual(finding.range));
@@ -70,7 +70,7 @@ export class Findings implements Disposable {
   }
 }
 
-/** Findings by document, from one way of finding them. */
+/** The findings from one source, by document. */
 class Layer {
   readonly #found = new Map<string, readonly Diagnostic[]>();
   readonly #prepare: (finding: Diagnostic) => Diagnostic;

@@ -1,4 +1,4 @@
-/** How the language client is set up: which documents it sends, where its findings go, when it asks, when it gives up. */
+/** Configures the language client: documents, diagnostics, middleware and the restart policy. */
 import { join } from 'node:path';
 import {
   CodeAction,
@@ -33,7 +33,7 @@ export const DOCUMENTS = SCHEMES.flatMap((scheme) =>
   Object.keys(EDITOR_LANGUAGES).map((language) => ({ scheme, language })),
 );
 
-/** @param onGiveUp the server ended too often to be started again */
+/** @param onGiveUp called when the server has crashed too often to restart */
 export function createClient(
   context: ExtensionContext,
   log: LogOutputChannel,
@@ -49,9 +49,9 @@ export function createClient(
       trusted: workspace.isTrusted,
       drawsRace: true,
     }),
-    errorHandler: errorHandler(onGiveUp),
+    errorHandler: createErrorHandler(onGiveUp),
     diagnosticCollectionProvider: {
-      // The client sets and deletes; it uses nothing else of a collection.
+      // The client calls only `set` and `delete` on a collection.
       create: () => findings.open as unknown as DiagnosticCollection,
       dispose: () => {
         findings.open.clear();
@@ -88,7 +88,7 @@ export function createClient(
   return new LanguageClient(LOCKPROOF, 'Lockproof', { module, transport: TransportKind.ipc }, options);
 }
 
-function errorHandler(onGiveUp: () => void): ErrorHandler {
+function createErrorHandler(onGiveUp: () => void): ErrorHandler {
   const restarts = new Restarts();
   return {
     error: () => ({ action: ErrorAction.Continue, handled: true }),

@@ -1,15 +1,13 @@
-/** How often a server that ends by itself is started again. */
-
-const LIMIT = 4;
+const MAX_RESTARTS = 4;
 const PERIOD_MS = 3 * 60_000;
 
-/** Counts the ends of a server. */
+/** Limits the automatic restarts of a crashing server. */
 export class Restarts {
-  readonly #ends: number[] = [];
+  readonly #crashes: number[] = [];
 
-  /** Notes that the server ended. @returns whether to start it again: not when it ended too often of late */
+  /** Records a crash, and returns whether to restart. */
   allow(nowMs: number): boolean {
-    this.#ends.push(nowMs);
-    return this.#ends.filter((end) => nowMs - end < PERIOD_MS).length <= LIMIT;
+    this.#crashes.push(nowMs);
+    return this.#crashes.filter((crash) => nowMs - crash < PERIOD_MS).length <= MAX_RESTARTS;
   }
 }

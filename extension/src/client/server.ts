@@ -1,4 +1,4 @@
-/** The language server of this window: one process, started, watched and restarted here. */
+/** Starts, monitors and restarts the window's language server. */
 import { EventEmitter, workspace, type ExtensionContext, type LogOutputChannel } from 'vscode';
 import { State, type LanguageClient } from 'vscode-languageclient/node';
 import {
@@ -23,12 +23,11 @@ export class Server {
   readonly #statuses = new Map<string, StatusParams>();
   readonly #gaveUp = new EventEmitter<void>();
 
-  /** The server starts, runs, or ended. */
   readonly onDidChangeState = this.#changed.event;
   /** The server has checked an open document. */
   readonly onDidCheck = this.#checked.event;
   readonly onDidUpdateScan = this.#scanUpdated.event;
-  /** The server ended again and again, and is left alone until it is restarted by hand. */
+  /** The server has crashed repeatedly, and stays down until the user restarts it. */
   readonly onDidGiveUp = this.#gaveUp.event;
 
   constructor(context: ExtensionContext, log: LogOutputChannel, findings: Findings) {
@@ -48,7 +47,7 @@ export class Server {
     return this.#client.state;
   }
 
-  /** For requests; they wait for a server that is starting, and fail when it ended. */
+  /** Requests wait for a starting server, and fail for a stopped one. */
   get client(): LanguageClient {
     return this.#client;
   }
@@ -57,12 +56,12 @@ export class Server {
     return this.#statuses.get(uri);
   }
 
-  /** Not to be waited for in `activate`. A failed start is logged and shown by the client itself. */
+  /** Does not block activation. The client itself logs and shows a failed start. */
   start(): void {
     this.#client.start().catch(() => undefined);
   }
 
-  /** A new server for the old one, whatever state that is in: a client whose start failed never starts again. */
+  /** Creates a new client, because one whose start has failed cannot start again. */
   restart(): Promise<void> {
     this.#restarting = this.#restarting.then(async () => {
       await this.stop();
@@ -72,7 +71,7 @@ export class Server {
     return this.#restarting;
   }
 
-  /** Ends the server, if need be once it has started. */
+  /** Waits for a pending start, because a starting client cannot be stopped. */
   async stop(): Promise<void> {
     const client = this.#client;
     if (client.state === State.Starting) await client.start().catch(() => undefined);

@@ -36,7 +36,7 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
     server.onDidChangeState(update),
     server.onDidCheck(update),
     window.onDidChangeActiveTextEditor(update),
-    languages.onDidChangeDiagnostics(update), // another extension may show some of ours from now on
+    languages.onDidChangeDiagnostics(update), // the number of hidden duplicates may have changed
   ];
 }
 
@@ -57,7 +57,7 @@ function labelOfServer(state: State): Label | undefined {
     case State.StartFailed:
       return {
         text: l10n.t('Not running'),
-        detail: l10n.t('The output says why.'),
+        detail: l10n.t('See the output for the reason.'),
         severity: LanguageStatusSeverity.Error,
       };
   }

@@ -25,7 +25,7 @@ export interface InitializationOptions {
 export type DocumentState =
   | 'clean'
   | 'findings'
-  /** No finding here, but the analysis has a gap, or one of the file's locks is undecided or wrong elsewhere. */
+  /** No finding here, but the analysis has a gap, or one of the file's locks is undecided, suppressed or wrong elsewhere. */
   | 'inconclusive'
   /** Disabled, excluded, too large, or not parsable. */
   | 'skipped'
@@ -100,12 +100,16 @@ export interface LockUse extends Location {
   readonly problems: readonly string[];
 }
 
-export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs' | 'verdict'> {
+export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
+  /** `suppressed`: its only findings are hidden by disable comments. */
+  readonly verdict: Lock['verdict'] | 'suppressed';
   /** Unique in the window. */
   readonly id: string;
   readonly label: string;
   readonly evidence: readonly string[];
   readonly uses: readonly LockUse[];
+  /** The findings that lie on none of `uses`, such as those inside a helper. */
+  readonly otherFindings: readonly Note[];
   readonly gaps: readonly Note[];
 }
 

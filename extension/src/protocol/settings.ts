@@ -6,7 +6,7 @@ import type { Text } from 'eslint-plugin-lockproof/text';
 
 export type Level = 'off' | 'hint' | 'info' | 'warning' | 'error';
 
-/** What the server gets for a document under the section `lockproof`, and the client reads for its own part. */
+/** The configuration section `lockproof`. */
 export interface Settings {
   enable: boolean;
   run: 'onType' | 'onSave';
@@ -32,7 +32,7 @@ export interface Settings {
 interface Setting<Value> {
   readonly default: Value;
   readonly description: Text;
-  /** The values of a setting that has a few, with what they mean. */
+  /** The allowed values, with their descriptions. */
   readonly choices?: Readonly<Record<Value & string, Text>>;
   /** Additions to the JSON schema that the default implies. */
   readonly schema?: Readonly<Record<string, unknown>>;

@@ -15,7 +15,7 @@ import { EXPLAIN, FIX_ALL } from '../protocol/names.js';
 import type { AnalysisThread } from './analysis/thread.js';
 import type { Explanation, Offers } from './analysis/types.js';
 import { asksFor, editActions, listQuickFixes, toAction } from './answers/code-actions.js';
-import { findingsIn, selectFinding } from './answers/diagnostics.js';
+import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
 import { createHover } from './answers/hover.js';
 import type { Report } from './reports.js';
 import { textsIn } from './texts.js';
@@ -39,7 +39,7 @@ export function handleFindingRequests(services: Services): void {
 
   connection.onHover(async ({ textDocument: { uri }, position }, token) => {
     const { findings, target } = await reportOf(uri, token);
-    const [finding] = findingsIn(findings, { start: position, end: position });
+    const finding = findingAt(findings, position);
     return target && finding ? createHover(uri, finding, window) : null;
   });
 

@@ -26,7 +26,7 @@ interface Entry {
 }
 
 interface Hooks {
-  readonly onStatus: (status: StatusParams) => void;
+  readonly onStatus: (status: StatusParams, document: TextDocument) => void;
   /** Findings that were carried over have expired. */
   readonly onExpired: () => void;
 }
@@ -67,7 +67,7 @@ export class Reports {
         ...(reason && { reason }),
       };
       entry.status = { ...status, version };
-      this.#hooks.onStatus(status);
+      this.#hooks.onStatus(status, document);
     }
     return report;
   }

@@ -94,8 +94,10 @@ function createSession(connection: Connection): Session {
     onExpired: () => {
       publisher.schedule();
     },
-    onStatus: (status) => {
+    onStatus: (status, document) => {
       const { uri, state, reason = '' } = status;
+      // An analysis can finish after its document was closed, and then describes the disk.
+      if (documents.get(uri) !== document) return;
       void connection.sendNotification(StatusNotification.type, status);
       if (state === 'failed' || state === 'quarantined')
         connection.console.error(`Checking ${uri} failed: ${reason}`);

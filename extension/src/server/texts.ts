@@ -83,6 +83,10 @@ const catalog = {
     en: (place: string) => `A lock of this file has a finding in ${place}.`,
     zh: (place) => `该文件使用的锁在 ${place} 有问题。`,
   }),
+  suppressed: message({
+    en: (place: string) => `A comment suppresses the finding in ${place}.`,
+    zh: (place) => `${place} 的问题已被注释屏蔽。`,
+  }),
   undecided: message({
     en: (key: string) => `${key} may not be a lock, or was not fully checked.`,
     zh: (key) => `${key} 可能不是锁，或未能完整检查。`,

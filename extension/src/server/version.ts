@@ -1,22 +1,27 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { foldersAbove } from './folders.js';
 
 /** Set by the bundler. */
 export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';
 
-/** The version of the ESLint plugin that is installed for a file; null if there is none. */
+/** The plugin is a package of its own, or part of `lockproof` after an install from git. */
+const PLUGIN_FOLDERS = ['eslint-plugin-lockproof', 'lockproof/eslint-plugin'];
+
+/** The manifest of the ESLint plugin that is installed for a file. */
+export const findPluginManifest = (path: string): string | undefined =>
+  foldersAbove(path)
+    .flatMap((folder) => PLUGIN_FOLDERS.map((name) => join(folder, 'node_modules', name, 'package.json')))
+    .find((manifest) => existsSync(manifest));
+
+/** Null if no plugin is installed, or its manifest is invalid. */
 export function findPluginVersion(path: string): string | null {
-  for (const folder of foldersAbove(path)) {
-    try {
-      const manifest = readFileSync(
-        join(folder, 'node_modules/eslint-plugin-lockproof/package.json'),
-        'utf8',
-      );
-      return /^[\w.+-]+$/.exec((JSON.parse(manifest) as { version?: string }).version ?? '')?.[0] ?? null;
-    } catch {
-      // Not installed at this level.
-    }
+  const manifest = findPluginManifest(path);
+  if (manifest === undefined) return null;
+  try {
+    const { version = '' } = JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string };
+    return /^[\w.+-]+$/.test(version) ? version : null;
+  } catch {
+    return null;
   }
-  return null;
 }

@@ -1,6 +1,6 @@
 /** A headless browser that reaches nothing but the VS Code server. */
 import { chromium, type Browser, type Page } from 'playwright-core';
-import { PATIENCE_MS } from './poll.js';
+import { STEP_TIMEOUT_MS } from './poll.js';
 
 const ARGUMENTS = [
   '--no-sandbox',
@@ -13,13 +13,13 @@ export function startBrowser(executable: string): Promise<Browser> {
   return chromium.launch({ executablePath: executable, args: ARGUMENTS });
 }
 
-/** Pictures for readers are sharp on fine screens, too. */
+/** The READMEs' pictures are taken for high-density screens. */
 const SCALE = process.env.PICTURES ? 2 : 1;
 
 /**
  * Opens an empty page with a storage of its own.
  * @param origin the only place that may be reached
- * @param refused gets each request that wanted to leave the machine; all are refused
+ * @param refused collects the blocked requests to other origins
  */
 export async function openPage(browser: Browser, origin: string, refused: string[]): Promise<Page> {
   const context = await browser.newContext({
@@ -27,7 +27,7 @@ export async function openPage(browser: Browser, origin: string, refused: string
     deviceScaleFactor: SCALE,
     locale: 'en-US',
   });
-  context.setDefaultTimeout(PATIENCE_MS);
+  context.setDefaultTimeout(STEP_TIMEOUT_MS);
   await context.grantPermissions(['clipboard-read', 'clipboard-write'], { origin });
   await context.route(
     (url) => url.origin !== origin && /^https?:$/.test(url.protocol),

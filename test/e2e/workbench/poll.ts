@@ -1,8 +1,8 @@
-/** Waiting for what the workbench does in its own time. */
+/** Polling helpers for the workbench. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** How long the workbench may take for one thing, in milliseconds. Most takes a second; a busy machine may take minutes. */
-export const PATIENCE_MS = 180_000;
+/** Most steps take a second, but a busy machine may need minutes. */
+export const STEP_TIMEOUT_MS = 180_000;
 
 /**
  * Calls `probe` until it gives something truthy, and returns that.
@@ -12,7 +12,7 @@ export const PATIENCE_MS = 180_000;
 export async function poll<T>(
   what: string | (() => string),
   probe: () => T | Promise<T>,
-  timeoutMs = PATIENCE_MS,
+  timeoutMs = STEP_TIMEOUT_MS,
 ): Promise<NonNullable<Exclude<T, false>>> {
   const end = performance.now() + timeoutMs;
   for (;;) {
@@ -25,7 +25,7 @@ export async function poll<T>(
   }
 }
 
-/** Whether a wait came to its end, for probes that try again. */
+/** True if a wait ended before its timeout. */
 export async function succeeds(wait: Promise<unknown>): Promise<boolean> {
   return wait.then(
     () => true,

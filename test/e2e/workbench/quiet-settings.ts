@@ -14,7 +14,7 @@ export const QUIET_SETTINGS = {
   'extensions.autoCheckUpdates': false,
   'extensions.ignoreRecommendations': true,
   'typescript.disableAutomaticTypeAcquisition': true,
-  // The types of the projects are nobody's business here, and cost more than all the rest.
+  // No test needs type checking, which would take most of the CPU time.
   'typescript.tsserver.useSyntaxServer': 'always',
   'npm.fetchOnlinePackageInfo': false,
   'json.schemaDownload.enable': false,

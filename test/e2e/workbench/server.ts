@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PATIENCE_MS, poll } from './poll.js';
+import { STEP_TIMEOUT_MS, poll } from './poll.js';
 import { QUIET_SETTINGS } from './quiet-settings.js';
 
 export interface VscodeServer {
@@ -69,7 +69,7 @@ export async function startServer(home: string, options: ServerOptions): Promise
   const env = { ...bareEnvironment(), HOME: folder, EXTENSIONS_GALLERY: '{}' }; // no market-place
 
   const install = options.extensions.flatMap((path) => ['--install-extension', path]);
-  execFileSync(node, [main, ...folders, ...install], { env, timeout: PATIENCE_MS });
+  execFileSync(node, [main, ...folders, ...install], { env, timeout: STEP_TIMEOUT_MS });
 
   const flags = ['--host', '127.0.0.1', '--port', '0', '--without-connection-token'];
   flags.push('--accept-server-license-terms', '--telemetry-level', 'off');

@@ -14,7 +14,7 @@ export class Vscode {
   readonly #server: VscodeServer;
   readonly #browser: Browser;
   #window: Workbench | undefined;
-  /** Requests that wanted to leave the machine. All were refused. */
+  /** Blocked requests to other origins. */
   readonly refused: string[] = [];
 
   private constructor(places: Places, server: VscodeServer, browser: Browser) {

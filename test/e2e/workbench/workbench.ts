@@ -10,7 +10,7 @@ const EDITOR = '.editor-group-container.active';
 const MENU_ENTRY = '.action-widget .actionList .monaco-list-row.action';
 
 export class Workbench {
-  /** For what has no method here. */
+  /** For actions that have no method here. */
   readonly page: Page;
   readonly #path: string;
   readonly #places: Pick<Places, 'pictures' | 'failures'>;
@@ -73,10 +73,10 @@ export class Workbench {
     await this.page.locator(`${EDITOR} .monaco-editor.focused .view-lines`).waitFor();
   }
 
-  /** The same for what is no text, such as a notebook. */
+  /** The same for other editors, such as a notebook. */
   async openEditor(path: string): Promise<void> {
     await quickInput(this.page, 'Control+P', path.startsWith('/') ? path : join(this.#path, path));
-    // Until the list obeys the input, another file is in front.
+    // Another file has the focus until the list is filtered.
     await quickInputRow(this.page, basename(path), '.focused').waitFor();
     await this.page.keyboard.press('Enter');
     await this.page.locator(`${EDITOR} .tab.active[data-resource-name="${basename(path)}"]`).waitFor();
@@ -154,7 +154,7 @@ export class Workbench {
     await poll('the edit of the quick fix', async () => (await this.editorText()) !== before);
   }
 
-  /** The same for one that changes nothing yet. */
+  /** The same for an entry that makes no edit. */
   async pickQuickFix(title: string): Promise<void> {
     const focused = this.page.locator(`${MENU_ENTRY}.focused .title`).first();
     await poll(`the menu entry ${title}`, async () => {

@@ -50,7 +50,7 @@ interface Options {
   settings?: Partial<Settings> | ((folder: string | undefined) => Partial<Settings>);
 }
 
-/** What VS Code says of itself, as far as the server looks at it. */
+/** The capabilities of VS Code that the server reads. */
 const CAPABILITIES: InitializeParams['capabilities'] = {
   workspace: {
     configuration: true,
@@ -64,10 +64,10 @@ const CAPABILITIES: InitializeParams['capabilities'] = {
 export class LanguageServer {
   readonly process: ChildProcess;
   readonly connection: ProtocolConnection;
-  /** What the server logged for its user to read. */
+  /** The server's log messages. */
   readonly log: string[] = [];
   readonly statuses: StatusParams[] = [];
-  /** How often it asked the editor to ask again. */
+  /** The number of requests for a new pull. */
   refreshes = 0;
   /** The last pushed diagnostics, by URI. */
   readonly published = new Map<string, Diagnostic[]>();

@@ -12,8 +12,8 @@ export function splitLocks(shop: Project): void {
 }
 
 /**
- * Does the shop still work: does it compile, do its tests pass, does its lock survive the race?
- * @throws when it does not, with what was said of it
+ * Compiles the shop and runs its tests, which include the race.
+ * @throws with the failing tool's output
  */
 export async function tryShop({ folder }: Project): Promise<void> {
   const redis = await startRedisServer();

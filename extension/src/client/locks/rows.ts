@@ -27,6 +27,7 @@ const UNDECIDED = new ThemeIcon('question', new ThemeColor('problemsWarningIcon.
 const VERDICTS: Record<LockEntry['verdict'], [label: string, icon: ThemeIcon]> = {
   wrong: [l10n.t('wrong'), WRONG],
   undecided: [l10n.t('undecided'), UNDECIDED],
+  suppressed: [l10n.t('suppressed'), new ThemeIcon('eye-closed')],
   pass: [l10n.t('passed'), new ThemeIcon('pass', new ThemeColor('testing.iconPassed'))],
 };
 
@@ -43,7 +44,7 @@ const ROLES: Record<LockUse['role'], [label: string, icon: string]> = {
 };
 
 export function createLockRow(lock: LockEntry): Row {
-  const { id, label, verdict, confidence, ttlMs, uses, gaps, evidence } = lock;
+  const { id, label, verdict, confidence, ttlMs, uses, otherFindings, gaps, evidence } = lock;
   const [verdictLabel, iconPath] = VERDICTS[verdict];
   const files = new Set(uses.map(({ uri }) => uri)).size;
   const facts = [
@@ -58,9 +59,13 @@ export function createLockRow(lock: LockEntry): Row {
     iconPath,
     description: facts.join(', '),
     tooltip: [`${label}: ${verdictLabel}`, ...evidence].join('\n'),
-    contextValue: confidence === 'confirmed' ? 'lock' : 'possibleLock',
+    contextValue: confidence === 'confirmed' && verdict !== 'undecided' ? 'lock' : 'possibleLock',
     collapsibleState: verdict === 'pass' ? Collapsed : Expanded,
-    children: [...uses.map(createUseRow), ...gaps.map(createNoteRow)],
+    children: [
+      ...uses.map(createUseRow),
+      ...otherFindings.map((note) => createNoteRow(note, WRONG)),
+      ...gaps.map((note) => createNoteRow(note, UNDECIDED)),
+    ],
     lock,
   };
 }
@@ -71,7 +76,7 @@ export const createUncheckedRow = (files: readonly Note[]): Row => ({
   description: String(files.length),
   iconPath: UNDECIDED,
   collapsibleState: Expanded,
-  children: files.map(createNoteRow),
+  children: files.map((note) => createNoteRow(note, UNDECIDED)),
 });
 
 function createUseRow(use: LockUse): Row {
@@ -86,9 +91,9 @@ function createUseRow(use: LockUse): Row {
   };
 }
 
-function createNoteRow(note: Note): Row {
+function createNoteRow(note: Note, iconPath: ThemeIcon): Row {
   const { place, tooltip, command } = linkTo(note, [note.message]);
-  return { label: place, description: note.message, iconPath: UNDECIDED, tooltip, command };
+  return { label: place, description: note.message, iconPath, tooltip, command };
 }
 
 function linkTo({ uri, range: { start, end } }: Location, details: readonly string[]) {

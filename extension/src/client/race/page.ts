@@ -11,7 +11,7 @@ export interface PageContent {
 
 interface PageParts {
   readonly language: string;
-  /** For the one style sheet that the page may have. */
+  /** Allows the page's style sheet under its content security policy. */
   readonly nonce: string;
   readonly title: string;
   readonly texts: {
@@ -79,7 +79,7 @@ ${code ? `<code>${escape(code)}</code>` : ''}
 const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
 const escape = (text: string): string => text.replaceAll(/[&<>"]/g, (sign) => ENTITIES[sign] ?? '');
 
-/** Colours of the user's theme alone. The bar is a border, which a theme of high contrast draws, too. */
+/** Uses only theme colours. The bar is a border, because high-contrast themes drop backgrounds. */
 const STYLE = `
 body { color: var(--vscode-foreground); background: var(--vscode-editor-background); font: var(--vscode-font-size)/1.45 var(--vscode-font-family); padding: 1em; }
 main { max-width: 44em; margin: auto; }

@@ -68,7 +68,7 @@ export class RacePanel implements Disposable {
     const race =
       params && (await this.#server.client.sendRequest(RaceRequest.type, { ...params, findingId }));
     if (!params || !race) {
-      void window.showInformationMessage(l10n.t('Put the cursor on a finding of Lockproof first.'));
+      void window.showInformationMessage(l10n.t('Put the cursor on a Lockproof finding first.'));
       return;
     }
     const panel = this.#shown?.panel ?? this.#createPanel();
@@ -182,7 +182,7 @@ async function describeFixed({ fixed, advice }: FixableRace): Promise<PageConten
     const document = await Promise.resolve(workspace.openTextDocument(Uri.parse(uri))).catch(() => null);
     if (document?.getText().replaceAll('\r', '') !== text.replaceAll('\r', '')) return null;
   }
-  return fixed.race
-    ? { heading: l10n.t('Fixed: B keeps its lock'), summary: fixed.race.cost, steps: fixed.race.steps }
-    : { heading: l10n.t('Fixed'), summary: advice, steps: [] };
+  const { steps = [], cost = advice } = fixed.race ?? {};
+  const heading = steps.at(-1)?.holder === 'B' ? l10n.t('Fixed: B keeps its lock') : l10n.t('Fixed');
+  return { heading, summary: cost, steps };
 }

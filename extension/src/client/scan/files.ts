@@ -29,7 +29,7 @@ async function filesIn(folder: WorkspaceFolder, token?: CancellationToken): Prom
   return files.filter((file) => !isIgnored(file.path));
 }
 
-/** `files.exclude` holds for each search; `search.exclude` has to be asked for. */
+/** `findFiles` applies `files.exclude` by itself, but not `search.exclude`. */
 function buildExcludeGlob(folder: Uri): string {
   const globs = workspace.getConfiguration('search', folder).get<Record<string, unknown>>('exclude', {});
   const active = Object.entries(globs).filter(([, when]) => when === true);

@@ -111,7 +111,9 @@ function findDoubt({ scope }: Context, { outcome }: FileSummary, locks: readonly
   const [elsewhere] = locks.flatMap(({ findings }) => findings);
   if (elsewhere) return texts.wrongElsewhere(`${basename(elsewhere.path)}:${elsewhere.line}`);
   const undecided = locks.find(({ verdict }) => verdict === 'undecided');
-  return undecided ? texts.undecided(undecided.keyPattern ?? undecided.key) : null;
+  if (undecided) return texts.undecided(undecided.keyPattern ?? undecided.key);
+  const [hidden] = locks.flatMap(({ suppressed }) => suppressed);
+  return hidden ? texts.suppressed(`${basename(hidden.path)}:${hidden.line}`) : null;
 }
 
 const SAMPLE = `import { Redis } from 'ioredis';

@@ -9,7 +9,7 @@ import type { Context, Projects } from './projects.js';
 import type { Span } from './sources.js';
 import type { Target } from './types.js';
 
-const VERDICT_ORDER = { wrong: 0, undecided: 1, pass: 2 };
+const VERDICT_ORDER = { wrong: 0, undecided: 1, suppressed: 2, pass: 3 };
 
 interface Targets {
   readonly targets: readonly Target[];
@@ -44,7 +44,7 @@ export async function listLocks(projects: Projects, targets: Targets): Promise<L
 }
 
 function describeLock({ id, lock, context: { sources, scope } }: Joined): LockEntry {
-  const { verdict, confidence, ttlMs, findings } = lock;
+  const { confidence, ttlMs, findings } = lock;
   const listProblems = (use: Use): string[] =>
     findings
       .filter((finding) => [use, ...use.callStack].some((call) => overlaps(call, finding)))
@@ -52,11 +52,14 @@ function describeLock({ id, lock, context: { sources, scope } }: Joined): LockEn
   return {
     id,
     label: chooseLabel(lock),
-    verdict,
+    verdict: lock.verdict === 'pass' && lock.suppressed.length > 0 ? 'suppressed' : lock.verdict,
     confidence,
     ttlMs,
     evidence: lock.evidence.map(({ message }) => toPlainText(message)),
     uses: lock.uses.map((use) => ({ ...sources.locate(use), role: use.role, problems: listProblems(use) })),
+    otherFindings: findings
+      .filter((finding) => !lock.uses.some((use) => overlaps(use, finding)))
+      .map((finding) => ({ ...sources.locate(finding), message: formatMessage(finding, scope.language) })),
     gaps: lock.gaps.map((gap) => ({ ...sources.locate(gap), message: toPlainText(gap.message) })),
   };
 }

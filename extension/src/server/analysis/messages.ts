@@ -1,5 +1,6 @@
 /** Adapts the rules' messages to a list of problems, which shows one line of plain text. */
 import type { Finding } from 'eslint-plugin-lockproof/project';
+import { withoutPrefix } from '../../protocol/names.js';
 import { raceTextsIn } from '../answers/race-texts.js';
 import type { Language } from '../texts.js';
 
@@ -7,12 +8,16 @@ import type { Language } from '../texts.js';
 const RETELLING = /: if request A .*(?=\.$)|：如果请求 A.*(?=。$)/s;
 
 /** Puts the harm first, because the end of a long message is cut off. */
-export function formatMessage({ message, race }: Finding, language: Language): string {
+export function formatMessage({ message, race, rule }: Finding, language: Language): string {
   const harm = race?.steps.find(({ isHarm }) => isHarm);
-  const headlines: Partial<Record<string, string>> = raceTextsIn(language).headlines;
+  const {
+    headlines,
+    ruleHeadlines,
+  }: Record<'headlines' | 'ruleHeadlines', Partial<Record<string, string>>> = raceTextsIn(language);
   // A step with its own wording only approximates its `deed`.
   const headline = harm && !harm.text && headlines[harm.deed];
-  return toPlainText(headline ? headline + message.replace(RETELLING, '') : message);
+  if (headline) return toPlainText(headline + message.replace(RETELLING, ''));
+  return toPlainText((ruleHeadlines[withoutPrefix(rule)] ?? '') + message);
 }
 
 /** Replaces Markdown code spans with quotation marks. String and template literals keep their own delimiters. */

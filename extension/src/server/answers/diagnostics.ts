@@ -37,12 +37,23 @@ const isBefore = (a: Position, b: Position): boolean =>
 export const findingsIn = (findings: readonly EditorFinding[], { start, end }: Range): EditorFinding[] =>
   findings.filter(({ range }) => !isBefore(range.end, start) && !isBefore(end, range.start));
 
+/** Of overlapping findings, returns the most severe, and of those the innermost. */
+export const findingAt = (
+  findings: readonly EditorFinding[],
+  position: Position,
+): EditorFinding | undefined =>
+  findingsIn(findings, { start: position, end: position }).sort(
+    (a, b) =>
+      SEVERITY[a.severity] - SEVERITY[b.severity] ||
+      b.range.start.line - a.range.start.line ||
+      b.range.start.character - a.range.start.character,
+  )[0];
+
 /** Selects by id if there is one; otherwise at the cursor, or on its line. */
 export function selectFinding(
   findings: readonly EditorFinding[],
   { findingId, position }: FindingParams,
 ): EditorFinding | undefined {
   if (findingId !== undefined) return findings.find(({ id }) => id === findingId);
-  const [touched] = findingsIn(findings, { start: position, end: position });
-  return touched ?? findings.find(({ range }) => range.start.line === position.line);
+  return findingAt(findings, position) ?? findings.find(({ range }) => range.start.line === position.line);
 }

@@ -76,6 +76,8 @@ const costs: Record<RaceCost, Text> = {
   },
 };
 
+const DELETE = { en: "Can delete another request's lock. ", zh: '可能误删其他请求的锁。' };
+const OVERWRITE = { en: "Can overwrite another request's data. ", zh: '可能覆盖其他请求的数据。' };
 const LEAK = { en: 'Can leave the lock held. ', zh: '锁可能得不到释放。' };
 
 const catalog = {
@@ -83,15 +85,27 @@ const catalog = {
   costs,
   /** The start of a diagnostic's message, by its harmful step. */
   headlines: {
-    deletes: { en: "Can delete another request's lock. ", zh: '可能误删其他请求的锁。' },
+    deletes: DELETE,
     extends: { en: "Can extend another request's lock. ", zh: '可能给其他请求的锁续期。' },
     ignoresRefusal: { en: 'Can run without the lock. ', zh: '可能在未持锁时执行。' },
     ignoresLoss: { en: 'A lost lock goes unnoticed. ', zh: '锁丢失后无法察觉。' },
-    writes: { en: "Can overwrite another request's data. ", zh: '可能覆盖其他请求的数据。' },
+    writes: OVERWRITE,
     dies: LEAK,
     leaves: LEAK,
     throws: LEAK,
   } satisfies Partial<Record<RaceDeed, Text>>,
+  /** The same by rule, for a finding without a standard harmful step. */
+  ruleHeadlines: {
+    'no-get-then-del': DELETE,
+    'no-release-without-acquire': DELETE,
+    'no-stale-read': OVERWRITE,
+    'no-unguarded-script': { en: "Can change another request's lock. ", zh: '可能改动其他请求的锁。' },
+    'require-unique-token': {
+      en: "Can mistake another request's lock for its own. ",
+      zh: '可能把其他请求的锁当成自己的。',
+    },
+    'require-write-guard': OVERWRITE,
+  },
   expiresAfterCheck: { en: 'The lock expires right after the check', zh: '刚确认完，锁就过期了' },
   endsWell: {
     en: 'Lockproof replayed the same race on the fixed code.',

@@ -1,12 +1,13 @@
 /** Finds the ESLint configuration of a file. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { foldersAbove } from '../folders.js';
+import { findPluginManifest } from '../version.js';
 
 export interface EslintConfig {
-  /** Where ESLint is to be started. */
+  /** ESLint's working directory. */
   readonly cwd: string;
-  /** `eslint.config.*`; otherwise `.eslintrc*`, of which ESLint itself collects those further up. */
+  /** True for `eslint.config.*`, false for `.eslintrc*`. */
   readonly flat: boolean;
 }
 
@@ -16,7 +17,7 @@ const CASCADING = /^\.eslintrc(?:\.\w+)?$/;
 /** The configuration nearest to a file; null if it cannot be using Lockproof. */
 export function findEslintConfig(filename: string): EslintConfig | null {
   for (const folder of foldersAbove(filename)) {
-    const names = namesIn(folder);
+    const names = listFolder(folder);
     const name = names.find((each) => FLAT.test(each)) ?? names.find((each) => CASCADING.test(each));
     if (!name) continue;
     return mayUseLockproof(folder, name) ? { cwd: folder, flat: FLAT.test(name) } : null;
@@ -27,11 +28,9 @@ export function findEslintConfig(filename: string): EslintConfig | null {
 /** An installed plugin is enough, because a shared configuration may load it. */
 const mayUseLockproof = (folder: string, name: string): boolean =>
   readFileSync(join(folder, name), 'utf8').includes('lockproof') ||
-  foldersAbove(join(folder, name)).some((above) =>
-    existsSync(join(above, 'node_modules/eslint-plugin-lockproof')),
-  );
+  findPluginManifest(join(folder, name)) !== undefined;
 
-function namesIn(folder: string): string[] {
+function listFolder(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {

@@ -94,7 +94,7 @@ export class EslintLevelReader {
 
 type Reply = { readonly levels: EslintAnswer } | { readonly error: string };
 
-/** One process for one configuration; answers one question after the other. */
+/** The child process for one configuration. It handles requests in sequence. */
 class Reader {
   readonly #config: EslintConfig;
   readonly #child: ChildProcess;

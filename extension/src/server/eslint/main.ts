@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads';
 import type { ESLint } from 'eslint';
 import type { EslintAnswer, EslintLevels, Question } from './levels.js';
 
-/** Any version from 8.57 on; newer ones know flat configurations alone. */
+/** The API of ESLint 8.57 and later. */
 interface InstalledEslint {
   loadESLint: (options: { useFlatConfig: boolean }) => Promise<typeof ESLint>;
 }
@@ -41,10 +41,10 @@ async function levelsFor(question: Question): Promise<EslintAnswer> {
 
 // Exit with the server. A configuration may block this thread for ever, so a second thread watches the parent too.
 process.on('disconnect', () => process.exit());
-const ENDS_WITH_ITS_PARENT = `
+const PARENT_WATCHDOG = `
   const parent = process.ppid;
   setInterval(() => process.ppid === parent || process.kill(process.pid, 'SIGKILL'), 500);`;
-new Worker(ENDS_WITH_ITS_PARENT, { eval: true }).unref();
+new Worker(PARENT_WATCHDOG, { eval: true }).unref();
 process.on('message', (question: Question) => {
   levelsFor(question).then(
     (levels) => process.send?.({ levels }),
