@@ -118,6 +118,14 @@ describe('in the window of one folder', () => {
     await page.locator('[id="status.editor.selection"]', { hasText: 'Ln 3' }).waitFor();
   });
 
+  it('highlights a step of the race in another file', async () => {
+    const { page } = workbench;
+    await workbench.runCommand('Lockproof: Show the Race');
+    await workbench.webview.getByRole('link', { name: 'start.js:3' }).first().click();
+    await page.locator('.tab.active[data-resource-name="start.js"]').waitFor();
+    await page.locator('.view-overlays [class*="TextEditorDecorationType"]').waitFor();
+  });
+
   it('settles an undecided lock from the view', async () => {
     rmSync(join(project.folder, 'src/start.js'));
     await workbench.runCommand('View: Close Other Editors in Group');
