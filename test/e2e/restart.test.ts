@@ -30,7 +30,7 @@ it('restarts after a failed start, and copies debug information', async () => {
   await poll('the old server to end', () => vscode.countServers() === 1);
 
   await workbench.runCommand('Lockproof: Copy Debug Information');
-  await workbench.page.locator('.part.statusbar', { hasText: 'is in the clipboard' }).waitFor();
+  await workbench.page.locator('.part.statusbar', { hasText: 'copied to the clipboard' }).waitFor();
   const report = await workbench.page.evaluate('navigator.clipboard.readText()');
   expect(report).toMatch(/^Lockproof \d+\.\d+\.\d+, /);
   expect(report).not.toContain('does not answer');
