@@ -89,17 +89,18 @@ describe('an .eslintrc', () => {
   });
 });
 
-test('where nobody can answer, nothing is written', async () => {
+test('without an interactive terminal, nothing is written', async () => {
   const folder = project(PACKAGES, { 'src/a.js': WRONG });
   const asked = await lockproofHere(['init'], { cwd: folder });
   expect(asked).toMatchObject({ code: 2 });
   expect(asked.stderr).toContain('Run lockproof init --yes');
-  expect(existsSync(join(folder, 'eslint.config.mjs'))).toBe(false);
+  expect(existsSync(join(folder, 'lockproof.config.json'))).toBe(false);
 });
 
 test('a project without ESLint gets lockproof.config.json, and the runtime as a production dependency', async () => {
   const runtime = { lockproof: 'file:lockproof.tgz' };
-  const folder = project(['eslint-plugin-lockproof'], {
+  // npm installs ESLint as the plugin's peer dependency.
+  const folder = project(['eslint', 'eslint-plugin-lockproof'], {
     'package.json': JSON.stringify({ devDependencies: runtime }),
     'a.js': WRONG,
   });
@@ -111,7 +112,8 @@ test('a project without ESLint gets lockproof.config.json, and the runtime as a 
 });
 
 test('a project without a configuration gets one, and its first check', async () => {
-  const folder = project(PACKAGES, { 'src/a.js': WRONG });
+  const manifest = JSON.stringify({ type: 'module', devDependencies: { eslint: '10' } });
+  const folder = project(PACKAGES, { 'package.json': manifest, 'src/a.js': WRONG });
   const { code, stdout } = await lockproof(['init', '--yes'], { cwd: folder });
   expect(stdout).toContain('  +   lockproof.configs.recommended,');
   expect(stdout).toContain('2 findings in 2 files.');

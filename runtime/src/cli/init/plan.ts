@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
-import { ancestorsOf, findRepository } from '../paths.js';
+import { ancestorsOf, findRepository, readOrEmpty } from '../paths.js';
 import { PLUGIN, type Model } from '../plugin.js';
 import { findPackage } from '../project.js';
 import { apply, type Edit } from './edits.js';
@@ -31,6 +31,10 @@ export function planConfig(model: Model, folder: string): ConfigPlan {
   const folders = ancestorsOf(folder, findRepository(folder) ?? folder);
   const find = (kind: ConfigKind): string | undefined =>
     folders.map((each) => findEslintConfig(each, kind)).find(Boolean);
+  // npm installs ESLint as the plugin's peer, also in a project that does not use it.
+  const declaresEslint = folders.some((each) => /"eslint"\s*:/.test(readOrEmpty(join(each, 'package.json'))));
+  if (!declaresEslint && !find('flat') && !find('eslintrc'))
+    return planOwnConfig(join(folder, model.CONFIG_FILE));
   const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
 
   const flat = find('flat');
