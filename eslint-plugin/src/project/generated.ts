@@ -5,6 +5,8 @@ const BUNDLER_RUNTIME =
 const LONG_LINE = 500;
 /** Minified code has a statement or a block at least this often; a long constant does not. */
 const MAX_CHARS_PER_STATEMENT = 200;
+/** A quote in a regular expression defeats the removal of strings, so this many blocks in long lines decide alone. */
+const MINIFIED_BLOCKS = 500;
 
 /** Other formats with the extension `.ts`: MPEG video, whose 188-byte packets start with `G`, and Qt's translations. */
 const NOT_TYPESCRIPT = /^(?:G[^]{187}){3}G|^<\?xml /;
@@ -15,10 +17,16 @@ export const isGenerated = (path: string, text: string): boolean =>
     : /\.[cm]?js$/.test(path) && (/\.min\.\w+$/.test(path) || BUNDLER_RUNTIME.test(text) || isMinified(text));
 
 function isMinified(text: string): boolean {
-  const minified = text.split('\n').filter((line) => {
-    if (line.length < LONG_LINE) return false;
-    const code = line.replaceAll(/"[^"]*"|'[^']*'|`[^`]*`/g, '');
-    return code.split(/;|\)\s?\{|=>/).length * MAX_CHARS_PER_STATEMENT > Math.max(code.length, LONG_LINE);
-  });
-  return minified.join('').length > text.length / 2;
+  const longLines = text.split('\n').filter((line) => line.length >= LONG_LINE);
+  const isMostOfText = (lines: readonly string[]): boolean => lines.join('').length > text.length / 2;
+  if (!isMostOfText(longLines)) return false;
+  return (
+    longLines.join('').split('){', MINIFIED_BLOCKS).length === MINIFIED_BLOCKS ||
+    isMostOfText(longLines.filter(isDense))
+  );
+}
+
+function isDense(line: string): boolean {
+  const code = line.replaceAll(/"[^"]*"|'[^']*'|`[^`]*`/g, '');
+  return code.split(/;|\)\s?\{|=>/).length * MAX_CHARS_PER_STATEMENT > Math.max(code.length, LONG_LINE);
 }

@@ -14,6 +14,8 @@ const AWAITED_STATEMENT = /await (?<=[\n;{}][ \t]{0,40}await )([\w$.]+)\(([\w$'"
 /** Matches the text before a call's parenthesis: `if (!(await callee`, or `result = await callee`. */
 const RESULT_USE = /(?<=(?:(?:if|while) ?\([!(]{0,4}|\b([\w$]{1,80}) ?= ?)(?:await )?([\w$.]{1,80}))/y;
 
+const RELEASE_COMMAND = /\.(?:del|unlink)$/;
+
 const MAX_SECTION_CHARS = 4_000;
 const STATEMENT_CHARS = 160;
 
@@ -23,7 +25,7 @@ export function listHelperImports(text: string): string[] {
   const callees = [
     ...Array.from(text.matchAll(CLEANUP_CALL), ([, awaited, other]) => awaited ?? other ?? ''),
     ...Array.from(text.matchAll(NAMED_ACQUIRE), ([, callee = '']) => callee),
-    ...listPairedReleases(text),
+    ...listPairedCalls(text),
   ];
   if (callees.length === 0) return [];
   return listImportsOf(
@@ -40,14 +42,16 @@ export const listImportsOf = (text: string, bindings: ReadonlySet<string>): stri
 
 const receiverOf = (callee: string): string => callee.slice(0, callee.lastIndexOf('.') + 1);
 
-/** Finds the `vacate` of `if (!(await claim(id))) return; … await vacate(id)`. */
-function* listPairedReleases(text: string): Generator<string> {
+/** Finds the `vacate` of `if (!(await claim(id))) return; … await vacate(id)`, or the `claim` if the release is a Redis command. */
+function* listPairedCalls(text: string): Generator<string> {
   for (const { 1: release = '', 2: argument = '', index } of text.matchAll(AWAITED_STATEMENT)) {
     const section = text.slice(Math.max(index - MAX_SECTION_CHARS, 0), index);
     const start = `(${argument}`;
     for (let at = section.indexOf(start); at >= 0; at = section.indexOf(start, at + 1)) {
       const acquire = testedCalleeAt(section, at);
-      if (acquire && acquire !== release && receiverOf(acquire) === receiverOf(release)) yield release;
+      if (!acquire || acquire === release) continue;
+      if (RELEASE_COMMAND.test(release)) yield acquire;
+      if (receiverOf(acquire) === receiverOf(release)) yield release;
     }
   }
 }

@@ -24,9 +24,12 @@ export function listReExports(text: string): string[] {
 export class LockProviders {
   private readonly workspace: Workspace;
   private readonly providers: Cache<boolean>;
+  /** By module, the imports that may lead to an acquire; null if it may send one itself. */
+  private readonly onwardImports: Cache<string[] | null>;
 
   constructor(workspace: Workspace) {
     this.workspace = workspace;
+    this.onwardImports = new Cache(workspace.inputs, Infinity);
     this.providers = new Cache(workspace.inputs, Infinity);
   }
 
@@ -35,10 +38,15 @@ export class LockProviders {
     const path = this.workspace.resolver.resolve(from, specifier);
     if (path === null) return false;
     return this.providers.get(`${depth} ${path}`, () => {
-      const text = this.workspace.store.readText(path) ?? '';
-      if (maySendAcquire(text)) return true;
-      const onward = depth > 0 ? [...listReExports(text), ...listHelperImports(text)] : [];
-      return onward.some((each) => this.mayProvideLock(path, each, depth - 1));
+      const onward = this.onwardImports.get(path, () => {
+        const text = this.workspace.store.readText(path) ?? '';
+        return maySendAcquire(text)
+          ? null
+          : [...new Set([...listReExports(text), ...listHelperImports(text)])];
+      });
+      return (
+        onward === null || (depth > 0 && onward.some((each) => this.mayProvideLock(path, each, depth - 1)))
+      );
     });
   }
 

@@ -1,5 +1,6 @@
 /** Finds the files that contain a string: an inverted index of hashed words narrows the search, and the text confirms it. */
 import type { Inputs } from './cache.js';
+import { isGenerated } from './generated.js';
 import { textOf, type FileStore } from './store.js';
 
 const BUCKETS = 2 ** 16;
@@ -8,6 +9,8 @@ const MAX_SCANS = 12;
 /** The texts of more files may not fit in the store's cache, so each scan would read them again. */
 const MAX_SCANNED_FILES = 4_000;
 const MAX_SEARCHES = 20_000;
+/** Larger generated files are not searched: a few committed bundles would dominate every scan and evict the store's cache. */
+const MAX_GENERATED_CHARS = 100_000;
 
 /** A further condition of a search. Equal ids must mean equal tests. */
 export interface TextFilter {
@@ -26,6 +29,8 @@ export class TextIndex {
   /** New or changed files, which every search scans. */
   private readonly pending = new Set<string>();
 
+  private readonly bundles = new Set<string>();
+
   private scans = 0;
 
   constructor(store: FileStore, inputs: Inputs) {
@@ -33,6 +38,7 @@ export class TextIndex {
     this.inputs = inputs;
     store.onChange((path) => {
       if (!this.files.has(path)) return;
+      this.bundles.delete(path);
       this.pending.add(path);
       this.updateSearches(path);
     });
@@ -90,7 +96,11 @@ export class TextIndex {
   }
 
   private read(path: string): string {
-    return textOf(this.store.peek(path)) ?? '';
+    if (this.bundles.has(path)) return '';
+    const text = textOf(this.store.peek(path)) ?? '';
+    if (text.length <= MAX_GENERATED_CHARS || !isGenerated(path, text)) return text;
+    this.bundles.add(path);
+    return '';
   }
 }
 

@@ -11,7 +11,10 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
     zh: 'Lockproof 无法分析该文件：{{detail}}',
   },
   syntax: { en: 'Parsing error: {{detail}}', zh: '语法错误：{{detail}}' },
-  test: { en: 'A test file; the `tests` setting includes it', zh: '测试文件，可用 `tests` 配置项纳入检查' },
+  test: {
+    en: 'A test file; enable the `tests` setting to check it',
+    zh: '测试文件，可用 `tests` 配置项纳入检查',
+  },
   tooLarge: { en: 'The file exceeds the limit of {{detail}} MB', zh: '文件超过 {{detail}} MB 的上限' },
   unreadable: { en: 'The file cannot be read: {{detail}}', zh: '无法读取文件：{{detail}}' },
   unsupported: { en: 'Not a supported language', zh: '不支持该语言' },
@@ -35,8 +38,8 @@ const GAPS = {
     zh: '分析过的路径都没有执行到这条操作该键的命令',
   },
   helperNotRead: {
-    en: 'The code of this lock helper was not found, so it was not checked',
-    zh: '没有找到这个锁函数的源码，因此未作检查',
+    en: 'The analysis could not follow this call into the lock helper',
+    zh: '分析未能进入这里调用的锁函数',
   },
   indexIncomplete: { en: 'Not every file could be searched for the key', zh: '未能在所有文件中查找该键' },
   keyEscapes: { en: 'The key is passed to code that was not analysed', zh: '键被传给了未经分析的代码' },

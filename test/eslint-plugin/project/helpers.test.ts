@@ -82,3 +82,15 @@ describe('a program that deletes the key without acquiring it', () => {
     expect(await findingsOf(CLIENT + code)).toEqual(['2 blindDelete']);
   });
 });
+
+test('an acquire through a helper is paired with a direct DEL, without any lock word', async () => {
+  const { findings } = setUp({
+    'docks.ts': `${CLIENT}export const enter = (key) => redis.set(key, crypto.randomUUID(), 'EX', 9, 'NX');`,
+    'load.ts': `import { enter } from './docks';${CLIENT}export async function load(id) {
+      const key = 'dock:' + id;
+      if (!(await enter(key))) return;
+      try { await lift(id); } finally { await redis.del(key); }
+    }`,
+  });
+  expect(await findings('load.ts')).toEqual(['5 blindDelete']);
+});

@@ -144,17 +144,18 @@ test('the findings are in the language of the command', async () => {
   for (const { message } of findings) expect(message).toMatch(/请求 A/);
 });
 
-test('what people did not write is skipped', async () => {
+test('generated and vendored files are skipped', async () => {
   const folder = project(LINTER, {
     '.yarn/releases/yarn-4.cjs': WRONG,
     'public/shop.min.js': WRONG,
     'public/shop.js': WRONG.repeat(3).replaceAll('\n', ' '),
     'public/bundle.js': `${WRONG}__webpack_require__(1);\n`,
+    'public/vendor.js': `${WRONG}/'/.test(a);${'if(a){f()}'.repeat(600)}/'/.test(b);`,
     'src/a.js': WRONG,
   });
   const { findings, generated } = JSON.parse((await check(folder, '--json')).stdout) as CheckJson;
   expect(new Set(findings.map(({ file }) => file))).toEqual(new Set(['src/a.js']));
-  expect(generated).toEqual(['public/bundle.js', 'public/shop.js']);
+  expect(generated).toEqual(['public/bundle.js', 'public/shop.js', 'public/vendor.js']);
 });
 
 test('a folder without code hides nothing of the others', async () => {
