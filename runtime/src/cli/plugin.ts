@@ -18,4 +18,8 @@ export function findModel(texts: Texts): string {
   throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
 }
 
-export const loadModel = (texts: Texts): Promise<Model> => import(findModel(texts)) as Promise<Model>;
+export function loadModel(texts: Texts): Promise<Model> {
+  // From version 22, Node can keep the compiled analyser between runs, in its temporary folder.
+  (process.getBuiltinModule('node:module') as { enableCompileCache?: () => void }).enableCompileCache?.();
+  return import(findModel(texts)) as Promise<Model>;
+}

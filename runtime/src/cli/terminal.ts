@@ -1,5 +1,4 @@
 /** All output of the CLI: results on stdout, diagnostics on stderr, control characters escaped on both. */
-import { createInterface } from 'node:readline/promises';
 import { stripVTControlCharacters, styleText } from 'node:util';
 import { eastAsianWidth } from 'get-east-asian-width';
 
@@ -106,6 +105,7 @@ export class Terminal {
    */
   async ask(question: string): Promise<boolean | null> {
     if (this.json || !process.stdin.isTTY || !this.isInteractive) return null;
+    const { createInterface } = await import('node:readline/promises');
     const lines = createInterface({ input: process.stdin, output: this.#stderr });
     // readline consumes Ctrl-C as a key press.
     lines.once('SIGINT', () => process.kill(process.pid, 'SIGINT'));

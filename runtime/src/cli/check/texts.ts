@@ -176,6 +176,10 @@ export const catalog = {
         `make sure that this code releases only its own lock, then write \`${isLock}\` above the acquire`,
       zh: (isLock) => `请确认这段代码只会释放自己持有的锁，然后在加锁语句上方写 \`${isLock}\``,
     }),
+    dismiss: message({
+      en: (isNotLock: string) => `if an unreached acquire is not a lock, write \`${isNotLock}\` above it`,
+      zh: (isNotLock) => `如果未执行到的语句并不是加锁，可在它上方写 \`${isNotLock}\``,
+    }),
     review: message({
       en: (isNotLock: string) =>
         `review what the analysis could not follow; if this is not a lock, write \`${isNotLock}\` above the acquire`,

@@ -3,7 +3,7 @@ import type { Location } from 'eslint-plugin-lockproof/project';
 import { widthOf } from '../../terminal.js';
 import type { Run } from '../run.js';
 
-const MAX_LINES = 6;
+const MAX_LINES = 8;
 const GUTTER = 6;
 /** The characters kept before the location when a long line is cut. */
 const LEAD = 20;

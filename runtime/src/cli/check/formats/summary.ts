@@ -22,7 +22,7 @@ export function printSummary(run: Run, separator: string): void {
   }
   const unreached = incomplete.find(({ reason }) => reason === 'unreachedAcquire');
   if (unreached)
-    terminal.say(`  → ${check.next.review(run.model.annotationFor(unreached.path, 'not-a-lock'))}`);
+    terminal.say(`  → ${check.next.dismiss(run.model.annotationFor(unreached.path, 'not-a-lock'))}`);
   if (baseline) {
     const { file, written, old, repaired } = baseline;
     if (written !== null) terminal.say(check.baselineWritten(file, written));

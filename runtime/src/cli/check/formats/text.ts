@@ -100,7 +100,10 @@ function formatUses(lock: Lock, run: Run): string[] {
 function formatReasons({ evidence, gaps, suppressed }: Lock, run: Run): string[] {
   const lines = [
     ...evidence.map(({ message }) => `· ${message}`),
-    ...gaps.map((gap) => `? ${formatPosition(gap)}: ${gap.message}`),
+    ...gaps.map(({ message }) => {
+      const places = gaps.filter((gap) => gap.message === message).map(formatPosition);
+      return `? ${[...new Set(places)].join(', ')}: ${message}`;
+    }),
     ...suppressed.map((each) => `! ${formatPosition(each)}: ${run.texts.check.disabledRule(each.rule)}`),
   ];
   return [...new Set(lines)].map((line) => paragraph(line, run));
