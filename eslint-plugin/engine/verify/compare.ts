@@ -46,11 +46,22 @@ export class PathComparison {
       // A check followed by a plain SET has no acquire to refuse.
       if (!fault && index < FIRST_FAULT_AFTER_WORK) continue;
       const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
-      if (!haveSameEffects(was, is) && !(index >= FIRST_FAULT_AFTER_WORK && isSparedRequest(was, is, alone)))
-        return 'effects';
+      if (haveSameEffects(was, is)) continue;
+      const isSpared =
+        index >= FIRST_FAULT_AFTER_WORK
+          ? isSparedRequest(was, is, alone)
+          : this.failsInNeedlessRelease(fault) && differsOnlyInFailure(was, is);
+      if (!isSpared) return 'effects';
     }
     const [first, second] = [before, after].map(runThreeRequests);
     return first && second && countHeld(first) !== countHeld(second) ? 'lockState' : null;
+  }
+
+  /** True if the acquire fails, and the old code then fails again in a release of the lock that it never had. */
+  private failsInNeedlessRelease(fault: Fault): boolean {
+    const { context, plan } = this.before;
+    const last = fault?.outage && execute(context, { ...plan, ...fault }).commands.at(-1);
+    return !!last && last.number > (fault.outage?.[0] ?? Infinity) && this.isChanged(last.site);
   }
 
   /** True inside a helper or wrapper whose call the fix adds or replaces. */
@@ -164,9 +175,15 @@ const holdSame = (before: Step | undefined, after: Step | undefined): boolean =>
 const haveSameEffects = (before: readonly Step[], after: readonly Step[]): boolean =>
   before.length === after.length && before.every(({ effect }, index) => effect === after[index]?.effect);
 
+const OUTAGE_ERROR = 'throw throws ‹unreachable›';
+
+/** The request now ends as its own error handler intended. */
+const differsOnlyInFailure = (before: readonly Step[], after: readonly Step[]): boolean =>
+  before.at(-1)?.effect === OUTAGE_ERROR && haveSameEffects(before.slice(0, -1), after.slice(0, -1));
+
 /** A request that failed only because its release found no server may now complete: the lock expires by itself. */
 const isSparedRequest = (before: readonly Step[], after: readonly Step[], alone: readonly Step[]): boolean =>
-  before.at(-1)?.effect === 'throw throws ‹unreachable›' &&
+  before.at(-1)?.effect === OUTAGE_ERROR &&
   haveSameEffects(before.slice(0, -1), after.slice(0, before.length - 1)) &&
   haveSameEffects(after, alone);
 

@@ -378,6 +378,15 @@ export function run(jobs) {
     expect(text).toContain('await releaseLease(lease)\n    ;[id].forEach(done)');
   });
 
+  test('skips the release after a failed acquire, whose error the handler has dealt with', async () => {
+    const { 'run.ts': text } = await fixAll({
+      'run.ts': local()
+        .replace(/(if \(!\(await.*)\n {2}try \{/, 'try {\n    $1')
+        .replace('} finally', "} catch {\n    return 'failed';\n  } finally"),
+    });
+    expect(text).toContain('if (isLocked) await releaseLease(redis, key, token');
+  });
+
   test('can be withLock', async () => {
     const { files, applied } = await fixProject({ 'run.ts': local() }, true);
     expect(applied).toMatchObject([{ id: 'useWithLock', kind: 'unsafe' }]);
@@ -540,6 +549,7 @@ onShutdown(releaseLock);
       },
       'next acquire of this process',
     ]),
+    ['compiled output', { 'run.ts': `${local()}//# sourceMappingURL=run.js.map\n` }, 'generator'],
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],
     [

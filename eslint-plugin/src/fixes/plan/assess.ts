@@ -13,8 +13,12 @@ import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft, type Span } from './draft.js';
 import { createVerifiers } from './verify.js';
 
-const GENERATED_HEADER = /@generated\b|\bDO NOT EDIT\b/;
 const MAX_HEADER_CHARS = 500;
+
+/** Generators mark the header, and compilers append a link to the source map. */
+const isGeneratorOutput = (text: string): boolean =>
+  /@generated\b|\bDO NOT EDIT\b/.test(text.slice(0, MAX_HEADER_CHARS)) ||
+  /^\/\/# sourceMappingURL=/m.test(text);
 
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
 export function assessDraft(request: FixRequest, draft: Draft, verify: boolean): Rewrite {
@@ -22,8 +26,7 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
   const files = applyDraft(file, draft);
   const caveats = [...(draft.caveats ?? []), ...(verify ? verifyDraft(request, draft, files) : [])];
   for (const { path, before } of files)
-    if (GENERATED_HEADER.test(before.slice(0, MAX_HEADER_CHARS)))
-      caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
+    if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed') caveats.push({ change: 'unconfirmed' });
   const changes = new Map(
@@ -35,9 +38,16 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
     title: SUGGESTIONS[draft.title],
     files,
     changes: [...changes.values()],
-    notes: [...new Set(draft.mocks)].map((path) => withLocation(MOCK_NOTE, file, { path, range: [0, 0] })),
+    notes: describeMocks([...new Set(draft.mocks)]),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
+}
+
+function describeMocks(paths: readonly string[]): Text[] {
+  const names = paths.map((path) => basename(path));
+  return names.length > 0
+    ? [{ en: `${MOCK_NOTE.en} (${names.join(', ')})`, zh: `${MOCK_NOTE.zh}（${names.join('、')}）` }]
+    : [];
 }
 
 const readText = (file: OpenFile, path: string): string =>
