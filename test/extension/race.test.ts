@@ -6,7 +6,7 @@ import { FixRequest, RaceRequest } from '../../extension/src/protocol/messages.j
 import { LanguageServer } from './support/language-server.js';
 import type { OpenDocument } from './support/open-document.js';
 import { createProject, wrongLock, type Project } from './support/project.js';
-import { FINISH, REDIS, START } from './support/samples.js';
+import { COMPARE_AND_DELETE, FINISH, REDIS, START } from './support/samples.js';
 import { createWorkspace } from './support/workspace.js';
 
 let project: Project;
@@ -133,6 +133,20 @@ it('takes the acquire and its TTL from another file', async () => {
     uri: uriOf('start.js'),
     range: { start: { line: 2 } },
   });
+});
+
+it('names the guarded release, not a general delete method beside it', async () => {
+  const text = `${REDIS}export class Store {
+  async del(key) { await redis.del(key); }
+  async acquireLock(key) { return (await redis.set(key, '1', 'EX', 9, 'NX')) === 'OK'; }
+  async releaseLock(key) { return (await redis.eval("${COMPARE_AND_DELETE}", 1, key, '1')) === 1; }
+}`;
+  const document = await createWorkspace(server).open('store.js', text);
+  const release = document.rangeOf('redis.eval(').start;
+  expect(await document.diagnostics()).toMatchObject([
+    { relatedInformation: [{ location: { range: { start: release } } }] },
+  ]);
+  expect((await raceAt(document, 'redis.set('))?.steps.at(-1)?.range?.start).toEqual(release);
 });
 
 it('shows the GET of a release that compares in the client', async () => {

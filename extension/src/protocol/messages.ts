@@ -22,7 +22,7 @@ export interface InitializationOptions {
   readonly drawsRace?: boolean;
 }
 
-export type DocumentState =
+type DocumentState =
   | 'clean'
   | 'findings'
   /** No finding here, but the analysis has a gap, or one of the file's locks is undecided, suppressed or wrong elsewhere. */

@@ -1,7 +1,7 @@
 /** Small programs whose locks span files. */
 export const REDIS = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
 
-const COMPARE_AND_DELETE =
+export const COMPARE_AND_DELETE =
   "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
 /** One file acquires, and another deletes the key. */
