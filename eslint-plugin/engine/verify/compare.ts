@@ -60,8 +60,9 @@ export class PathComparison {
   /** True if the acquire fails, and the old code then fails again in a release of the lock that it never had. */
   private failsInNeedlessRelease(fault: Fault): boolean {
     const { context, plan } = this.before;
-    const last = fault?.outage && execute(context, { ...plan, ...fault }).commands.at(-1);
-    return !!last && last.number > (fault.outage?.[0] ?? Infinity) && this.isChanged(last.site);
+    if (!fault?.outage) return false;
+    const last = execute(context, { ...plan, ...fault }).commands.at(-1);
+    return !!last && last.number > fault.outage[0] && this.isChanged(last.site);
   }
 
   /** True inside a helper or wrapper whose call the fix adds or replaces. */

@@ -53,7 +53,7 @@ function describeMocks(paths: readonly string[]): Text[] {
 const readText = (file: OpenFile, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
 
-export function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
+function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
   const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
     const before = readText(file, path);
     const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));

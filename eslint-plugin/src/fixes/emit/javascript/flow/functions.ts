@@ -42,7 +42,7 @@ export function asParameter(
   return index < 0 ? null : { fn, index, variable };
 }
 
-export const returnsOf = (fn: FunctionNode): TSESTree.ReturnStatement[] =>
+const returnsOf = (fn: FunctionNode): TSESTree.ReturnStatement[] =>
   nodesIn(fn.body)
     .filter((node) => node.type === 'ReturnStatement')
     .filter((node) => functionOf(node) === fn);

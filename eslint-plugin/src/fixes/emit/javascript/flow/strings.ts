@@ -84,7 +84,7 @@ function listElements(list: Node, stack: CallStack): Source[] | null {
   if (list.type === 'ArrayExpression')
     return list.elements.flatMap((node) => {
       if (!node) return [];
-      return (node.type === 'SpreadElement' && listElements(node.argument, stack)) || { node, stack };
+      return (node.type === 'SpreadElement' ? listElements(node.argument, stack) : null) ?? { node, stack };
     });
   const rest = bindingOf(list)?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;

@@ -7,8 +7,6 @@ import { freeName, isVisible } from './names.js';
 import { syntaxOf } from './syntax.js';
 import type { ImportEdit } from './text.js';
 
-export type { ImportEdit };
-
 export interface ImportRequest {
   source: string;
   names: readonly string[];

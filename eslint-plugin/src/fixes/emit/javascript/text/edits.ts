@@ -44,7 +44,7 @@ function render(at: Node, code: string): string {
 export const quote = (at: Node, text: string): string =>
   styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
 
-export const fitsLine = (at: Node, code: string): boolean =>
+const fitsLine = (at: Node, code: string): boolean =>
   !code.includes(BREAK) && indentOf(at).length + code.length <= widthOf(sourceOf(at));
 
 export function ifStatement(at: Node, test: string, then: string): string {
