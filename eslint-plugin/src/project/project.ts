@@ -7,6 +7,7 @@ import type { Declined, Fix } from '../fixes/result.js';
 import { REASONS } from '../fixes/texts.js';
 import { groupBy } from '../groups.js';
 import installFolder from '../install-folder.cjs';
+import { once } from '../once.js';
 import { presetRules, presetSettings } from '../presets.js';
 import type { LockRace } from '../race.js';
 import { readSettings, type LockproofSettings } from '../settings.js';
@@ -51,6 +52,10 @@ export interface RequestOptions {
 }
 
 type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
+
+const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
+  groupBy(reports, ({ report }) => report.range[0]),
+);
 
 function declineFix({ path }: FindingId, error?: Error): Declined {
   const reason = languageOfFile(path) === 'lua' ? 'callersToken' : 'largerEdit';
@@ -169,10 +174,9 @@ export class Project {
       attempt(() => {
         const file = this.model.open(path);
         if (!file) return undefined;
-        const found = listReports(this.requestFor(path), file).find(
-          ({ report, isDisabled }) =>
-            !isDisabled && report.messageId === messageId && report.range[0] === range[0],
-        );
+        const found = indexByOffset(listReports(this.requestFor(path), file))
+          .get(range[0])
+          ?.find(({ report, isDisabled }) => !isDisabled && report.messageId === messageId);
         return found && compute({ ...found.report, file });
       }),
     );

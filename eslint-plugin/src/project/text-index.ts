@@ -29,7 +29,8 @@ export class TextIndex {
   /** New or changed files, which every search scans. */
   private readonly pending = new Set<string>();
 
-  private readonly bundles = new Set<string>();
+  /** For each large file that was read, whether it is generated. */
+  private readonly bundles = new Map<string, boolean>();
 
   private scans = 0;
 
@@ -96,11 +97,11 @@ export class TextIndex {
   }
 
   private read(path: string): string {
-    if (this.bundles.has(path)) return '';
+    if (this.bundles.get(path)) return '';
     const text = textOf(this.store.peek(path)) ?? '';
-    if (text.length <= MAX_GENERATED_CHARS || !isGenerated(path, text)) return text;
-    this.bundles.add(path);
-    return '';
+    if (text.length > MAX_GENERATED_CHARS && !this.bundles.has(path))
+      this.bundles.set(path, isGenerated(path, text));
+    return this.bundles.get(path) ? '' : text;
   }
 }
 
