@@ -62,7 +62,11 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
     },
   },
   check({ sourceCode, filename, locks, options, report }) {
-    const wrongUnits = orderingProblems(locks, 'wrongUnit');
+    const wrongUnits = orderingProblems(locks, 'wrongUnit').filter(
+      ({ node, finding }) =>
+        finding.details?.msPerUnit === 1 ||
+        !isJavaDuration(sourceCode.getText(node), sourceCode.text, filename),
+    );
     for (const problem of wrongUnits)
       report({
         ...problem,
@@ -111,6 +115,11 @@ function listConstantTtls(locks: Locks) {
 /** A TTL that is configured elsewhere is reported at the acquire, whose text does not show it. */
 const quoteTtl = (text: string, { site, keyState: { acquire, ttl } }: Finding): string =>
   quote(acquire.callStack.includes(site) && ttl?.value.kind === 'constant' ? String(ttl.value.value) : text);
+
+/** Java cannot pass a `Duration` as a number of seconds. A trace that does has entered the wrong overload of another file. */
+const isJavaDuration = (ttl: string, text: string, filename: string): boolean =>
+  filename.endsWith('.java') &&
+  (ttl.startsWith('Duration.') || [...text.matchAll(/\bDuration\s+(\w+)/g)].some(([, name]) => name === ttl));
 
 /** By their length in milliseconds. */
 const SMALL_UNITS: ReadonlyMap<number, Text> = new Map([

@@ -171,3 +171,25 @@ test('Go: a clean-up that reads one of its keys compares no owner', () => {
   }`;
   expect(ids(lintGo(body))).toEqual([]);
 });
+
+test.each([
+  ['Duration TTL = Duration.ofSeconds(300)', []],
+  ['long TTL = 300000', ['wrongUnit']],
+])('Java: an overloaded helper of another file is given %s', (ttl, expected) => {
+  const helper = `import org.redisson.api.*;
+  public class RedisLocks {
+    RedissonClient redisson;
+    public void run(String key, long seconds, Runnable work) {
+      RLock lock = redisson.getLock(key);
+      lock.lock(seconds, TimeUnit.SECONDS);
+      try { work.run(); } finally { lock.unlock(); }
+    }
+    public void run(String key, Duration ttl, Runnable work) { run(key, ttl.getSeconds(), work); }
+  }`;
+  const job = `class Job {
+    static final ${ttl};
+    RedisLocks locks;
+    void nightly() { locks.run("nightly:lock", TTL, () -> reports.build()); }
+  }`;
+  expect(ids(lintJava(job, { beside: { 'order/RedisLocks.java': helper } }))).toEqual(expected);
+});
