@@ -78,7 +78,7 @@ export function releaserName({ command }: KeyUse): string {
   return names.find((name) => !isGenericName(name)) ?? names[0] ?? '';
 }
 
-export const hasLockPart = (key: Value): boolean =>
+const hasLockPart = (key: Value): boolean =>
   leavesOf(key).some((leaf) =>
     leaf.kind === 'constant'
       ? namesLockKey(String(leaf.value))

@@ -28,9 +28,6 @@ const LEASE_METHODS: ReadonlyMap<string, RuntimeOp> = new Map([
   ['renew', 'renewLease'],
 ]);
 
-const OPS: ReadonlySet<string> = new Set(EXPORTS.values());
-export const isRuntimeCall = ({ op }: RedisCommand): boolean => OPS.has(op);
-
 interface RuntimeCall {
   op: RuntimeOp;
   /** For a lease, the key of the call that acquired it. */

@@ -3,7 +3,7 @@ import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
 import { setUp } from '../project/support.js';
 
-export const IMPORTS = `import { randomUUID } from 'node:crypto';
+const IMPORTS = `import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 import Redlock from 'redlock';
 import { createLocks } from 'lockproof';

@@ -41,7 +41,7 @@ const stored = (value: Value = NULL): Value =>
     ? concat([value, constant('')])
     : unwrapTemplate(value);
 
-export interface SetOptions {
+interface SetOptions {
   condition: 'nx' | 'xx' | null;
   /** IFEQ: only if this is stored. */
   expected: Value | null;
