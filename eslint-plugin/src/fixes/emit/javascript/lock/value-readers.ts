@@ -2,6 +2,8 @@
  * Finds the readers of a lock by its value rather than its key. Code that compares a reply with the stored constant depends on
  * the lock unless its key is visibly another one, however that key is built.
  */
+import { groupBy } from '../../../../groups.js';
+import { once } from '../../../../once.js';
 import { escapeRegExp, matchesGlob } from '../../../../regexp.js';
 import { calleeName, unwrap } from '../../../../syntax/ast.js';
 import { resolve } from '../../../../syntax/values.js';
@@ -47,9 +49,20 @@ function findComparedLiterals(from: Node, text: string): Node[] {
   const test = (code: string): boolean => comparison.test(code) && /\bawait\b/.test(code);
   return searchFiles(from, text, { id: `compares ${text}`, test })
     .flatMap((path) => openProgram(from, path) ?? [])
-    .flatMap(nodesIn)
-    .filter((node) => node.type === 'Literal' && node.value === text);
+    .flatMap((program) => literalsIn(program).get(text) ?? []);
 }
+
+/** A file's literals by value. The arguments of Redis commands are left out, because they reach no comparison. */
+const literalsIn = once((program: Node) => {
+  const { commandOf } = fileOf(program).facts();
+  const isSent = ({ parent }: Node): boolean => parent?.type === 'CallExpression' && commandOf.has(parent);
+  return groupBy(
+    nodesIn(program)
+      .filter((node) => node.type === 'Literal')
+      .filter((node) => !isSent(node)),
+    ({ value }) => value,
+  );
+});
 
 /** Heuristic for stores that cannot be identified. */
 const READS_STORE = /^(?:get|read|fetch|load|peek)(?:Async|Value|Key|Cache|String)?$/;
