@@ -133,6 +133,10 @@ export const CHANGES = {
     en: 'Results, side effects or error handling may differ',
     zh: '返回值、副作用或错误处理可能改变',
   },
+  bypassKeepsLock: {
+    en: "A request that skips the acquire no longer clears another holder's lock",
+    zh: '跳过加锁的请求不会再清除其他持有者的锁',
+  },
   deletesAllKeys: {
     en: 'The call now deletes every key, not only the first',
     zh: '这次调用会删除所有键，而不只是第一个',

@@ -550,6 +550,24 @@ onShutdown(releaseLock);
       'next acquire of this process',
     ]),
     ['compiled output', { 'run.ts': `${local()}//# sourceMappingURL=run.js.map\n` }, 'generator'],
+    [
+      'a forced request that skips the acquire',
+      { 'run.ts': local().replace('if (!(await', 'if (!force && !(await') },
+      'skips the acquire',
+    ],
+    [
+      'a forced request that skips the helper',
+      { 'locks.ts': LOCKS, 'run.ts': caller(USUAL.replace('(await lock', '(forceRestart || await lock')) },
+      'skips the acquire',
+    ],
+    [
+      'a helper that lets a forced request in',
+      {
+        'locks.ts': LOCKS.replace('  return (', '  if (options.force) return true;\n  return ('),
+        'run.ts': caller(USUAL),
+      },
+      'skips the acquire',
+    ],
     ['a counter on the key', beside('redis.incr(`job:lock:${id}`)'), 'other.ts:3'],
     ['a writer', beside("redis.set(`job:lock:${id}`, 'half', 'KEEPTTL')"), 'other.ts:3'],
     [

@@ -1,15 +1,14 @@
 /** The JavaScript and TypeScript side of the lock planner. */
 import type { Node } from '../../../../types.js';
 import { mayImportRuntime } from '../../../manifest.js';
-import { attempt, Obstacle, type Caveat, type Draft, type DraftEdit } from '../../../plan/draft.js';
+import { attempt, Obstacle, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
-import { findTestsOfValue } from '../../../plan/readers.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { outcomeAt } from '../flow/replies.js';
-import { evaluateString, keyPatternOf } from '../flow/strings.js';
-import { decline, fileOf, projectOf, textOf } from '../flow/workspace.js';
+import { decline, fileOf } from '../flow/workspace.js';
 import { withoutDeadCode } from '../text/dead-code.js';
+import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
 import { carryExisting, carryInField } from './existing.js';
 import { carryInHandle } from './handle.js';
@@ -17,11 +16,10 @@ import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
-import { isKeptPerProcess, sharesValue } from './shared-state.js';
+import { sharesValue } from './shared-state.js';
 import { Threading } from './threading.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
-import { constantValueOf } from './value-readers.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -101,30 +99,13 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
-    const plain = plan.changesValue && this.sites.find(({ use }) => overwritesHolder(use));
-    if (plain) decline('withoutNx', plain.call);
+    assertRaceRemoved(plan, this.sites);
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...plan.edits, ...rewritten];
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
     const mocks = sendsScript
       .flatMap(({ call }) => findMocks(call))
       .filter(({ hasEval, expectsDelete }) => !hasEval || expectsDelete);
-    const caveats: Caveat[] = [
-      ...plan.caveats,
-      ...mocks
-        .filter(({ isDirect }) => isDirect)
-        .map(({ path, hasEval }): Caveat => ({
-          change: hasEval ? 'testExpectsDelete' : 'mockNeedsEval',
-          at: { path, range: [0, 0] },
-        })),
-    ];
-    if (plan.changesValue) caveats.push(...this.sites.flatMap(({ use }) => listTestsOfValue(use)));
-    for (const [use, { text }] of plan.refs)
-      if (use.value && textOf(use.value) === text && needsToken(use) && isKeptPerProcess(use.value, use.key))
-        decline('sharedState', use.value);
-    if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
-    if (plan.changesValue && !projectOf(this.reported).isIndexComplete())
-      caveats.push({ change: 'partialSearch' });
     return {
       title:
         plan.changesValue || plan.signatures.length > 0
@@ -133,22 +114,12 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
             ? 'renewByToken'
             : 'releaseByToken',
       edits: withoutDeadCode([...imports, ...edits], plan.replaced),
-      caveats,
+      caveats: listCaveats(plan, this.sites, mocks),
       importsRuntime,
       signatures: plan.signatures,
       mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
     };
   }
-}
-
-/** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
-const overwritesHolder = ({ role, command: { op, options } }: Use): boolean =>
-  role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
-
-function listTestsOfValue({ role, call, key, value }: Use): Caveat[] {
-  const text = role === 'acquire' && value && constantValueOf(value);
-  const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(key)), text) : [];
-  return tests.map((at) => ({ change: 'testExpectsValue', at }));
 }
 
 /** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
