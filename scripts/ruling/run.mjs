@@ -74,7 +74,10 @@ for (const line of added) console.log(`new: ${line}`);
 for (const line of gone) console.log(`gone: ${line}`);
 if (process.argv.includes('--write')) {
   const lines = [...found].sort().map((line) => `${line} — ${judged.get(line) ?? 'unjudged'}`);
-  writeFileSync(LIST, `# Model-labelled. package file:line rule — right|wrong|unsure: reason\n${lines.join('\n')}\n`);
+  writeFileSync(
+    LIST,
+    `# Model-labelled. package file:line rule — right|wrong|unsure: reason\n${lines.join('\n')}\n`,
+  );
 }
 const count = (verdict) => [...found].filter((line) => judged.get(line)?.startsWith(verdict)).length;
 const unjudged = found.size - VERDICTS.reduce((sum, verdict) => sum + count(verdict), 0);

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { LOST_CHANNEL } from 'lockproof/events';
-import { lateReleaseTimeline, fromSection, runTimeline, type TimelineReport } from 'lockproof/testing';
+import { fromSection, lateReleaseTimeline, runTimeline, type TimelineReport } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
 import { ownRedis } from '../support/redis.js';

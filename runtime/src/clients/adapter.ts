@@ -47,11 +47,7 @@ export interface QuorumAdapter extends Connection {
 /** The property under which a custom client, such as `InMemoryRedis`, provides its adapter. */
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
-type SendScript = (
-  textOrSha: string,
-  keys: readonly string[],
-  args: readonly string[],
-) => Promise<unknown>;
+type SendScript = (textOrSha: string, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 
 export type Scripting = Record<'eval' | 'evalSha', SendScript>;
 

@@ -62,7 +62,7 @@ function findForeignReaders({ project }: OpenFile, pattern: string): Span[] {
   });
 }
 
-/** Tests that name the key or the lock's module, and expect the stored value in a SET or from a GET. */
+/** Tests that name the key or import the lock's module, and expect the stored value in a SET or from a GET. */
 export function findTestsOfValue({ project, path: own }: OpenFile, pattern: string, value: string): Span[] {
   const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
   const expectation = new RegExp(
@@ -74,11 +74,14 @@ export function findTestsOfValue({ project, path: own }: OpenFile, pattern: stri
     'i',
   );
   const filter = { id: `expects ${value}`, test: (text: string) => expectation.test(text) };
-  const moduleName = /([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own;
-  const clues = [moduleName, ...pattern.split('*').filter(isDistinctive)];
+  const moduleName = escapeRegExp(/([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own);
+  const importsModule = new RegExp(
+    `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
+  );
+  const parts = pattern.split('*').filter(isDistinctive);
   return project.filesContaining(value, filter).flatMap((path) => {
     const text = project.textOf(path) ?? '';
-    return project.isTest(path) && clues.some((clue) => text.includes(clue))
+    return project.isTest(path) && (importsModule.test(text) || parts.some((part) => text.includes(part)))
       ? pointAt(path, text.search(expectation))
       : [];
   });
