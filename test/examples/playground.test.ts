@@ -69,6 +69,8 @@ test('an order is placed once for each idempotency key', async () => {
 });
 
 test('1,000 orders, 50 in flight: the usual lock oversells, with Lockproof stock, orders and payments agree', async () => {
+  // A page draws its charts from the states that it has polled, so both pictured pages are open from the start.
+  const chinese = await openPage('zh-CN');
   const page = await openPage('en-US');
   const resumeUpdates = await freezeOnceRunning(page);
   await page.click('text=Start the sale');
@@ -86,9 +88,9 @@ test('1,000 orders, 50 in flight: the usual lock oversells, with Lockproof stock
   const faults = await page.textContent('#right p.faults');
   for (const fault of ['holder paused', 'Redis killed', 'network silent']) expect(faults).toContain(fault);
   expect(await page.textContent('output')).toBe('80');
-  // A later visitor sees the result.
-  const chinese = await openPage('zh-CN');
-  await chinese.locator('#right', { hasText: '库存、订单和付款完全一致' }).waitFor();
+  const lateVisitor = await openPage('zh-CN');
+  for (const other of [chinese, lateVisitor])
+    await other.locator('#right', { hasText: '库存、订单和付款完全一致' }).waitFor();
 
   await page.mouse.move(0, 0);
   await page.screenshot({ path: join(PICTURES, 'sale.png'), fullPage: true });
