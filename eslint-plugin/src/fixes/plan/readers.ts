@@ -6,6 +6,8 @@ import type { Span } from './draft.js';
 /** False for a bare id or word, which a program may also use for other things than the key. */
 export const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
 
+const distinctivePartsOf = (pattern: string): string[] => pattern.split('*').filter(isDistinctive);
+
 /** True if every key of the pattern `specific` is one of `general`. A hole stands for one segment, or for several holes. */
 export function covers(general: string, specific: string): boolean {
   if (!specific.startsWith(general.slice(0, Math.max(0, general.indexOf('*'))))) return false;
@@ -52,7 +54,7 @@ function findWiderScans({ project }: OpenFile, pattern: string): Span[] {
 
 /** Programs in other languages, such as PHP or shell, that spell the key and send a GET. */
 function findForeignReaders({ project }: OpenFile, pattern: string): Span[] {
-  const parts = pattern.split('*').filter(isDistinctive);
+  const parts = distinctivePartsOf(pattern);
   if (parts.length === 0) return [];
   const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`);
   return project.listForeignSources().flatMap((path) => {
@@ -78,7 +80,7 @@ export function findTestsOfValue({ project, path: own }: OpenFile, pattern: stri
   const importsModule = new RegExp(
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
-  const parts = pattern.split('*').filter(isDistinctive);
+  const parts = distinctivePartsOf(pattern);
   return project.filesContaining(value, filter).flatMap((path) => {
     const text = project.textOf(path) ?? '';
     return project.isTest(path) && (importsModule.test(text) || parts.some((part) => text.includes(part)))

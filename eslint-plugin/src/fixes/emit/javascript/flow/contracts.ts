@@ -3,7 +3,7 @@ import { escapeRegExp } from '../../../../regexp.js';
 import { classOf, functionName, isClass } from '../../../../syntax/ast.js';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../../../../types.js';
 import { valuesOf } from './definitions.js';
-import { memoizePerPlan, nodesIn, openProgram, searchFiles, textOf } from './workspace.js';
+import { memoizePerPlan, nodesIn, searchPrograms, textOf } from './workspace.js';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
 
@@ -28,11 +28,10 @@ export const soleImplementationOf: (contract: Contract) => ClassNode | null = me
   const name = contract.id?.name;
   if (!name) return null;
   const heritage = new RegExp(`\\b(?:extends|implements)\\s[^{]*\\b${escapeRegExp(name)}\\b`);
-  const [only = null, another] = searchFiles(contract, name, {
+  const [only = null, another] = searchPrograms(contract, name, {
     id: `inherits ${name}`,
     test: (text) => heritage.test(text),
   })
-    .flatMap((path) => openProgram(contract, path) ?? [])
     .flatMap(nodesIn)
     .filter(isClass)
     .filter((candidate) => listContracts(candidate).includes(contract));

@@ -53,7 +53,7 @@ class ReferenceSearch {
     if (this.visited.has(node)) return;
     this.visited.add(node);
     // An object that is passed to a call takes its members where no search by name can follow.
-    if (parent?.type === 'Property' && isForeignArgument(parent.parent)) this.references.add(node);
+    if (parent?.type === 'Property' && isForeignCall(parent.parent.parent)) this.references.add(node);
     if (parent?.type === 'VariableDeclarator' && parent.id.type === 'Identifier')
       this.followVariable(parent.id, parent.parent);
     else if (parent?.type === 'ExportSpecifier') this.search(node, propertyName(parent.exported));
@@ -131,8 +131,9 @@ const nodesByName = once((program: Node) =>
   }),
 );
 
-const isForeignArgument = ({ parent }: Node): boolean =>
-  isInvocation(parent) && !textOf(parent.callee).startsWith('Object.') && !targetOf(parent.callee);
+/** True for a call whose target is not in the project. The functions of `Object` do not count. */
+export const isForeignCall = (node: Node | undefined): node is Invocation =>
+  isInvocation(node) && !textOf(node.callee).startsWith('Object.') && !targetOf(node.callee);
 
 /** The member expression or local name through which a node reads an export or a property. */
 function accessOf(node: Node, name: string): Node | null {

@@ -96,6 +96,10 @@ export function searchFiles(from: Node, text: string, filter?: TextFilter): stri
   ];
 }
 
+/** The syntax trees of those files, without the ones that cannot be parsed. */
+export const searchPrograms = (from: Node, text: string, filter?: TextFilter): Node[] =>
+  searchFiles(from, text, filter).flatMap((path) => openProgram(from, path) ?? []);
+
 /** The node and everything below it, in source order. */
 export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): readonly Node[] => {
   const nodes: Node[] = [];

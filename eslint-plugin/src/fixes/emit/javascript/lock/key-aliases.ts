@@ -3,7 +3,7 @@ import { escapeRegExp } from '../../../../regexp.js';
 import { propertyName, stringValue } from '../../../../syntax/ast.js';
 import type { Node } from '../../../../types.js';
 import type { Part } from '../flow/strings.js';
-import { bindingOf, nodesIn, openProgram, projectOf, searchFiles, textOf } from '../flow/workspace.js';
+import { bindingOf, nodesIn, projectOf, searchFiles, searchPrograms, textOf } from '../flow/workspace.js';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
@@ -20,8 +20,7 @@ export const findClientPrefixes = (from: Node): string[] =>
 export function findOtherReads({ node }: Part): Node[] {
   const name = nameOfSource(node);
   if (!name) return [];
-  return searchFiles(node, name)
-    .flatMap((path) => openProgram(node, path) ?? [])
+  return searchPrograms(node, name)
     .flatMap(nodesIn)
     .filter((other) => other.type === node.type && !isDeclaration(other) && nameOfSource(other) === name);
 }

@@ -13,9 +13,9 @@ import type { FunctionNode, Node, TSESTree } from '../../../../types.js';
 import { isPublished } from '../../../manifest.js';
 import { Obstacle } from '../../../plan/draft.js';
 import { listContracts, listInterfaces, signaturesOf } from '../flow/contracts.js';
-import { targetOf, valuesOf } from '../flow/definitions.js';
-import { invocationOf, isInvocation } from '../flow/functions.js';
-import { callersOf, findCallers, moduleNameOf, referencesTo } from '../flow/references.js';
+import { valuesOf } from '../flow/definitions.js';
+import { invocationOf } from '../flow/functions.js';
+import { callersOf, findCallers, isForeignCall, moduleNameOf, referencesTo } from '../flow/references.js';
 import { isLogCall } from '../flow/trace.js';
 import {
   bindingOf,
@@ -23,10 +23,10 @@ import {
   fileOf,
   includesTests,
   nodesIn,
-  openProgram,
   projectOf,
   readsOf,
   searchFiles,
+  searchPrograms,
   sourceOf,
   spanOf,
   textOf,
@@ -110,8 +110,7 @@ function hasOtherImplementation(method: TSESTree.MethodDefinition): boolean {
   const contracts = listContracts(owner).flatMap(({ id }) => id?.name ?? []);
   if (!typeName || (contracts.length === 0 && !isUsedAsContract(typeName, method))) return false;
   const types = [typeName, ...contracts];
-  return searchFiles(method, name)
-    .flatMap((path) => openProgram(method, path) ?? [])
+  return searchPrograms(method, name)
     .flatMap(nodesIn)
     .some((node) => {
       if (node === method || propertyName(node) !== name) return false;
@@ -159,8 +158,7 @@ function findOutsideCaller(fn: FunctionNode): Node | null {
 /** The reads of variables that hold the function's whole module. */
 function listNamespaces(fn: FunctionNode): Node[] {
   const { path: home } = fileOf(fn);
-  return searchFiles(fn, moduleNameOf(home), BINDS_MODULE)
-    .flatMap((path) => openProgram(fn, path) ?? [])
+  return searchPrograms(fn, moduleNameOf(home), BINDS_MODULE)
     .flatMap(nodesIn)
     .flatMap((node) => {
       if (node.type === 'ImportNamespaceSpecifier') return node.local;
@@ -182,10 +180,5 @@ function losesMembers(object: Node): boolean {
   const parent = parentOf(wrapped(object));
   if (parent?.type === 'MemberExpression') return propertyName(parent) === null;
   const call = parent?.type === 'Property' ? parent.parent.parent : parent;
-  return (
-    isInvocation(call) &&
-    !isLogCall(call) &&
-    !targetOf(call.callee) &&
-    !textOf(call.callee).startsWith('Object.')
-  );
+  return isForeignCall(call) && !isLogCall(call);
 }

@@ -11,7 +11,7 @@ import type { CallExpression, Node } from '../../../../types.js';
 import { isEquality, otherOperand } from '../flow/replies.js';
 import { evaluateString, identityOf, keyPatternOf } from '../flow/strings.js';
 import { traceValue } from '../flow/trace.js';
-import { fileOf, nodesIn, openProgram, searchFiles, sourceOf, textOf } from '../flow/workspace.js';
+import { fileOf, nodesIn, searchPrograms, sourceOf, textOf } from '../flow/workspace.js';
 import { listSpellings } from './key-spellings.js';
 
 /** The text that an acquire stores; null unless it is a constant. */
@@ -47,9 +47,9 @@ function findComparedLiterals(from: Node, text: string): Node[] {
     `(?:\\)|(?<![.\\w$])[\\w$]+)\\s*[=!]==?\\s*${quoted}|${quoted}\\s*[=!]=|case ${quoted}`,
   );
   const test = (code: string): boolean => comparison.test(code) && /\bawait\b/.test(code);
-  return searchFiles(from, text, { id: `compares ${text}`, test })
-    .flatMap((path) => openProgram(from, path) ?? [])
-    .flatMap((program) => literalsIn(program).get(text) ?? []);
+  return searchPrograms(from, text, { id: `compares ${text}`, test }).flatMap(
+    (program) => literalsIn(program).get(text) ?? [],
+  );
 }
 
 /** A file's literals by value. The arguments of Redis commands are left out, because they reach no comparison. */
