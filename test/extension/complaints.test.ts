@@ -267,9 +267,9 @@ const fixAll = (document: OpenDocument, only = 'source.fixAll.lockproof') =>
   document.codeActions(document.rangeOf(''), [only]);
 
 /** Fix on save can time out on a busy machine, so this retries. */
-async function saveUntilFixed(document: OpenDocument, only?: string) {
+async function saveUntilFixed(document: OpenDocument) {
   const actions: CodeAction[] = [];
-  await until('the save repairs', async () => actions.push(...(await fixAll(document, only))) > 0);
+  await until('the save repairs', async () => actions.push(...(await fixAll(document))) > 0);
   const [action] = actions;
   if (!action) throw new Error('there is no action');
   return action;
@@ -280,7 +280,7 @@ it('repairs a file in one save, and changes no line that was right', async () =>
   const server = await start();
   const document = await openLock(server);
   await document.diagnostics();
-  await saveUntilFixed(document, 'source.fixAll');
+  expect(await fixAll(document, 'source.fixAll')).toEqual([]);
   expect(await fixAll(document, 'source.fixAll.eslint')).toEqual([]);
   await document.apply(await saveUntilFixed(document));
   expect(document.text).toBe(repairedLock);

@@ -3,6 +3,7 @@ import { commands, l10n, window, type ExtensionContext } from 'vscode';
 import { LOCKPROOF } from '../protocol/names.js';
 import { registerCommands } from './commands.js';
 import { Findings } from './findings.js';
+import { fixOnSave } from './fix-on-save.js';
 import { RacePanel } from './race/panel.js';
 import { WorkspaceScan } from './scan/scan.js';
 import { Server } from './server.js';
@@ -21,6 +22,7 @@ export function activate(context: ExtensionContext): void {
     scan,
     server.onDidGiveUp(askToRestart),
     ...registerCommands(context, log, server, scan),
+    fixOnSave(server),
     new RacePanel(server),
     ...showStatus(server, findings),
   );

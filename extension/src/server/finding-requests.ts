@@ -3,7 +3,6 @@ import { posix } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   CancellationTokenSource,
-  CodeActionKind,
   CodeActionTriggerKind,
   Range,
   type CancellationToken,
@@ -14,7 +13,13 @@ import { FixRequest, RaceRequest } from '../protocol/messages.js';
 import { EXPLAIN, FIX_ALL } from '../protocol/names.js';
 import type { AnalysisThread } from './analysis/thread.js';
 import type { Explanation, Offers } from './analysis/types.js';
-import { asksFor, editActions, listQuickFixes, toAction } from './answers/code-actions.js';
+import {
+  asksForFixAll,
+  asksForQuickFixes,
+  editActions,
+  listQuickFixes,
+  toAction,
+} from './answers/code-actions.js';
 import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
 import { createHover } from './answers/hover.js';
 import type { Report } from './reports.js';
@@ -63,11 +68,11 @@ export function handleFindingRequests(services: Services): void {
     return offers?.fixes[0] ? toAction(uri, offers.fixes[0], window, true) : null;
   });
 
-  connection.onCodeAction(async ({ textDocument: { uri }, range, context: { only, triggerKind } }, token) => {
-    const fixFile = triggerKind === CodeActionTriggerKind.Invoked ? fixAll : fixOnSave;
+  connection.onCodeAction(async ({ textDocument: { uri }, range, context }, token) => {
+    const fixFile = context.triggerKind === CodeActionTriggerKind.Invoked ? fixAll : fixOnSave;
     return [
-      ...(asksFor(CodeActionKind.QuickFix, only) ? await planQuickFixes(services, uri, range, token) : []),
-      ...(asksFor(FIX_ALL, only) ? await fixFile(services, uri, token) : []),
+      ...(asksForQuickFixes(context) ? await planQuickFixes(services, uri, range, token) : []),
+      ...(asksForFixAll(uri, context) ? await fixFile(services, uri, token) : []),
     ];
   });
   // Some clients resolve every action that has no edit.

@@ -1,26 +1,41 @@
 /** Turns planned fixes into code actions. Each carries its edit or a command, so resolving one has nothing left to do. */
 import {
   CodeActionKind,
+  CodeActionTriggerKind,
   Range,
   type CodeAction,
+  type CodeActionContext,
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { EXPLAIN, SHOW_RACE } from '../../protocol/names.js';
+import { EXPLAIN, FIX_ALL, SHOW_RACE } from '../../protocol/names.js';
 import type { EditOffer, Offers } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
 import { toDiagnostic } from './diagnostics.js';
 
 type Client = Pick<Window, 'isExtension' | 'language'>;
+type Request = Pick<CodeActionContext, 'only' | 'triggerKind'>;
 
 const START = Range.create(0, 0, 0, 0);
 
-/** Kinds form a tree: `source` includes `source.fixAll`. A request without kinds gets quick fixes. */
-export const asksFor = (kind: string, only: readonly string[] | undefined): boolean =>
-  only
-    ? only.some((asked) => asked === '' || kind === asked || kind.startsWith(`${asked}.`))
-    : kind === CodeActionKind.QuickFix;
+/** A request without kinds gets quick fixes. */
+export const asksForQuickFixes = ({ only }: Request): boolean =>
+  !only || only.includes(CodeActionKind.Empty) || only.includes(CodeActionKind.QuickFix);
+
+/**
+ * On save, an editor applies the edits of all providers that answer one request, although each was computed for the same text.
+ * So the request has to name our kind and no other source action, or come from a menu, where the user picks one action.
+ */
+export function asksForFixAll(uri: string, { only = [], triggerKind }: Request): boolean {
+  // VS Code marks the requests of a notebook's save as invoked too.
+  const isMenu = triggerKind === CodeActionTriggerKind.Invoked && !uri.startsWith('vscode-notebook-cell:');
+  const kinds = only.filter(
+    (kind) => kind === CodeActionKind.Empty || kind.split('.')[0] === CodeActionKind.Source,
+  );
+  const menus: string[] = isMenu ? [CodeActionKind.Empty, CodeActionKind.Source] : [];
+  return kinds.length > 0 && kinds.every((kind) => kind === FIX_ALL || menus.includes(kind));
+}
 
 /** Lists the fixes, then the race, then the disable comments. VS Code would move an action without a diagnostic to the end. */
 export function listQuickFixes(uri: string, offers: readonly Offers[], client: Client): CodeAction[] {

@@ -1,0 +1,43 @@
+/**
+ * VS Code drops `source.fixAll.lockproof` from `editor.codeActionsOnSave` if a wider kind, such as `source.fixAll`, is also set.
+ * The server does not answer the wider kind, so the fixes are applied here: after all code actions, and to the text they left.
+ */
+import {
+  languages,
+  TextDocumentSaveReason,
+  workspace,
+  type Disposable,
+  type TextDocument,
+  type TextEdit,
+} from 'vscode';
+import {
+  CodeAction,
+  CodeActionRequest,
+  CodeActionTriggerKind,
+  Range,
+  type LanguageClient,
+} from 'vscode-languageclient/node';
+import { FIX_ALL } from '../protocol/names.js';
+import { DOCUMENTS } from './language-client.js';
+import { isDroppedOnSave } from './save-actions.js';
+import type { Server } from './server.js';
+
+export const fixOnSave = (server: Server): Disposable =>
+  workspace.onWillSaveTextDocument((event) => {
+    const { document, reason } = event;
+    if (reason === TextDocumentSaveReason.AfterDelay || !server.client.isRunning()) return;
+    const setting = workspace.getConfiguration('editor', document).get('codeActionsOnSave');
+    const isExplicit = reason === TextDocumentSaveReason.Manual;
+    if (languages.match(DOCUMENTS, document) > 0 && isDroppedOnSave(setting, isExplicit))
+      event.waitUntil(requestEdits(server.client, document));
+  });
+
+async function requestEdits(client: LanguageClient, document: TextDocument): Promise<TextEdit[]> {
+  const actions = await client.sendRequest(CodeActionRequest.type, {
+    textDocument: client.code2ProtocolConverter.asTextDocumentIdentifier(document),
+    range: Range.create(0, 0, 0, 0),
+    context: { diagnostics: [], only: [FIX_ALL], triggerKind: CodeActionTriggerKind.Automatic },
+  });
+  const edit = actions?.find((action) => CodeAction.is(action))?.edit;
+  return edit ? (await client.protocol2CodeConverter.asWorkspaceEdit(edit)).get(document.uri) : [];
+}
