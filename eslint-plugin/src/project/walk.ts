@@ -84,6 +84,13 @@ export function listRepository(store: FileStore, root: string): Listing {
   return { sources, foreignSources, packages, isComplete };
 }
 
+export const mergeListings = (listings: readonly Listing[]): Listing => ({
+  sources: [...new Set(listings.flatMap(({ sources }) => sources))],
+  foreignSources: [...new Set(listings.flatMap(({ foreignSources }) => foreignSources))],
+  packages: [...new Set(listings.flatMap(({ packages }) => packages))],
+  isComplete: listings.every(({ isComplete }) => isComplete),
+});
+
 /** The innermost `.gitignore` with a matching pattern decides. */
 export const isIgnored = (matchers: readonly PathMatcher[], path: string): boolean =>
   matchers.reduce<boolean | null>((answer, match) => answer ?? match(path), null) ?? false;

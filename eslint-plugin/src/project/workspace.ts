@@ -1,5 +1,5 @@
 /** What is known of a project without parsing code: files, imports, configuration and the text index. */
-import { dirname, isAbsolute, join, sep } from 'node:path';
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { mayContainLock, maySetAndDelete, namesIn } from '../prefilter.js';
 import { isTestFile, type LockproofSettings } from '../settings.js';
 import { hasAnnotation } from './annotations.js';
@@ -10,7 +10,7 @@ import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
 import { FileStore } from './store.js';
 import { TextIndex, type TextFilter } from './text-index.js';
-import { findRepository, listRepository, type Listing } from './walk.js';
+import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
 
 const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
 
@@ -19,6 +19,8 @@ const POLL_INTERVAL_FACTOR = 20;
 
 export class Workspace {
   readonly root: string;
+  /** Innermost first. */
+  private readonly folders: readonly string[];
   readonly inputs = new Inputs();
   readonly store = new FileStore(this.inputs);
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
@@ -31,15 +33,20 @@ export class Workspace {
   private polledAt = performance.now();
   private pollDuration = 0;
 
-  constructor(root: string) {
+  /** @param folders an editor's workspace folders */
+  constructor(root: string, folders: readonly string[] = []) {
     this.root = root;
+    this.folders = folders.map((folder) => resolve(folder)).sort((a, b) => b.length - a.length);
   }
 
-  /** Lists the repository of a file. */
+  /** Lists the repository of a file, then the editor's folders and their repositories. */
   list(from: string): Listing {
     const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
-    if (repository === null) return NO_FILES;
-    return this.listings.get(repository, () => listRepository(this.store, repository));
+    if (this.folders.length === 0) return this.listFolder(repository);
+    return this.listings.get(`<with folders> ${repository ?? ''}`, () => {
+      const roots = new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))]);
+      return mergeListings([...roots].map((root) => this.listFolder(root)));
+    });
   }
 
   /** The source files in the repository of `from` that contain every needle. The first search builds the index. */
@@ -78,7 +85,8 @@ export class Workspace {
 
   /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
   isTest(path: string): boolean {
-    return isTestFile(path, path.startsWith(this.root + sep) ? this.root : (this.repositoryOf(path) ?? ''));
+    const root = this.rootOf(path);
+    return isTestFile(path, path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? ''));
   }
 
   invalidate(path?: string): void {
@@ -96,7 +104,21 @@ export class Workspace {
     this.pollDuration = this.polledAt - now;
   }
 
+  private listFolder(folder: string | null): Listing {
+    return folder === null ? NO_FILES : this.listings.get(folder, () => listRepository(this.store, folder));
+  }
+
+  /** A folder is listed apart from its repository, whose `.gitignore` may exclude it. The home folder has neither. */
+  private rootsOf(folder: string): string[] {
+    const repository = this.repositoryOf(join(folder, CONFIG_FILE));
+    return repository === null ? [] : [repository, folder];
+  }
+
+  private rootOf(path: string): string {
+    return this.folders.find((folder) => path.startsWith(folder + sep)) ?? this.root;
+  }
+
   private repositoryOf(path: string): string | null {
-    return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.root));
+    return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.rootOf(path)));
   }
 }

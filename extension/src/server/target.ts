@@ -36,11 +36,14 @@ export async function resolveTarget(
   if (isInstalled(path.slice(root.length))) return { skipped: texts.installedPackage };
   const eslint = settings.useEslintConfig ? await window.eslintLevelsOf(path, isExact) : null;
   if (eslint === 'ignored') return { skipped: texts.ignoredByEslint };
-  return { path, scope: { root, language, ...configure(settings, eslint) } };
+  return {
+    path,
+    scope: { folders: folders.map((folder) => folder.path), language, ...configure(settings, eslint) },
+  };
 }
 
 /** Settings at their defaults are left out, so that they do not override `lockproof.config.json`. */
-function configure(settings: Settings, eslint: EslintLevels | null): Omit<Scope, 'language' | 'root'> {
+function configure(settings: Settings, eslint: EslintLevels | null): Omit<Scope, 'folders' | 'language'> {
   const changed = changedSettings(settings);
   const shared = Object.entries(changed).filter(([name]) => SHARED.has(name));
   const onlyListedRules = eslint?.isLinted ?? false;

@@ -125,7 +125,7 @@ export async function run(key) {
 
 /** Analyses a sample in the target's language: most of the first analysis is spent loading and compiling code. */
 export async function warmUp(projects: Projects, { scope, path }: Target): Promise<void> {
-  const { project, options } = projects.open({ ...scope, root: __dirname });
+  const { project, options } = projects.open({ ...scope, folders: [] });
   const sample = join(__dirname, `sample${extname(path)}`);
   project.setText(sample, SAMPLE);
   await project.summarize(sample, options);

@@ -16,25 +16,20 @@ interface Targets {
 }
 
 interface Joined {
-  readonly id: string;
   readonly lock: Lock;
   readonly context: Context;
 }
 
-/** Each workspace folder has its own locks. */
+/** One key is one lock, even if its files are in folders with different settings. */
 async function joinLocks(projects: Projects, { targets }: Targets): Promise<Joined[]> {
-  const folders = new Map<string, { context: Context; summaries: FileSummary[] }>();
+  const summaries: FileSummary[] = [];
   for (const { scope, path } of targets) {
-    const context = projects.open(scope);
-    const folder = folders.get(scope.root) ?? { context, summaries: [] };
-    folders.set(scope.root, folder);
-    folder.summaries.push(await context.project.summarize(path, context.options));
+    const { project, options } = projects.open(scope);
+    summaries.push(await project.summarize(path, options));
   }
-  const joined: Joined[] = [];
-  for (const [root, { context, summaries }] of folders)
-    for (const lock of await context.project.locks(summaries, context.options))
-      joined.push({ id: `${root} ${lock.id}`, lock, context });
-  return joined;
+  if (!targets[0]) return [];
+  const context = projects.open(targets[0].scope);
+  return (await context.project.locks(summaries, context.options)).map((lock) => ({ lock, context }));
 }
 
 export async function listLocks(projects: Projects, targets: Targets): Promise<LockEntry[]> {
@@ -43,8 +38,8 @@ export async function listLocks(projects: Projects, targets: Targets): Promise<L
     .sort((a, b) => VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] || a.label.localeCompare(b.label));
 }
 
-function describeLock({ id, lock, context: { sources, scope } }: Joined): LockEntry {
-  const { confidence, ttlMs, findings } = lock;
+function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry {
+  const { id, confidence, ttlMs, findings } = lock;
   const listProblems = (use: Use): string[] =>
     findings
       .filter((finding) => [use, ...use.callStack].some((call) => overlaps(call, finding)))
@@ -78,7 +73,7 @@ export async function annotateLock(
   projects: Projects,
   params: AnnotateParams & Targets,
 ): Promise<TextDocumentEdit[]> {
-  const joined = (await joinLocks(projects, params)).find(({ id }) => id === params.lockId);
+  const joined = (await joinLocks(projects, params)).find(({ lock }) => lock.id === params.lockId);
   if (!joined) return [];
   const { uses } = joined.lock;
   const { sources } = joined.context;

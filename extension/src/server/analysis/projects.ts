@@ -1,4 +1,5 @@
 /** The thread's project models, one per scope, with the open buffers laid over each. */
+import { parse } from 'node:path';
 import { createProject, RULES, type Project, type RequestOptions } from 'eslint-plugin-lockproof/project';
 import { LOCKPROOF } from '../../protocol/names.js';
 import { editsOnlyProse, type ParsedText } from './comment-edit.js';
@@ -72,10 +73,11 @@ export class Projects {
     return program;
   }
 
-  #create({ root, language, preset, settings, rules, onlyListedRules }: Scope): Project {
+  #create({ folders, language, preset, settings, rules, onlyListedRules }: Scope): Project {
     const config = { settings, rules: { ...(onlyListedRules && ALL_OFF), ...rules } };
     const project = createProject({
-      root,
+      root: parse(__dirname).root,
+      folders,
       language,
       preset,
       configFor: () => config,

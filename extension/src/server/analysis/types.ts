@@ -8,7 +8,8 @@ import type { Language } from '../texts.js';
 
 /** Files with equal scopes share a project model and its caches. */
 export interface Scope extends HostConfig {
-  readonly root: string;
+  /** All workspace folders of the window. */
+  readonly folders: readonly string[];
   readonly language: Language;
   readonly preset: Preset | undefined;
   /** As in ESLint, rules that `rules` does not list are off. */

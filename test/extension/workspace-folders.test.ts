@@ -1,0 +1,61 @@
+/** All folders of a window, and the repositories around them, are one project. */
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import {
+  ScanRequest,
+  ScanUpdateNotification,
+  type ScanUpdate,
+} from '../../extension/src/protocol/messages.js';
+import { LanguageServer } from './support/language-server.js';
+import { FINISH, REDIS, START } from './support/samples.js';
+import { createProject } from './support/project.js';
+import { createWorkspace } from './support/workspace.js';
+
+const RESTOCK = `${REDIS}export async function restock(work) {
+  if (!(await redis.set('restock:lock', 'running', 'EX', 60, 'NX'))) return;
+  try { await work(); } finally { await redis.del('restock:lock'); }
+}
+`;
+const READER = `${REDIS}export const isRunning = async () => (await redis.get('restock:lock')) === 'running';\n`;
+
+async function openWindow(folders: string[], files: Record<string, string>) {
+  const project = createProject();
+  const server = await LanguageServer.start(
+    folders.map((name) => join(project.folder, name)),
+    { settings: (folder) => (folder?.endsWith('web') ? { clients: ['kv'] } : {}) },
+  );
+  onTestFinished(async () => void (await server.stop()));
+  const manifests = { 'jobs/package.json': '{}', 'web/package.json': '{}' };
+  return { server, ...createWorkspace(server, { ...manifests, ...files }, project) };
+}
+
+it.each<[string, string[], Record<string, string>]>([
+  ['another folder', ['jobs', 'web'], {}],
+  ['the repository around the folder', ['jobs'], { '.git/HEAD': '' }],
+  ['the repository around another folder', ['jobs', 'web/src'], { 'web/.git/HEAD': '' }],
+  ['a folder that the repository ignores', ['jobs', 'web'], { '.git/HEAD': '', '.gitignore': 'web' }],
+  ['the folder around a nested repository', ['.'], { 'jobs/.git/HEAD': '' }],
+])('applies no fix that breaks a reader in %s', async (_, folders, layout) => {
+  const files = { ...layout, 'jobs/restock.js': RESTOCK, 'web/status.js': READER, 'web/src/a.js': '' };
+  const { open, changeOnDisk } = await openWindow(folders, files);
+  const document = await open('jobs/restock.js');
+  expect(await document.diagnostics()).not.toEqual([]);
+  expect(await document.fixAll()).toEqual([]);
+  await changeOnDisk('web/status.js', '');
+  expect(await document.fixAll()).toHaveLength(1);
+});
+
+it('joins the halves of a lock in two folders with different settings', async () => {
+  const files = { 'jobs/start.js': START, 'web/finish.js': FINISH };
+  const { server, uriOf, open } = await openWindow(['jobs', 'web'], files);
+  const update = new Promise<ScanUpdate>((resolve) =>
+    server.connection.onNotification(ScanUpdateNotification.type, resolve),
+  );
+  await server.connection.sendRequest(ScanRequest.type, { uris: Object.keys(files).map(uriOf) });
+  expect((await update).locks).toMatchObject([
+    { label: 'job:lock:*', verdict: 'wrong', uses: [{ role: 'acquire' }, { role: 'release' }] },
+  ]);
+  expect(await (await open('web/finish.js')).diagnostics()).toMatchObject([
+    { code: 'lockproof/no-blind-release' },
+  ]);
+});
