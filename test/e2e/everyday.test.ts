@@ -80,7 +80,7 @@ it('repairs on save where the user wants that, and switches a rule off for a lin
   expect(await workbench.openQuickFixes(15, 11)).toContain('Show the race');
   await workbench.chooseQuickFix('Disable lockproof/no-blind-release for this line');
   await workbench.waitForProblems('lockproof', ['lockproof/require-unique-token']);
-  expect(await workbench.editorText()).toContain('// eslint-disable-next-line lockproof/no-blind-release');
+  expect(await workbench.editorText()).toContain('// lockproof-disable-next-line no-blind-release');
 });
 
 it('finds a wrong lock in the cell of a notebook', async () => {

@@ -83,7 +83,7 @@ describe('Lua', () => {
     expect(byHand?.title).toBe('Fix it by hand, because the callers have to pass the token');
     if (!disable) throw new Error('there is no action');
     await document.apply(disable);
-    expect(document.text.split('\n')[1]).toBe('-- eslint-disable-next-line lockproof/no-unguarded-script');
+    expect(document.text.split('\n')[1]).toBe('-- lockproof-disable-next-line no-unguarded-script');
     expect(await document.diagnostics()).toEqual([]);
   });
 

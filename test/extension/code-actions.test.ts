@@ -1,7 +1,8 @@
 /** Code actions and edits, without a server. */
 import type { Edit } from 'eslint-plugin-lockproof/project';
 import { describe, expect, it } from 'vitest';
-import { Range } from 'vscode-languageserver/node';
+import { CodeActionTriggerKind, Range } from 'vscode-languageserver/node';
+import { isDroppedOnSave } from '../../extension/src/client/save-actions.js';
 import {
   annotate,
   disableFile,
@@ -10,7 +11,12 @@ import {
 } from '../../extension/src/server/analysis/comments.js';
 import { editsBetween, mapRange } from '../../extension/src/server/analysis/edits.js';
 import type { EditorFinding, Offers } from '../../extension/src/server/analysis/types.js';
-import { asksFor, listQuickFixes, toAction } from '../../extension/src/server/answers/code-actions.js';
+import {
+  asksForFixAll,
+  asksForQuickFixes,
+  listQuickFixes,
+  toAction,
+} from '../../extension/src/server/answers/code-actions.js';
 import { findingsIn } from '../../extension/src/server/answers/diagnostics.js';
 
 const uri = 'file:///stock.ts';
@@ -82,15 +88,57 @@ describe('quick fixes', () => {
   });
 
   it.each([
-    [undefined, 'quickfix', true],
-    [undefined, 'source.fixAll.lockproof', false],
-    [['quickfix'], 'quickfix', true],
-    [[''], 'quickfix', true],
-    [['quickfix.other'], 'quickfix', false],
-    [['refactor', 'source'], 'source.fixAll.lockproof', true],
-    [['source.fixAll.eslint'], 'source.fixAll.lockproof', false],
-  ])('are selected by kind: %j includes %s: %s', (only, kind, expected) => {
-    expect(asksFor(kind, only)).toBe(expected);
+    [undefined, true],
+    [['quickfix'], true],
+    [[''], true],
+    [['quickfix.other'], false],
+    [['source'], false],
+  ])('are selected by kind: %j: %s', (only, expected) => {
+    expect(asksForQuickFixes({ ...(only && { only }) })).toBe(expected);
+  });
+});
+
+describe('all safe fixes', () => {
+  const { Automatic, Invoked } = CodeActionTriggerKind;
+  const own = 'source.fixAll.lockproof';
+
+  it.each([
+    [[own], [Automatic, Invoked, undefined]],
+    [
+      ['quickfix', own],
+      [Automatic, Invoked, undefined],
+    ],
+    [['refactor', 'source'], [Invoked]],
+    [undefined, []],
+    [['source.fixAll'], []],
+    [['source.fixAll.eslint'], []],
+    [['source.fixAll', own], []],
+    [[own, 'source.organizeImports'], []],
+  ])('answer the kinds %j for the triggers %j', (only, expected) => {
+    const triggers = [Automatic, Invoked, undefined].filter((triggerKind) =>
+      asksForFixAll(uri, { ...(only && { only }), ...(triggerKind && { triggerKind }) }),
+    );
+    expect(triggers).toEqual(expected);
+  });
+
+  it('have to be named for a notebook, whose save looks like a menu', () => {
+    expect(asksForFixAll('vscode-notebook-cell:/a.ipynb#1', { only: ['source'], triggerKind: Invoked })).toBe(
+      false,
+    );
+  });
+
+  it.each([
+    [{ 'source.fixAll': 'explicit', [own]: 'explicit' }, true, true],
+    [{ 'source.fixAll': 'explicit', [own]: 'explicit' }, false, false],
+    [{ source: true, [own]: 'always' }, false, true],
+    [['source.fixAll', own], true, true],
+    [{ 'source.fixAll': 'explicit' }, true, false],
+    [{ 'source.fixAll': 'explicit', [own]: 'never' }, true, false],
+    [{ 'source.fixAll': 'never', [own]: 'explicit' }, true, false],
+    [{ 'source.fixAll.eslint': 'explicit', [own]: 'explicit' }, true, false],
+    [null, true, false],
+  ])('are left to the extension by %j, explicit save %s: %s', (setting, isExplicit, expected) => {
+    expect(isDroppedOnSave(setting, isExplicit)).toBe(expected);
   });
 });
 
@@ -115,12 +163,30 @@ describe('directive comments', () => {
     ['a.go', 'a := `\ndel(k)`', null],
   ])('disable a line of %s: %j', (path, before, after) => {
     const span = spanIn(before, path);
-    expect(apply(before, disableLine(before, span, findCommentStyle(before, span)))).toBe(after);
+    expect(apply(before, disableLine(before, span, findCommentStyle(before, span), 'eslint'))).toBe(after);
+  });
+
+  const own = 'lockproof-disable-next-line';
+  it.each([
+    ['a.go', '\tdel(k)', `\t// ${own} no-blind-release\n\tdel(k)`],
+    ['a.js', `// ${own} a -- why\ndel(k)`, `// ${own} a, no-blind-release -- why\ndel(k)`],
+    ['a.js', `// ${next} no-x\ndel(k)`, `// ${own} no-blind-release\n// ${next} no-x\ndel(k)`],
+    ['a.js', `// ${own} a\n// @ts-ignore\ndel(k)`, `// ${own} a, no-blind-release\n// @ts-ignore\ndel(k)`],
+  ])('disable a line of %s without ESLint: %j', (path, before, after) => {
+    const span = spanIn(before, path);
+    expect(apply(before, disableLine(before, span, findCommentStyle(before, span), 'lockproof'))).toBe(after);
+  });
+
+  it('disable a Python file below its encoding', () => {
+    const text = '# -*- coding: gbk -*-\ndel(k)';
+    expect(apply(text, disableFile(text, spanIn(text, 'a.py'), 'lockproof'))).toBe(
+      '# -*- coding: gbk -*-\n# lockproof-disable no-blind-release\ndel(k)',
+    );
   });
 
   it.each(['', '#!/bin/x\n'])('disable a file, below %j', (top) => {
     const text = `${top}a\ndel(k)`;
-    expect(apply(text, disableFile(text, spanIn(text, 'a.js')))).toBe(
+    expect(apply(text, disableFile(text, spanIn(text, 'a.js'), 'eslint'))).toBe(
       `${top}/* eslint-disable ${rule} */\na\ndel(k)`,
     );
   });

@@ -10,10 +10,13 @@ import {
   type RuleOptions,
 } from '../define-rule.js';
 import { byHand, offerFix, SUGGESTIONS } from '../fixes/index.js';
+import { once } from '../once.js';
 import type { OpenFile } from '../open-file.js';
 import { pageOf } from '../page.js';
 import { optionsSchema } from '../project/config-schema.js';
 import { resolveRule } from '../project/config.js';
+import { readDirectives, type Comment } from '../project/directives.js';
+import { editsDisabledCode } from '../project/disabled-code.js';
 import { attempt } from '../project/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, localize, type Text } from '../text.js';
@@ -72,6 +75,13 @@ function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.
   return file ? { ...listeners, 'Program:exit': check } : { Chunk: check };
 }
 
+const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
+  readDirectives(text, ast.comments as Comment[], true),
+);
+
+const isEnabled = ({ name }: RuleDefinition, { sourceCode }: Rule.RuleContext, { range }: Message): boolean =>
+  !directivesOf(sourceCode).isDisabled(name, range);
+
 function checkCode(
   rule: RuleDefinition,
   context: Rule.RuleContext,
@@ -79,10 +89,13 @@ function checkCode(
   options: RuleOptions,
 ): object[] {
   return runRule(rule, file, options)
-    .filter((report) => meetsConfidence(report, file))
+    .filter((report) => meetsConfidence(report, file) && isEnabled(rule, context, report))
     .map((report) => {
       rememberReport(context.id, file, report);
-      const { reason, ...offer } = offerFix({ ...report, file }, rule.fix === 'fix');
+      const { reason, ...offer } = offerFix(
+        { ...report, file },
+        (fix) => rule.fix === 'fix' && !editsDisabledCode(file, fix),
+      );
       const data = { ...report.data, byHand: reason ? byHand(reason, rule.name) : '' };
       return {
         node: report.node,
@@ -93,10 +106,12 @@ function checkCode(
 }
 
 const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: keyof Text): object[] =>
-  runLuaRule(rule, context.sourceCode.text, context.filename).map((message) => {
-    const data = { ...message.data, byHand: byHand('callersToken', rule.name) };
-    return describe(rule, context, { ...message, data }, language);
-  });
+  runLuaRule(rule, context.sourceCode.text, context.filename)
+    .filter((message) => isEnabled(rule, context, message))
+    .map((message) => {
+      const data = { ...message.data, byHand: byHand('callersToken', rule.name) };
+      return describe(rule, context, { ...message, data }, language);
+    });
 
 /** English messages are reported by id; Chinese ones as literal text. */
 const describe = (

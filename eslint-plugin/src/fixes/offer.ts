@@ -13,13 +13,14 @@ interface Offer {
   readonly reason?: Declined;
 }
 
-export function offerFix(request: FixRequest, isFixable: boolean): Offer {
+/** @param mayApply false makes a suggestion of a safe fix */
+export function offerFix(request: FixRequest, mayApply: (fix: Rewrite) => boolean): Offer {
   const { fixes, language } = request.file.settings;
   if (fixes === 'none') return {};
   const planned = planFixes(request, { singleFile: true });
   const [best] = planned;
   if (best?.kind === 'declined') return { reason: best };
-  const automatic = isFixable && best?.kind === 'safe' ? best : null;
+  const automatic = best?.kind === 'safe' && mayApply(best) ? best : null;
   const suggest = planned.flatMap((fix) =>
     fix === automatic || fix.kind === 'declined' ? [] : toSuggestion(fix, language),
   );

@@ -13,6 +13,7 @@ import type { LockRace } from '../race.js';
 import { readSettings, type LockproofSettings } from '../settings.js';
 import type { Text } from '../text.js';
 import type { RuleEntries } from './config.js';
+import { respectDisableComments } from './disabled-code.js';
 import type { FileContent } from './encoding.js';
 import { attempt, CancelledError, Interruption } from './errors.js';
 import { joinLock, omitHelpers } from './join.js';
@@ -33,6 +34,8 @@ export interface HostConfig {
 
 export interface ProjectOptions {
   readonly root: string;
+  /** An editor's workspace folders. They count as one project: every search covers all of them, and their repositories. */
+  readonly folders?: readonly string[] | undefined;
   /** Overrides the preset of `lockproof.config.json`. */
   readonly preset?: Preset | undefined;
   readonly language?: keyof Text | undefined;
@@ -90,7 +93,7 @@ export class Project {
 
   constructor(options: ProjectOptions) {
     this.options = options;
-    this.workspace = new Workspace(resolve(options.root));
+    this.workspace = new Workspace(resolve(options.root), options.folders);
     this.model = new ProjectModel(this.workspace, {
       frontendFor: (language) => this.frontendFor(language),
       settingsFor: (path) => this.settingsFor(path),
@@ -125,13 +128,17 @@ export class Project {
 
   /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
   async planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
-    const fix = await this.plan(finding, options, (request) => planFix(request, options));
+    const fix = await this.plan(finding, options, (request) =>
+      respectDisableComments(request.file, planFix(request, options)),
+    );
     return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
   }
 
   /** The best fix, then its alternatives. */
   async planFixes(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<readonly Fix[]> {
-    const fixes = await this.plan(finding, options, (request) => planFixes(request, options));
+    const fixes = await this.plan(finding, options, (request) =>
+      planFixes(request, options).map((fix) => respectDisableComments(request.file, fix)),
+    );
     return !fixes || fixes instanceof Error ? [declineFix(finding, fixes)] : fixes;
   }
 

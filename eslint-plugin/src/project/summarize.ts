@@ -190,7 +190,7 @@ function runRules<Kind extends Message>(
   const { model, path } = request;
   const language = languageFor(request);
   const lines = new LineMap(text);
-  const directives = readDirectives(comments, lines);
+  const directives = readDirectives(text, comments);
   const layers = [...request.rules(), directives.rules];
   return RULE_DEFINITIONS.flatMap((rule) => {
     const { severity = 'off', options } = resolveRule(rule, layers);
@@ -209,8 +209,7 @@ function runRules<Kind extends Message>(
         outline: null,
         race: null,
       },
+      isDisabled: directives.isDisabled(rule.name, report.range),
     }));
-  })
-    .map((each) => ({ ...each, isDisabled: directives.isDisabled(each.finding) }))
-    .sort((a, b) => compareLocations(a.finding, b.finding));
+  }).sort((a, b) => compareLocations(a.finding, b.finding));
 }

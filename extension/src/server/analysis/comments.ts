@@ -1,6 +1,7 @@
-/** Edits that add a directive comment: `eslint-disable…` or `lockproof: …`. */
+/** Edits that add a directive comment: `lockproof-disable…`, `eslint-disable…` or `lockproof: …`. */
 import { languageOfFile, LANGUAGES, type Annotation, type Edit } from 'eslint-plugin-lockproof/project';
 import { extractScripts, isComponent } from '../../../../eslint-plugin/dist/project/parse/components.js';
+import { withoutPrefix } from '../../protocol/names.js';
 import { parseScript } from './parser.js';
 import type { Span } from './sources.js';
 
@@ -14,10 +15,15 @@ interface Node {
   readonly range: Span['range'];
 }
 
-/** Up to the end of the list of rules. */
-const DISABLE_NEXT_LINE = /^.*eslint-disable-next-line[ \t]+[\w@/-]+(?:[ \t]*,[ \t]*[\w@/-]+)*/;
+/** Whose disable comment to write. ESLint fails on a comment that names a rule which it has not loaded. */
+export type Tool = 'eslint' | 'lockproof';
+
+const RULE_LIST = String.raw`[ \t]+[\w@/-]+(?:[ \t]*,[ \t]*[\w@/-]+)*`;
+/** A comment line that has to stay next to the code below it. */
+const NEXT_LINE_DIRECTIVE = /^\s*(?:\/[/*]|#|--).*(?:-next-line|@ts-|-ignore|nolint|noinspection)/;
 const ANNOTATION = /(?<=(?:\/\/|#|\*)\s*lockproof:\s*)(?:not-a-lock|lock)(?![\w-])/;
 
+const nameFor = (tool: Tool, rule: string): string => (tool === 'eslint' ? rule : withoutPrefix(rule));
 const lineCommentOf = (path: string): string => LANGUAGES[languageOfFile(path) ?? 'javascript'].comment;
 const startOfLine = (text: string, offset: number): number =>
   offset > 0 ? text.lastIndexOf('\n', offset - 1) + 1 : 0;
@@ -56,23 +62,45 @@ function insertAbove(
   return insert(line, indent + open + content + close + lineBreakOf(text));
 }
 
-/** Adds a comment above the finding, or one more rule to the comment that is there. */
-export function disableLine(text: string, { rule, range }: RuleSpan, style: CommentStyle): Edit | null {
-  if (!style) return null;
-  const line = startOfLine(text, range[0]);
+/** The start of the directives that stand directly above a line; without any, the line itself. */
+function startOfDirectives(text: string, line: number): number {
   const above = startOfLine(text, line - 1);
-  const directive = DISABLE_NEXT_LINE.exec(text.slice(above, line))?.[0];
-  return directive
-    ? insert(above + directive.length, `, ${rule}`)
-    : insertAbove(text, line, style, `eslint-disable-next-line ${rule}`);
+  return NEXT_LINE_DIRECTIVE.test(text.slice(above, line)) ? startOfDirectives(text, above) : line;
 }
 
-/** Adds a comment at the top, below a hashbang. Null for a component, which starts with markup. */
-export function disableFile(text: string, { rule, path }: RuleSpan): Edit | null {
+/** Adds a comment above the finding, or one more rule to the comment that is there. */
+export function disableLine(
+  text: string,
+  { rule, range }: RuleSpan,
+  style: CommentStyle,
+  tool: Tool,
+): Edit | null {
+  if (!style) return null;
+  const line = startOfLine(text, range[0]);
+  const first = startOfDirectives(text, line);
+  // ESLint's comment has to be the last one. Ours reaches past the others.
+  const from = tool === 'eslint' ? startOfLine(text, line - 1) : Math.min(first, startOfLine(text, line - 1));
+  const directive = `${tool}-disable-next-line`;
+  const existing = new RegExp(directive + RULE_LIST).exec(text.slice(from, line));
+  return existing
+    ? insert(from + existing.index + existing[0].length, `, ${nameFor(tool, rule)}`)
+    : insertAbove(text, tool === 'eslint' ? line : first, style, `${directive} ${nameFor(tool, rule)}`);
+}
+
+/** Lines that count only at the very top: a hashbang and Python's encoding. */
+const PREAMBLE = /^(?:#![^\n]*\n)?(?:#[^\n]*coding[:=][^\n]*\n)?/;
+
+/** Adds a comment at the top. Null for a component, which starts with markup. */
+export function disableFile(text: string, { rule, path }: RuleSpan, tool: Tool): Edit | null {
   if (isComponent(path)) return null;
   const comment = lineCommentOf(path);
-  const style: CommentStyle = comment === '//' ? ['/* ', ' */'] : [`${comment} `, ''];
-  return insertAbove(text, /^#![^\n]*\n/.exec(text)?.[0].length ?? 0, style, `eslint-disable ${rule}`);
+  const style: CommentStyle = comment === '//' && tool === 'eslint' ? ['/* ', ' */'] : [`${comment} `, ''];
+  return insertAbove(
+    text,
+    PREAMBLE.exec(text)?.[0].length ?? 0,
+    style,
+    `${tool}-disable ${nameFor(tool, rule)}`,
+  );
 }
 
 /** Replaces the annotation on or above a command's line, or adds one. */
@@ -85,7 +113,5 @@ export function annotate(text: string, span: Span, annotation: Annotation): Edit
   if (existing)
     return { range: [start + existing.index, start + existing.index + existing[0].length], text: annotation };
   const style = findCommentStyle(text, span);
-  // Directives for the next line have to stay next to it.
-  const isDirective = /-next-line|@ts-|prettier-ignore|nolint/.test(previous);
-  return style && insertAbove(text, isDirective ? start : line, style, `lockproof: ${annotation}`);
+  return style && insertAbove(text, startOfDirectives(text, line), style, `lockproof: ${annotation}`);
 }

@@ -43,8 +43,9 @@ export async function listOffers(projects: Projects, target: FindingTarget): Pro
   const fixes = await project.planFixes(record, options);
   const withRuntime = fixes.some(inlinesScript) ? await offerRuntime(projects, target, described) : [];
   const text = sources.textOf(record.path);
-  const line = disableLine(text, record, findCommentStyle(text, record));
-  const file = disableFile(text, record);
+  const tool = target.scope.onlyListedRules ? 'eslint' : 'lockproof';
+  const line = disableLine(text, record, findCommentStyle(text, record), tool);
+  const file = disableFile(text, record, tool);
   return {
     finding,
     fixes: [...fixes.map((fix) => describeFix(context, described, fix)), ...withRuntime],

@@ -10,7 +10,7 @@ const OF_FILE = new RegExp(
   [
     String.raw`licen[sc]e|copyright|\(c\)|©|SPDX|rights reserved`,
     String.raw`@(?:file|overview|module|packageDocumentation|preserve|jsx|flow|format|ts-(?:no)?check|[\w-]+-environment)`,
-    String.raw`^\s*(?:eslint|oxlint|globals?\s|exported\s)`,
+    String.raw`^\s*(?:eslint|oxlint|lockproof-|globals?\s|exported\s)`,
   ].join('|'),
   'i',
 );
