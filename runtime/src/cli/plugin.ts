@@ -9,17 +9,23 @@ export const PLUGIN = 'eslint-plugin-lockproof';
 
 export type Model = typeof ProjectModule;
 
-/** Prefers the project's plugin, so that `check` and ESLint agree. An install from git has the plugin in a sibling folder. */
-export function findModel(texts: Texts): string {
-  for (const folder of [process.cwd(), packageFolder, join(packageFolder, '../eslint-plugin')]) {
+export interface Trust {
+  /** False with `--no-eslint-config`: then no code of the checked project may run. */
+  readonly trustsProject: boolean;
+}
+
+/** Prefers a trusted project's plugin, so that `check` and ESLint agree. An install from git has the plugin in a sibling folder. */
+export function findModel(texts: Texts, { trustsProject }: Trust): string {
+  const installation = [join(packageFolder, '../eslint-plugin'), packageFolder];
+  for (const folder of trustsProject ? [process.cwd(), ...installation] : installation) {
     const url = findPackage(`${PLUGIN}/project`, folder);
     if (url !== null) return url;
   }
   throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
 }
 
-export function loadModel(texts: Texts): Promise<Model> {
+export function loadModel(texts: Texts, trust: Trust = { trustsProject: true }): Promise<Model> {
   // From version 22, Node can keep the compiled analyser between runs, in its temporary folder.
   (process.getBuiltinModule('node:module') as { enableCompileCache?: () => void }).enableCompileCache?.();
-  return import(findModel(texts)) as Promise<Model>;
+  return import(findModel(texts, trust)) as Promise<Model>;
 }

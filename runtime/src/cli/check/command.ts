@@ -22,7 +22,7 @@ const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub
 export const command = defineCommand(FLAGS, async (given) => {
   const { paths, values, terminal } = given;
   const options = readOptions(paths, values, given.texts);
-  const model = await loadModel(given.texts);
+  const model = await loadModel(given.texts, options);
   const texts = ('lang' in values ? null : await findConfiguredTexts(model, options, given)) ?? given.texts;
   const call = { ...given, texts };
   assertWritable(model, options, texts);
@@ -42,11 +42,11 @@ export const command = defineCommand(FLAGS, async (given) => {
 /** Null unless the `language` setting of the working folder asks for Chinese. */
 async function findConfiguredTexts(
   model: Model,
-  { readsEslintConfig }: CheckOptions,
+  { trustsProject }: CheckOptions,
   { texts }: Session,
 ): Promise<Texts | null> {
   const path = resolve('index.js');
-  const { configs } = await readEslintConfigs(readsEslintConfig ? [path] : [], texts);
+  const { configs } = await readEslintConfigs(trustsProject ? [path] : [], texts);
   const project = model.createProject({ root: process.cwd(), configFor: () => configs.get(path) });
   return project.languageFor(path) === 'zh' ? (LANGUAGES['zh-CN'] ?? null) : null;
 }

@@ -1,6 +1,7 @@
 /** The flags of `lockproof check`. */
 import { availableParallelism } from 'node:os';
 import { Problem, type Call, type Options } from '../command.js';
+import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
@@ -31,7 +32,7 @@ export const FLAGS = {
 
 type Flags = Call<typeof FLAGS>['values'];
 
-export interface CheckOptions extends Pick<Flags, 'baseline' | 'gitlab' | 'sarif' | 'since'> {
+export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' | 'sarif' | 'since'> {
   readonly paths: readonly string[];
   readonly exclude: readonly string[];
   /** Undefined selects all languages. */
@@ -43,7 +44,6 @@ export interface CheckOptions extends Pick<Flags, 'baseline' | 'gitlab' | 'sarif
   readonly fix: 'write' | 'preview' | null;
   readonly unsafeFixes: boolean;
   readonly listsLocks: boolean;
-  readonly readsEslintConfig: boolean;
   readonly requiresBaseline: boolean;
   readonly threads: { readonly count: number; readonly isForced: boolean };
 }
@@ -75,7 +75,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     failOn: choose('fail-on', THRESHOLDS) ?? 'warning',
     unsafeFixes: flags['unsafe-fixes'] ?? false,
     listsLocks: flags.locks ?? false,
-    readsEslintConfig: !flags['no-eslint-config'],
+    trustsProject: !flags['no-eslint-config'],
     requiresBaseline: flags['require-baseline'] ?? false,
     threads: readThreads(flags.threads, texts),
   };

@@ -35,7 +35,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
-  const paths = options.readsEslintConfig
+  const paths = options.trustsProject
     ? [...selection.files, ...selection.unchanged].map(({ path }) => path)
     : [];
   const { configs, failures } = await readEslintConfigs(paths, texts);
@@ -48,7 +48,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const progress = new Progress(session);
   // Workers would not see the fixed texts.
   const threads = fix ? { count: 1, isForced: false } : options.threads;
-  const pool = { analyzer, progress, threads, modelUrl: findModel(texts) };
+  const pool = { analyzer, progress, threads, modelUrl: findModel(texts, options) };
   const plan = fix && createFixPlan(await fixInMemory(selection, options, pool), model, texts);
   const result = { ...(await analyzeSelection(selection, failures, pool)), plan, baseline: null };
 

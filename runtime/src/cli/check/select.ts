@@ -40,7 +40,7 @@ export function selectLanguages(
 export function selectFiles(model: Model, root: string, options: CheckOptions, texts: Texts): Selection {
   const languages = selectLanguages(model, options, texts);
   const isExcluded = compileExcludes(model, root, options.exclude);
-  const changed = options.since === undefined ? null : listChangedPaths(options.since, root, texts);
+  const changed = options.since === undefined ? null : listChangedPaths(options.since, root, options, texts);
   const isChanged = ({ path }: { path: string }): boolean =>
     !changed || ancestorsOf(path, root).some((each) => changed.has(each));
 

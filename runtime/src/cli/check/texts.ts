@@ -37,7 +37,10 @@ export const catalog = {
       zh: '除 JavaScript、TypeScript 和 Lua 之外检查哪些语言；默认全部',
     },
     preset: { en: 'which rules to use; recommended by default', zh: '使用哪组规则；默认 recommended' },
-    'no-eslint-config': { en: 'do not load the ESLint configuration', zh: '不加载 ESLint 配置' },
+    'no-eslint-config': {
+      en: 'run no code of the project, not even its ESLint configuration',
+      zh: '不执行项目的任何代码，包括 ESLint 配置',
+    },
     'fail-on': {
       en: 'the lowest level that gives exit code 1; warning by default',
       zh: '达到哪个级别时退出码为 1；默认 warning',

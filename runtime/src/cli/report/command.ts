@@ -12,14 +12,17 @@ import { selectExcerpt } from './excerpt.js';
 import { createRenamer } from './names.js';
 import { tokenize } from './tokens.js';
 
-export const command = defineCommand({}, async ({ paths, terminal, texts }) => {
+const FLAGS = { 'no-eslint-config': { type: 'boolean' } } as const;
+
+export const command = defineCommand(FLAGS, async ({ paths, values, terminal, texts }) => {
   limitArguments({ paths, texts }, 1);
   const [, file, lineText] = /^(.+?):(\d+)(?::\d+)?$/.exec(paths[0] ?? '') ?? [];
   if (file === undefined) throw new Problem(texts.notOneFile(texts.report.place));
   if (!existsSync(file)) throw new Problem(texts.noFile(file));
   const [path, line] = [realpathSync(file), Number(lineText)];
-  const model = await loadModel(texts);
-  const { configs } = await readEslintConfigs([path], texts);
+  const trustsProject = !values['no-eslint-config'];
+  const model = await loadModel(texts, { trustsProject });
+  const { configs } = await readEslintConfigs(trustsProject ? [path] : [], texts);
   const project = model.createProject({
     root: process.cwd(),
     preset: 'all',

@@ -1,5 +1,6 @@
 /** The messages of `lockproof report`. */
 import { message } from 'eslint-plugin-lockproof/text';
+import { catalog as check } from '../check/texts.js';
 
 export const catalog = {
   summary: {
@@ -11,7 +12,7 @@ export const catalog = {
     en: 'Prints the functions of the lock on this line, without comments, and the finding. Words that belong neither to the language nor to locking are replaced. Nothing is sent anywhere.',
     zh: '输出这一行的锁涉及的函数（不含注释）和问题说明。与编程语言和锁无关的单词都会被替换。不会发送任何内容。',
   },
-  options: {},
+  options: { 'no-eslint-config': check.options['no-eslint-config'] },
   examples: ['lockproof report src/lock.js:10'],
 
   place: { en: 'place, such as src/lock.js:10', zh: '位置，例如 src/lock.js:10' },
