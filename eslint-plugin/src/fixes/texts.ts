@@ -72,6 +72,10 @@ export type Title = keyof typeof SUGGESTIONS;
 export const REASONS = {
   answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
   blindRelease: { en: 'the release has to compare a token first', zh: '要先让释放锁的命令比较令牌' },
+  callersDeadline: {
+    en: 'another caller may rely on the deadline of its context',
+    zh: '其他调用方可能依赖它传入的 context 的时限',
+  },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
@@ -97,11 +101,19 @@ export const REASONS = {
     en: 'the token is kept where the next acquire of this process overwrites it',
     zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',
   },
+  skipsCleanUp: {
+    en: 'an error for the lost lock would skip the code after the release',
+    zh: '锁丢失时报错会跳过释放之后的代码',
+  },
   takenUnknown: {
     en: 'the release has to know whether the lock was acquired',
     zh: '释放时要先知道有没有拿到锁',
   },
   tooLarge: { en: 'the lock has too many uses to follow', zh: '这把锁的用法太多，无法全部追踪' },
+  twoEncodings: {
+    en: 'two clients write and compare the token, and may encode it differently',
+    zh: '令牌由两个客户端分别写入和比较，它们的编码方式可能不同',
+  },
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
   unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },

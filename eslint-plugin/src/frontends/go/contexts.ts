@@ -71,7 +71,7 @@ const isParameter = (context: Syntax, file: GoFile): boolean => {
 };
 
 /** True if a call has the context of an earlier acquire, and the caller or a timeout can cancel that during the work. */
-function usesRequestContext(call: Syntax, file: GoFile): boolean {
+export function usesRequestContext(call: Syntax, file: GoFile): boolean {
   const [context] = argumentsOf(call);
   if (!context || !isAnyContext(context, file)) return false;
   const isCancellable = isParameter(context, file)
@@ -121,10 +121,16 @@ export function withCallerContext(deferred: Syntax, statements: Node[], file: Go
   return releases ? [set(true), ...statements, set(false)] : statements;
 }
 
+/** True if the call's context has neither a deadline nor a way to cancel it. */
+export function isNeverCancelled(call: Syntax, file: GoFile): boolean {
+  const [context] = argumentsOf(call);
+  return !!context && NEVER_CANCELLED.test(resolveValue(context, file).text);
+}
+
 /** True if the call's context may be cancelled before the call runs. */
 export function mayBeCancelled(call: Syntax, file: GoFile): boolean {
   const [context] = argumentsOf(call);
-  if (!context || NEVER_CANCELLED.test(resolveValue(context, file).text)) return false;
+  if (!context || isNeverCancelled(call, file)) return false;
   if (usesRequestContext(call, file)) return true;
   const found = resolveContext(context.text, call);
   if (!found) return closest(call, ['defer_statement']) !== null;

@@ -8,9 +8,16 @@ import { findDefinitions, findReferences, freeName, listVariables } from '../tre
 import { removeDeadVariables } from '../tree-sitter/dead-code.js';
 import { obstacleAt, type Dialect, type Source } from '../tree-sitter/dialect.js';
 import { replace, replaceStatement } from '../tree-sitter/edits.js';
-import { discardingStatement, methodName, scopeOf, statementOf } from '../tree-sitter/nodes.js';
-import { removeLateExpire } from '../tree-sitter/statements.js';
+import {
+  discardingStatement,
+  enclosingFunction,
+  methodName,
+  scopeOf,
+  statementOf,
+} from '../tree-sitter/nodes.js';
+import { assertNoCleanUpAfter, removeLateExpire } from '../tree-sitter/statements.js';
 import { identifyClient } from './client.js';
+import { findCallerWithDeadline } from './deadlines.js';
 import { logPackage } from './templates.js';
 import { contextOf, createGoWriter, type GoWriter } from './writer.js';
 
@@ -41,6 +48,8 @@ function detachContext(call: Syntax, source: Source, file: GoFile, { detach }: G
   const isBlind = source.lock.releases.some(({ compares, command }) => !compares && command?.op === 'del');
   if (isBlind) throw obstacleAt(source, 'blindRelease', call);
   const context = contextOf(call, file);
+  const caller = context && findCallerWithDeadline(call, source, file);
+  if (caller) throw new Obstacle('callersDeadline', caller);
   return context && { title: 'openContext', edits: [replace(context, detach(context))] };
 }
 
@@ -125,6 +134,15 @@ function returnLoss(call: Syntax, source: Source, file: GoFile, writer: GoWriter
       findReferences('err', scopeOf(call)).some(({ startIndex }) => startIndex >= statement.endIndex))
   )
     return null;
+  const fn = enclosingFunction(call);
+  const errorTest = fn
+    ?.descendantsOfType('if_statement')
+    .find(
+      (each) =>
+        each.endIndex > call.endIndex &&
+        (header ? each.id === statement.id : each.startIndex >= statement.endIndex),
+    );
+  if (errorTest && !shape.startsWith('return')) assertNoCleanUpAfter(errorTest, fn, source);
   const released = freeName(['released', 'deleted'], [scopeOf(call)]);
   const lines = [
     `${released}, err := ${count}`,

@@ -1,11 +1,14 @@
 /** Adds and removes Go imports. The compiler rejects an unused import as well as a missing one. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { readNeighbours } from '../../../frontends/files.js';
 import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.js';
 import type { GoFile } from '../../../frontends/go/file.js';
 import { Obstacle } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
 import { findDefinitions } from '../tree-sitter/bindings.js';
+import type { Source } from '../tree-sitter/dialect.js';
 import {
+  hasWord,
   insertAfter,
   insertAt,
   insertBefore,
@@ -13,17 +16,25 @@ import {
   removeLine,
   replace,
 } from '../tree-sitter/edits.js';
-import { scopeOf } from '../tree-sitter/nodes.js';
+import { enclosingFunction, scopeOf } from '../tree-sitter/nodes.js';
 
 const isStandard = (path: string): boolean => !path.split('/')[0]?.includes('.');
 
+const declaresAtTopLevel = (root: Syntax, name: string): boolean =>
+  root
+    .descendantsOfType(['const_spec', 'function_declaration', 'type_alias', 'type_spec', 'var_spec'])
+    .some(
+      (each) =>
+        each.childrenForFieldName('name').some(({ text }) => text === name) && !enclosingFunction(each),
+    );
+
 export class GoImports {
   private readonly wanted = new Map<string, string>();
-  private readonly root: Syntax;
+  private readonly source: Source;
   private readonly file: GoFile;
 
-  constructor(root: Syntax, file: GoFile) {
-    this.root = root;
+  constructor(source: Source, file: GoFile) {
+    this.source = source;
     this.file = file;
   }
 
@@ -40,21 +51,29 @@ export class GoImports {
 
   private add(path: string): string {
     const plain = defaultPackageName(path);
-    const { imports, others } = this.file;
-    const isTaken =
-      imports.some(({ name }) => name === plain) ||
-      others.names.has(plain) ||
-      this.root.descendantsOfType(['identifier', 'type_identifier']).some(({ text }) => text === plain);
-    const name = isTaken ? `${isStandard(path) ? 'std' : 'go'}${plain}` : plain;
+    const name = [plain, `${isStandard(path) ? 'std' : 'go'}${plain}`].find((each) => !this.isTaken(each));
+    if (name === undefined) throw new Obstacle('largerEdit');
     this.wanted.set(path, name);
     return name;
+  }
+
+  /** An import conflicts with a top-level declaration in any file of the package, its tests included. */
+  private isTaken(name: string): boolean {
+    const { root, parse } = this.source;
+    return (
+      this.file.imports.some((each) => each.name === name) ||
+      root.descendantsOfType(['identifier', 'type_identifier']).some(({ text }) => text === name) ||
+      [...readNeighbours(this.source, '.go').values()].some(
+        (text) => hasWord(text, name) && declaresAtTopLevel(parse(text), name),
+      )
+    );
   }
 
   /** The import edits that go with the other edits of a draft. */
   update(edits: readonly Edit[]): Edit[] {
     const isWritten = (name: string): boolean =>
       edits.some(({ text }) => new RegExp(`(?<![\\w.])${name}\\.\\w`).test(text));
-    const qualifiers = this.root
+    const qualifiers = this.source.root
       .descendantsOfType(['identifier', 'package_identifier'])
       .filter(({ nextSibling }) => nextSibling?.text === '.');
     const unused = this.file.imports.filter(({ name }) => {
@@ -68,7 +87,7 @@ export class GoImports {
     const removals = unused.map(({ at }) =>
       removeLine(at.parent?.type === 'import_declaration' ? at.parent : at),
     );
-    return [...(added.length > 0 ? insertImports(added, kept, this.root) : []), ...removals];
+    return [...(added.length > 0 ? insertImports(added, kept, this.source.root) : []), ...removals];
   }
 }
 

@@ -12,6 +12,7 @@ import { insertAt } from '../tree-sitter/edits.js';
 import { containsCode, Helpers, type HelperTemplate } from '../tree-sitter/helpers.js';
 import { methodName } from '../tree-sitter/nodes.js';
 import { identifyClient } from './client.js';
+import { findCallerWithDeadline } from './deadlines.js';
 import { GoImports } from './imports.js';
 import { guardTemplate, tokenTemplate } from './templates.js';
 
@@ -30,7 +31,7 @@ export function contextOf(call: Syntax, file: GoFile): Syntax | null {
 
 export function createGoWriter(source: Source, file: GoFile): GoWriter {
   const module = findModule(source);
-  const imports = new GoImports(source.root, file);
+  const imports = new GoImports(source, file);
   const neighbours = readNeighbours(source, '.go');
   const helpers = new Helpers(
     [
@@ -84,9 +85,9 @@ export function createGoWriter(source: Source, file: GoFile): GoWriter {
         'Lock',
         guardTemplate(known, { hasContext: !!context, isRenewal }, imports),
       );
-      const first = context
-        ? [!isRenewal && mayBeCancelled(call, file) ? detach(context) : context.text]
-        : [];
+      const detaches =
+        !isRenewal && mayBeCancelled(call, file) && !findCallerWithDeadline(call, source, file);
+      const first = context ? [detaches ? detach(context) : context.text] : [];
       return `${helper}(${[...first, client.text, key.text, token, ...args.map(({ text }) => text)].join(', ')})`;
     },
     finish(edits) {

@@ -1,12 +1,13 @@
 /** Java fixes that change a single call. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { clientOf } from '../../../frontends/java/commands.js';
-import { argumentsOf, callAt, field } from '../../../frontends/syntax.js';
+import { argumentsOf, callAt, closest, field } from '../../../frontends/syntax.js';
 import { Obstacle, type Caveat, type Draft } from '../../plan/draft.js';
 import type { Dialect, Source } from '../tree-sitter/dialect.js';
 import { appendItem, indentUnit, replace } from '../tree-sitter/edits.js';
 import { discardingStatement, inSameFunction, methodName } from '../tree-sitter/nodes.js';
 import {
+  assertNoCleanUpAfter,
   insertReplyTest,
   releaseWhenHeld,
   removeLateExpire,
@@ -78,7 +79,8 @@ function testFailure(call: Syntax, reply: string, isRedisson: boolean): string {
 }
 
 /** `unlock()` works only on the thread that acquired, so both calls must be in one method and outside any lambda. */
-function replaceForceUnlock(call: Syntax, { root, lock }: Source): Draft | null {
+function replaceForceUnlock(call: Syntax, source: Source): Draft | null {
+  const { root, lock } = source;
   const name = field(call, 'name');
   const acquire = lock.acquire && callAt(root, lock.acquire.call);
   if (
@@ -88,6 +90,7 @@ function replaceForceUnlock(call: Syntax, { root, lock }: Source): Draft | null 
     !inSameFunction(acquire, call)
   )
     return null;
+  assertNoCleanUpAfter(call, closest(call, ['finally_clause']), source);
   return {
     title: 'releaseByToken',
     edits: [replace(name, 'unlock')],

@@ -6,7 +6,7 @@ import { argumentsOf, closest, field } from '../../../frontends/syntax.js';
 import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../tree-sitter/dialect.js';
 import { methodName, scopeOf, statementOf } from '../tree-sitter/nodes.js';
 import { fixJavaCall } from './calls.js';
-import { isString, libraryOf, typeOfExpression } from './types.js';
+import { encodingOf, isString, libraryOf, typeOfExpression } from './types.js';
 import { createJavaWriter } from './writer.js';
 
 function readCommand(call: Syntax): Command | null {
@@ -34,6 +34,7 @@ export function createJavaDialect(source: Source): Dialect {
       if (!isString(key) && !hasStringKeys) throw obstacleAt(source, 'otherCommand', key);
       return [];
     },
+    encodingOf,
     tokenNames: ['token', 'lockToken', 'ownerToken'],
     declareToken: (name, value) => `String ${name} = ${value};`,
     tokenParameter: (name) => `String ${name}`,

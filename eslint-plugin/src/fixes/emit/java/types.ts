@@ -70,3 +70,10 @@ export function libraryOf(client: Syntax): JavaLibrary | null {
   ).test(client.tree.rootNode.text);
   return isImported ? library : null;
 }
+
+/** Each `RedisTemplate` bean has serializers of its own, whatever its type arguments are. The other clients store UTF-8. */
+export function encodingOf(client: Syntax): string {
+  const type = typeOfExpression(client);
+  const isText = libraryOf(client) !== 'spring' || type === 'StringRedisTemplate';
+  return isText ? 'text' : `${type} ${client.text.replace(/^this\./, '')}`;
+}

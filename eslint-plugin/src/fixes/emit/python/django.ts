@@ -1,5 +1,5 @@
 /** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
-import { argumentsOf } from '../../../frontends/syntax.js';
+import { argumentsOf, closest } from '../../../frontends/syntax.js';
 import type { Draft } from '../../plan/draft.js';
 import { freeName } from '../tree-sitter/bindings.js';
 import { findDeclarationPoint } from '../tree-sitter/carriers.js';
@@ -13,6 +13,7 @@ import {
   scopeOf,
   statementOf,
 } from '../tree-sitter/nodes.js';
+import { assertNoCleanUpAfter } from '../tree-sitter/statements.js';
 import { readLock } from '../tree-sitter/uses.js';
 import { classifyReceiver } from './client.js';
 
@@ -48,6 +49,7 @@ export function useDjangoRedisLock(dialect: Dialect): Draft | null {
     argumentsOf(acquire.call).length !== 3
   )
     return null;
+  for (const call of releases) assertNoCleanUpAfter(call, closest(call, ['finally_clause']), source);
   const lock = freeName(['lock', 'cache_lock'], [scopeOf(start)]);
   return {
     title: 'cacheLock',

@@ -55,6 +55,8 @@ export interface Dialect {
   readonly commandOf: (call: Syntax) => Command | null;
   /** Throws an `Obstacle` if the receiver may be a wrapper, which could lack EVAL or transform keys and values. */
   readonly checkClient: (command: Command) => readonly Caveat[];
+  /** For clients that serialise values: equal for two clients only if they store a string as the same bytes. */
+  readonly encodingOf?: (client: Syntax) => string;
   readonly tokenNames: readonly string[];
   readonly declareToken: (name: string, value: string, before: Syntax) => string;
   readonly tokenParameter: (name: string) => string;

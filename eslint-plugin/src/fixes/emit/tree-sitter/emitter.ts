@@ -68,9 +68,11 @@ function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> 
   // Without NX, requests overwrite each other's tokens.
   if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
   const lock = readLock(dialect);
-  const caveats = [...lock.acquires, ...lock.actions.flatMap(({ command }) => command ?? [])]
-    .flatMap(dialect.checkClient)
-    .slice(0, 1);
+  const commands = [...lock.acquires, ...lock.actions.flatMap(({ command }) => command ?? [])];
+  const caveats = commands.flatMap(dialect.checkClient).slice(0, 1);
+  const encodings = commands.map(({ client }) => dialect.encodingOf?.(client));
+  const other = commands.find((_, index) => encodings[index] !== encodings[0]);
+  if (other) throw obstacleAt(source, 'twoEncodings', other.client);
   return {
     uses: lock.uses,
     carry(carrier) {

@@ -73,10 +73,19 @@ export const methodName = (call: Syntax): string => /\w+$/.exec(calleeText(call)
 const PURE_CALL =
   /^(?:str|int|float|string|int64|uuid[14]|time|(?:time|datetime|uuid|UUID|strconv|String|Long|Instant|LocalDateTime)\..*|fmt\.Sprintf?|os\.[gG]etpid|System\.(?:currentTimeMillis|nanoTime)|Thread\.currentThread.*|.*\.(?:encode|toString|String|Unix\w*|isoformat|timestamp))$/s;
 
+/** A function of the file may do anything, whatever it is called. Go and Java reserve two names for formatting. */
+function callsOwnFunction(call: Syntax): boolean {
+  const name = methodName(call);
+  return (
+    !/^(?:toString|String)$/.test(name) &&
+    call.tree.rootNode.descendantsOfType(NAMED_FUNCTIONS).some((fn) => field(fn, 'name')?.text === name)
+  );
+}
+
 /** True if evaluating the expression can be dropped or repeated. */
 export const isPure = (node: Syntax): boolean =>
   !/\+\+|--|<-|:=|\b(?:await|new)\b/.test(node.text) &&
-  node.descendantsOfType(CALLS).every((call) => PURE_CALL.test(calleeText(call)));
+  node.descendantsOfType(CALLS).every((call) => PURE_CALL.test(calleeText(call)) && !callsOwnFunction(call));
 
 /** The statement that evaluates a call and discards the result, if that is all it does. */
 export function discardingStatement(call: Syntax): Syntax | null {

@@ -1,10 +1,10 @@
 /** Statement edits that the fixes of single calls share. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { callAt, childrenOf, closest, field } from '../../../frontends/syntax.js';
+import { callAt, CALLS, childrenOf, closest, field } from '../../../frontends/syntax.js';
 import { Obstacle, type Caveat, type Draft } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
 import { findDefinitions, listVariables, targetsOf } from './bindings.js';
-import { obstacleAt, type Command, type Dialect } from './dialect.js';
+import { obstacleAt, type Command, type Dialect, type Source } from './dialect.js';
 import { insertAfter, removeStatement, replaceStatement } from './edits.js';
 import {
   discardingStatement,
@@ -113,4 +113,20 @@ function withEmptiedBranch(statement: Syntax): Syntax {
   )
     throw new Obstacle('largerEdit');
   return withEmptiedBranch(branch);
+}
+
+const EFFECTS = [
+  ...CALLS,
+  'assignment',
+  'assignment_expression',
+  'assignment_statement',
+  'dec_statement',
+  'inc_statement',
+  'send_statement',
+];
+
+/** Throws if leaving at the end of `exit` would skip a call or an assignment in the rest of `scope`. */
+export function assertNoCleanUpAfter(exit: Syntax, scope: Syntax | null, source: Source): void {
+  const skipped = scope?.descendantsOfType(EFFECTS).find(({ startIndex }) => startIndex >= exit.endIndex);
+  if (skipped) throw obstacleAt(source, 'skipsCleanUp', skipped);
 }
