@@ -20,9 +20,25 @@ const OPTIONS = { luaVersion: '5.1', ranges: true, locations: true, comments: tr
  */
 export const parseLua = memoizeByName(parse, MAX_CACHED_SCRIPTS);
 
+/** Text that ends with `break`, and white space or comments. */
+const ENDS_WITH_BREAK = /\bbreak(?:\s|--\[(=*)\[[^]*?\]\1\]|--(?!\[=*\[).*[\r\n])*$/;
+
+/** Lua 5.1 allows a semicolon after `break`, and luaparse does not. Each one that it rejects becomes a space. */
+function parseChunk(text: string): lua.Chunk {
+  for (let source = text; ;) {
+    try {
+      return luaparse.load().parse(source, OPTIONS);
+    } catch (error) {
+      const { index = -1 } = error as { index?: number };
+      if (source[index] !== ';' || !ENDS_WITH_BREAK.test(text.slice(0, index))) throw error;
+      source = `${source.slice(0, index)} ${source.slice(index + 1)}`;
+    }
+  }
+}
+
 function parse(text: string): LuaParse {
   try {
-    const chunk = luaparse.load().parse(text, OPTIONS);
+    const chunk = parseChunk(text);
     return { ok: true, chunk, comments: chunk.comments ?? [] };
   } catch (error) {
     if (error instanceof RangeError) return { ok: false, message: 'nested too deeply', offset: 0 };

@@ -7,6 +7,7 @@ import { mayContainLock } from '../prefilter.js';
 import { readOwn } from '../project/files.js';
 import { isTestFile } from '../settings.js';
 import { DISK, type Files, type SourceLocation } from './files.js';
+import type { Respelling } from './respell.js';
 import { assertParsed } from './syntax-errors.js';
 import type { Dialect, Source } from '../fixes/emit/tree-sitter/dialect.js';
 import { listCandidates } from '../fixes/emit/tree-sitter/emitter.js';
@@ -32,6 +33,7 @@ export interface Frontend {
   readonly comment: '//' | '#';
   /** True if a failed call throws instead of returning an error. */
   readonly throws: boolean;
+  readonly respellings: readonly Respelling[];
   readonly lower: (root: Syntax, tree: Tree, context: SourceContext) => Node[];
   /** The language's spelling of JavaScript reply values, for messages. */
   readonly replies?: Readonly<Record<string, string>>;
@@ -60,18 +62,34 @@ export async function loadParser(frontend: Frontend, folder: URL): Promise<Linte
   };
 }
 
-async function loadGrammar({ name, comment }: Frontend, folder: URL): Promise<WithParser> {
+async function loadGrammar({ name, comment, respellings }: Frontend, folder: URL): Promise<WithParser> {
   started ??= Parser.init({ wasmBinary: readOwn(new URL('web-tree-sitter.wasm', folder)) });
   await started;
   const parser = new Parser();
   parser.setLanguage(await Grammar.load(readOwn(new URL(`tree-sitter-${name}.wasm`, folder))));
+  const parseAs = (spelling: string, text: string): SyntaxTree => {
+    let input = spelling;
+    const tree = parser.parse((index) => input.slice(index));
+    if (!tree) throw new Error(`The ${name} parser returned no tree`);
+    // Nodes read their text through the same callback.
+    input = text;
+    return tree;
+  };
+  const parse = (text: string): SyntaxTree => {
+    const tree = parseAs(text, text);
+    if (!tree.rootNode.hasError) return tree;
+    tree.delete();
+    return parseAs(
+      respellings.reduce((spelling, rewrite) => rewrite(spelling), text),
+      text,
+    );
+  };
   return (use) => {
     const trees = new Map<string, SyntaxTree>();
     try {
       return use((text) => {
         // ESLint replaces the `#!` of a first line by `//`.
-        const tree = trees.get(text) ?? parser.parse(text.replace(/^\/\//, comment.padEnd(2)));
-        if (!tree) throw new Error(`The ${name} parser returned no tree`);
+        const tree = trees.get(text) ?? parse(text.replace(/^\/\//, comment.padEnd(2)));
         trees.set(text, tree);
         return tree.rootNode;
       });
@@ -104,10 +122,10 @@ function describeLanguage(
 function lowerProgram(
   root: Syntax,
   tree: Tree,
-  { lower }: Frontend,
+  { lower, comment }: Frontend,
   { filePath: path = '', files = DISK }: Options,
 ): Node {
-  assertParsed(root);
+  assertParsed(root, tree.text, comment);
   const isTest = (fn: Syntax): boolean => !isTestFile(path, '') && isTestFunction(fn);
   return createProgram(tree, lower(root, tree, { path, files, isTest }), lowerComments(root, tree));
 }

@@ -1,17 +1,41 @@
 /** tree-sitter recovers from syntax errors, but an analysis of the recovered tree could pass a broken lock as clean. */
 import type { Node as Syntax } from 'web-tree-sitter';
+import { STRING } from './respell.js';
 
-/** The error has the position fields that ESLint expects from a parser. */
-export function syntaxErrorAt({ startPosition }: Syntax, message: string): SyntaxError {
-  return Object.assign(new SyntaxError(message), {
-    lineNumber: startPosition.row + 1,
-    column: startPosition.column + 1,
-  });
+/** The fields that ESLint expects in a parser's error. Rows would be wrong where a respelling has joined lines. */
+function locate({ startIndex }: Syntax, text: string): { lineNumber: number; column: number } {
+  const lines = text.slice(0, startIndex).split('\n');
+  return { lineNumber: lines.length, column: (lines.at(-1)?.length ?? 0) + 1 };
 }
 
-export function assertParsed(node: Syntax): void {
-  if (!node.hasError) return;
-  if (node.isMissing) throw syntaxErrorAt(node, `Expected ${node.type}`);
-  for (const child of node.children) assertParsed(child);
-  throw syntaxErrorAt(node, 'Invalid or unsupported syntax');
+export const syntaxErrorAt = (node: Syntax, text: string, message: string): SyntaxError =>
+  Object.assign(new SyntaxError(message), locate(node, text));
+
+function listErrors(node: Syntax): Syntax[] {
+  if (!node.hasError) return [];
+  const inner = node.children.flatMap(listErrors);
+  return node.isError || inner.length === 0 ? [...inner, node] : inner;
+}
+
+const COMMENT = { '#': /#.*/, '//': /\/\/.*|\/\*[^]*?\*\// };
+
+function hasUnbalancedBrackets(text: string, comment: keyof typeof COMMENT): boolean {
+  const code = text.replace(new RegExp(`${STRING.source}|${COMMENT[comment].source}`, 'g'), '');
+  const count = (bracket: string): number => code.split(bracket).length;
+  return count('(') !== count(')') || count('[') !== count(']') || count('{') !== count('}');
+}
+
+/**
+ * A grammar cannot tell invalid code from syntax that is newer than itself. So the file is blamed only if its brackets do not match
+ * or if inserting missing tokens completes it; any other error has `mayBeValid`.
+ */
+export function assertParsed(root: Syntax, text: string, comment: keyof typeof COMMENT): void {
+  const errors = listErrors(root);
+  const [first] = errors;
+  if (!first) return;
+  if (errors.every(({ isMissing }) => isMissing)) throw syntaxErrorAt(first, text, `Expected ${first.type}`);
+  if (hasUnbalancedBrackets(text, comment)) throw syntaxErrorAt(first, text, 'Unbalanced brackets');
+  throw Object.assign(syntaxErrorAt(first, text, "Lockproof's parser does not know this syntax"), {
+    mayBeValid: true,
+  });
 }

@@ -27,7 +27,7 @@ import { languageOfFile } from './languages.js';
 import { MAX_FILE_BYTES, type ProjectModel } from './model.js';
 import { LineMap } from './parse/lines.js';
 import type { FailureReason, FileSummary, Finding, SkipReason } from './records.js';
-import { createGap, OUTCOMES } from './texts.js';
+import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from './texts.js';
 
 export interface SummaryRequest {
   readonly model: ProjectModel;
@@ -83,7 +83,17 @@ function analyzeFile(request: SummaryRequest): Result {
   if (language === 'lua') return analyzeLua(request, text);
   const file = model.open(path);
   if (file) return analyzeCode(request, file);
-  const { message, lineNumber } = model.parse(path) as Error & { lineNumber?: number | null };
+  const { message, lineNumber, mayBeValid } = model.parse(path) as Error & {
+    lineNumber?: number | null;
+    mayBeValid?: true;
+  };
+  if (mayBeValid) {
+    const message = UNKNOWN_SYNTAX[languageFor(request)];
+    return {
+      ...CLEAN,
+      outcome: { status: 'partial', reason: 'unknownSyntax', message, line: lineNumber ?? null },
+    };
+  }
   return fail(request, lineNumber === undefined ? 'internal' : 'syntax', message, lineNumber);
 }
 

@@ -20,6 +20,11 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
   unsupported: { en: 'Not a supported language', zh: '不支持该语言' },
 };
 
+export const UNKNOWN_SYNTAX: Text = {
+  en: "Lockproof's parser does not know this syntax, so the locks of this file were not checked",
+  zh: 'Lockproof 的解析器不认识这里的语法，因此没有检查该文件中的锁',
+};
+
 const GAPS = {
   annotationUnused: {
     en: 'This comment declares a lock, but no acquire was recognised here. If the call is a lock helper, add it to the `wrappers` setting',

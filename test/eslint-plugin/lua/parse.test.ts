@@ -41,6 +41,16 @@ it.each([
   expect(!parse.ok && parse.message).toMatch(message);
 });
 
+it.each([
+  ['while true do break; end', true],
+  ['for i = 1, 2 do if i then break ; else break --[[ a ]] -- b\n; end end', true],
+  ['repeat break; until true', true],
+  ['while true do break;; end', false],
+  ['local a = 1;;', false],
+])('agrees with Redis on the semicolons of %j', (text, ok) => {
+  expect(parseLua(text).ok).toBe(ok);
+});
+
 it('refuses what is nested too deeply', () => {
   expect(parseLua('('.repeat(50_000))).toEqual({ ok: false, message: 'nested too deeply', offset: 0 });
 });

@@ -3,11 +3,13 @@ import type { Linter } from 'eslint';
 import { createGoDialect } from '../../fixes/emit/go/index.js';
 import { loadParser, type Frontend } from '../parser.js';
 import { lowerGo } from './declarations.js';
+import { RESPELLINGS } from './respellings.js';
 
 const go: Frontend = {
   name: 'go',
   comment: '//',
   throws: false,
+  respellings: RESPELLINGS,
   lower: lowerGo,
   createDialect: createGoDialect,
 };

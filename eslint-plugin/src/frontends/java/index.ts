@@ -3,11 +3,13 @@ import type { Linter } from 'eslint';
 import { createJavaDialect } from '../../fixes/emit/java/index.js';
 import { loadParser, type Frontend } from '../parser.js';
 import { lowerJava } from './declarations.js';
+import { RESPELLINGS } from './respellings.js';
 
 const java: Frontend = {
   name: 'java',
   comment: '//',
   throws: true,
+  respellings: RESPELLINGS,
   lower: lowerJava,
   createDialect: createJavaDialect,
 };

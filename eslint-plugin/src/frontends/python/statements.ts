@@ -254,7 +254,7 @@ function lowerTry(node: Syntax, file: PythonFile): Node {
   const [otherwise, last] = [find('else_clause'), find('finally_clause')];
   const caught = parts.filter(({ type }) => type.startsWith('except')).map((each) => clauseOf(each, file));
   // The grammar accepts a `try` without any clause.
-  if (caught.length === 0 && !last) throw syntaxErrorAt(node, 'Expected except or finally');
+  if (caught.length === 0 && !last) throw syntaxErrorAt(node, tree.text, 'Expected except or finally');
   const body = field(node, 'body') ?? node;
   const block = lowerBlock(body, node, file);
   const finalizer = last ? lowerBlock(childrenOf(last)[0] ?? null, last, file) : null;
