@@ -35,7 +35,7 @@ export function assertParsed(root: Syntax, text: string, comment: keyof typeof C
   if (!first) return;
   if (errors.every(({ isMissing }) => isMissing)) throw syntaxErrorAt(first, text, `Expected ${first.type}`);
   if (hasUnbalancedBrackets(text, comment)) throw syntaxErrorAt(first, text, 'Unbalanced brackets');
-  throw Object.assign(syntaxErrorAt(first, text, "Lockproof's parser does not know this syntax"), {
+  throw Object.assign(syntaxErrorAt(first, text, 'Invalid syntax, or syntax that Lockproof does not know'), {
     mayBeValid: true,
   });
 }

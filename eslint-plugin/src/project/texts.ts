@@ -21,8 +21,8 @@ export const OUTCOMES: Texts<FailureReason | SkipReason> = {
 };
 
 export const UNKNOWN_SYNTAX: Text = {
-  en: "Lockproof's parser does not know this syntax, so the locks of this file were not checked",
-  zh: 'Lockproof 的解析器不认识这里的语法，因此没有检查该文件中的锁',
+  en: "The file's locks were not checked: this line is invalid, or its syntax is unknown to Lockproof",
+  zh: '没有检查该文件中的锁：这一行有语法错误，或者用了 Lockproof 不认识的语法',
 };
 
 const GAPS = {

@@ -62,7 +62,7 @@ test('syntax that the parser does not know leaves the file partly analysed', asy
   expect(outcome).toMatchObject({ status: 'partial', reason: 'unknownSyntax' });
 });
 
-test.each([java('int n = 1'), java('run((;'), go('use(('), python('use((')])(
+test.each([java('', 'class B { int n = 1 }'), java('run((;'), go('use(('), python('use((')])(
   'broken code in %s fails',
   async (...file) => {
     expect((await summarize(file)).outcome).toMatchObject({ status: 'failed', reason: 'syntax' });
