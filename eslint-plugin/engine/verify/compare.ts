@@ -110,7 +110,7 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
-    return events.flatMap(({ kind, id, name, site, scope }, index): Step[] => {
+    return events.flatMap(({ kind, id, site, scope }, index): Step[] => {
       // New code may log a failure, but must stay silent while all goes well and while the lock is merely busy.
       const isPartOfFix =
         (this.isChanged(site) || this.isCalledByFix(scope.activation)) &&
@@ -119,7 +119,7 @@ export class PathComparison {
           (kind === 'log' && (!!fault?.outage || (!fault && own.some(isFruitless)))));
       if (
         isPartOfFix ||
-        (name === 'lost' && !fault?.interleaving) ||
+        (id.startsWith('lost@') && !fault?.interleaving) ||
         own.some(({ eventIndex }) => eventIndex === index)
       )
         return [];

@@ -117,6 +117,10 @@ export const REASONS = {
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
   unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
+  valueType: {
+    en: 'the value of the lock has to be a string first',
+    zh: '要先把锁的值改为字符串',
+  },
   whenBusy: { en: 'only you know what to do while the lock is busy', zh: '锁被占用时该怎么做，只有你知道' },
   whichKey: {
     en: 'only you know which requests must exclude each other',

@@ -29,7 +29,27 @@ export const findTextualReaders = (file: OpenFile, pattern: string): Span[] => [
 const GLOB = /['"`]([\w:{}$.-]*\*[\w:{}$.*-]*)['"`]/g;
 const LISTS_KEYS = /\b(?:keys|scan\w*)\(/i;
 const READS_VALUE = /\.(?:m|multi)?get\(/i;
-const MAY_SCAN = { id: 'scan', test: (text: string) => LISTS_KEYS.test(text) && /\*[\w:]*['"`]/.test(text) };
+export const MAY_SCAN = {
+  id: 'scan',
+  test: (text: string) => LISTS_KEYS.test(text) && /\*[\w:]*['"`]/.test(text),
+};
+
+const SENDS_SCAN = {
+  id: 'lists keys',
+  test: (text: string) =>
+    /(?<!Object|Reflect)(?:\.|->)(?:keys\(\s*[^\s)]|scan\w*\(|dbsize\()|['"](?:KEYS|SCAN|DBSIZE)['"]|redis-cli.*(?:keys|scan|dbsize)/i.test(
+      text,
+    ),
+};
+
+/** True if any code lists or counts the keys in Redis, and so would see a new one. */
+export function listsKeys({ project }: OpenFile): boolean {
+  const words = 'keys Keys KEYS scan Scan SCAN scanStream scanIterator dbsize dbSize DBSIZE'.split(' ');
+  return (
+    words.some((word) => project.filesContaining(word, SENDS_SCAN).length > 0) ||
+    project.listForeignSources().some((path) => SENDS_SCAN.test(project.textOf(path) ?? ''))
+  );
+}
 
 /** Files that list keys by a wider glob than the key's own, such as `job:*` or `*:lock:*`, and then read values. */
 function findWiderScans({ project }: OpenFile, pattern: string): Span[] {

@@ -5,7 +5,7 @@ import { unguardedEffects } from '../../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../../syntax/dialects.js';
 import { attempt, Obstacle, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { openWorkspace } from './flow/workspace.js';
+import { fileOf, openWorkspace } from './flow/workspace.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import { acquireBeforeTry, awaitWork, removeDelete, throwWhenBusy } from './local/control-flow.js';
 import { addExpiry, mergeExpiry } from './local/expiry.js';
@@ -50,6 +50,11 @@ const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
 const moveAcquire = ({ lock, act }: Located): Candidate =>
   (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
 
+const isEverReleased = (lock: Lock, { call }: LockCall): boolean =>
+  fileOf(call)
+    .recordOf(lock)
+    .uses.some(({ role }) => role === 'release');
+
 const fixExpiry = ({ act, other }: Located): Candidate =>
   other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
 
@@ -70,7 +75,9 @@ const FROM_TRACE: Fixers<Located> = {
   releaseWithoutAcquire: moveAcquire,
   setWithoutNx: ({ act }) => addNx(act) ?? askAboutBusy(),
   swallowedLoss: ({ act }) => rethrowLoss(act.call),
-  uncheckedAcquire: ({ act }) => throwWhenBusy(act) ?? askAboutBusy(),
+  // A lock that only expires is still held by the same worker's previous call.
+  uncheckedAcquire: ({ act, lock }) =>
+    (isEverReleased(lock, act) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
   uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
 };
 

@@ -1,5 +1,6 @@
 /** Parameters, returns and error handlers of functions. */
 import { calleeName, functionOf, isFunction, parentOf, unwrap, wrapped } from '../../../../syntax/ast.js';
+import { replyNode } from '../../../../syntax/commands.js';
 import type {
   CallExpression,
   FunctionNode,
@@ -8,7 +9,16 @@ import type {
   TSESTree,
   Variable,
 } from '../../../../types.js';
-import { ancestorsOf, bindingOf, isReassigned, isWithin, nodesIn, readsOf } from './workspace.js';
+import { targetOf, valuesOf } from './definitions.js';
+import {
+  ancestorsOf,
+  bindingOf,
+  isReassigned,
+  isWithin,
+  memoizePerPlan,
+  nodesIn,
+  readsOf,
+} from './workspace.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -65,14 +75,37 @@ export function chainedCall(node: Node): CallExpression | null {
   return call?.type === 'CallExpression' ? call : null;
 }
 
-/** Heuristic: functions that run their callback as a step of the caller's own request. */
-const RUNS_CALLBACK =
-  /^(?:map|flatMap|forEach|filter|some|every|then|catch|finally)$|retry|^with(?:Redis|Client|Connection|Timeout)/i;
+/** Methods of arrays and promises. */
+const RUNS_CALLBACK = /^(?:map|flatMap|forEach|filter|some|every|then|catch|finally)$/;
+const RETRY_PACKAGES = new Set([
+  'async-retry',
+  'exponential-backoff',
+  'p-retry',
+  'promise-retry',
+  'ts-retry-promise',
+]);
 
-function runsInPlace(fn: FunctionNode): boolean {
+/** True if the request waits for the call, and the call runs its callback as a step instead of registering it. */
+function awaitsCallback(call: CallExpression, callback: FunctionNode): boolean {
+  const reply = replyNode(call);
+  const consumer = parentOf(reply)?.type;
+  if (reply === call && consumer !== 'ReturnStatement' && consumer !== 'ArrowFunctionExpression')
+    return false;
+  const target = targetOf(call.callee);
+  if (!target)
+    return (
+      (reply !== call && consumer !== 'ExpressionStatement') ||
+      valuesOf(call.callee).some((one) => one.kind === 'package' && RETRY_PACKAGES.has(one.name))
+    );
+  const parameter = parametersOf(target)[call.arguments.findIndex((argument) => argument === callback)];
+  const variable = parameter && bindingOf(patternOf(parameter));
+  return !!variable && readsOf(variable).some((read) => invocationOf(read) && activationOf(read) === target);
+}
+
+const runsInPlace: (fn: FunctionNode) => boolean = memoizePerPlan<FunctionNode, boolean>((fn) => {
   const { parent } = fn;
   if (parent.type === 'CallExpression')
-    return parent.callee === fn || RUNS_CALLBACK.test(calleeName(parent) ?? '');
+    return parent.callee === fn || RUNS_CALLBACK.test(calleeName(parent) ?? '') || awaitsCallback(parent, fn);
   if (parent.type === 'NewExpression')
     return parent.callee.type === 'Identifier' && parent.callee.name === 'Promise';
   const variable =
@@ -80,7 +113,7 @@ function runsInPlace(fn: FunctionNode): boolean {
   return (
     !!variable && readsOf(variable).every((read) => invocationOf(read) && functionOf(read) === functionOf(fn))
   );
-}
+}, false);
 
 /** The function, or the module, that runs once each time a request reaches the node. */
 export function activationOf(node: Node): Node {

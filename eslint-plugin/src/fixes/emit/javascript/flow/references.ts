@@ -2,7 +2,8 @@
 import { groupBy } from '../../../../groups.js';
 import { once } from '../../../../once.js';
 import { escapeRegExp } from '../../../../regexp.js';
-import { classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
+import { calleeName, classOf, isClass, parentOf, propertyName, wrapped } from '../../../../syntax/ast.js';
+import { resolve } from '../../../../syntax/values.js';
 import type { ClassNode, FunctionNode, Node } from '../../../../types.js';
 import type { Span } from '../../../plan/draft.js';
 import { signaturesOf } from './contracts.js';
@@ -248,9 +249,17 @@ const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
   !!owner && (parent?.type === 'MemberExpression' || parent?.type === 'TSTypeReference');
 
 /** Packages with an `acquire` or `release` of their own. Any other one may be a container that returns the project's service. */
-const HAS_OWN_LOCKS = /lock|mutex|semaphore|pool|^(?:pg|mysql2?|typeorm)\b/;
+const HAS_OWN_LOCKS =
+  /(?:^|\/)(?:redlock|redis-semaphore|async-(?:lock|mutex|sema)|proper-lockfile|lockproof|generic-pool|pg|mysql2?|typeorm)(?:\/|$)/;
 
-const POOLED_CONNECTION = /(?:^|\.)(?:client|conn|connection|queryRunner)\??\.release$/;
+/** True for what a database pool hands out. */
+function isPooledConnection(object: Node): boolean {
+  const made = resolve(sourceOf(object), object);
+  return (
+    made.type === 'CallExpression' &&
+    /^(?:connect|getConnection|createQueryRunner)$/.test(calleeName(made) ?? '')
+  );
+}
 
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
 function mayStandFor(node: Node, fn: FunctionNode): boolean {
@@ -259,7 +268,7 @@ function mayStandFor(node: Node, fn: FunctionNode): boolean {
     valuesOf(node.object).every((one) => one.kind === 'package' && HAS_OWN_LOCKS.test(one.name))
   )
     return false;
-  if (node.type === 'MemberExpression' && POOLED_CONNECTION.test(textOf(node))) return false;
+  if (node.type === 'MemberExpression' && isPooledConnection(node.object)) return false;
   const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
   const signature =
     node.type === 'TSPropertySignature'

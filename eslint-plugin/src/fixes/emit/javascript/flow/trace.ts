@@ -12,6 +12,7 @@ import type { Node, TSESTree } from '../../../../types.js';
 import { Obstacle } from '../../../plan/draft.js';
 import { targetOf } from './definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
+import { isLogCall } from './logging.js';
 import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
 import { ancestorsOf, bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from './workspace.js';
@@ -53,15 +54,8 @@ export function traceValue(starts: readonly Node[], follows: (built: Flow) => bo
   return sinks;
 }
 
-const isConcatenation = (node: Node): boolean =>
+export const isConcatenation = (node: Node): boolean =>
   node.type === 'TemplateLiteral' || (node.type === 'BinaryExpression' && node.operator === '+');
-
-/** Heuristic: loggers and error constructors. */
-export const isLogCall = (node: Node): boolean =>
-  isInvocation(node) &&
-  /(?:^|\.)(?:log|debug|info|warn(?:ing)?|error|trace|verbose|fatal)$|^log[A-Z]\w+$|(?:Error|Exception)$/.test(
-    textOf(node.callee),
-  );
 
 /** True if the node only becomes part of a message. */
 function isLogged(node: Node): boolean {

@@ -1,15 +1,14 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
-import { annotationOf } from '../../../../syntax/annotations.js';
 import { calleeName, unwrap } from '../../../../syntax/ast.js';
-import { resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { valuesOf } from '../flow/definitions.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
-import { decline, fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
+import { hasType, mayHaveType } from '../flow/types.js';
+import { decline, fileOf, isTypeScript, nodesIn, textOf } from '../flow/workspace.js';
 import { formatCall, operandText, quote } from '../text/edits.js';
 import { clientText, identifyClient } from './client.js';
-import { isString, type TokenPlan, type TokenRef } from './token.js';
+import { type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
 
@@ -60,7 +59,7 @@ export function writeAtomicCall(
   const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
   const conditions = isOptional ? [client] : [];
   // Only the runtime can tell how an unidentified client spells `eval`.
-  if (token.isLease || mayImportRuntime(fileOf(call)) || !library) {
+  if (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key)) || !library) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
       ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
@@ -110,6 +109,9 @@ export function writeAtomicCall(
   };
 }
 
+/** Clients take other keys than strings too. */
+export const suitsRuntime = (key: Node): boolean => !mayHaveType(key, 'bytes', 'number', 'object');
+
 /** The runtime refuses shorter leases. */
 const MIN_LEASE_MS = 100;
 
@@ -134,33 +136,21 @@ export function ttlOf({
   if (ms <= 0) return null;
   const text =
     unit === 'ms'
-      ? textOf(node)
+      ? (writeNumber(node) ?? textOf(node))
       : unwrap(node).type === 'Literal'
         ? String(ms)
         : `${writeFactor(node)} * 1000`;
   return {
     text,
     identity: Number.isNaN(ms) ? identity + unit : String(ms),
-    suitsLease: Number.isNaN(ms) ? unit === 's' : ms >= MIN_LEASE_MS,
+    suitsLease: Number.isNaN(ms) ? unit === 's' && hasType(node, 'number', 'string') : ms >= MIN_LEASE_MS,
   };
 }
 
-/** Clients take a TTL as a string too, but TypeScript does not multiply one. */
-function writeFactor(seconds: Node): string {
-  if (seconds.type === 'BinaryExpression' && seconds.operator === '*') return textOf(seconds);
-  return isTypeScript(seconds) && mayBeString(seconds) ? `Number(${textOf(seconds)})` : operandText(seconds);
-}
+/** Clients take a TTL as a string too, or do without one, but TypeScript multiplies only numbers. */
+const writeNumber = (node: Node): string | null =>
+  isTypeScript(node) && !hasType(node, 'number') ? `Number(${textOf(node)})` : null;
 
-function mayBeString(expression: Node, depth = 0): boolean {
-  const source = sourceOf(expression);
-  const annotation = annotationOf(source, unwrap(expression));
-  if (annotation) return /\bstring\b/.test(textOf(annotation));
-  const node = resolve(source, expression);
-  if (node.type === 'LogicalExpression' && depth < MAX_FALLBACKS)
-    return [node.left, node.right].some((side) => mayBeString(side, depth + 1));
-  if (node.type === 'MemberExpression' && /\bprocess\.env\b/.test(textOf(node))) return true;
-  if (node.type === 'CallExpression' && /<string\b/.test(textOf(node))) return true;
-  return valuesOf(node).some((value) => isString(value.node));
-}
-
-const MAX_FALLBACKS = 4;
+const writeFactor = (seconds: Node): string =>
+  writeNumber(seconds) ??
+  (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds));

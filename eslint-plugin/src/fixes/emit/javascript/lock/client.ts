@@ -1,16 +1,25 @@
 /** Identifies the Redis client behind a command, and how generated code can name it. */
+import { commandSpec } from 'lockproof-engine/commands';
 import { installedMajor } from '../../../../project/packages.js';
 import { hasOwnShape } from '../../../../syntax/annotations.js';
-import { calledOn, calleeName, classOf, functionOf, unwrap, variableNamed } from '../../../../syntax/ast.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  stringValue,
+  unwrap,
+  variableNamed,
+} from '../../../../syntax/ast.js';
 import { clientOf } from '../../../../syntax/clients.js';
 import type { RedisCommand } from '../../../../syntax/commands.js';
 import { libraryOfPackage, STORES, type Library } from '../../../../syntax/libraries.js';
 import { originOf, resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import { instantiate, valuesOf, type Definition } from '../flow/definitions.js';
-import { isInvocation } from '../flow/functions.js';
+import { isInCleanup, isInvocation } from '../flow/functions.js';
+import { isLogCall } from '../flow/logging.js';
 import { isDropped } from '../flow/replies.js';
-import { isLogCall } from '../flow/trace.js';
 import { bindingOf, decline, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { operandText } from '../text/edits.js';
 import type { Use } from './uses.js';
@@ -73,11 +82,12 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }
 
-/** A proxy may forward only some commands. One that indexes an object by the requested name forwards them all. */
+/** A proxy may forward only some commands. One that indexes an object by the requested name, and singles out none, forwards them all. */
 const isProxy = ({ node }: Definition): boolean =>
   node?.type === 'NewExpression' &&
   textOf(node.callee) === 'Proxy' &&
-  !/Reflect\.get\(|[\w)]\[\w+(?: as [^\]]+)?\]/.test(textOf(node));
+  (!/Reflect\.get\(|[\w)]\[\w+(?: as [^\]]+)?\]/.test(textOf(node)) ||
+    nodesIn(node).some((one) => commandSpec(stringValue(one)?.toLowerCase() ?? '')));
 
 /** A module that cannot be read, or a foreign package, may export a wrapper. */
 function isUnresolvedImport(receiver: Node): boolean {
@@ -145,7 +155,8 @@ export const clientText = (use: Use): string => findClientText(use) ?? decline('
 export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
   nodesIn(fn).every((node) => {
     if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
-    return isInvocation(node) ? isWithin(node, call) || isLogCall(node) : node.type !== 'IfStatement';
+    if (!isInvocation(node)) return node.type !== 'IfStatement';
+    return isWithin(node, call) || (isInCleanup(node) && isLogCall(node));
   });
 
 /** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */

@@ -1,8 +1,10 @@
 /** The JavaScript and TypeScript side of the lock planner. */
+import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { Node } from '../../../../types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { attempt, Obstacle, type Draft, type DraftEdit } from '../../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../../plan/lock.js';
+import { listsKeys } from '../../../plan/readers.js';
 import { targetOf } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../flow/functions.js';
 import { outcomeAt } from '../flow/replies.js';
@@ -16,7 +18,9 @@ import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
+import { namesAround } from './roles.js';
 import { sharesValue } from './shared-state.js';
+import { assertValueFits, hasTextValue } from './stored-value.js';
 import { Threading } from './threading.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
@@ -31,18 +35,22 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   private readonly isUnique: boolean;
 
   /** @param isUnique whether the stored value already differs between acquisitions */
-  constructor({ uses, gaps }: KeyUses, reported: Node, isUnique: boolean) {
+  constructor({ uses, readers, gaps }: KeyUses, reported: Node, isUnique: boolean) {
     this.all = pairUses(uses);
     this.sites = selectSites(this.all, reported);
     this.reported = reported;
-    this.isUnique = isUnique && !this.sites.some((site) => followsFromKey(site.use) || sharesValue(site));
+    this.isUnique =
+      isUnique &&
+      !this.sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
+      hasTextValue(this.sites.map(({ use }) => use));
     const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
     this.uses = [
       ...this.sites.map(({ use }) => use),
       ...others.map((use) => ({ ...use, role: roleOutsideFix(use, this.all) })),
-      ...uses
-        .filter(({ command }) => command.options.get)
-        .map((use) => ({ ...use, role: 'readValue' as const })),
+      ...[...uses.filter(({ command }) => command.options.get), ...readers].map((use) => ({
+        ...use,
+        role: 'readValue' as const,
+      })),
       ...gaps.map((gap) => ({ ...gap, role: 'unknown' as const })),
     ];
   }
@@ -61,14 +69,17 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     if (carrier === 'field') return carryInField(sites) ?? carryInHandle(sites);
     if (isLocal) return null;
     const returned = attempt(() => new Threading(sites, isUnique).carry('result'));
-    if (!(returned instanceof Obstacle)) return returned;
+    const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.
-    return sites.some(({ use }) => use.value && isRecord(use.value))
-      ? null
-      : new Threading(sites, isUnique).carry('argument');
+    if (first?.caveats.length === 0 || sites.some(({ use }) => use.value && isRecord(use.value)))
+      return first;
+    const passed = attempt(() => new Threading(sites, isUnique).carry('argument'));
+    if (first && (passed instanceof Obstacle || passed.caveats.length > 0)) return first;
+    if (passed instanceof Obstacle) throw passed;
+    return passed;
   }
 
-  /** A lease is acquired by a script and fails with errors of its own, so mocks and error handlers keep the user's SET. */
+  /** A lease is acquired by a script, fails with errors of its own and writes a waiting queue. Code that would notice keeps the user's SET. */
   private tryLease(): TokenPlan | null {
     const section = mayImportRuntime(fileOf(this.reported)) ? findSection(this.sites) : null;
     if (
@@ -76,7 +87,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       section.release.isAtomic ||
       identifyClient(section.acquire.command).certainty !== 'traced' ||
       isErrorHandled(section.acquire.call) ||
-      findMocks(this.reported).length > 0
+      findMocks(this.reported).length > 0 ||
+      listsKeys(fileOf(this.reported))
     )
       return null;
     return followsFromKey(section.acquire) ? carryInLease(section) : null;
@@ -100,6 +112,10 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
     assertRaceRemoved(plan, this.sites);
+    assertValueFits(
+      plan,
+      this.sites.map(({ use }) => use),
+    );
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...plan.edits, ...rewritten];
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
@@ -146,7 +162,8 @@ function selectSites(all: readonly Site[], reported: Node): Site[] {
         other.helper &&
         root.helper &&
         other.use.path === root.use.path &&
-        other.use.role !== 'compareOwner',
+        other.use.role !== 'compareOwner' &&
+        !namesAround(other.call).some(isForcedName),
     );
     if (isUnpaired(root)) return starts.includes(root) ? neighbours : [];
     // An unused `extend(key, token)` beside the helpers follows them.

@@ -1,5 +1,4 @@
 /** Carriers that need no new variable or parameter: a value that already reaches the release, and a field of a per-acquisition object. */
-import { isTokenName } from 'lockproof-engine/vocabulary';
 import {
   calledOn,
   classOf,
@@ -17,6 +16,7 @@ import { writesToField } from '../flow/members.js';
 import { callersOf } from '../flow/references.js';
 import { testsPresence } from '../flow/replies.js';
 import { traceValue } from '../flow/trace.js';
+import { acceptsString, hasType, mayHaveType } from '../flow/types.js';
 import {
   bindingOf,
   isReassigned,
@@ -24,12 +24,13 @@ import {
   isWithin,
   nodesIn,
   sourceOf,
+  spanOf,
   textOf,
 } from '../flow/workspace.js';
 import { insertAfter, insertBefore, lines, replace } from '../text/edits.js';
 import { isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { isSharedByIterations, isSharedState, sharesValue } from './shared-state.js';
-import { existingRef, isString, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
+import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 
 /** @param isUnique whether the stored value already differs between acquisitions */
@@ -46,7 +47,7 @@ export function carryExisting(sites: readonly Site[], isUnique: boolean): TokenP
     if (use.value && !owner && isSharedState(use.value)) return null;
     const ref = use.value
       ? existingRef(use.value, use.call)
-      : findTokenInScope(use, acquires[0]?.value ?? null, origin, owner);
+      : findTokenInScope(plan, use, acquires[0]?.value ?? null, origin, owner);
     if (!ref) return null;
     plan.refs.set(use, isUnique ? ref : { ...ref, isString: true });
   }
@@ -75,6 +76,7 @@ function findOrigin(value: Node, acquire: Use, owner: ClassNode | null): Node | 
 
 /** A variable, parameter, handle property or own field that holds the stored value at a blind release. */
 function findTokenInScope(
+  plan: TokenPlan,
   { call }: Use,
   stored: Node | null,
   origin: Node | null,
@@ -97,8 +99,12 @@ function findTokenInScope(
     .flatMap((fn) => source.getDeclaredVariables(fn))
     .filter((variable) => variableNamed(source, call, variable.name) === variable);
   for (const name of parameters.flatMap(({ identifiers }) => identifiers)) {
-    if (holdsToken(name) || (isTokenName(name.name) && name.name === own?.name && isUncalledParameter(name)))
+    if (holdsToken(name)) return existingRef(name, call);
+    // Only callers outside the project can show that a namesake gets the stored value.
+    if (name.name === own?.name && isUncalledParameter(name)) {
+      plan.caveats.push({ change: 'newSignature', at: spanOf(name) });
       return existingRef(name, call);
+    }
     const [handle, another] = valuesOf(name);
     const property =
       !another && handle?.node?.type === 'ObjectExpression'
@@ -137,10 +143,11 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
   const isLocal = sites.every(({ partners }) => partners.some(({ inner }) => !inner));
   const name = origin.parent?.type === 'VariableDeclarator' ? textOf(origin.parent.id) : '';
   if (isLocal && /time|date|now|stamp|expir|At\b/i.test(name)) return false;
+  if (mayHaveType(origin, 'bytes', 'object')) return false;
+  const declared = origin.parent?.type === 'VariableDeclarator' ? origin.parent.id : null;
   if (
     isTypeScript(origin) &&
-    !valuesOf(origin).every(({ node }) => isString(node)) &&
-    (!isLocal || name.includes(':'))
+    ((declared && !acceptsString(declared)) || !(isLocal || hasType(origin, 'string')))
   )
     return false;
   const sinks = traceValue([origin], () => true)

@@ -5,8 +5,8 @@ import { replyNode } from '../../../../syntax/commands.js';
 import type { FunctionNode, Node } from '../../../../types.js';
 import { isEmptyValue } from '../flow/definitions.js';
 import { asParameter, resultsOf } from '../flow/functions.js';
+import { readsOfReply, testsPresence } from '../flow/replies.js';
 import { evaluateString, keyPatternOf, type CallStack } from '../flow/strings.js';
-import { textOf } from '../flow/workspace.js';
 import type { Use } from './uses.js';
 
 /** Ends the name of a wrapper method's atomic copy. */
@@ -51,6 +51,13 @@ export function returnsRawValue({ wrappers, command }: Use): boolean {
 export const parsesValue = (use: Use): boolean =>
   use.command.op === 'get' &&
   !returnsRawValue(use) &&
-  [use.command.call, ...use.wrappers.slice(0, -1)].some((call) =>
-    /parse|decod|deserial|decompress|Number\(/i.test(textOf(functionOf(call) ?? call)),
-  );
+  [use.command.call, ...use.wrappers.slice(0, -1)]
+    .flatMap((call) => (call.type === 'CallExpression' ? readsOfReply(call) : []))
+    .some((read) => !testsPresence(read) && !PASSES_ON.has(read.parent?.type ?? ''));
+
+const PASSES_ON = new Set([
+  'ArrowFunctionExpression',
+  'ConditionalExpression',
+  'LogicalExpression',
+  'ReturnStatement',
+]);

@@ -2,6 +2,7 @@
 import { functionOf, parentOf, wrapped } from '../../../../syntax/ast.js';
 import { replyNode } from '../../../../syntax/commands.js';
 import type { CallExpression, Node } from '../../../../types.js';
+import { isLogCall } from '../flow/logging.js';
 import {
   conditionsOf,
   isEquality,
@@ -12,7 +13,6 @@ import {
   holderOf,
   type Test,
 } from '../flow/replies.js';
-import { isLogCall } from '../flow/trace.js';
 import { ancestorsOf, isReassigned, isWithin, readsOf } from '../flow/workspace.js';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import type { Use } from './uses.js';

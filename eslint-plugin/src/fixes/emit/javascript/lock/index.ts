@@ -72,6 +72,7 @@ function makeCheckAtomic(emitter: JavaScriptEmitter, reported: Node, read: CallE
   const plan = new TokenPlan();
   const token = use.guard?.owner ? existingRef(use.guard.owner, use.call) : referToValueRead(use, read);
   plan.refs.set(use, token);
+  plan.comparesReply = !use.guard?.owner;
   return emitter.finish(
     makeAtomic(plan, use.guard?.owner ? use : { ...use, guard: null }, token, emitter),
     plan,

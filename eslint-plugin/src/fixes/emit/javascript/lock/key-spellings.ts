@@ -23,6 +23,12 @@ export function listSpellings(key: Node, stack: CallStack = []): Part[][] {
   ];
 }
 
+/** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
+export function listPatterns(key: Node): string[] {
+  const [written = '*', ...completed] = listSpellings(key).map(keyPatternOf);
+  return completed.length > 0 ? completed : [written];
+}
+
 /** Replaces the first hole that chooses between values, such as `name ?? 'job:lock'`, by each of them. */
 function expandChoices(parts: readonly Part[], stack: CallStack, depth = 0): Part[][] {
   const index = parts.findIndex((part) => 'hole' in part && listChoices(part.node).length > 0);

@@ -38,7 +38,7 @@ const JOINS_SEGMENTS = new Set([
 export function traceKey(
   keys: readonly Node[],
   isInWrapper: (node: Node) => boolean,
-): { sinks: KeySink[]; unreadable: Span[] } {
+): { sinks: KeySink[]; unreadable: Span[]; patterns: string[] } {
   const spellings = keys.flatMap((key) => listSpellings(key));
   const written = [...new Set(spellings.map(keyPatternOf))];
   const prefixes = keys.slice(0, 1).flatMap(findClientPrefixes);
@@ -100,7 +100,7 @@ export function traceKey(
         : [];
     },
   );
-  return { sinks, unreadable };
+  return { sinks, unreadable, patterns: written.filter(isDistinctive) };
 }
 
 const patternOfLiteral = once((node: Node) => keyPatternOf(evaluateString(node, [])));

@@ -19,7 +19,7 @@ import {
   statementStartingWith,
   statementsIn,
 } from '../text/edits.js';
-import { ttlOf } from './atomic-call.js';
+import { suitsRuntime, ttlOf } from './atomic-call.js';
 import { clientText } from './client.js';
 import type { Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
@@ -51,6 +51,7 @@ export function findSection(sites: readonly Site[]): Section | null {
   if (
     !command.receiver ||
     !ttl?.suitsLease ||
+    !suitsRuntime(acquire.key) ||
     !value ||
     !isPure(value) ||
     acquire.wrappers.length + release.wrappers.length > 0

@@ -14,6 +14,7 @@ import type { CallExpression, Node, TSESTree } from '../../../../types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { targetOf, valuesOf } from '../flow/definitions.js';
 import { isOptional, parametersOf } from '../flow/functions.js';
+import { hasType } from '../flow/types.js';
 import { ancestorsOf, isWithin, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import {
   firstCommonStatement,
@@ -24,7 +25,6 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { isString } from './token.js';
 
 export function writeLossWarning(
   at: Node,
@@ -67,9 +67,10 @@ const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/
 
 /** Some loggers require a tag or a context before the message. */
 function takesPlainMessage({ callee, arguments: [first, second] }: CallExpression): boolean {
-  if (!second) return isString(first ?? null);
+  const isMessage = !!first && hasType(first, 'string');
+  if (!second) return isMessage;
   const own = targetOf(callee);
-  if (own) return isString(first ?? null) && parametersOf(own).filter((one) => !isOptional(one)).length <= 1;
+  if (own) return isMessage && parametersOf(own).filter((one) => !isOptional(one)).length <= 1;
   return valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
 }
 

@@ -4,8 +4,8 @@ import { replyNode } from '../../../../syntax/commands.js';
 import type { CallExpression, Node, TSESTree } from '../../../../types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { isErrorHandled } from '../flow/functions.js';
+import { isLogCall } from '../flow/logging.js';
 import { holderOf, isCondition, isDropped, widenTest } from '../flow/replies.js';
-import { isLogCall } from '../flow/trace.js';
 import {
   decline,
   isReassigned,

@@ -1,5 +1,4 @@
 /** Decides what a command on the lock's key does to the lock. */
-import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { LockCall, Lock } from '../../../../locks/index.js';
 import { calledOn, functionName, functionOf, functionsAround } from '../../../../syntax/ast.js';
 import type { RedisCommand } from '../../../../syntax/commands.js';
@@ -38,7 +37,7 @@ export function describeCommand(
         ? { role: command.op === 'renewHelper' ? 'renew' : 'release', value: command.args[0], isAtomic: true }
         : { role: 'unknown' };
     case 'del':
-      return { role: !executed && namesAround(call).some(isForcedName) ? 'forceRelease' : 'release' };
+      return { role: 'release' };
     case 'expire':
       return { role: 'renew' };
     case 'get':

@@ -62,7 +62,7 @@ function followConstants(expression: Node): Node {
   return init && init.range[1] <= node.range[0] ? followConstants(init) : node;
 }
 
-const STARTS_ALL_AT_ONCE = /^(?:map|flatMap|forEach)$/;
+const RUNS_CALLBACK_ONCE = /^(?:then|catch|finally)$/;
 
 /** True if `expression` is a variable that outlives an iteration, and the next iteration can acquire before this one releases. */
 export function isSharedByIterations(expression: Node, site: Site): boolean {
@@ -70,7 +70,11 @@ export function isSharedByIterations(expression: Node, site: Site): boolean {
   if (!declared || !isAcquire(site)) return false;
   return ancestorsOf(site.call)
     .filter((region) => !isWithin(declared, region))
-    .some((region) => site.partners.some(({ call }) => isWithin(call, region) && mayOverlap(region, call)));
+    .some((region) =>
+      site.partners.some(
+        ({ call, use }) => use.role === 'release' && isWithin(call, region) && mayOverlap(region, call),
+      ),
+    );
 }
 
 /** The same for the value that an acquire stores, or that its callers pass to it. */
@@ -89,6 +93,7 @@ function mayOverlap(region: Node, release: Node): boolean {
   return (
     isFunction(region) &&
     region.parent.type === 'CallExpression' &&
-    STARTS_ALL_AT_ONCE.test(calleeName(region.parent) ?? '')
+    region.parent.callee !== region &&
+    !RUNS_CALLBACK_ONCE.test(calleeName(region.parent) ?? '')
   );
 }

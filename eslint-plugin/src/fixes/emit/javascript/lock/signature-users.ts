@@ -15,14 +15,15 @@ import { Obstacle } from '../../../plan/draft.js';
 import { listContracts, listInterfaces, signaturesOf } from '../flow/contracts.js';
 import { valuesOf } from '../flow/definitions.js';
 import { invocationOf } from '../flow/functions.js';
+import { isLogCall } from '../flow/logging.js';
 import { callersOf, findCallers, isForeignCall, moduleNameOf, referencesTo } from '../flow/references.js';
-import { isLogCall } from '../flow/trace.js';
 import {
   bindingOf,
   decline,
   fileOf,
   includesTests,
   nodesIn,
+  openProgram,
   projectOf,
   readsOf,
   searchFiles,
@@ -31,6 +32,8 @@ import {
   spanOf,
   textOf,
 } from '../flow/workspace.js';
+import { statementOf } from '../text/edits.js';
+import { tokenPosition } from './signatures.js';
 import type { TokenPlan } from './token.js';
 
 /** What follows a helper's name in a test that depends on its signature. */
@@ -38,7 +41,7 @@ const CALLED = /\(/;
 const MOCKED = /['")\s]*\.(?:toHaveBeen\w+With|mockResolvedValue\w*\((?:true|false))/;
 
 /** Declines unless every caller is known, and records those that cannot be changed along. */
-export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
+export function openSignature(plan: TokenPlan, fn: FunctionNode, changed: 'parameters' | 'result'): void {
   const { escape, isExported, calls } = findCallers(fn, true);
   const missed = calls.find((call) => !callersOf(fn).calls.includes(call));
   if (missed) decline('callersToken', missed);
@@ -57,6 +60,8 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
       ? fn
       : ([fn, ...signaturesOf(fn)].find((node) => isPublished(fileOf(node).path)) ?? findOutsideCaller(fn));
   if (outsider) plan.caveats.push({ change: 'newSignature', at: spanOf(outsider) });
+  const fake = findFake(fn, changed);
+  if (fake) plan.caveats.push({ change: 'testsSignature', at: spanOf(fake) });
   const project = projectOf(fn);
   const name = functionName(fn) ?? '';
   const called = includesTests(fn) ? '' : `|${CALLED.source}`;
@@ -67,6 +72,29 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode): void {
     const offset = project.textOf(path)?.search(usage) ?? -1;
     if (offset >= 0) plan.caveats.push({ change: 'testsSignature', at: { path, range: [offset, offset] } });
   }
+}
+
+/** A stand-in for the function in a test. Any one has the old result; one that names a later parameter would get the token there. */
+function findFake(fn: FunctionNode, changed: 'parameters' | 'result'): Node | undefined {
+  const project = projectOf(fn);
+  const name = functionName(fn) ?? '';
+  const replacesFunction = (node: Node): boolean =>
+    node.type === 'Literal'
+      ? node.value === name && /(?:spyOn|stub|method)$/.test(textOf(node.parent).replace(/\(.*/s, ''))
+      : node.type !== 'Identifier' &&
+        propertyName(node) === name &&
+        node.parent?.type !== 'ObjectPattern' &&
+        !invocationOf(node);
+  const namesLaterParameter = (node: Node): boolean =>
+    nodesIn(
+      node.type === 'Literal' || node.type === 'MemberExpression' ? (statementOf(node) ?? node) : node,
+    ).some((inner) => isFunction(inner) && inner.params.length > tokenPosition(fn));
+  return project
+    .filesContaining(name)
+    .filter((path) => project.isTest(path) && path !== fileOf(fn).path)
+    .flatMap((path) => openProgram(fn, path) ?? [])
+    .flatMap(nodesIn)
+    .find((node) => replacesFunction(node) && (changed === 'result' || namesLaterParameter(node)));
 }
 
 /** Overloads, a declared function type, decorators and subclasses all repeat or depend on the signature. */
@@ -133,15 +161,16 @@ function isUsedAsContract(typeName: string, from: Node): boolean {
   );
 }
 
-/** Interfaces of NestJS and Angular that declare one lifecycle hook each. */
-const LIFECYCLE_HOOK = /^(?:On|Before|After)[A-Z]/;
+/** The interfaces of these frameworks declare their hooks, and no lock. */
+const isFrameworkHook = (contract: Node): boolean =>
+  valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
 
 /** A place through which code that no search by name finds may call the function. */
 function findOutsideCaller(fn: FunctionNode): Node | null {
   const owner = fn.parent.type === 'MethodDefinition' ? classOf(fn) : null;
   if (!owner) return listNamespaces(fn).find(losesMembers) ?? null;
   const contracts = [
-    ...listInterfaces(owner).filter((node) => !LIFECYCLE_HOOK.test(textOf(node))),
+    ...listInterfaces(owner).filter((node) => !isFrameworkHook(node)),
     ...(owner.superClass && hasLockWord(textOf(owner.superClass)) ? [owner.superClass] : []),
   ];
   const instances = referencesTo(owner).flatMap((node) => {

@@ -10,7 +10,7 @@ import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn }
 type Declaration = FunctionNode | Signature;
 
 /** The token is required, so it goes before the first parameter that a caller may leave out. */
-function tokenPosition(fn: FunctionNode): number {
+export function tokenPosition(fn: FunctionNode): number {
   const parameters = parametersOf(fn);
   const optional = parameters.findIndex(isOptional);
   return Math.min(

@@ -6,6 +6,7 @@ import { Obstacle } from '../../../plan/draft.js';
 import { isEmptyValue } from '../flow/definitions.js';
 import { activationOf, asParameter, isErrorHandled, resultsOf } from '../flow/functions.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../flow/replies.js';
+import { acceptsString } from '../flow/types.js';
 import {
   bindingOf,
   decline,
@@ -153,7 +154,7 @@ export class Threading {
     const results = resultsOf(fn);
     const successes = results.filter((result) => !isEmptyValue(result));
     if (successes.length === 0) decline('largerEdit', call);
-    openSignature(this.plan, fn);
+    openSignature(this.plan, fn, 'result');
     this.plan.edits.push(
       ...declareTokenResult(fn),
       ...results.filter(isEmptyValue).map((result) => replace(result, 'null')),
@@ -235,7 +236,7 @@ export class Threading {
         ? added
         : decline('severalKeys', site.call);
     this.parameters.set(fn, ref);
-    openSignature(this.plan, fn);
+    openSignature(this.plan, fn, 'parameters');
     this.plan.edits.push(...addParameter(fn, ref.text, ref.isNullable), ...edits);
     return ref;
   }
@@ -270,9 +271,8 @@ function slotOf(site: Site): Node | null {
   const parameter = operand && asParameter(operand);
   if (!parameter || parameter.fn !== site.helper?.fn || readsOf(parameter.variable).length > 1) return null;
   const [declared] = parameter.variable.identifiers;
-  const type = declared?.typeAnnotation;
-  return (!type || textOf(type).includes('string')) &&
-    /token|val|owner|holder|lock|^identifier$/i.test(parameter.variable.name) &&
+  return declared &&
+    (!isTypeScript(declared) || acceptsString(declared)) &&
     site.helper.callers.every(({ call }) => call.arguments[parameter.index])
     ? operand
     : null;

@@ -1,12 +1,12 @@
 /** The state of one attempt to give a lock a token. */
 import { calleeName, objectProperty, unwrap } from '../../../../syntax/ast.js';
-import { annotationOf } from '../../../../syntax/annotations.js';
 import { resolve } from '../../../../syntax/values.js';
 import type { Node } from '../../../../types.js';
 import type { Caveat, DraftEdit, Span } from '../../../plan/draft.js';
-import { definitionsOf, isEmptyValue } from '../flow/definitions.js';
+import { valuesOf } from '../flow/definitions.js';
 import { conditionsOf, widenTest } from '../flow/replies.js';
 import { evaluateString, identityOf } from '../flow/strings.js';
+import { hasType, mayHaveType } from '../flow/types.js';
 import { ancestorsOf, decline, nodesIn, sourceOf, textOf } from '../flow/workspace.js';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
@@ -35,6 +35,8 @@ export class TokenPlan {
   /** Wrapper methods that have got an atomic copy. */
   readonly twins = new Set<object>();
   changesValue = false;
+  /** True if the token is the text that a GET has just returned. */
+  comparesReply = false;
 }
 
 export const stringRef = (text: string, isNullable = false): TokenRef => ({
@@ -43,26 +45,12 @@ export const stringRef = (text: string, isNullable = false): TokenRef => ({
   isString: true,
 });
 
-const RETURNS_STRING =
-  /^(?:String|stringify|to\w*String|join|slice|substr(?:ing)?|randomUUID|uuid(?:v\d)?|v4|nanoid)$/i;
-
-export function isString(node: Node | null): boolean {
-  if (node?.type === 'BinaryExpression')
-    return node.operator === '+' && (isString(node.left) || isString(node.right));
-  if (node?.type === 'CallExpression') return RETURNS_STRING.test(calleeName(node) ?? '');
-  return node?.type === 'TemplateLiteral' || (node?.type === 'Literal' && typeof node.value === 'string');
-}
-
 /** A reference to a token that the code already has. */
 export function existingRef(
   node: Node,
   at: Node,
   text = node.type === 'Identifier' ? node.name : textOf(node),
 ): TokenRef {
-  const annotation = annotationOf(sourceOf(node), unwrap(node));
-  const type = annotation ? textOf(annotation.parent.parent ?? annotation).replace(/=.*/s, '') : '';
-  if (annotation?.type === 'TSStringKeyword' && !type.includes('?')) return stringRef(text);
-  const values = definitionsOf(node).map((definition) => definition.node);
   const isChecked = [at, ...ancestorsOf(at)]
     .flatMap(conditionsOf)
     .some(([condition, isTrue]) =>
@@ -73,10 +61,8 @@ export function existingRef(
     );
   return {
     text,
-    isNullable: !isChecked && (/\?|\bnull\b|\bundefined\b/.test(type) || values.some(isEmptyValue)),
-    isString:
-      /: string(?: \| (?:null|undefined))*\W*$/.test(type) ||
-      values.every((value) => isEmptyValue(value) || isString(value)),
+    isNullable: !isChecked && mayHaveType(node, 'empty'),
+    isString: hasType(node, 'string', 'empty'),
   };
 }
 
@@ -104,6 +90,7 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
     return `${text.slice(node.range[0], last.range[1])},${gap || ' '}token: ${random}${text.slice(last.range[1], node.range[1])}`;
   }
   if (isRecord(node)) decline('ownerRead', value);
+  if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
   const inKey = identityOf(evaluateString(key));
   const namesHolder = evaluateString(value).some(
     (part) =>
@@ -111,7 +98,7 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
       !inKey.includes(part.hole) &&
       !/\bDate\b|random|uuid|nanoid|hrtime|\bnow\b|ttl|timeout|expir/i.test(textOf(part.node)),
   );
-  if (!namesHolder) return random;
+  if (!namesHolder || mayHaveType(value, 'bytes')) return random;
   return `${node.type === 'TemplateLiteral' ? textOf(node).slice(0, -1) : `\`\${${textOf(node).replace(/\.toString\(\)$/, '')}}`}:\${${random}}\``;
 }
 

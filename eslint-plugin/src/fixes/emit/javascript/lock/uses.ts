@@ -11,12 +11,14 @@ import type { LockUse } from '../../../plan/lock.js';
 import { targetOf, valuesOf } from '../flow/definitions.js';
 import { activationOf } from '../flow/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../flow/strings.js';
+import type { Flow } from '../flow/trace.js';
 import { fileOf, isWithin, spanOf, textOf } from '../flow/workspace.js';
 import { isWrapper, liftOperand } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import { traceKey, type KeySink } from './key-uses.js';
 import { describeCommand, namesAround, refineRole } from './roles.js';
-import { findValueReaders } from './value-readers.js';
+import { findValueReaders, READS_STORE } from './value-readers.js';
+import { traceWiderKeys } from './wider-readers.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -35,6 +37,8 @@ export interface Use extends LockUse {
 
 export interface KeyUses {
   readonly uses: readonly Use[];
+  /** Readers of a key that may be the lock's. */
+  readonly readers: readonly Span[];
   readonly gaps: readonly Span[];
 }
 
@@ -45,7 +49,7 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
   );
   keys.push(...(fileOf(reported).facts().commandOf.get(reported)?.keys.slice(0, 1) ?? []));
   if (lock.acquire?.isSentElsewhere) keys.push(...findKeysInHelper(lock.acquire.call));
-  const { sinks, unreadable } = traceKey([...keys, ...keys.flatMap(findNamesakes)], (node) =>
+  const { sinks, unreadable, patterns } = traceKey([...keys, ...keys.flatMap(findNamesakes)], (node) =>
     isWrapper(functionOf(node), node),
   );
   const uses = new Map<Node, Use>();
@@ -77,7 +81,25 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
           .map(spanOf)
           .filter((read) => !isExplained(read)),
       );
-  return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), gaps };
+  const wider = patterns.flatMap((own) => traceWiderKeys(reported, own));
+  const readers = findReadersAmong(wider, lock).filter((read) => !isExplained(read));
+  return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), readers, gaps };
+}
+
+/** Of the commands on keys that may be the lock's, those that read the value for more than the check of their own lock. */
+function findReadersAmong(flows: readonly Flow[], lock: Lock): Span[] {
+  const found = flows.map((flow) => ({ ...flow, use: readSink({ ...flow, isDistinctive: true }, lock, []) }));
+  const uses = found.flatMap(({ use }) => (use && use !== 'gap' ? use : []));
+  const isOtherLock = ({ path }: Use): boolean =>
+    uses.some((use) => use.role === 'acquire' && use.path === path);
+  const readers = uses.filter(
+    (use) => refineRole(use, []).role === 'readValue' || (use.role === 'compareOwner' && !isOtherLock(use)),
+  );
+  const unknown = found.filter(({ use, node: { parent } }) => {
+    const name = use === 'gap' && parent?.type === 'CallExpression' ? (calleeName(parent) ?? '') : '';
+    return READS_STORE.test(name) || LISTS_KEYS.test(name);
+  });
+  return [...readers, ...unknown.map(({ node }) => spanOf(node))];
 }
 
 /** The caller of an acquire helper may pass only a part of the key. */
@@ -134,6 +156,8 @@ function readSink(
   const wrappers: CallExpression[] = [];
   while (isWrapper(functionOf(call), key)) {
     const outer = stack[wrappers.length];
+    // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
+    if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
     if (outer?.type !== 'CallExpression' || targetOf(outer.callee) !== functionOf(call)) return null;
     wrappers.push((call = outer));
     key = liftOperand(key, [outer]) ?? outer.arguments[0] ?? key;
@@ -158,6 +182,9 @@ function readSink(
     value: command.op === 'get' ? value : liftOperand(value, wrappers),
   };
 }
+
+const acquiresInWrapper = ({ acquire }: Lock): boolean =>
+  !!acquire?.keyNode && isWrapper(functionOf(acquire.call), acquire.keyNode);
 
 /** A lock library stores a token of its own, and depends only on whether the key exists. */
 function isLibraryAcquire(call: CallExpression): boolean {

@@ -9,10 +9,10 @@ import { calleeName, unwrap } from '../../../../syntax/ast.js';
 import { resolve } from '../../../../syntax/values.js';
 import type { CallExpression, Node } from '../../../../types.js';
 import { isEquality, otherOperand } from '../flow/replies.js';
-import { evaluateString, identityOf, keyPatternOf } from '../flow/strings.js';
+import { evaluateString, identityOf } from '../flow/strings.js';
 import { traceValue } from '../flow/trace.js';
 import { fileOf, nodesIn, searchPrograms, sourceOf, textOf } from '../flow/workspace.js';
-import { listSpellings } from './key-spellings.js';
+import { listPatterns } from './key-spellings.js';
 
 /** The text that an acquire stores; null unless it is a constant. */
 export function constantValueOf(value: Node): string | null {
@@ -32,12 +32,6 @@ export function findValueReaders(key: Node, value: Node): CallExpression[] {
       own.some((one) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),
     ),
   );
-}
-
-/** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
-function listPatterns(key: Node): string[] {
-  const [written = '*', ...completed] = listSpellings(key).map(keyPatternOf);
-  return completed.length > 0 ? completed : [written];
 }
 
 function findComparedLiterals(from: Node, text: string): Node[] {
@@ -65,7 +59,7 @@ const literalsIn = once((program: Node) => {
 });
 
 /** Heuristic for stores that cannot be identified. */
-const READS_STORE = /^(?:get|read|fetch|load|peek)(?:Async|Value|Key|Cache|String)?$/;
+export const READS_STORE = /^(?:get|read|fetch|load|peek)(?:Async|Value|Key|Cache|String)?$/;
 
 function findComparedRead(constant: Node): CallExpression | null {
   const { parent } = constant;

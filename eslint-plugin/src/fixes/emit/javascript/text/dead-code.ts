@@ -1,21 +1,37 @@
 /** Removes the constants, private fields and imports whose last reader a draft replaces. */
-import { calleeName, classOf, propertyName } from '../../../../syntax/ast.js';
-import type { Node } from '../../../../types.js';
+import { calledOn, calleeName, classOf, propertyName } from '../../../../syntax/ast.js';
+import type { CallExpression, Node } from '../../../../types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { bindingOf, fileOf, isReassigned, nodesIn, readsOf, sourceOf } from '../flow/workspace.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../flow/built-ins.js';
+import { targetOf } from '../flow/definitions.js';
+import {
+  bindingOf,
+  fileOf,
+  isReassigned,
+  memoizePerPlan,
+  nodesIn,
+  readsOf,
+  sourceOf,
+} from '../flow/workspace.js';
 import { startWithComments } from '../import/header.js';
 import { removeStatement, replaceRange, statementsIn } from './edits.js';
-
-const PURE_CALL =
-  /^(?:String|Number|parseInt|stringify|now|random|randomUUID|uuid(?:v4)?|v4|hostname|getTime|valueOf|to\w*String|slice|substr(?:ing)?|floor|ceil|round|min|max)$/;
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>
   nodesIn(expression).every((node) => {
-    if (node.type === 'CallExpression') return PURE_CALL.test(calleeName(node) ?? '');
-    if (node.type === 'NewExpression') return propertyName(node.callee) === 'Date';
+    if (node.type === 'CallExpression') return isPureCall(node);
+    if (node.type === 'NewExpression') return qualifiedNameOf(node.callee) === 'Date';
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
+
+const isPureCall: (call: CallExpression) => boolean = memoizePerPlan<CallExpression, boolean>((call) => {
+  const fn = targetOf(call.callee);
+  if (fn)
+    return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');
+  return (
+    resultOfBuiltIn(call) !== null || /^(?:slice|valueOf)$/.test((calledOn(call) && calleeName(call)) ?? '')
+  );
+}, false);
 
 /** @param replaced the expressions that the edits drop */
 export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly Node[]): DraftEdit[] {
@@ -34,6 +50,7 @@ export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly 
     if (!found?.reads.includes(node) || !found.reads.every(isGone) || found.declarations.some(isGone))
       continue;
     if (edits.some(({ path, text }) => path === fileOf(node).path && mentions(text, node))) continue;
+    if (replaceOnlySpecifier(found.declarations[0], all)) continue;
     const removals = found.declarations.map(removeDeclaration);
     if (
       removals.some(({ path, range }) =>
@@ -51,6 +68,24 @@ export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly 
     pending.push(...found.declarations.flatMap(nodesIn));
   }
   return all.map((edit) => makeRoom(edit, all));
+}
+
+/** If the edits add a name to an import whose only name is dead, the new one takes its place. */
+function replaceOnlySpecifier(declaration: Node | undefined, edits: DraftEdit[]): boolean {
+  if (declaration?.type !== 'ImportDeclaration') return false;
+  const [start, end] = declaration.range;
+  const [specifier] = declaration.specifiers;
+  const added = edits.find(
+    ({ path, range }) => path === fileOf(declaration).path && start < range[0] && range[1] < end,
+  );
+  if (!added || !specifier) return false;
+  if (specifier.type === 'ImportSpecifier')
+    edits[edits.indexOf(added)] = replaceRange(
+      specifier,
+      specifier.range,
+      added.text.replaceAll(/^[\s,]+|[\s,]+$/g, ''),
+    );
+  return true;
 }
 
 /** A line that is inserted before or after a removed statement takes its place. */
