@@ -7,15 +7,9 @@ import { promisify } from 'node:util';
 export const run = promisify(execFile);
 export const root = join(import.meta.dirname, '../..');
 
-/** Packs a workspace as it would be published, and returns the tarball. */
-export async function pack(workspace: string, into: string): Promise<string> {
-  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', into], {
-    cwd: join(root, workspace),
-  });
-  return join(into, stdout.trim().split('\n').at(-1) ?? '');
-}
+export { packTarball as pack } from '../../scripts/package/tarball.js';
 
-/** The package behind an argument of a documented install: `./vendor/lockproof-0.1.0.tgz` is `lockproof`. */
+/** The package behind an argument of a documented install: `./vendor/lockproof-1.2.3.tgz` is `lockproof`. */
 export const packageNameOf = (argument: string): string =>
   /([^/]+)-[\d.]+\.tgz$/.exec(argument)?.[1] ?? argument;
 

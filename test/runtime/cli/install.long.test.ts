@@ -1,11 +1,22 @@
 /** Installs from the tarballs. test/full/install-git.test.ts does the same from a git URL. */
-import { mkdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { pack, root, run } from '../../full/support.js';
 import { createService, expectRepairInProduction, npx } from './installed-service.js';
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
+
+function findDeadLinks(folder: string): string[] {
+  const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.md'),
+  );
+  return pages.flatMap((page) =>
+    [...readFileSync(join(folder, page), 'utf8').matchAll(/\]\((?!\w+:)([\w./-]+)[#)]/g)]
+      .filter(([, target = '']) => !existsSync(join(folder, dirname(page), target)))
+      .map(([link]) => `${page}: ${link}`),
+  );
+}
 
 test('after the documented install, a repaired service runs without development dependencies', async () => {
   const cwd = createService();
@@ -14,6 +25,11 @@ test('after the documented install, a repaired service runs without development 
   await run('sh', ['-c', /^npm install \.\/vendor.*/m.exec(read('runtime/docs/cli.md'))?.[0] ?? 'false'], {
     cwd,
   });
+  for (const name of ['lockproof', 'eslint-plugin-lockproof']) {
+    const installed = join(cwd, 'node_modules', name);
+    expect(readFileSync(join(installed, 'LICENSE'), 'utf8')).toBe(read('LICENSE'));
+    expect(findDeadLinks(installed)).toEqual([]);
+  }
   await expectRepairInProduction(cwd);
   await expect(npx(cwd, 'lockproof', 'check')).rejects.toThrow('eslint-plugin-lockproof is not installed');
 });
@@ -26,3 +42,14 @@ test("an install from git has the runtime's version and the plugin's dependencie
   expect(workspace?.dependencies).toEqual(plugin?.dependencies);
   expect(runtime).not.toHaveProperty('dependencies');
 });
+
+test.each(['', '/go', '/java', '/python', '/project'])(
+  'an install from git has the plugin\'s entry "%s"',
+  (entry) => {
+    const [workspace, plugin] = ['.', 'eslint-plugin'].map(
+      (folder) => (JSON.parse(read(`${folder}/package.json`)) as { exports: Record<string, object> }).exports,
+    );
+    const inWorkspace = JSON.stringify(plugin?.[`.${entry}`]).replaceAll('./dist/', './eslint-plugin/dist/');
+    expect(workspace?.[`./eslint-plugin${entry}`]).toEqual(JSON.parse(inWorkspace));
+  },
+);

@@ -1,0 +1,22 @@
+/** `npm run package [FOLDER]`: packs the built npm packages and the VS Code extension, and prints how to install them. */
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { npm } from './npm.js';
+import { packTarball } from './tarball.js';
+
+const root = join(import.meta.dirname, '../..');
+const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join(root, 'artifacts'));
+
+mkdirSync(destination, { recursive: true });
+const extension = join(destination, 'lockproof.vsix');
+await npm(root, '--prefix', 'extension', 'run', 'package', '--', '--out', extension);
+const runtime = await packTarball('runtime', destination);
+const plugin = await packTarball('eslint-plugin', destination);
+const languageServer = await packTarball('extension/language-server', destination);
+
+console.log(`In your project:
+  npm install "${runtime}" && npm install --save-dev "${plugin}"
+For VS Code:
+  code --install-extension "${extension}"
+For other editors:
+  npm install --global "${languageServer}"`);

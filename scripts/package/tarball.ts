@@ -1,0 +1,37 @@
+/** Packs a built workspace as a tarball that stands alone: with the licence, and without links into the repository. */
+import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeDeadLinks } from './links.js';
+import { npm } from './npm.js';
+
+const root = join(import.meta.dirname, '../..');
+
+interface Packed {
+  readonly filename: string;
+  readonly files: readonly { readonly path: string }[];
+}
+
+async function npmPack(folder: string, ...args: string[]): Promise<Packed> {
+  const [packed] = JSON.parse(await npm(folder, 'pack', '--json', '--silent', ...args)) as [Packed];
+  return packed;
+}
+
+/** `workspace` is a folder of the repository. Returns the tarball's path. */
+export async function packTarball(workspace: string, destination: string): Promise<string> {
+  const source = join(root, workspace);
+  const files = (await npmPack(source, '--dry-run')).files.map(({ path }) => path);
+  const staged = await mkdtemp(join(tmpdir(), 'lockproof-pack-'));
+  try {
+    for (const file of files) await cp(join(source, file), join(staged, file));
+    await cp(join(root, 'LICENSE'), join(staged, 'LICENSE'));
+    for (const page of files.filter((file) => file.endsWith('.md'))) {
+      const text = await readFile(join(staged, page), 'utf8');
+      await writeFile(join(staged, page), removeDeadLinks(page, text, files));
+    }
+    const { filename } = await npmPack(staged, '--ignore-scripts', '--pack-destination', destination);
+    return join(destination, filename);
+  } finally {
+    await rm(staged, { recursive: true, force: true });
+  }
+}
