@@ -1,12 +1,16 @@
-/** Detects a client by its methods: class names vary, and two copies of a library break `instanceof`. */
+/**
+ * Detects a client by reading its properties. Class names vary, two copies of a library break `instanceof`, and a Proxy need not
+ * forward `in`. A library's adapter is used only if the state that it reads is visible; any other wrapper is opaque.
+ */
 import { show, wrongType } from '../arguments.js';
+import { hidesItsMembers } from '../proxies.js';
 import { quorumOf } from '../quorum.js';
 import { ADAPTER, type ClientAdapter, type RedisAdapter } from './adapter.js';
 import { bun, type BunClient } from './bun.js';
-import { evalOnly, type EvalOnlyClient } from './eval-only.js';
 import { glide, type GlideClient } from './glide.js';
 import { ioredis, type IoredisClient } from './ioredis.js';
 import { nodeRedis, type NodeRedisClient } from './node-redis.js';
+import { opaque, type EvalOnlyClient } from './opaque.js';
 import { upstash, type UpstashClient } from './upstash.js';
 
 /** A client, or the clients of independent servers that form a quorum. */
@@ -39,55 +43,58 @@ export function adapterOf(client: unknown): RedisAdapter {
 }
 
 function adapterOfOne(client: unknown): ClientAdapter {
-  if (typeof client === 'function') {
-    return wrongType(`client is ${show(client)}, not a client: ${EXPECTED}, for example new Redis()`);
-  }
-  if (typeof client !== 'object' || client === null) {
+  if (!isObject(client) && typeof client !== 'function') {
     return wrongType(`client must be a Redis client, got ${show(client)}: ${EXPECTED}`);
   }
   let adapter = adapters.get(client);
   if (!adapter) {
-    adapter = detect(client);
+    adapter = hidesItsMembers(client) ? opaque(client) : detect(client);
     adapters.set(client, adapter);
   }
   return adapter;
 }
 
-function detect(client: object): ClientAdapter {
-  const has = (...names: string[]): boolean =>
-    names.every((name) => typeof (client as Record<string, unknown>)[name] === 'function');
-  const refuse = (what: string, instead = EXPECTED): never => wrongType(`client is ${what}: ${instead}`);
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
 
-  if (ADAPTER in client) return client[ADAPTER] as ClientAdapter;
-  if (has('then')) return refuse('a Promise', 'await it first, then pass the client');
+const refuse = (what: string, instead = EXPECTED): never => wrongType(`client is ${what}: ${instead}`);
+
+function detect(client: object): ClientAdapter {
+  const members = client as Record<string | symbol, unknown>;
+  const has = (...methods: string[]): boolean => methods.every((name) => typeof members[name] === 'function');
+  const refuseBatch = (): never => refuse('a pipeline or a transaction', 'pass the client itself');
+
+  if (isObject(members[ADAPTER])) return members[ADAPTER] as ClientAdapter;
+  if (members.isPipeline === true) return refuseBatch();
+  // These two come first, because their users add methods of any name: in subclasses, and as scripts.
+  if (has('defineCommand', 'eval', 'evalsha', 'duplicate')) {
+    return isObject(members.options) ? ioredis(client as IoredisClient) : opaque(client);
+  }
+  if (has('setNX', 'eval', 'evalSha') && typeof members.isOpen === 'boolean') {
+    const isLegacyMode = (members.options as { legacyMode?: boolean } | undefined)?.legacyMode;
+    if (isLegacyMode) return refuse('a node-redis client in legacyMode', 'pass its `.v4`');
+    return nodeRedis(client as NodeRedisClient);
+  }
   if (has('invokeScript', 'customCommand')) return glide(client as GlideClient);
-  if (has('createScript', 'eval')) return upstash(client as UpstashClient);
-  if (isBatch(client, has)) return refuse('a pipeline or a transaction', 'pass the client itself');
-  if (has('defineCommand', 'eval', 'evalsha')) return ioredis(client as IoredisClient);
-  if (has('sendCommand', 'setNX', 'evalSha')) return detectNodeRedis(client, refuse);
+  if (has('createScript', 'eval')) {
+    return isObject(members.client) && 'request' in members.client
+      ? upstash(client as UpstashClient)
+      : opaque(client);
+  }
+  if (!has('duplicate') && !has('connect') && (has('customCommand') || has('exec', 'eval')))
+    return refuseBatch();
+  if (has('sendCommand', 'setNX', 'EVALSHA') && !has('connect')) {
+    // The `.v4` of a client in legacyMode is a plain object of promise methods.
+    if (Object.getPrototypeOf(client) === Object.prototype) return nodeRedis(client as NodeRedisClient);
+    return refuse('the legacy() object of node-redis', 'pass the client that it was made from');
+  }
   if (has('send_command') || has('internal_send_command')) {
     return refuse('a client of redis 3 or older, whose commands take callbacks');
   }
   if (has('send', 'getBuffer', 'setnx')) return bun(client as BunClient);
-  if (has('eval')) return evalOnly(client as EvalOnlyClient);
+  if (has('eval')) return opaque(client);
+  if (has('then')) return refuse('a Promise', 'await it first, then pass the client');
   if (has('set')) return refuse('an object without EVAL (a mock?)', `locks need Lua scripts: ${EXPECTED}`);
+  if (typeof client === 'function')
+    return refuse(`${show(client)}, not a client`, `${EXPECTED}, for example new Redis()`);
   return refuse(show(client));
-}
-
-/** True for a pipeline or a transaction. */
-const isBatch = (client: object, has: (...names: string[]) => boolean): boolean =>
-  (client as { isPipeline?: unknown }).isPipeline === true ||
-  // A client can be duplicated; ioredis-mock has the other methods of a batch as well.
-  (!has('duplicate') && (has('customCommand') || has('exec', 'eval')));
-
-function detectNodeRedis(client: object, refuse: (what: string, instead?: string) => never): ClientAdapter {
-  // The `.v4` of a client in legacyMode is a plain object of promise methods.
-  const isV4 = Object.getPrototypeOf(client) === Object.prototype;
-  if (!('isOpen' in client) && !isV4) {
-    return refuse('the legacy() object of node-redis', 'pass the client that it was made from');
-  }
-  if ((client as { options?: { legacyMode?: boolean } }).options?.legacyMode) {
-    return refuse('a node-redis client in legacyMode', 'pass its `.v4`');
-  }
-  return nodeRedis(client as unknown as NodeRedisClient);
 }

@@ -17,8 +17,8 @@ interface Callable {
   isCluster?: boolean;
   options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
   on(event: '-node', listener: () => void): unknown;
-  duplicate(options: object): SubscribingClient;
-  nodes?(role: 'master'): Callable[];
+  duplicate(options: object): SubscribingClient | Promise<SubscribingClient>;
+  nodes(role: 'master'): Callable[] | Promise<Callable[]>;
   eval(script: string, keys: number, ...rest: string[]): Promise<unknown>;
   evalsha(sha: string, keys: number, ...rest: string[]): Promise<unknown>;
 }
@@ -64,17 +64,21 @@ export function ioredis(client: IoredisClient): ClientAdapter {
     },
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
-      const nodes = callable.nodes?.('master') ?? [callable];
-      const node = nodes[Math.floor(Math.random() * nodes.length)] ?? callable;
-      const subscriber = node.duplicate(SUBSCRIBER_OPTIONS);
-      subscriber.on('error', () => undefined);
-      subscriber.on('connect', () => {
-        subscriber.stream?.unref();
-      });
-      subscriber.on('message', (_channel, message) => {
-        onMessage(message);
-      });
+      let subscriber: SubscribingClient | undefined;
+      let isClosed = false;
+      // A wrapper may have made every method async.
       const open = async (): Promise<void> => {
+        const nodes = callable.isCluster ? await callable.nodes('master') : [];
+        const node = nodes[Math.floor(Math.random() * nodes.length)] ?? callable;
+        subscriber = await node.duplicate(SUBSCRIBER_OPTIONS);
+        if (isClosed) return;
+        subscriber.on('error', () => undefined);
+        subscriber.on('connect', () => {
+          subscriber?.stream?.unref();
+        });
+        subscriber.on('message', (_channel, message) => {
+          onMessage(message);
+        });
         await subscriber.connect();
         await subscriber.subscribe(channel);
         subscriber.on('end', onEnd);
@@ -82,7 +86,8 @@ export function ioredis(client: IoredisClient): ClientAdapter {
       return {
         opened: open(),
         close: () => {
-          subscriber.disconnect();
+          isClosed = true;
+          subscriber?.disconnect();
         },
       };
     },

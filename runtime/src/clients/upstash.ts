@@ -45,7 +45,7 @@ function observeRetries(requester: Requester, onRetry: () => void): Requester {
 }
 
 /** Error messages end with the whole command, which includes the token. */
-function throwRedacted(error: unknown): never {
+export function throwRedacted(error: unknown): never {
   const text = error instanceof Error ? error.message : String(error);
   throw new Error(text.replace(/, command was: .*/s, ''));
 }

@@ -1,0 +1,8 @@
+/** True for a Proxy that answers every property, or throws for unknown ones. Its methods say nothing about what is behind it. */
+export function hidesItsMembers(value: object): boolean {
+  try {
+    return (value as { lockproofProbe?: unknown }).lockproofProbe !== undefined;
+  } catch {
+    return true;
+  }
+}
