@@ -1,6 +1,8 @@
 /** The parts of pg that are used, as structural types, so that pg stays optional. */
 import type { EventEmitter } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { show, wrongType } from '../arguments.js';
+import { hidesItsMembers } from '../proxies.js';
 
 /** Anything that runs a statement with `$1` parameters: a `Pool`, `Client` or `PoolClient` of pg. */
 export interface Queryable {
@@ -34,8 +36,8 @@ export function checkQueryable(db: unknown): Queryable {
 
 interface ReservedConnection {
   connection: Queryable;
-  /** A broken pool connection is destroyed, so that the server rolls back its transaction. */
-  release: (isBroken: boolean) => void;
+  /** @param isBroken our transaction may still be open, so the connection is closed and the server rolls back */
+  release: (isBroken: boolean) => void | Promise<void>;
 }
 
 /** Connections on which a `once` is running. */
@@ -75,34 +77,78 @@ export async function beginTransaction(connection: Queryable): Promise<boolean> 
  * @throws TypeError if the connection is in a transaction already, which is left as it is
  */
 export async function reserveConnection(db: Queryable): Promise<ReservedConnection> {
-  const isClient = has(db, 'release') || has(db, 'escapeIdentifier') || 'connectionParameters' in db;
-  const { connection, release: checkIn } = isClient ? { connection: db, release: null } : await checkOut(db);
+  const pooled = await checkOut(db);
+  const connection = pooled?.connection ?? db;
   if (reserved.has(connection)) return rejectSharedConnection();
   reserved.add(connection);
-  const release = (isBroken: boolean): void => {
+  const release = async (isBroken: boolean): Promise<void> => {
+    if (isBroken && !pooled) await abandonTransaction(connection);
     reserved.delete(connection);
-    checkIn?.(isBroken);
+    await pooled?.release(isBroken);
   };
-  const isBusy = await isInTransaction(connection).catch((error: unknown) => {
-    release(true);
+  const isBusy = await isInTransaction(connection).catch(async (error: unknown) => {
+    // No transaction of ours has begun, so the caller's own client is left as it is.
+    await release(pooled !== null);
     throw error;
   });
   if (!isBusy) return { connection, release };
-  release(false);
+  await release(false);
   return wrongType(
-    isClient
-      ? 'db is a client inside a transaction, which once would commit: pass the Pool, or a client before its begin'
-      : 'the pool returned a connection inside a transaction, which once would commit: commit or roll back before release()',
+    pooled
+      ? 'the pool returned a connection inside a transaction, which once would commit: commit or roll back before release()'
+      : 'db is a client inside a transaction, which once would commit: pass the Pool, or a client before its begin',
   );
 }
 
-async function checkOut(pool: Queryable): Promise<ReservedConnection> {
-  if (!has(pool, 'connect')) {
+const ROLLBACK_RETRY_MS = 50;
+
+/**
+ * Makes sure that the caller's later writes do not succeed inside a transaction that nobody will commit. pg drops a ROLLBACK that
+ * times out behind a slow statement, so the client is closed. A wrapper without `end` is asked to roll back until it has.
+ */
+async function abandonTransaction(
+  client: Queryable & { end?(): unknown; release?(destroy: boolean): unknown },
+): Promise<void> {
+  // Not awaited: the client refuses statements at once, and a dead server would never confirm.
+  const close = (how: () => unknown): void =>
+    void new Promise((resolve) => {
+      resolve(how());
+    }).catch(() => undefined);
+  if (has(client, 'end')) {
+    close(() => client.end?.());
+    return;
+  }
+  for (;;) {
+    try {
+      await client.query('rollback');
+      return;
+    } catch (error) {
+      if (!/time(?:d )?out/i.test(String(error))) break;
+      await sleep(ROLLBACK_RETRY_MS);
+    }
+  }
+  close(() => client.release?.(true));
+}
+
+/** Returns null if `db` is a single connection. */
+async function checkOut(db: Queryable): Promise<ReservedConnection | null> {
+  const isHidden = hidesItsMembers(db);
+  if (!isHidden && (has(db, 'release') || has(db, 'escapeIdentifier') || 'connectionParameters' in db))
+    return null;
+  if (!has(db, 'connect')) {
     return wrongType(
-      `db must be one connection or have connect(), got ${show(pool)}: ${EXPECTED}, since a transaction needs a connection of its own`,
+      `db must be one connection or have connect(), got ${show(db)}: ${EXPECTED}, since a transaction needs a connection of its own`,
     );
   }
-  const connection = await (pool as unknown as ConnectionPool).connect();
+  let connection: PooledConnection;
+  try {
+    connection = await (db as unknown as ConnectionPool).connect();
+  } catch (error) {
+    // Behind such a Proxy, only this error tells a client from a pool, on which BEGIN would capture other code's writes.
+    if (isHidden && String(error).includes('already been connected')) return null;
+    throw error;
+  }
+  if (isHidden && !has(connection, 'release')) return null;
   // An unhandled `error` event between two statements would end the process. The next statement reports the failure anyway.
   const stopIgnoring = listen(connection, 'error', () => undefined);
   return {

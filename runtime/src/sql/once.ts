@@ -65,7 +65,8 @@ export function idempotencyTableSql({ table = TABLE }: Pick<OnceOptions, 'table'
  *
  * The transaction is READ COMMITTED and ends with the work; the work must not commit or roll back itself.
  *
- * @param db a `Pool` of pg, of which one connection is taken, or a client that is in no transaction and that nothing else uses meanwhile
+ * @param db a `Pool` of pg, of which one connection is taken, or a client that is in no transaction and that nothing else uses meanwhile.
+ *   Such a client is closed if its transaction cannot be rolled back, as after a `query_timeout`
  * @param work receives the transaction's connection, and returns a JSON-serialisable value
  * @returns the result, and whether it is an earlier call's
  * @throws the work's own error; OnceInProgressError if another call is still running; TypeError (`LOCKPROOF_ARGUMENT`) for
@@ -99,7 +100,7 @@ export async function once<T>(
     }
     try {
       const outcome = await claimOrRead(connection, checked, work);
-      await connection.query('commit');
+      await commit(connection);
       broken = false;
       return outcome;
     } catch (error) {
@@ -107,8 +108,17 @@ export async function once<T>(
       throw error;
     }
   } finally {
-    release(broken);
+    await release(broken);
   }
+}
+
+/** The server answers the COMMIT of a failed transaction with ROLLBACK, and no error. */
+async function commit(connection: Queryable): Promise<void> {
+  const { command } = (await connection.query('commit')) as { command?: string };
+  if (command !== 'ROLLBACK') return;
+  throw new Error(
+    'lockproof: a statement failed after the work had returned, so nothing was committed: await every query',
+  );
 }
 
 async function rollBack(connection: Queryable): Promise<boolean> {

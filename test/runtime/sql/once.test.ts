@@ -8,6 +8,7 @@ import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { startPostgresServer, type PostgresServer } from '../../support/postgres-server.js';
 import { until } from '../../support/until.js';
+import { forwardEverything } from '../../support/wrappers.js';
 
 let server: PostgresServer;
 let pool: pg.Pool;
@@ -356,6 +357,103 @@ describe.each(['with', 'without'])('on a pg %s getTransactionStatus', (variant) 
     await expect(failing).rejects.toThrow('declined');
     expect(await second).toMatch(/another once call/);
     expect([await count('orders'), await count('idempotency_records')]).toEqual([0, 0]);
+  });
+});
+
+describe("later writes on the caller's client are committed or refused", () => {
+  async function connect(config: pg.ClientConfig = {}): Promise<pg.Client> {
+    const client = new pg.Client({ ...server.address, ...config });
+    await client.connect();
+    onTestFinished(() => client.end());
+    return client;
+  }
+
+  /** Holds a lock on which `block` waits, until the returned function is called. */
+  async function blocker(): Promise<() => Promise<unknown>> {
+    const other = await connect();
+    await other.query('select pg_advisory_lock(1)');
+    return () => other.query('select pg_advisory_unlock(1)');
+  }
+  const block = (tx: sql.Queryable): PromiseLike<unknown> => tx.query('select pg_advisory_xact_lock(1)');
+
+  test('a client whose rollback times out behind a slow statement is closed', async () => {
+    const client = await connect({ query_timeout: 500 });
+    const unblock = await blocker();
+    await expect(once(client, KEY, block)).rejects.toThrow(/timeout/);
+    await unblock();
+    await expect(place(client)).rejects.toThrow(/not queryable/);
+    expect(await once(pool, KEY, place)).toMatchObject({ repeated: false });
+  });
+
+  test('a wrapper that cannot be closed is rolled back once the statement ends', async () => {
+    const client = await connect({ query_timeout: 500 });
+    const unblock = await blocker();
+    let rollbacks = 0;
+    const wrapper: sql.PooledConnection = {
+      query: async (text, values) => {
+        if (text === 'rollback' && ++rollbacks === 3) await unblock();
+        return client.query(text, values);
+      },
+      release: () => undefined,
+    };
+    await expect(once(wrapper, KEY, block)).rejects.toThrow(/timeout/);
+    await place(client);
+    expect([await count('orders'), await count('idempotency_records')]).toEqual([1, 0]);
+  });
+
+  test.each(['begin', 'rollback'])(
+    'a pool client whose %s fails does not return to the pool',
+    async (failing) => {
+      const single = server.openPool(1);
+      const client = await single.connect();
+      const query = client.query.bind(client) as sql.Queryable['query'];
+      Object.assign(client, {
+        query: async (text: string, values?: unknown[]) => {
+          if (!text.startsWith(failing)) return query(text, values);
+          if (failing === 'begin') await query(text);
+          throw new Error('no reply');
+        },
+      });
+      await expect(once(client, KEY, () => Promise.reject(new Error('declined')))).rejects.toThrow();
+      await expect(place(client)).rejects.toThrow(/not queryable/);
+      client.release();
+      await place(single);
+      expect(await count('orders')).toBe(1);
+    },
+  );
+
+  test('a client that times out before the transaction stays open', async () => {
+    const client = await connect({ query_timeout: 500 });
+    const unblock = await blocker();
+    const slow = Promise.resolve(block(client)).catch(String);
+    await expect(once(client, KEY, place)).rejects.toThrow(/timeout/);
+    await Promise.all([slow, unblock()]);
+    await place(client);
+    expect(await count('orders')).toBe(1);
+  });
+
+  test('a commit that the server turns into a rollback is an error', async () => {
+    const client = await connect();
+    const call = once(client, KEY, async (tx) => {
+      await place(tx);
+      void tx
+        .query('select 1')
+        .then(() => tx.query('select 1 / 0'))
+        .catch(String);
+    });
+    await expect(call).rejects.toThrow(/nothing was committed/);
+    expect(await count('orders')).toBe(0);
+  });
+
+  test.each(['pool', 'client'])('a %s behind a Proxy that answers every property', async (kind) => {
+    const db = kind === 'pool' ? pool : await connect();
+    const proxy = forwardEverything(db) as sql.Queryable;
+    const { result } = await once(proxy, KEY, async (tx) => {
+      await place(tx);
+      await pool.query("insert into orders (key) values ('other')");
+      return count('orders');
+    });
+    expect([result, await count('orders')]).toEqual([1, 2]);
   });
 });
 
