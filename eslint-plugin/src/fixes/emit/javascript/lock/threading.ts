@@ -270,6 +270,8 @@ function slotOf(site: Site): Node | null {
   const operand = operandAt(site);
   const parameter = operand && asParameter(operand);
   if (!parameter || parameter.fn !== site.helper?.fn || readsOf(parameter.variable).length > 1) return null;
+  // Without a caller, nothing shows that the acquire is given a token.
+  if (isAcquire(site) && site.helper.callers.length === 0) return null;
   const [declared] = parameter.variable.identifiers;
   return declared &&
     (!isTypeScript(declared) || acceptsString(declared)) &&
