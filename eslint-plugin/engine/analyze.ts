@@ -11,6 +11,7 @@ import type { Program } from './syntax.js';
 const EMPTY_RESULT: AnalysisResult = {
   findings: [],
   locks: [],
+  bases: [],
   undecided: [],
   rejected: [],
   gaps: [],

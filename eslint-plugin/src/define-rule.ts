@@ -66,6 +66,8 @@ interface RuleContext<MessageId extends string> {
   file: FileFacts;
   language: OpenFile['language'];
   locks: Locks;
+  /** The locks of another file; null if it cannot be analysed. */
+  locksIn: (path: string) => Locks | null;
   report: (problem: Problem<MessageId>) => void;
 }
 
@@ -98,6 +100,7 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     file: facts,
     language: file.language,
     locks: file.locks(),
+    locksIn: (path) => file.project.open(path)?.locks() ?? null,
     report: (problem) => reports.push({ range: problem.node.range, ...problem }),
   });
   return reports;

@@ -1,5 +1,6 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import type { LockCall, Lock } from './locks/index.js';
+import { fileOf } from './project/parse/index.js';
 import { unwrap } from './syntax/ast.js';
 import type { Text, TextData } from './text.js';
 import type { Node, SourceCode } from './types.js';
@@ -17,10 +18,21 @@ export function quote(text: string): string {
 
 export const lineOf = (node: Node): string => String(node.loc.start.line);
 
+const basenameOf = (path: string): string => path.replace(/.*[\\/]/, '');
+
+/** The line of a node, with its file's name unless that is the reported file. */
+export function describeSite(node: Node, reported: SourceCode): Text {
+  const file = fileOf(node);
+  if (!file || file.sourceCode.ast === reported.ast)
+    return { en: `on line ${lineOf(node)}`, zh: `第 ${lineOf(node)} 行` };
+  const place = quote(`${basenameOf(file.path)}:${lineOf(node)}`);
+  return { en: `in ${place}`, zh: ` ${place} 处` };
+}
+
 /** Where a lock is released or acquired. */
 const describePlace = (act: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
   if (act) return { en: `on line ${lineOf(act.call)}`, zh: `第 ${lineOf(act.call)} 行` };
-  const name = elsewhere?.replace(/.*[\\/]/, '');
+  const name = elsewhere === null ? undefined : basenameOf(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };
 

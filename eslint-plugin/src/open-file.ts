@@ -49,6 +49,8 @@ interface ProjectView {
   readonly listForeignSources: () => readonly string[];
   readonly isIndexComplete: () => boolean;
   readonly isTest: (path: string) => boolean;
+  /** True if a check of the project analyses the file. */
+  readonly isChecked: (path: string) => boolean;
 }
 
 /** @param reads collects the inputs that the analysis depends on */
@@ -100,6 +102,7 @@ function createHost(model: ProjectModel, { path, traits }: ParsedFile, settings:
       settings.imports && model.workspace.providers.mayProvideLock(from, specifier),
     names: settings,
     throws: traits.throws,
+    hasThreads: traits.language !== null,
     majors: traits.language ? {} : majorsFor(path),
     annotationAt: findAnnotation,
     checkCancelled: model.checkCancelled,
@@ -117,5 +120,6 @@ function createView(model: ProjectModel, from: string): ProjectView {
     listForeignSources: () => workspace.list(from).foreignSources,
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),
+    isChecked: (path) => model.isApplicationCode(path) && model.mayContainLock(path),
   };
 }

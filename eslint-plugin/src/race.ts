@@ -25,7 +25,9 @@ export interface RaceStep {
   within: string | null;
   /** The offsets of the step's code; null if it is not in this file. */
   range: readonly [start: number, end: number] | null;
-  /** The harmful command and its reply; null if unknown, and for other steps. */
+  /** In a race on the fixed code, the offsets in the fixed text. */
+  fixedRange?: RaceStep['range'];
+  /** The harmful or refused command and its reply; null if unknown, and for other steps. */
   redis: { command: string; reply: string } | null;
   /** The holder after the step; null if the lock is free. */
   holder: Contender | null;

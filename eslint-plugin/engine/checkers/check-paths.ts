@@ -1,5 +1,5 @@
 /** Classifies each key on the explored paths, and runs the checkers on those that are locks. */
-import { classifyKeys, isLock } from '../classify/index.js';
+import { classifyKeys, isLock, type ClassifiedKey } from '../classify/index.js';
 import { withLockBudget } from '../explore/budget.js';
 import type { Paths } from '../explore/index.js';
 import type { KeyContext } from '../explore/key-context.js';
@@ -9,6 +9,7 @@ import type { AnalysisResult } from './findings.js';
 import { runCheckers } from './index.js';
 import { checkOrdering } from './ordering/index.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './summary.js';
+import { checkTwoRequests } from './two-requests/index.js';
 
 /** What the verification of a fix takes over from the original program. */
 interface Assumptions extends Pick<KeyContext, 'skips'> {
@@ -27,14 +28,17 @@ export function checkPaths(
     withLockBudget(context, key.keyState, () => {
       runCheckers(collector.contextFor(key), key.evidence);
     });
+  const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
   const locks = describeLocks([
     ...keys.filter(isLock),
-    ...checkOrdering(keys, (key) => collector.contextFor(key)),
+    ...checkTwoRequests(keys, contextFor),
+    ...checkOrdering(keys, contextFor),
   ]);
   const traces = paths.single.map(({ trace }) => trace);
   return {
     findings: collector.findings(locks),
     locks,
+    bases: collector.bases,
     ...describeOtherKeys(keys),
     gaps: [],
     summary: summarizeFile(traces, keys),

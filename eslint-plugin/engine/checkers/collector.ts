@@ -1,11 +1,12 @@
 /** Collects the findings of one file, without duplicates. */
 import type { ClassifiedKey } from '../classify/index.js';
 import type { KeyContext, Report } from '../explore/key-context.js';
+import { localSite } from '../explore/sites.js';
 import type { Defect } from '../knowledge/defects.js';
 import { isWithin, type Program } from '../syntax.js';
-import type { Finding, LockOnPath } from './findings.js';
+import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
-import { isPseudoRandom } from './unique-token.js';
+import { isPseudoRandom } from './token-sources.js';
 
 /** A defect is dropped where the same site has one of these more specific ones. */
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
@@ -20,6 +21,7 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
 const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
 
 export class FindingCollector {
+  readonly bases: AnalysisResult['bases'][number][] = [];
   private readonly program: Program;
   private readonly skips: KeyContext['skips'];
   private readonly reported = new Map<string, Finding>();
@@ -38,6 +40,9 @@ export class FindingCollector {
         this.add(report, key);
       },
       clear: (report) => this.cleared.add(idOf(report)),
+      restOn: (name, site = localSite(key.keyState.acquire)) => {
+        this.bases.push({ name, site, keyState: key.keyState });
+      },
     };
   }
 

@@ -19,8 +19,9 @@ import {
   type KeyUse,
 } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
-import { blameSite } from '../explore/sites.js';
+import { blameSite, localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
+import type { BasisName } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../knowledge/vocabulary.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
@@ -30,22 +31,18 @@ import { isGuardedByDeadline } from './deadline-guard.js';
 import { checkNonHolder } from './non-holder.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
-  const { keyState, uses, traces, replay, report } = lock;
+  const { keyState, uses, traces, replay, report, restOn } = lock;
   const later = uses.filter((use) => !isPartOfAcquire(use, keyState) && !isImmediateExpire(use, lock));
   const [next] = later;
   if (!next) return;
   const from = next.command.number;
   const early = replay({ interleaving: { at: from, when: 'expiredAndTaken' } });
   const harmful = damageToCompetitor(early, from, keyState);
-  for (const use of harmful)
-    if (
-      !isReacquire(use, keyState) &&
-      !isGenericDelete(use, keyState, traces) &&
-      !isDeliberateRelease(use.command, early, traces) &&
-      !isGuardedByDeadline(use, keyState, early)
-    )
-      reportDamage(use, early, from, lock);
-
+  for (const use of harmful) {
+    const exemption = findExemption(use, early, lock);
+    if (exemption) restOn(exemption, localSite(use.command));
+    else if (!isRepeatedAcquire(use, keyState)) reportDamage(use, early, from, lock);
+  }
   // A second DEL after the release deletes the next holder's lock.
   for (const use of later) {
     const { name, number } = use.command;
@@ -60,7 +57,7 @@ export function checkExpiredLease(lock: KeyContext): void {
   // An owner check in the client still races: B may acquire between the GET and the command.
   const reportedSites = new Set(harmful.map(({ command }) => command.site));
   for (const use of later) {
-    if (isReacquire(use, keyState) || addsMissingTtl(use, later)) continue;
+    if (isRepeatedAcquire(use, keyState) || isTakeover(use, keyState) || addsMissingTtl(use, later)) continue;
     const { command, effect } = use;
     if (
       command === next.command ||
@@ -99,6 +96,14 @@ export function checkExpiredLease(lock: KeyContext): void {
   }
 }
 
+/** The assumption under which a command that changes B's lock is no defect. */
+function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): BasisName | null {
+  if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
+    return 'forcedChange';
+  if (isGenericDelete(use, keyState, traces)) return 'otherKeys';
+  return isGuardedByDeadline(use, keyState, faultTrace) ? 'releasedInTime' : null;
+}
+
 /** An EXPIRE directly after the SET cannot be late. */
 const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
   hasEffect(use, 'extend') &&
@@ -121,13 +126,14 @@ const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>
       reply.variants.includes(-1),
   );
 
-/** True for a repeated acquire, or a deliberate takeover. */
-const isReacquire = (use: KeyUse, { acquire, key }: KeyState): boolean =>
-  (acquire.number >= 0 &&
-    use.command.site === acquire.site &&
-    blameSite(use.command, use.effect.key) === blameSite(acquire, key)) ||
-  (isTakeoverName(callerNames(use.command)[0]) &&
-    (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire)));
+const isRepeatedAcquire = ({ command, effect }: KeyUse, { acquire, key }: KeyState): boolean =>
+  acquire.number >= 0 &&
+  command.site === acquire.site &&
+  blameSite(command, effect.key) === blameSite(acquire, key);
+
+const isTakeover = (use: KeyUse, { acquire }: KeyState): boolean =>
+  isTakeoverName(callerNames(use.command)[0]) &&
+  (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
 
 /** Beside a guarded release, a general-purpose `del(key)` serves other keys. */
 const isGenericDelete = (

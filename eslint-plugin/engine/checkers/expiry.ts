@@ -6,11 +6,12 @@ import { commandSpec } from '../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 
 export function checkExpiry(lock: KeyContext): void {
-  const { keyState, uses, report } = lock;
+  const { keyState, uses, report, restOn } = lock;
   const { acquire, expiry } = keyState;
   if (acquire.library === OPAQUE_WRAPPER || expiry === acquire) return;
   if (expiry && acquire.transaction !== null && expiry.transaction === acquire.transaction) return;
   const isLate = expiry !== null && entryOf(expiry) === entryOf(acquire);
+  if (!expiry && mayCarryExpiry(keyState)) restOn('optionsNotRead');
   // A key that is never released may be meant to stay.
   const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
   if (!(isLate || isMissing) || recoversStaleLock(lock)) return;

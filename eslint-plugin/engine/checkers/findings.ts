@@ -4,6 +4,7 @@ import type { Gap } from '../explore/gaps.js';
 import type { KeyUse } from '../explore/key-context.js';
 import type { ReplyComparison } from '../explore/reply-flow.js';
 import type { Trace } from '../explore/trace.js';
+import type { Basis } from '../knowledge/basis.js';
 import type { Defect, DefectDetails } from '../knowledge/defects.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -16,6 +17,8 @@ export interface Finding {
   readonly site: Node;
   /** The faulty expression inside the site, if narrower. */
   readonly part: Node | null;
+  /** Where a shared token is made or kept, in any file. */
+  readonly origin?: Node | undefined;
   /** The offsets inside a Lua script. */
   readonly range: readonly [number, number] | null;
   /** The lock in the baseline trace. */
@@ -59,6 +62,8 @@ export interface AnalysisResult {
   readonly findings: readonly Finding[];
   /** Confirmed and likely locks, one per combination of call sites. */
   readonly locks: readonly LockOnPath[];
+  /** What the absence of a finding rests on, for each lock. */
+  readonly bases: readonly (Basis & { readonly keyState: KeyState })[];
   /** Keys that may be locks. They are not checked. */
   readonly undecided: readonly LockOnPath[];
   /** Keys that are not locks, with the reason. */

@@ -3,7 +3,7 @@ import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { comparesToken, hasEffect, isPartOfAcquire } from '../explore/key-context.js';
 import type { Defect } from '../knowledge/defects.js';
 import type { Finding, LockOnPath } from './findings.js';
-import { isUnique, tokenSourcesOf } from './unique-token.js';
+import { isUnique, tokenSourcesOf } from './token-sources.js';
 
 /** Defects that do not break mutual exclusion. */
 const ADVICE: ReadonlySet<Defect> = new Set([

@@ -9,18 +9,20 @@ import type { Command } from '../models/redis/server.js';
 import { calledName } from '../syntax.js';
 
 export function checkNonAtomicAcquire(lock: LockContext): void {
-  const { baselineTrace, keyState, contended, report } = lock;
+  const { baselineTrace, keyState, contended, report, restOn } = lock;
   const { acquire } = keyState;
   const write = acquire.effects.find((effect) => effect.keyState === keyState);
   // A script is atomic, and so is a transaction that watches the key.
   const isWatched =
     acquire.transaction !== null && baselineTrace.commands.some(({ name }) => name === 'watch');
-  if (write?.kind !== 'write' || write.range || isWatched || isUnderLock(acquire)) return;
+  if (write?.kind !== 'write' || write.range || isWatched) return;
   const reads = readsBeforeAcquire(baselineTrace, keyState);
   // A takeover reads the key too, but finds it held.
   const read = reads.find((one) => findsFree(one, baselineTrace, contended.overwrites));
-  if (read && !isDeliberateTakeover(lock))
-    report({ defect: 'checkThenSet', site: blameSite(acquire, keyState.key), related: read });
+  if (!read) return;
+  if (isUnderLock(acquire)) restOn('underOtherLock');
+  else if (isDeliberateTakeover(lock)) restOn('forcedChange');
+  else report({ defect: 'checkThenSet', site: blameSite(acquire, keyState.key), related: read });
 }
 
 /** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic. */

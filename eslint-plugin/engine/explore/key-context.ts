@@ -1,6 +1,7 @@
 /** The view of one key on one path that the classifier and the checkers share, and queries on it. */
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
+import type { BasisName } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { Defect, DefectDetails } from '../knowledge/defects.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
@@ -30,6 +31,8 @@ export interface KeyContext {
   readonly report: (finding: Report) => void;
   /** Suppresses a defect at a site, whatever other paths report. */
   readonly clear: (finding: Report) => void;
+  /** Records what a verdict without a finding rests on. The site defaults to the acquire. */
+  readonly restOn: (basis: BasisName, site?: Node) => void;
 }
 
 /** A lock that this file acquires. */
@@ -43,6 +46,8 @@ export interface Report {
   readonly site: Node;
   /** The offending subexpression of `site`. */
   readonly part?: Node | null;
+  /** Where a shared token is made or kept, in any file. */
+  readonly origin?: Node | undefined;
   readonly range?: Effect['range'];
   readonly related?: Command | null;
   readonly compared?: ReplyComparison | null;

@@ -4,13 +4,15 @@ import { Stopped, Thrown } from '../interpreter/flow.js';
 import { propertyOf } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import type { Run } from '../interpreter/run.js';
+import { SecondRequest } from '../interpreter/second-request.js';
 import { serviceOf, widenClosure } from '../interpreter/services.js';
-import { fingerprint, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import { fingerprint, UNDEFINED, unknown, type Request, type Value } from '../interpreter/values.js';
 import { isLockName } from '../knowledge/vocabulary.js';
 import type { Environment } from '../models/index.js';
 import type { Server } from '../models/redis/server.js';
 import type { Entry } from './entries.js';
-import type { ReturnedStep, Step } from './trace.js';
+import { interruptWork, keyOfRequest } from './overlap.js';
+import type { Plan, ReturnedStep, Step } from './trace.js';
 
 export interface StepResult {
   /** The step's index ranges in the trace's events and commands, with exclusive ends. */
@@ -20,44 +22,75 @@ export interface StepResult {
   readonly threw: boolean;
 }
 
-export function runSteps(steps: readonly Step[], module: Module, environment: Environment): StepResult[] {
-  const { run, scope, program } = module;
+export function runSteps({ steps, overlap }: Plan, module: Module, environment: Environment): StepResult[] {
+  const { run } = module;
   const { server } = environment;
-  const results: StepResult[] = [];
-  const [first] = steps;
-  const start = (step: Step): Value => {
-    if (!('entry' in step)) return callReturned(step, results, module, server);
-    const handle = results.findLast(({ result }) => environment.isLock(result))?.result;
-    const shared = first && 'entry' in first ? sharedArguments(first.entry, step.entry) : [];
-    return step.entry.enter(module, (handle && argumentsWithHandle(step.entry, handle)) ?? shared);
+  const results: Record<Request, StepResult[]> = { A: [], B: [] };
+  const runAs = (request: Request, from: number, to?: number): void => {
+    for (const step of steps.slice(from, to)) {
+      const call = (): Value => startStep(step, steps, results[request], module, environment);
+      const start = request === 'A' ? call : (): Value => run.startSecondRequest(call) ?? UNDEFINED;
+      results[request].push(runStep(start, module, server));
+    }
   };
+  run.secondRequest = overlap ? new SecondRequest(overlap.distinct) : null;
   try {
-    for (const step of steps) {
-      const [events, commands] = [run.events.length, server.commands.length];
-      server.nextStep();
-      const { value, threw } = settle(() => start(step), run);
-      run.record({
-        kind: threw ? 'throw' : 'return',
-        site: run.events.at(-1)?.site ?? program,
-        name: '',
-        id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
-        scope,
-        values: [value],
-        self: null,
-      });
-      run.scheduler.runUntil();
-      results.push({
-        events: [events, run.events.length],
-        commands: [commands, server.commands.length],
-        result: value,
-        threw,
-      });
+    if (!overlap) runAs('A', 0);
+    else if ('depth' in overlap.repeats) {
+      const finishB = interruptWork(overlap, overlap.repeats.depth, run, server);
+      runAs('A', 0);
+      finishB();
+    } else {
+      const { step } = overlap.repeats;
+      runAs('A', 0, step + 1);
+      server.expireKeys(keyOfRequest(server, overlap, 'A'));
+      results.B = results.A.slice(0, step);
+      runAs('B', step, step + 1);
+      run.parkSecondRequest();
+      runAs('A', step + 1);
+      runAs('B', step + 1);
     }
   } catch (error) {
     if (error instanceof Stopped) run.stopped = error.message;
     else if (!(error instanceof Thrown)) throw error;
   }
-  return results;
+  return results.A;
+}
+
+function runStep(start: () => Value, { run, scope, program }: Module, server: Server): StepResult {
+  const [events, commands] = [run.events.length, server.commands.length];
+  server.nextStep();
+  const { value, threw } = settle(start, run);
+  run.record({
+    kind: threw ? 'throw' : 'return',
+    site: run.events.at(-1)?.site ?? program,
+    name: '',
+    id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
+    scope,
+    values: [value],
+    self: null,
+  });
+  run.scheduler.runUntil();
+  return {
+    events: [events, run.events.length],
+    commands: [commands, server.commands.length],
+    result: value,
+    threw,
+  };
+}
+
+/** @param results those of the request's earlier steps */
+function startStep(
+  step: Step,
+  [first]: readonly Step[],
+  results: readonly StepResult[],
+  module: Module,
+  environment: Environment,
+): Value {
+  if (!('entry' in step)) return callReturned(step, results, module, environment.server);
+  const handle = results.findLast(({ result }) => environment.isLock(result))?.result;
+  const shared = first && 'entry' in first ? sharedArguments(first.entry, step.entry) : [];
+  return step.entry.enter(module, (handle && argumentsWithHandle(step.entry, handle)) ?? shared);
 }
 
 function callReturned(

@@ -9,6 +9,7 @@ import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/
 import type { Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
 import type { Entry } from './entries.js';
+import type { Overlap } from './overlap.js';
 import { createLinker } from './prescan/imports.js';
 import { prescan } from './prescan/index.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
@@ -29,6 +30,8 @@ export interface ReturnedStep {
 export interface Plan extends Steering {
   readonly steps: readonly Step[];
   readonly interleaving?: Interleaving;
+  /** Runs request B through the program. An `interleaving` only models B's effect on the key. */
+  readonly overlap?: Overlap;
   readonly preheld?: PreheldKey;
   /** Loads only constants from other files. */
   readonly isolated?: boolean;
@@ -82,6 +85,8 @@ export interface Host {
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
+  /** True for a language whose requests run in threads. What they share is then not known. */
+  readonly hasThreads?: boolean;
   /** Returns the `lockproof:` comment that applies to a call, in any file. */
   readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
   /** True if a caller in another file uses this acquire as a lock. */
@@ -134,7 +139,7 @@ export function execute(context: AnalysisContext, plan: Plan): Trace {
   context.checkCancelled?.();
   const { module, environment, run } = startRun(context, plan);
   const { server, opaqueCalls } = environment;
-  const stepResults = runSteps(plan.steps, module, environment);
+  const stepResults = runSteps(plan, module, environment);
   context.budget.charge(run.steps + run.hiddenSteps);
   const { events, stopped } = run;
   const trace: Trace = {
@@ -164,11 +169,21 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
-const faultSignature = ({ interleaving, preheld, outage, failingCall, isolated = false }: Plan): string =>
+const faultSignature = ({
+  interleaving,
+  overlap,
+  preheld,
+  outage,
+  failingCall,
+  isolated = false,
+}: Plan): string =>
   [
     interleaving?.at,
     interleaving?.when,
     interleaving?.stores?.id,
+    interleaving?.isAlike,
+    overlap?.acquire,
+    overlap && JSON.stringify(overlap.repeats),
     preheld?.at,
     preheld?.key.id,
     failingCall,

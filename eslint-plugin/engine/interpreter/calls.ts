@@ -56,6 +56,8 @@ export function callFunction(
   const own = node.type === 'ArrowFunctionExpression' ? fn.scope.activation.self : receiver;
   const activation = new Activation(run, fn.scope.activation.module, own, node, caller, site, background);
   activation.args = args;
+  if (fromOutside)
+    activation.repeat = () => callFunction(fn, self, passed, site, caller, { fromOutside, background });
   const flow = bodyOf(fn, args, new Scope(fn.scope, activation), fromOutside);
   // An external caller of a generator is assumed to treat `yield` as `await`, as co and Koa 1 do.
   if (node.generator && !fromOutside) return generatorObject(run, flow, activation.callPath, node.async);
@@ -112,10 +114,12 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
   const isOwn = run.loading && activation.fn?.type === 'ArrowFunctionExpression';
   // Arguments at load time are shared by all requests.
   const origin = run.loading ? 'field' : 'parameter';
-  return unknown(isOwn ? activation.idAt(node) : name || 'options', origin, {
-    name,
-    module: packageOfType(pattern, scope),
-  });
+  return activation.receive(
+    unknown(isOwn ? activation.idAt(node) : name || 'options', origin, {
+      name,
+      module: packageOfType(pattern, scope),
+    }),
+  );
 }
 
 function isTooDeep(caller: Activation, fn: Function): boolean {

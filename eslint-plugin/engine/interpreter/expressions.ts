@@ -201,7 +201,10 @@ const EVALUATORS: Evaluators = {
     const { operator, argument } = node;
     if (operator === 'delete' && argument.type === 'MemberExpression') {
       const { object, name } = yield* member(argument, scope);
-      if (object.kind === 'object') object.properties.delete(name);
+      if (object.kind !== 'object') return TRUE;
+      // A missing property of an open object is unknown, but a deleted one is not.
+      if (object.open && scope.run.secondRequest) object.properties.set(name, UNDEFINED);
+      else object.properties.delete(name);
       return TRUE;
     }
     return unary(operator, yield* evaluate(argument, scope), scope);

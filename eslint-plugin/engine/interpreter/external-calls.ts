@@ -66,14 +66,15 @@ export function callExternal(call: ExternalCall): Value {
       scope.activation.idAt(site),
       unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }),
     );
-  const result = unknown(scope.activation.idAt(site), 'result', {
+  const output = unknown(scope.activation.inputIdAt(site), 'result', {
     name: call.name,
     path: isNew && callee.kind === 'unknown' ? [...callee.path, 'new'] : [],
     module: callee.kind === 'unknown' ? callee.module : null,
     from: call.self ? [call.self, ...args] : args,
   });
-  event.result = result;
-  if (isNew) return { ...result, origin: 'member' };
+  event.result = output;
+  if (isNew) return scope.activation.receive({ ...output, origin: 'member' });
+  const result = scope.activation.receive(output);
   const returned = results[0] ?? promiseIn(call);
   if (!returned || isUndefined(returned)) return result;
   if (returned.kind === 'promise') return orElse(call, returned, result);

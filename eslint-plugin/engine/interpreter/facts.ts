@@ -106,6 +106,12 @@ export const writtenIn = memoizeByNode(
   (inside: Node) => new Set(writesIn(inside).flatMap(({ target }) => namesOf(target))),
 );
 
+/** The targets of the assignments to a variable or property of this name. */
+export const assignmentsTo = (name: string, inside: Node): Node[] =>
+  writesIn(inside).flatMap(({ target }) =>
+    namesOf(target).some((written) => written === name || written === `.${name}`) ? target : [],
+  );
+
 /** True for `this.name = …` in a constructor, which sets the initial value rather than changing it. */
 function isInitialization(target: Node): boolean {
   if (target.type !== 'MemberExpression' || target.object.type !== 'ThisExpression') return false;

@@ -9,6 +9,7 @@ import { raise } from './flow.js';
 import { inOrder, keyOfName, mayHold } from './keys.js';
 import type { Run } from './run.js';
 import type { Scope } from './scope.js';
+import { MARK_OF_B } from './second-request.js';
 import {
   constant,
   fingerprint,
@@ -52,8 +53,12 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
 }
 
 /** Most runs have no expandos, and hashing a long id is slow. */
-const expandoOf = ({ id }: Value, name: string, { expandos }: Run): Value | undefined =>
-  expandos.size > 0 ? expandos.get(`${id}.${name}`) : undefined;
+const expandoOf = (value: Value, name: string, run: Run): Value | undefined =>
+  run.expandos.size > 0 ? run.expandos.get(`${identityOf(value, run)}.${name}`) : undefined;
+
+/** Request B's inputs have the ids of A's, but are other objects. */
+const identityOf = (value: Value, { secondRequest }: Run): string =>
+  secondRequest?.hasReceived(value) ? value.id + MARK_OF_B : value.id;
 
 /** Aliases of the global object. */
 const GLOBAL = new Set(['globalThis', 'global', 'window', 'self']);
@@ -66,12 +71,14 @@ function memberOf(value: Unknown, name: string, scope: Scope): Value {
   if (value.origin === 'global' && GLOBAL.has(value.name))
     return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
   // `ids[0]` has the same id as the first item of a loop over `ids`.
-  return unknown(/^\d+$/.test(name) ? `${value.id}[${name}]` : `${value.id}.${name}`, 'member', {
+  const member = unknown(/^\d+$/.test(name) ? `${value.id}[${name}]` : `${value.id}.${name}`, 'member', {
     name,
     from: [value],
     path: value.path.length > 0 ? [...value.path, name] : [],
     module: value.module,
   });
+  const { secondRequest } = scope.run;
+  return secondRequest?.hasReceived(value) ? secondRequest.receive(member) : member;
 }
 
 type Holder = Instance | Class | Function;
@@ -120,6 +127,7 @@ function intrinsicProperty(of: Holder, name: string): Value | undefined {
 export function setProperty(of: Value, name: string, value: Value, site: Node, scope: Scope): void {
   const { run, activation } = scope;
   const target = run.refine(of);
+  activation.noteWrite(identityOf(target, run), value, site);
   switch (target.kind) {
     case 'object':
     case 'class':
@@ -149,7 +157,7 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
         raise(typeError(`Cannot set properties of ${target.value} (setting '${name}')`, scope));
       return;
     default:
-      run.expandos.set(`${target.id}.${name}`, value);
+      run.expandos.set(`${identityOf(target, run)}.${name}`, value);
       // `response.json = (body) => …`
       if (!run.loading && value.kind === 'function' && run.externals.reachesLock(value))
         callLater(value, site, scope);

@@ -1,5 +1,12 @@
 /** What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. */
-import { bool, isNullish, truth, type Value } from './values.js';
+import { bool, isNullish, truth, type Unknown, type Value } from './values.js';
+
+/** Decides `length === 0`, `0 < length` and `length < 1` for a list that is not empty. */
+function testPositiveLength({ name, predicate, from: [left, right] }: Unknown): boolean | null {
+  if (predicate) return left?.id === '0' || right?.id === '0' ? false : null;
+  if (name !== '<') return null;
+  return left?.id === '0' ? true : right?.id === '1' ? false : null;
+}
 
 export class PathCondition {
   private readonly truths = new Map<string, boolean>();
@@ -15,8 +22,11 @@ export class PathCondition {
     const known = truth(this.refine(value));
     if (known !== null) return known;
     const remembered = this.truths.get(value.id);
-    if (remembered !== undefined || value.kind !== 'unknown' || !value.predicate) return remembered ?? null;
+    if (remembered !== undefined || value.kind !== 'unknown') return remembered ?? null;
     const { predicate } = value;
+    if (predicate?.kind !== 'not' && value.from.some((operand) => this.isPositiveLength(operand)))
+      return testPositiveLength(value);
+    if (!predicate) return null;
     if (predicate.kind === 'not') {
       const inner = this.truthOf(predicate.of);
       return inner === null ? null : !inner;
@@ -26,6 +36,10 @@ export class PathCondition {
     if (left.kind === 'constant' && right.kind === 'constant') return false;
     const [a, b] = [this.isMissing(left), this.isMissing(right)];
     return a !== null && b !== null && a !== b ? false : null;
+  }
+
+  private isPositiveLength(value: Value): boolean {
+    return value.kind === 'unknown' && value.name === 'length' && this.truths.get(value.id) === true;
   }
 
   /** Assumes that a value is truthy. */

@@ -171,6 +171,7 @@ export function* referTo(node: Node, scope: Scope): Flow<Reference> {
 function assignName(name: string, value: Value, site: Node, scope: Scope): void {
   const owner = scope.declaringScope(name);
   const { run } = scope;
+  scope.activation.noteWrite(owner?.activation.callPath ?? '', value, site);
   if (owner?.parent === null) owner.activation.module.write(name, value);
   else if (owner) owner.declare(name, value);
   else run.expandos.set(`global.${name}`, value);

@@ -6,6 +6,7 @@ import type { Module } from './module.js';
 import { PathCondition } from './path-condition.js';
 import { Scheduler } from './scheduler.js';
 import type { Scope } from './scope.js';
+import { withoutMark, type SecondRequest } from './second-request.js';
 import { truthFromCompetitor, type Steering } from './steering.js';
 import { unknown, type Class, type Function, type Unknown, type Value } from './values.js';
 
@@ -144,9 +145,12 @@ export class Run extends PathCondition {
   /** Steps inside `untraced`. They count separately, so the first run gets as far as runs that reuse its imports. */
   hiddenSteps = 0;
 
+  /** Null unless two requests overlap in this run. */
+  secondRequest: SecondRequest | null = null;
   readonly externals: Externals;
   readonly steering: Steering;
   private calls = 0;
+  private stepLimit = MAX_STEPS;
 
   constructor(externals: Externals, steering: Steering = {}) {
     super();
@@ -162,8 +166,8 @@ export class Run extends PathCondition {
   /** At the step limit the running code throws, as any work may, so that the release in a `finally` still runs. */
   step(): void {
     if (this.hiddenSteps > MAX_STEPS) throw new Stopped(TOO_LONG);
-    if (++this.steps <= MAX_STEPS) return;
-    if (this.steps > MAX_STEPS + STEPS_TO_UNWIND) throw new Stopped(TOO_LONG);
+    if (++this.steps <= this.stepLimit) return;
+    if (this.steps > this.stepLimit + STEPS_TO_UNWIND) throw new Stopped(TOO_LONG);
     if (this.stopped) return;
     this.stopped = TOO_LONG;
     raise(CUT_SHORT);
@@ -177,6 +181,16 @@ export class Run extends PathCondition {
   /** True while heading for an unreached call. Assumptions about a typical request may be what hid it, so they are dropped. */
   get seeksGoal(): boolean {
     return this.steering.goal !== undefined;
+  }
+
+  /** Makes a call as request B, which has its own share of steps. */
+  startSecondRequest<Result>(call: () => Result): Result | undefined {
+    this.stepLimit = 2 * MAX_STEPS;
+    return this.secondRequest?.start(call);
+  }
+
+  parkSecondRequest(): void {
+    if (this.secondRequest) this.secondRequest.parkedAt = this.events.length;
   }
 
   markSettled({ id }: Value): void {
@@ -196,7 +210,10 @@ export class Run extends PathCondition {
   decide(value: Value, byDefault: boolean, site: Node | null = null): boolean {
     const settled = this.truthOf(value);
     if (settled !== null) return settled;
-    const taken = this.steering.branchOverrides?.get(value.id) ?? truthFromCompetitor(value) ?? byDefault;
+    const override = this.steering.branchOverrides?.get(
+      this.secondRequest ? withoutMark(value.id) : value.id,
+    );
+    const taken = override ?? truthFromCompetitor(value) ?? byDefault;
     const { loading, events } = this;
     this.branches.push({
       id: value.id,

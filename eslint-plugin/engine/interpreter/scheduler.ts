@@ -34,6 +34,29 @@ export class Scheduler {
   /** Timers and external work, in order of creation. */
   private readonly tasks = new Set<Task>();
   private readonly idleTasks: (() => void)[] = [];
+  private interrupt: Pick<Task, 'isDue' | 'action'> | null = null;
+
+  /** True if only timers and external work are left. */
+  get isWaiting(): boolean {
+    return this.microtasks.length === 0;
+  }
+
+  /** Runs an action once, between two tasks, as soon as a condition holds. */
+  interruptWhen(isDue: () => boolean, action: () => void): void {
+    this.interrupt = { isDue, action };
+  }
+
+  /** Sets all pending tasks aside, and returns a function that brings them back. */
+  park(): () => void {
+    const [microtasks, idleTasks] = [this.microtasks.splice(0), this.idleTasks.splice(0)];
+    const tasks = [...this.tasks];
+    this.tasks.clear();
+    return () => {
+      this.microtasks.push(...microtasks);
+      this.idleTasks.push(...idleTasks);
+      for (const task of tasks) this.tasks.add(task);
+    };
+  }
 
   /** Queues a microtask. */
   enqueue(action: () => void): void {
@@ -71,6 +94,8 @@ export class Scheduler {
     const delay = Math.min(ms ?? WORK_MS / 4, interruptsWork ? WORK_MS / 4 : Infinity);
     const arm = (): void => {
       const fire = (): void => {
+        // A parked task is not removed when its timer is cancelled.
+        if (ticks >= MAX_TICKS) return;
         if (repeats && ++ticks < MAX_TICKS) arm();
         action();
       };
@@ -85,10 +110,18 @@ export class Scheduler {
     };
   }
 
-  /** Runs tasks until `done` holds or none is left. Assumed wake-ups run only if `done` is given. */
-  runUntil(done?: () => boolean): void {
+  /**
+   * Runs tasks until `done` holds or none is left.
+   * @param wakeups how many assumed wake-ups may run
+   */
+  runUntil(done?: () => boolean, wakeups = done ? Infinity : 0): void {
+    const limit = this.assumedWakeups + wakeups;
     while (!done?.()) {
-      const action = this.microtasks.shift() ?? this.takeNext() ?? (done && this.idleTasks.shift());
+      const action =
+        this.takeInterrupt() ??
+        this.microtasks.shift() ??
+        this.takeNext() ??
+        (this.assumedWakeups < limit && this.idleTasks.shift());
       if (!action) return;
       try {
         action();
@@ -102,6 +135,13 @@ export class Scheduler {
   private schedule(task: Task): Task {
     this.tasks.add(task);
     return task;
+  }
+
+  private takeInterrupt(): (() => void) | undefined {
+    const { interrupt } = this;
+    if (!interrupt?.isDue()) return undefined;
+    this.interrupt = null;
+    return interrupt.action;
   }
 
   private takeNext(): (() => void) | undefined {

@@ -2,7 +2,8 @@
 import type { FunctionNode, Node } from '../syntax.js';
 import type { Module } from './module.js';
 import type { Run } from './run.js';
-import { UNDEFINED, type Value } from './values.js';
+import { MARK_OF_B, withoutMark } from './second-request.js';
+import { UNDEFINED, type Request, type Value } from './values.js';
 
 /** One call of a function, or the body of a module. */
 export class Activation {
@@ -23,6 +24,10 @@ export class Activation {
   /** The number of branches that the run had taken at the call. */
   readonly branchCount: number;
 
+  /** The request that the call serves. Initialisation belongs to A. */
+  readonly request: Request;
+  /** Makes the same call again. It is set for calls from external code. */
+  repeat: (() => Value) | undefined;
   readonly run: Run;
   readonly module: Module;
   readonly self: Value;
@@ -48,7 +53,12 @@ export class Activation {
     this.caller = caller;
     this.site = site;
     this.background = background;
-    this.callPath = caller && site ? `${caller.callPath}>${caller.visitId(site)}` : module.tag;
+    this.request = run.loading || !caller ? 'A' : run.secondRequest?.isStarting ? 'B' : caller.request;
+    const startsB = this.request === 'B' && caller?.request === 'A';
+    this.callPath =
+      caller && site
+        ? `${caller.callPath}>${startsB ? String(site.range[0]) + MARK_OF_B : caller.visitId(site)}`
+        : module.tag;
     this.branchCount = run.branches.length;
     this.depth = caller ? caller.depth + 1 : 0;
   }
@@ -69,6 +79,22 @@ export class Activation {
   /** Identifies this evaluation of a node within the run. */
   idAt(node: Node): string {
     return `${this.callPath}@${this.visitId(node)}`;
+  }
+
+  /** Like `idAt`, for a value that comes from outside. It is the same in both requests. */
+  inputIdAt(node: Node): string {
+    return this.request === 'A' ? this.idAt(node) : withoutMark(this.idAt(node));
+  }
+
+  /** This request's version of an argument or a result that comes from outside. */
+  receive(input: Value): Value {
+    return (this.request === 'B' ? this.run.secondRequest?.receive(input) : undefined) ?? input;
+  }
+
+  /** Notes where B writes to something that A can read. */
+  noteWrite(targetId: string, value: Value, site: Node): void {
+    if (this.request === 'B' && !targetId.includes(MARK_OF_B))
+      this.run.secondRequest?.sharedWrites.push({ site, value });
   }
 }
 

@@ -96,6 +96,8 @@ export interface List {
   readonly items: Value[];
   /** True if the length is unknown and the items are representatives. */
   open: boolean;
+  /** True if its last change added an item, so that it is not empty even if it is open. */
+  isFilled?: boolean;
 }
 
 /** A Map or a Set. Entries are indexed by the id of their key. */
@@ -104,6 +106,8 @@ export interface Collection {
   readonly id: string;
   readonly type: 'Map' | 'Set';
   readonly entries: Map<string, readonly [key: Value, value: Value]>;
+  /** The ids of the keys that were deleted. They are known to be absent even if the collection is open. */
+  deleted?: Set<string>;
   /** True if it may have further, unknown entries. */
   open: boolean;
 }

@@ -23,6 +23,7 @@ export type Defect =
   | 'leavesLocked'
   | 'lockOrder'
   | 'loggedToken'
+  | 'lostRelease'
   | 'missingExpiry'
   | 'missingMethod'
   | 'nestedAcquire'
@@ -35,6 +36,7 @@ export type Defect =
   | 'releaseOfNothing'
   | 'releaseWithoutAcquire'
   | 'setWithoutNx'
+  | 'sharedSlot'
   | 'sharedToken'
   | 'sharedWatch'
   | 'staleRead'
@@ -48,6 +50,19 @@ export type Defect =
   | 'waitExceedsTtl'
   | 'weakToken'
   | 'wrongUnit';
+
+/** The defects with which a release cannot tell A's lock from B's, or is not sent. */
+export const TOKEN_DEFECTS = [
+  'businessValue',
+  'fixedValue',
+  'lostRelease',
+  'sharedSlot',
+  'sharedToken',
+  'weakToken',
+] as const satisfies readonly Defect[];
+
+export const isTokenDefect = (defect: Defect): boolean =>
+  (TOKEN_DEFECTS as readonly Defect[]).includes(defect);
 
 /** What an ordering defect's message and race refer to. All nodes are in the analysed file. */
 export interface DefectDetails {

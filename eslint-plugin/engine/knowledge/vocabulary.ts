@@ -22,7 +22,7 @@ const splitWords = memoizeByName((name) =>
 );
 
 /** Builds a test from regular expressions over space-separated words. Each alternative must match whole words. */
-function words(...alternatives: string[]): NameTest {
+export function words(...alternatives: string[]): NameTest {
   const pattern = new RegExp(String.raw`\b(?:${alternatives.join('|')})\b`);
   return (name) => !!name && pattern.test(splitWords(name));
 }
@@ -43,7 +43,7 @@ export const hasLockWord: NameTest = (name) =>
 
 /** The other uses of SET NX: deduplication, throttling, one-time codes and presence. */
 export const isMarkerWord: NameTest = words(
-  'de ?dup\\w*|idempot\\w*|replay|nonces?|seen|notified|processed|(?<!lock )once',
+  'de ?dup\\w*|suppress\\w*|idempot\\w*|replay|nonces?|seen|notified|processed|(?<!lock )once',
   'cool ?downs?|throttl\\w+|debounc\\w+|rate ?limit\\w*|window',
   'otp|verification|resend|sms|captcha|online|presence',
 );

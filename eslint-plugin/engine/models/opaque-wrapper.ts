@@ -28,7 +28,7 @@ export function callOpaqueWrapper(server: Server, call: ExternalCall): Value | u
     server.recordEffect(command, 'acquire', key, server.put(command, key, owner), null);
   } else {
     // A release that receives an owner is assumed to compare it.
-    const deletes = keyState && (keyState.holder === 'A' || !given || !isOwner(given));
+    const deletes = keyState && (keyState.holder === scope.activation.request || !given || !isOwner(given));
     server.recordEffect(command, deletes ? 'delete' : 'miss', key, keyState, null);
     if (deletes) server.remove(keyState);
   }

@@ -147,12 +147,15 @@ export class Platform {
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
     if (source && functionsIn(args).length === 0)
-      return { ...fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest'), site };
+      return {
+        ...fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest', activation.request),
+        site,
+      };
     if (receive && name === 'randomBytes')
       return callValue(
         receive,
         null,
-        [NULL, fresh('unique', activation.idAt(site), 'perRequest')],
+        [NULL, fresh('unique', activation.idAt(site), 'perRequest', activation.request)],
         site,
         scope,
       );

@@ -1,7 +1,9 @@
 /** Verifies a fix by running the fixed program: is the race gone, and is everything else as it was? */
 import { checkPaths } from '../checkers/check-paths.js';
 import type { AnalysisResult, Finding, LockOnPath } from '../checkers/findings.js';
+import { replayTwoRequests } from '../checkers/two-requests/index.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import { keyOnPath } from '../classify/key-on-path.js';
 import type { Entry } from '../explore/entries.js';
 import { replayPlans } from '../explore/index.js';
 import { hasEffect } from '../explore/key-context.js';
@@ -14,7 +16,8 @@ import {
   type Host,
   type Trace,
 } from '../explore/trace.js';
-import type { Defect } from '../knowledge/defects.js';
+import { isTokenDefect, type Defect } from '../knowledge/defects.js';
+import type { KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { listEntries, translatePlan } from './replay.js';
@@ -92,6 +95,22 @@ export class FixVerifier {
     );
   }
 
+  /** True if two requests were run on the fixed lock, so that no caller can make them share a token. */
+  separatesTokens(finding: Finding): boolean {
+    const bases = this.recheck(finding).bases.filter(
+      ({ keyState }) => keyState.pattern === finding.keyState.pattern,
+    );
+    return bases.length > 0 && bases.every(({ name }) => name === 'twoRequests');
+  }
+
+  /** How many defects of a token the paths through the changed code have, before and after the fix. */
+  countTokenDefects(): { readonly before: number; readonly after: number } {
+    const count = (findings: readonly Finding[]): number =>
+      findings.filter(({ defect, baselineTrace }) => isTokenDefect(defect) && this.isTouched(baselineTrace))
+        .length;
+    return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
+  }
+
   findDifferences(): Difference[] {
     const { findings, locks, traces } = this.analysis;
     const paths = [
@@ -112,17 +131,18 @@ export class FixVerifier {
       }));
   }
 
-  /** The fixed program, when the lease expires and another request acquires the lock just before the release or renewal. */
-  replayRace(finding: Finding): Trace | null {
-    for (const { keyState, uses, baselineTrace } of this.recheck(finding).locks) {
-      const late =
-        keyState.pattern === finding.keyState.pattern &&
-        uses.find((use) => hasEffect(use, 'delete') || hasEffect(use, 'extend'));
-      if (late)
-        return execute(this.context, {
-          ...baselineTrace.plan,
-          interleaving: { at: late.command.number, when: 'expiredAndTaken' },
-        });
+  /** The fixed program, when the lease expires and another request acquires the lock: B runs it too if it can, and is modelled otherwise. */
+  replayRace(finding: Finding): { readonly trace: Trace; readonly keyState: KeyState } | null {
+    const { locks, traces } = this.recheck(finding);
+    for (const { keyState, uses, baselineTrace } of locks) {
+      const late = uses.find((use) => hasEffect(use, 'delete', 'extend'));
+      if (!late || keyState.pattern !== finding.keyState.pattern) continue;
+      const key = keyOnPath(baselineTrace, keyState, traces);
+      const isRunnable = keyState.acquire.library === null && !isAcquiredElsewhere(keyState);
+      const trace =
+        (isRunnable ? replayTwoRequests(key) : null) ??
+        key.replay({ interleaving: { at: late.command.number, when: 'expiredAndTaken' } });
+      return { trace, keyState };
     }
     return null;
   }
@@ -160,8 +180,10 @@ export class FixVerifier {
     );
   }
 
-  private recheck({ defect, keyState: { pattern } }: Finding): AnalysisResult {
-    const skips = new Set([...FOLLOW_UP_DEFECTS].filter((other) => other !== defect));
+  /** Checks the fixed program on the paths through the changed code, and on those of the finding's lock. */
+  private recheck(finding: Finding | null): AnalysisResult {
+    const pattern = finding?.keyState.pattern ?? null;
+    const skips = new Set([...FOLLOW_UP_DEFECTS].filter((other) => other !== finding?.defect));
     const id = [pattern, ...skips].join();
     let result = this.rechecks.get(id);
     if (!result) {
@@ -179,7 +201,7 @@ export class FixVerifier {
   }
 
   /** The paths with a finding on the lock or on changed code, and the shortest others that reach each of its remaining commands. */
-  private selectPaths(pattern: string): Trace[] {
+  private selectPaths(pattern: string | null): Trace[] {
     const { locks, findings } = this.analysis;
     const isRelevant = ({ keyState, baselineTrace }: LockOnPath | Finding): boolean =>
       keyState.pattern === pattern || this.isTouched(baselineTrace);
@@ -189,6 +211,7 @@ export class FixVerifier {
         faultTrace &&
         keyState.pattern === pattern &&
         !faultTrace.plan.interleaving &&
+        !faultTrace.plan.overlap &&
         faultTrace.plan.failingCall === undefined
       )
         paths.add(faultTrace);

@@ -1,26 +1,25 @@
 /** The race of a finding, replayed on the fixed code. */
+import { stepsOfTrace } from '../locks/race-steps.js';
 import { raceOf } from '../locks/race.js';
 import type { RaceStep } from '../race.js';
 import { verifiersFor } from './plan/assess.js';
 import { chooseFix } from './plan/index.js';
+import { rangeInFixedText } from './plan/verify.js';
 import type { FixRequest } from './request.js';
 
-/** Ranges refer to the text before the fix. Null without a fix, or for a race in which no lease expires. */
+/** Null without a fix, for a race in which no lease expires, and if A still harms B's lock. */
 export function fixedRace(request: FixRequest): RaceStep[] | null {
   const { file, finding, lock } = request;
-  const steps = (finding && lock && raceOf(finding, lock)?.steps) ?? [];
-  const harm = steps.find(({ isHarm }) => isHarm);
-  if (!finding || !harm || !steps.some(({ deed }) => deed === 'outlives')) return null;
+  if (!finding || !lock || !raceOf(finding, lock)?.steps.some(({ deed }) => deed === 'outlives')) return null;
   const { fix, draft } = chooseFix(request, {});
-  const trace =
-    draft && fix.kind !== 'declined' ? verifiersFor(file, draft, fix.files)[0]?.replayRace(finding) : null;
-  if (!trace?.server.keyStates.some(({ holder }) => holder === 'B')) return null;
-  const opening = steps.flatMap((step): RaceStep[] =>
-    step.deed === 'takesAlike'
-      ? [{ ...step, deed: 'takes' }]
-      : step.deed === 'takes' || step.deed === 'outlives'
-        ? [step]
-        : [],
-  );
-  return [...opening, { ...harm, deed: 'isTold', redis: null, holder: 'B', isHarm: false }];
+  if (!draft || fix.kind === 'declined') return null;
+  const race = verifiersFor(file, draft, fix.files).changed[0]?.replayRace(finding);
+  const steps = race && stepsOfTrace(race.trace, race.keyState, false);
+  if (!steps || steps.some(({ isHarm }) => isHarm)) return null;
+  return steps.map((step) => ({
+    ...step,
+    // New code has fractional offsets.
+    range: step.range && [Math.floor(step.range[0]), Math.ceil(step.range[1])],
+    fixedRange: step.range && rangeInFixedText(step.range),
+  }));
 }

@@ -5,8 +5,8 @@ import {
   fileWithPattern,
   isAcquiredElsewhere,
   localSite,
-  tokenOf,
   type AnalysisResult,
+  type Basis,
   type Command,
   type Confidence,
   type Defect,
@@ -16,13 +16,13 @@ import {
   type Host,
   type LockOnPath,
   type TimeToLive,
-  type Token,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../groups.js';
 import { contains } from '../syntax/ast.js';
 import type { FileFacts } from '../syntax/file.js';
 import type { Node } from '../types.js';
 import { CallDescriber, type LockCall } from './calls.js';
+import { describeToken, type LockToken } from './token.js';
 
 export type { LockCall };
 
@@ -40,7 +40,9 @@ export interface Lock {
   readonly evidence: readonly Evidence[];
   /** Null if another file acquires it. */
   readonly acquire: LockCall | null;
-  readonly token: Token;
+  readonly token: LockToken;
+  /** What the absence of a finding rests on. */
+  readonly bases: readonly Basis[];
   /** Null unless it is a known number. */
   readonly ttl: TimeToLive | null;
   readonly isRenewed: boolean;
@@ -92,10 +94,12 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   for (const { command } of commands) for (const call of command.callStack) addTo(byCall, call, command);
   const calls = new CallDescriber(file, host, (call) => byCall.get(call) ?? []);
   const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
+  const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
   const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): Lock =>
     mergePaths(
       paths,
       paths.flatMap(({ keyState }) => findingsByKey.get(keyState) ?? []),
+      [...new Set(paths.flatMap(({ keyState }) => bases.get(localSite(keyState.acquire)) ?? []))],
       calls,
       host,
     );
@@ -156,6 +160,7 @@ const startOf = ({ keyState, uses }: LockOnPath): Node | undefined =>
 function mergePaths(
   paths: readonly [LockOnPath, ...LockOnPath[]],
   findings: readonly Finding[],
+  bases: readonly Basis[],
   calls: CallDescriber,
   { crossFile }: Host,
 ): Lock {
@@ -176,7 +181,8 @@ function mergePaths(
     confidence,
     evidence,
     acquire,
-    token: tokenOf(keyState),
+    token: describeToken(keyState, findings, bases),
+    bases,
     ttl,
     isRenewed: paths.some(({ renewed }) => renewed),
     reads: select(({ kind, range }) => kind === 'read' && !range),

@@ -1,40 +1,42 @@
 /** Reduces a finding's traces to the steps of its race. */
-import { keyNamesOf, localSite, type Command, type Defect, type Finding } from 'lockproof-engine';
+import {
+  isTokenDefect,
+  keyNamesOf,
+  localSite,
+  type Command,
+  type Defect,
+  type Finding,
+} from 'lockproof-engine';
+import { fileOf } from '../project/parse/index.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
 
 import type { Node } from '../types.js';
 import type { Lock } from './index.js';
 import { outlineOf } from './outline.js';
 import { hasScenario, locateStep, scenarioRace } from './race-scenarios.js';
+import { commandStep, describeExchange, stepsOfTrace, workBetween } from './race-steps.js';
 
 /** The harmful step of each defect. Other defects, such as a logged token, have no race. */
 const HARM: Partial<Record<Defect, RaceDeed>> = {
   blindDelete: 'deletes',
   blindRenew: 'extends',
-  businessValue: 'deletes',
   cannotFail: 'ignoresRefusal',
   compareInClient: 'deletes',
   compareThenRenew: 'extends',
   deleteAfterLost: 'deletes',
   droppedRenewal: 'ignoresLoss',
-  fixedValue: 'deletes',
   invertedReply: 'ignoresRefusal',
   leavesLocked: 'leaves',
   missingExpiry: 'dies',
   nonAtomicExpiry: 'dies',
   releaseWithoutAcquire: 'deletes',
-  sharedToken: 'deletes',
   swallowedLoss: 'ignoresLoss',
   throwsLocked: 'throws',
   uncheckedAcquire: 'ignoresRefusal',
   uncheckedRelease: 'ignoresLoss',
   unguardedScript: 'deletes',
   unguardedWrite: 'writes',
-  weakToken: 'deletes',
 };
-
-/** Two requests store the same value: the release cannot distinguish them. */
-const SAME_VALUE: ReadonlySet<Defect> = new Set(['businessValue', 'fixedValue', 'sharedToken', 'weakToken']);
 
 /** Null where nothing can be drawn. */
 export function raceOf(finding: Finding, lock: Lock): LockRace | null {
@@ -48,6 +50,11 @@ export function raceOf(finding: Finding, lock: Lock): LockRace | null {
       { site, acquire: lock.acquire?.call, ...details },
       { key: keyOf(finding, lock), ttlMs: details?.ttlMs ?? ttlMs },
     );
+  if (isTokenDefect(defect)) {
+    const steps = tokenSteps(finding);
+    const cost = defect === 'lostRelease' ? 'lockedUntilExpiry' : costOf(steps?.at(-1)?.deed ?? 'deletes');
+    return steps && { key, ttlMs, steps, cost };
+  }
   const deed = defect === 'unguardedScript' ? deedInScript(finding) : HARM[defect];
   if (!deed) return null;
   const steps = stepsTo(deed, finding);
@@ -80,6 +87,16 @@ function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   return finding.faultTrace?.plan.interleaving?.when === 'alreadyHeld'
     ? contentionSteps(deed, finding)
     : expirySteps(deed, finding);
+}
+
+/** Null unless the trace shows the harm. */
+function tokenSteps({ defect, faultTrace, keyState, origin, site }: Finding): RaceStep[] | null {
+  const isAlike = defect !== 'sharedSlot' && defect !== 'lostRelease';
+  const steps = (faultTrace && stepsOfTrace(faultTrace, keyState, isAlike)) ?? [];
+  if (defect !== 'lostRelease') return steps.some(({ isHarm }) => isHarm) ? steps : null;
+  // B has ended, and its key is still there.
+  const place = origin && fileOf(origin) === fileOf(site) ? origin : null;
+  return [...steps, { ...locateStep(place), who: 'B', deed: 'leaves', holder: 'B', isHarm: true }];
 }
 
 /** A never releases, so B is refused. */
@@ -116,44 +133,32 @@ function contentionSteps(deed: RaceDeed, finding: Finding): RaceStep[] {
 /** The lock expires while A works, B acquires it, and A acts as if it still had it. */
 function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   const { defect, keyState, faultTrace, related } = finding;
-  const isAlike = SAME_VALUE.has(defect);
-  const harm = isAlike ? releaseOf(finding) : commandAt(finding);
+  const harm = commandAt(finding);
   if (!harm && deed !== 'writes') return null;
   const takeover = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
-  const read = isAlike ? ownerReadBefore(harm, finding) : related === keyState.acquire ? null : related;
-  const isEarly = !!read && !isAlike && read.number < takeover;
+  const read = related === keyState.acquire ? null : related;
+  const isEarly = !!read && read.number < takeover;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';
   return [
     commandStep('A', 'takes', keyState.acquire, 'A'),
     ...(read && isEarly ? [commandStep('A', 'reads', read, 'A')] : []),
     {
-      ...locateStep(workBetween(finding, isEarly ? read : keyState.acquire, takeover)),
+      ...locateStep(workBefore(finding, isEarly ? read : keyState.acquire, takeover)),
       who: 'A',
       deed: 'outlives',
       holder: null,
       isHarm: false,
     },
-    commandStep('B', isAlike ? 'takesAlike' : 'takes', keyState.acquire, 'B'),
+    commandStep('B', 'takes', keyState.acquire, 'B'),
     ...(read && !isEarly ? [commandStep('A', late, read, 'B')] : []),
     harmStep(deed, finding, harm),
   ];
 }
 
-const ownerReadBefore = (
-  release: Command | null,
-  { baselineTrace, keyState }: Finding,
-): Command | undefined =>
-  baselineTrace.commands
-    .slice(keyState.acquire.number + 1, release?.number)
-    .findLast(
-      ({ name, effects }) => name === 'get' && effects.some((effect) => effect.keyState === keyState),
-    );
-
 function harmStep(deed: RaceDeed, finding: Finding, command: Command | null): RaceStep {
-  const { defect, site, range } = finding;
-  const place = SAME_VALUE.has(defect) && command ? locateStep(siteOf(command)) : locateStep(site);
+  const { site, range } = finding;
   return {
-    ...place,
+    ...locateStep(site),
     ...(range && { range }),
     redis: command && describeExchange(command),
     who: 'A',
@@ -188,39 +193,10 @@ const releaseOf = ({ baselineTrace, keyState }: Finding): Command | null =>
   ) ?? null;
 
 /** The last call that A awaits before B acquires. */
-function workBetween({ baselineTrace, site: late }: Finding, last: Command, takeover: number): Node | null {
+function workBefore({ baselineTrace, site: late }: Finding, last: Command, takeover: number): Node | null {
   const { events, commands } = baselineTrace;
   const end = commands[takeover]?.eventIndex ?? events.findIndex(({ site }) => site === late);
-  const work = events.slice(last.eventIndex + 1, end).filter((event) => {
-    const { kind, site, scope } = event;
-    const isAwaited = kind === 'call' && site.parent?.type === 'AwaitExpression';
-    return isAwaited && isHere(event) && !scope.activation.background;
-  });
-  return work.at(-1)?.site ?? null;
+  return workBetween(baselineTrace, last.eventIndex, end);
 }
-
-const isHere = ({ scope }: Finding['baselineTrace']['events'][number]): boolean =>
-  scope.activation.module.tag === '';
 
 const siteOf = (command: Command): Node | null => (command.number < 0 ? null : localSite(command));
-
-const commandStep = (
-  who: RaceStep['who'],
-  deed: RaceDeed,
-  command: Command,
-  holder: RaceStep['holder'],
-): RaceStep => ({
-  ...locateStep(siteOf(command)),
-  who,
-  deed,
-  holder,
-  isHarm: false,
-});
-
-/** Null for a lock library, whose real commands are not modelled. */
-function describeExchange({ name, reply, library, number }: Command): RaceStep['redis'] {
-  const answer =
-    reply?.kind === 'reply' ? reply.variants[0] : reply?.kind === 'constant' ? reply.value : undefined;
-  if (library !== null || number < 0 || answer === undefined) return null;
-  return { command: name.toUpperCase(), reply: answer === null ? 'nil' : String(answer) };
-}

@@ -1,6 +1,8 @@
 /** Lock scripts of this file that act on a key without comparing its owner. */
+import { localSite } from 'lockproof-engine';
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { analyzeScript, findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
+import { distinct } from '../groups.js';
 import type { RedisCommand } from '../syntax/commands.js';
 import type { FileFacts } from '../syntax/file.js';
 import { placeOf } from '../syntax/place.js';
@@ -9,24 +11,51 @@ import { resolve } from '../syntax/values.js';
 import type { Node, SourceCode } from '../types.js';
 import type { Lock, Locks } from './index.js';
 
+interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {
+  readonly script: Pick<ScriptSource, 'node' | 'text'>;
+}
+
 export interface ScriptFinding {
   node: Node;
   range: readonly [number, number];
 
   effect: ScriptEffect;
-  command: RedisCommand;
+  command: ScriptUse;
   /** The lock that the script acts on, if this file acquires it. */
   lock: Lock | null;
   /** True if this is the script's only effect. */
   isAlone: boolean;
 }
 
-export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Locks): ScriptFinding[] {
-  const seen = new Set<string>();
-  return commands.flatMap((command) => {
-    if (command.op !== 'script' || !command.script) return [];
-    const { script, call, keys } = command;
+/** A script that another file defines, as the engine found it. It is reported at the call that passes its text. */
+function listImportedScripts({ commandOf }: FileFacts, locks: Locks): ScriptUse[] {
+  return locks.commands.flatMap(({ command: sent }) => {
+    const { script: text, site, activation } = sent;
+    const call = localSite(sent);
+    const isPassed = activation.args.some((arg) => arg.kind === 'constant' && arg.value === text);
+    const written = commandOf.get(call);
+    if (
+      text === undefined ||
+      call.type !== 'CallExpression' ||
+      written?.script ||
+      (call !== site && !isPassed)
+    )
+      return [];
+    return { call, keys: written?.keys ?? [], script: { node: call, text } };
+  });
+}
 
+export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[] {
+  const { sourceCode, commands } = file;
+  const seen = new Set<string>();
+  const scripts = [
+    ...commands.flatMap(({ op, script, call, keys }) =>
+      op === 'script' && script ? { script, call, keys } : [],
+    ),
+    ...distinct(listImportedScripts(file, locks), ({ call, script }) => `${call.range[0]} ${script.text}`),
+  ];
+  return scripts.flatMap((command) => {
+    const { script, call, keys } = command;
     const place = placeOf(call);
     const texts = keys.flatMap((key) =>
       [key, resolve(sourceCode, key)].map((node) => sourceCode.getText(node)),
@@ -55,7 +84,7 @@ export function unguardedEffects({ sourceCode, commands }: FileFacts, locks: Loc
 /** Maps a range of the script to the file. If escapes or interpolations shift it, returns the whole string. */
 export function placeInText(
   sourceCode: SourceCode,
-  { node, text }: ScriptSource,
+  { node, text }: ScriptUse['script'],
   range: readonly [number, number],
 ): Pick<ScriptFinding, 'node' | 'range'> {
   const start = node.range[0] + 1;

@@ -15,6 +15,7 @@ import type { OpenFile } from '../open-file.js';
 import { placeOf } from '../syntax/place.js';
 import type { Node } from '../types.js';
 import { listUnusedAnnotations } from './annotations.js';
+import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from './escapes.js';
 import { fileOf, locate } from './parse/index.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
@@ -91,7 +92,9 @@ export const describeLock = (file: OpenFile, lock: Lock): LockFragment =>
       location: site && locate(site),
     })),
     uses: describeUses(file, lock.commands),
+    basis: describeBases(lock, file.settings.language),
     gaps: [
+      ...listUnfollowed(lock, file.settings.language),
       ...listEngineGaps(file).flatMap((each) => (each.lock === lock ? each.gap : [])),
       ...findEscapes(file, lock),
     ],
@@ -121,6 +124,10 @@ export function mergeFragments(first: LockFragment, others: readonly LockFragmen
     evidence: distinct(evidence, ({ name }) => name),
     uses: uses.sort(
       (a, b) => Number(b.role === 'acquire') - Number(a.role === 'acquire') || compareLocations(a, b),
+    ),
+    basis: mergeBases(
+      all.flatMap((each) => each.basis),
+      uses,
     ),
     gaps: distinct(
       all.flatMap((each) => each.gaps),

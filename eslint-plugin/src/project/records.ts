@@ -81,6 +81,13 @@ export interface Gap extends Location {
   readonly message: string;
 }
 
+/** What the absence of a finding rests on: a run of two requests, or an assumption. */
+export interface Basis extends Location {
+  readonly kind: string;
+  readonly isAssumption: boolean;
+  readonly message: string;
+}
+
 /** One file's share of a lock. */
 export interface LockFragment {
   /** Equal for the same key in every file. */
@@ -94,6 +101,8 @@ export interface LockFragment {
   readonly evidence: readonly Evidence[];
   /** Acquires first. */
   readonly uses: readonly Use[];
+  /** Runs first. A lock that passes has at least one. */
+  readonly basis: readonly Basis[];
   readonly gaps: readonly Gap[];
 }
 

@@ -46,7 +46,10 @@ const GAPS = {
     en: 'The analysis could not follow this call into the lock helper',
     zh: '分析未能进入这里调用的锁函数',
   },
-  indexIncomplete: { en: 'Not every file could be searched for the key', zh: '未能在所有文件中查找该键' },
+  indexIncomplete: {
+    en: 'Not every file could be searched for the key: the repository has more than 50,000 source files, or a folder that cannot be read',
+    zh: '未能在所有文件中查找该键：仓库的源文件超过 50,000 个，或有目录无法读取',
+  },
   keyEscapes: { en: 'The key is passed to code that was not analysed', zh: '键被传给了未经分析的代码' },
   keyMentioned: {
     en: 'This file contains the key, but could not be analysed',
@@ -95,4 +98,4 @@ export const isAdvisory = (kind: string): boolean =>
   /^(?:indexIncomplete|keyEscapes|valueEscapes)$/.test(kind);
 
 /** Gaps that `// lockproof: lock` closes. */
-export const isAssumption = (kind: string): boolean => /^(?:helper|script)NotRead$/.test(kind);
+export const isAssumption = (kind: string): boolean => /Not(?:Read|Followed)$/.test(kind);

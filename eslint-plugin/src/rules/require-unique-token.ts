@@ -1,13 +1,13 @@
 import { defineRule } from '../define-rule.js';
+import type { Locks } from '../locks/index.js';
 import { releaseIn } from '../locks/race.js';
-import { describeAcquire, quote } from '../messages.js';
+import { describeAcquire, describeSite, quote } from '../messages.js';
+import { fileOf } from '../project/parse/index.js';
 import { unwrap } from '../syntax/ast.js';
-import { tokenOf, type KeyState, type Token } from 'lockproof-engine';
+import { TOKEN_DEFECTS, tokenOf, type Finding, type KeyState, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../text.js';
 
-type MessageId = (typeof DEFECTS)[number];
-
-const DEFECTS = ['fixedValue', 'businessValue', 'weakToken', 'sharedToken'] as const;
+type MessageId = (typeof TOKEN_DEFECTS)[number];
 
 const SOURCE: Texts<NonNullable<Token['weak']>> = {
   clock: { en: 'the current time', zh: '当前时间' },
@@ -20,6 +20,16 @@ const SOURCE: Texts<NonNullable<Token['weak']>> = {
 /** A value that a script or a counter stores has no argument to quote. */
 const valueInScript = (value: KeyState['value']): string | Text =>
   value.kind === 'constant' ? quote(String(value.value) || "''") : { en: 'The token', zh: '令牌' };
+
+/** A defect that a helper has whoever calls it belongs to the helper's file. */
+const isReportedIn = (helper: Locks | null, { keyState: { acquire }, part }: Finding): boolean =>
+  part === null &&
+  !!helper
+    ?.findingsOf(...TOKEN_DEFECTS)
+    .some(
+      ({ finding }) =>
+        finding.part === null && finding.keyState.acquire.site.range[0] === acquire.site.range[0],
+    );
 
 export default defineRule<MessageId>({
   name: 'require-unique-token',
@@ -43,12 +53,22 @@ export default defineRule<MessageId>({
       zh: '{{value}} 来自{{source}}，两个请求可能把同一个值写进 {{key}}，其中一个在{{release}}释放时会删掉另一个的锁。',
     },
     sharedToken: {
-      en: "{{value}} is created once and reused for every acquisition of {{key}}: all requests of one process count as the same owner, and A's release {{release}} deletes B's lock.",
-      zh: '{{value}} 只生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
+      en: "{{value}} is created once {{origin}} and reused for every acquisition of {{key}}: all requests of one process count as the same owner, and A's release {{release}} deletes B's lock.",
+      zh: '{{value}} 只在{{origin}}生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
+    },
+    sharedSlot: {
+      en: "The token of {{key}} is kept {{origin}}, where the next request overwrites it: if A outlives the TTL and B acquires the lock, A's release {{release}} uses B's token and deletes B's lock.",
+      zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
+    },
+    lostRelease: {
+      en: "All requests record {{origin}} that {{key}} is held: if A outlives the TTL and B acquires the lock, A clears B's record, and B never sends its release {{release}}.",
+      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
-  check({ sourceCode, locks, report }) {
-    for (const { defect, act, lock, finding } of locks.findingsOf(...DEFECTS)) {
+  check({ sourceCode, filename, locks, locksIn, report }) {
+    for (const { defect, act, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
+      const helper = fileOf(finding.keyState.acquire.site)?.path ?? filename;
+      if (helper !== filename && isReportedIn(locksIn(helper), finding)) continue;
       const value = finding.part ?? act.command?.value;
       const release = releaseIn(finding);
       // On another path, the lock may store something else.
@@ -64,6 +84,7 @@ export default defineRule<MessageId>({
             lock.releases.find(({ call }) => call === release),
           ),
           value: value ? quote(sourceCode.getText(unwrap(value))) : valueInScript(finding.keyState.value),
+          origin: describeSite(finding.origin ?? value ?? act.call, sourceCode),
           source: weak ? SOURCE[weak] : '',
         },
         finding,

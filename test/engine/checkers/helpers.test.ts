@@ -333,12 +333,12 @@ expectMarked(
         try { await work(); } finally { await redis.del(key); } // ! blindDelete
       }
     }`,
-    'a process that keeps a list of its games owns them, whichever request began one': `${START}
+    'a list of its games does not tell a process which request began one': `${START}
     class Games {
       me = randomUUID();
       mine = new Set();
       async begin(game) {
-        const mine = (await redis.set('game:' + game, this.me, 'EX', 10, 'NX')) === 'OK';
+        const mine = (await redis.set('game:' + game, this.me, 'EX', 10, 'NX')) === 'OK'; // ! sharedToken
         if (mine) this.mine.add(game);
         return mine;
       }

@@ -178,10 +178,10 @@ const SHAPES: Readonly<Record<string, (parts: Parts) => string>> = {
     };
     Lock.prototype.renew = async function () { const { key, token } = this.held; return ${parts.renew}; };
     Lock.prototype.release = async function () { const { key, token } = this.held; return ${parts.release}; };`,
-  'a map of tokens': (parts) => `
+  'a map of tokens that lets one request of the process in': (parts) => `
     const tokens = new Map();
     module.exports = {
-      async lock(key) { const token = ${parts.token}; if (!(${parts.take})) return false; tokens.set(key, token); return true; },
+      async lock(key) { if (tokens.has(key)) return false; const token = ${parts.token}; if (!(${parts.take})) return false; tokens.set(key, token); return true; },
       async extend(key) { const token = tokens.get(key); return token ? ${parts.renew} : false; },
       async unlock(key) { const token = tokens.get(key); tokens.delete(key); return token ? ${parts.release} : false; },
     };`,
@@ -197,10 +197,12 @@ const SHAPES: Readonly<Record<string, (parts: Parts) => string>> = {
     });`,
 };
 
-describe.each(Object.entries(SHAPES))('%s', (_, write) => {
+describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
   test.each(VARIANTS)('%j: %s', (parts, defect) => {
     const { findings } = judged(`${START} const ONCE = randomUUID(); ${write({ ...RIGHT, ...parts })}`);
+    // Requests that cannot overlap may share a token.
+    const expected = defect === 'sharedToken' && shape.includes('one request') ? null : defect;
     const found = findings.map((finding) => finding.defect).filter((one) => one !== 'handWritten');
-    expect(found).toEqual(defect ? [defect] : []);
+    expect(found).toEqual(expected ? [expected] : []);
   });
 });

@@ -54,7 +54,10 @@ export function checkOrdering(
 }
 
 /** The classifier skips a path that repeats a lock's call sites. Such a path shares that lock's verdict. */
-function findOtherPaths(locks: readonly ClassifiedKey[], classified: ReadonlySet<KeyState>): ClassifiedKey[] {
+export function findOtherPaths(
+  locks: readonly ClassifiedKey[],
+  classified: ReadonlySet<KeyState>,
+): ClassifiedKey[] {
   const idOf = ({ acquire, pattern }: KeyState): string => `${acquire.site.range[0]} ${pattern}`;
   const byKey = new Map(locks.map((lock) => [idOf(lock.keyState), lock]));
   const bySite = new Map(locks.map((lock) => [lock.keyState.acquire.site, lock]));

@@ -9,6 +9,7 @@ const mutating =
   (self, args, callSite) => {
     const { scope, site } = callSite;
     scope.run.widenings?.push(() => (self.open = true));
+    scope.activation.noteWrite(self.id, args.at(-1) ?? UNDEFINED, site);
     // An open collection outlives the request, so the write is observable.
     if (self.open && !scope.run.loading)
       scope.run.record({
@@ -24,8 +25,10 @@ const mutating =
   };
 
 /** The result of a failed lookup, which is unknown in an open collection. */
-const failedLookup = ({ id, open }: Collection, key: Value, absent: Value): Value =>
-  open ? unknown(`${id}[${key.id}]${absent === UNDEFINED ? '' : '?'}`, 'state', { from: [key] }) : absent;
+const failedLookup = ({ id, open, deleted }: Collection, key: Value, absent: Value): Value =>
+  open && !deleted?.has(key.id)
+    ? unknown(`${id}[${key.id}]${absent === UNDEFINED ? '' : '?'}`, 'state', { from: [key] })
+    : absent;
 
 /** The items of a Set, or the pairs of a Map. */
 export const itemsOfCollection = (self: Collection): Value[] =>
@@ -46,9 +49,11 @@ export const COLLECTION: Methods<Collection> = {
     self.entries.set(item.id, [item, item]);
     return self;
   }),
-  delete: mutating((self, [key = UNDEFINED]) =>
-    self.entries.delete(key.id) ? bool(true) : failedLookup(self, key, bool(false)),
-  ),
+  delete: mutating((self, [key = UNDEFINED]) => {
+    const found = self.entries.delete(key.id) ? bool(true) : failedLookup(self, key, bool(false));
+    (self.deleted ??= new Set()).add(key.id);
+    return found;
+  }),
   clear: ({ entries }) => {
     entries.clear();
     return UNDEFINED;

@@ -65,10 +65,12 @@ export function builtInProperty(self: Value, name: string, scope: Scope): Value 
       return self.open
         ? self.items[0]
         : unknown(`${self.id}.${name}`, 'member', { name: 'item', from: [self] });
-    if (name === 'length')
-      return self.open
-        ? unknown(`${self.id}.length of ${self.items.length}`, 'member', { name, from: [self] })
-        : constant(self.items.length);
+    if (name === 'length') {
+      if (!self.open) return constant(self.items.length);
+      const length = unknown(`${self.id}.length of ${self.items.length}`, 'member', { name, from: [self] });
+      if (self.isFilled) scope.run.assume(length);
+      return length;
+    }
   }
   if (name === 'size' && self.kind === 'collection') return constant(self.entries.size);
   if (self.kind === 'constant' && typeof self.value === 'string') {

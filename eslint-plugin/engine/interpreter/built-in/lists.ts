@@ -78,7 +78,9 @@ const mutating =
   (change: Method<List>): Method<List> =>
   (self, args, callSite) => {
     callSite.scope.run.widenings?.push(() => (self.open = true));
+    const { length } = self.items;
     const result = change(self, args, callSite);
+    self.isFilled = self.items.length > length;
     boundList(self);
     return result;
   };

@@ -81,7 +81,8 @@ export const holdsValue = (
   // An unknown token from the caller is assumed to be the one that the acquire stored.
   return (
     same ??
-    (keyState.holder === 'A' && decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
+    (keyState.holder === command.activation.request &&
+      decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
   );
 };
 
@@ -104,7 +105,8 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
     // Storing the same value again is a renewal.
     const isCallersToken = value.kind === 'unknown' && isTokenName(value.name) && hasFresh(keyState.value);
     const isSame =
-      keyState.holder === 'A' && (isCallersToken || patternOf(keyState.value) === patternOf(value));
+      keyState.holder === command.activation.request &&
+      (isCallersToken || patternOf(keyState.value) === patternOf(value));
     server.recordEffect(
       command,
       options.expected || options.condition === 'xx' || isSame ? 'extend' : 'write',
@@ -114,7 +116,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
       options.expiry,
     );
     keyState.value = stored(value);
-    keyState.holder = 'A';
+    keyState.holder = command.activation.request;
     if (options.expiry?.unit !== 'KEEPTTL') keyState.expires = false;
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(keyState, command, options.expiry);
   } else {

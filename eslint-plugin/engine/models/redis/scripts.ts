@@ -83,6 +83,7 @@ export function runOnServer(
   { script, keys, args }: ScriptCall,
   { server, command, decide }: Execution,
 ): Value {
+  if (script.kind === 'constant') command.script = String(script.value);
   const result = runScript(script, keys, args, {
     onError: (error) => {
       const dependsOnArguments = error.kind === 'missingArgument' || error.kind === 'runtime';

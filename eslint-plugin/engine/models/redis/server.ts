@@ -28,6 +28,8 @@ export interface Interleaving {
     | 'reportedLost';
   /** If the command is a read, the value that A would store. B's value derives from it. */
   readonly stores?: Value;
+  /** True if B stores the same value as A when it takes over. */
+  readonly isAlike?: boolean;
 }
 
 /** A time to live, as it was given: `EX` in seconds, `PX` in milliseconds. */
@@ -123,6 +125,8 @@ export interface Command {
   readonly isCancellable: boolean;
   /** The number of the first command of its transaction, or null. */
   readonly transaction: number | null;
+  /** The text of its script, if that is known. */
+  script?: string;
   reply: Value | null;
 }
 
@@ -153,6 +157,8 @@ export class Server {
   readonly keyStates: KeyState[] = [];
   /** Every key that A created, in order, including those that it no longer holds. */
   readonly acquired: KeyState[] = [];
+  /** The same for a request B that runs the program. */
+  readonly acquiredByB: KeyState[] = [];
   private readonly released: KeyState[] = [];
   /** The symbolic keys under WATCH, and those that have changed since. */
   private readonly watched = new Set<string>();
@@ -205,6 +211,12 @@ export class Server {
     this.hasExpired = true;
   }
 
+  /** Lets a lock and all keys with a TTL expire, without giving them to anyone. */
+  expireKeys(lock: KeyState | undefined): void {
+    const lasting = this.keyStates.filter((keyState) => keyState !== lock && !keyState.expires);
+    for (const { key } of this.keyStates.splice(0, Infinity, ...lasting)) this.touch(key);
+  }
+
   private takeNext(keyState: KeyState): void {
     this.keyStates.push(keyState);
     this.handOver(keyState);
@@ -213,7 +225,7 @@ export class Server {
   private handOver(keyState: KeyState): void {
     keyState.holder = 'B';
     keyState.expires = true;
-    keyState.value = competitorToken(keyState.value, keyState.key);
+    if (!this.plan.interleaving?.isAlike) keyState.value = competitorToken(keyState.value, keyState.key);
     this.changed.add(keyState.symbolicKey);
     keyState.onLost?.();
   }
@@ -292,7 +304,7 @@ export class Server {
     return competing;
   }
 
-  put(command: Command, key: Value, value: Value, holder: Request = 'A'): KeyState {
+  put(command: Command, key: Value, value: Value, holder = command.activation.request): KeyState {
     const keyState: KeyState = {
       key,
       symbolicKey: symbolicKeyOf(key),
@@ -301,14 +313,15 @@ export class Server {
       holder,
       acquire: command,
       expiry: null,
-      expires: holder === 'B',
+      expires: holder !== command.activation.request,
       ttl: null,
       renews: false,
       lossChecked: false,
       onLost: null,
     };
     this.keyStates.push(keyState);
-    if (holder === 'A') this.acquired.push(keyState);
+    if (holder === command.activation.request)
+      (holder === 'A' ? this.acquired : this.acquiredByB).push(keyState);
     return keyState;
   }
 

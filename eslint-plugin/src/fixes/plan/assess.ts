@@ -1,6 +1,6 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
-import type { FixVerifier } from 'lockproof-engine';
 import { groupBy } from '../../groups.js';
+import { listCallerFiles } from '../../locks/caller-files.js';
 import { once } from '../../once.js';
 import type { OpenFile } from '../../open-file.js';
 import { basename } from '../../project/files.js';
@@ -11,7 +11,7 @@ import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft, type Span } from './draft.js';
-import { createVerifiers } from './verify.js';
+import { createVerifiers, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
 
@@ -65,13 +65,13 @@ function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
 }
 
 /** The findings of one lock come in a row and share their edits, so each analysis keeps its last verifiers. */
-const lastVerifiers = once<object, { id?: string; verifiers?: FixVerifier[] }>(() => ({}));
+const lastVerifiers = once<object, { id?: string; verifiers?: Verifiers }>(() => ({}));
 
 export function verifiersFor(
   file: OpenFile,
   { signatures = [] }: Draft,
   files: readonly FileChange[],
-): FixVerifier[] {
+): Verifiers {
   const last = lastVerifiers(file.locks());
   const id = files.map(({ after }) => after).join('\0');
   if (last.id !== id || !last.verifiers) last.verifiers = createVerifiers(file, files, signatures);
@@ -79,12 +79,32 @@ export function verifiersFor(
   return last.verifiers;
 }
 
-function verifyDraft({ file, finding }: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
+/** After a fix, two requests must have their own tokens, or a finding that says otherwise must remain where it is shown. */
+function verifyCallers({ file, lock }: FixRequest, verifiers: Verifiers, files: readonly FileChange[]): void {
+  const { project } = file;
+  const addsDefect = verifiers.changed.some((verifier) => {
+    const { before, after } = verifier.countTokenDefects();
+    return after > before;
+  });
+  if (addsDefect) throw new Obstacle('wholeLock');
+  for (const path of lock ? listCallerFiles(file, lock) : []) {
+    const caller = files.some((change) => change.path === path) ? null : project.open(path);
+    if (!caller || caller.locks().locks.length === 0) continue;
+    const { before, after } = verifiers.forCaller(caller).countTokenDefects();
+    if (after > (project.isChecked(path) ? before : 0))
+      throw new Obstacle('callersToken', { path, range: [0, 0] });
+  }
+}
+
+function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
+  const { file, finding } = request;
   const verifiers = verifiersFor(file, draft, files);
   if (!finding) return [];
-  if (!verifiers[0]?.removesFinding(finding)) throw new Obstacle('wholeLock');
+  const [own] = verifiers.changed;
+  if (!own?.removesFinding(finding)) throw new Obstacle('wholeLock');
+  if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files);
   if (draft.isCorrection) return [];
-  const differences = verifiers.flatMap((verifier) => verifier.findDifferences());
+  const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
   if (differences.includes('lockState') && !changesState) throw new Obstacle('lockState');

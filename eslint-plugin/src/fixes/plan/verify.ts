@@ -1,19 +1,26 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
 import { childrenOf, FixVerifier, type Host } from 'lockproof-engine';
+import { once } from '../../once.js';
 import type { OpenFile } from '../../open-file.js';
 import { fileOf } from '../../project/parse/index.js';
 import { functionOf } from '../../syntax/ast.js';
-import type { Node, Program, SourceCode } from '../../types.js';
+import type { Node, Program, Range, SourceCode } from '../../types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
 import { Obstacle, type Span } from './draft.js';
 
-/** Returns a verifier for the reported file, then one for each other changed file. */
+export interface Verifiers {
+  /** For the reported file, then for each other changed file. */
+  readonly changed: readonly FixVerifier[];
+  /** For a file that the fix does not edit, but whose imports it does. */
+  readonly forCaller: (file: OpenFile) => FixVerifier;
+}
+
 export function createVerifiers(
   origin: OpenFile,
   changes: readonly FileChange[],
   signatures: readonly Span[],
-): FixVerifier[] {
+): Verifiers {
   const files = [
     origin,
     ...changes.flatMap(({ path }) => (path === origin.path ? [] : (origin.project.open(path) ?? []))),
@@ -34,24 +41,33 @@ export function createVerifiers(
     const [start, end] = functionOf(node)?.range ?? [0, Infinity];
     return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
   };
-  // A test asserts on the very state that the fix corrects.
-  return fixed
-    .filter(({ file, path }) => file === origin || !origin.project.isTest(path))
-    .map(({ file, path, program }) => {
-      const host = file.host();
-      const resolve: Host['resolve'] = (from, specifier) => {
-        const found = host.resolve(from, specifier);
-        return fixed.find((one) => one.path === found?.path) ?? found;
-      };
-      const hasNewSignature = ({ range }: Node): boolean =>
-        signatures.some((span) => span.path === path && span.range[1] === range[1]);
-      return new FixVerifier(
-        file.locks().verdict,
-        { program, isChanged, isBesideEdit, hasNewSignature },
-        { ...host, resolve },
-      );
-    });
+  const verifierOf = (file: OpenFile, program: Program): FixVerifier => {
+    const host = file.host();
+    const resolve: Host['resolve'] = (from, specifier) => {
+      const found = host.resolve(from, specifier);
+      return fixed.find((one) => one.path === found?.path) ?? found;
+    };
+    const hasNewSignature = ({ range }: Node): boolean =>
+      signatures.some((span) => span.path === file.path && span.range[1] === range[1]);
+    return new FixVerifier(
+      file.locks().verdict,
+      { program, isChanged, isBesideEdit, hasNewSignature },
+      { ...host, resolve },
+    );
+  };
+  return {
+    // A test asserts on the very state that the fix corrects.
+    changed: fixed
+      .filter(({ file, path }) => file === origin || !origin.project.isTest(path))
+      .map(({ file, program }) => verifierOf(file, program)),
+    forCaller: once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast)),
+  };
 }
+
+const rangesInFixedText = new WeakMap<Range, Range>();
+
+/** The nodes of a fixed program have their offsets from before the fix. For the `range` of one, this returns those after it. */
+export const rangeInFixedText = (range: Range): Range => rangesInFixedText.get(range) ?? range;
 
 function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   const { sourceCode } = file.facts();
@@ -73,7 +89,9 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   // The engine names values by the offsets of their nodes, so equal offsets make the traces comparable.
   const nodes = new Set<Node>([program]);
   for (const node of nodes) {
-    node.range = [mapBack(node.range[0]), mapBack(node.range[1])];
+    const { range } = node;
+    node.range = [mapBack(range[0]), mapBack(range[1])];
+    rangesInFixedText.set(node.range, range);
     // A hashbang has no range.
     for (const child of childrenOf(node)) if (Object.hasOwn(child, 'range')) nodes.add(child);
   }

@@ -1,0 +1,94 @@
+/** Finds the call in the analysed file that is responsible for a lock's value. */
+import { argumentsOf } from '../explore/arguments.js';
+import { callStack, type Report } from '../explore/key-context.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { isRawMethod } from '../knowledge/command-aliases.js';
+import type { KeyState } from '../models/redis/server.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  inferredName,
+  isWithin,
+  receiverName,
+  unwrapExpression,
+  type Node,
+  type Program,
+} from '../syntax.js';
+
+/** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
+export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {
+  const found = findValueOrigin(keyState);
+  return isWithin(program, found.site) ? found : { site: localSite(keyState.acquire), part: null };
+}
+
+/** Finds the call that chooses the value: the command itself, or a caller that passes it in. */
+function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
+  const { key, value, acquire } = keyState;
+  const { site, activation, args } = acquire;
+  const position = args.findIndex(({ id }) => id === value.id);
+  let found = { site: blameSite(acquire, key), part: null as Node | null };
+  let name =
+    site.type === 'CallExpression'
+      ? nameAt(site.arguments[position + (isRawMethod(calledName(site)) ? 1 : 0)])
+      : null;
+  for (let at = activation; at.fn && at.site && at.caller; at = at.caller) {
+    const named = at.fn.params.findIndex((param) => nameOfParameter(param) === name);
+    // `const mine = userId`
+    const same = value.kind === 'constant' ? -1 : at.args.findIndex(({ id }) => id === value.id);
+    const given = at.site.type === 'CallExpression' ? at.site.arguments[Math.max(named, same)] : undefined;
+    if (!given) break;
+    found = { site: at.site, part: given };
+    name = nameAt(given);
+  }
+  return activation.module.tag === '' || found.part
+    ? found
+    : (findHelperCall(keyState) ?? findConstructorArgument(keyState) ?? found);
+}
+
+/** Finds a call such as `acquire({ key, owner: row.id })`, which passes the value to another file's helper. */
+function findHelperCall({ key, value, acquire }: KeyState): Pick<Report, 'site'> | null {
+  const site = localSite(acquire);
+  const given =
+    callStack(acquire)
+      .find((call) => call.site === site)
+      ?.args.flatMap(leavesOf) ?? [];
+  const isOwner = (part: Value): boolean =>
+    part.kind !== 'constant' && derivesFrom(value, part) && !derivesFrom(key, part);
+  return given.some(isOwner) ? { site } : null;
+}
+
+/** Finds the `'refunds'` of `new Guard(key, 'refunds')`, where another file's class stores that field as its token. */
+function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'site' | 'part'> | null {
+  const call = localSite(acquire);
+  if (
+    value.kind !== 'constant' ||
+    call.type !== 'CallExpression' ||
+    argumentsOf(acquire).value?.type === 'Literal'
+  )
+    return null;
+  const search = (node: Node): Node[] =>
+    node.type === 'Literal' && node.value === value.value ? [node] : childrenOf(node).flatMap(search);
+  for (const part of search(ancestorsOf(call).at(-1) ?? call)) {
+    const ancestors = ancestorsOf(part);
+    const site = ancestors.find(({ type }) => type === 'CallExpression' || type === 'NewExpression');
+    const initialisesReceiver = ancestors.some(
+      (node) => node.parent && inferredName(node.parent, node) === receiverName(call),
+    );
+    if (site && initialisesReceiver) return { site, part };
+  }
+  return null;
+}
+
+const nameAt = (node: Node | undefined): string | null => {
+  const inner = node && unwrapExpression(node);
+  // `JSON.stringify(data)`, `String(id)`
+  if (inner?.type === 'CallExpression' && inner.arguments.length === 1) return nameAt(inner.arguments[0]);
+  return inner?.type === 'Identifier' ? inner.name : null;
+};
+
+const nameOfParameter = (param: Node): string | undefined => {
+  const pattern = param.type === 'AssignmentPattern' ? param.left : param;
+  return pattern.type === 'Identifier' ? pattern.name : undefined;
+};

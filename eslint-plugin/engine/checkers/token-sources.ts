@@ -1,0 +1,148 @@
+/** What a lock's value is made of, and whether that can be equal for two requests. */
+import { initialValue } from '../explore/key-context.js';
+import { derivesFrom, leavesOf, type FreshSource, type Value } from '../interpreter/values.js';
+import { isRequestContextName } from '../knowledge/concurrency.js';
+import type { Defect } from '../knowledge/defects.js';
+import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
+import { dependsOnInput } from '../models/redis/keys.js';
+import type { KeyState } from '../models/redis/server.js';
+
+/** Where the parts of a token come from. */
+export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id' | 'same'>;
+
+/** Generated once per process, these distinguish processes but not requests. */
+const RANDOM_SOURCES: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
+
+export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
+  const isPerRequest = dependsOnInput(key);
+  return new Set(
+    leavesOf(token).map((leaf) => {
+      if (leaf.kind === 'fresh')
+        return isPerRequest && leaf.created === 'once' && RANDOM_SOURCES.has(leaf.source)
+          ? 'shared'
+          : leaf.source;
+      // INCR returns each number once.
+      if (leaf.kind === 'reply') return 'external';
+      if (leaf.kind !== 'unknown') return 'same';
+      // A host name suffices for a single key that only processes compete for.
+      if (isProcessProperty(leaf)) return isPerRequest ? 'same' : 'external';
+      if (leaf.origin === 'state' && isCounted(token)) return 'counter';
+      if (leaf !== token && isDurationName(leaf.name)) return 'same';
+      // Competitors for a key share all of its parts.
+      if (leavesOf(key).some(({ id }) => id === leaf.id) && !isOwnerName(leaf.name)) return 'id';
+      if (isOwnerName(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'external';
+      return leaf === token && leaf.origin === 'parameter' && !isBusinessName(leaf.name) ? 'external' : 'id';
+    }),
+  );
+}
+
+export const isProcessProperty = (value: Value): boolean =>
+  value.kind === 'unknown' && value.path[0] === 'process';
+
+/** An in-process counter such as `next + 1`, which repeats across processes. */
+const isCounted = (token: Value): boolean =>
+  token.kind === 'template'
+    ? token.parts.some(isCounted)
+    : token.kind === 'unknown' &&
+      token.origin === 'computed' &&
+      token.from.some((part) => part.kind === 'constant' && typeof part.value === 'number');
+
+const CHANGING = ['clock', 'counter', 'random'] as const;
+
+/** True if two concurrent requests would store different values. */
+export function isUnique(sources: TokenSources): boolean {
+  if (sources.has('unique') || sources.has('external')) return true;
+  const changes = CHANGING.some((source) => sources.has(source));
+  return (
+    (sources.has('shared') && changes) ||
+    (sources.has('random') &&
+      sources.size > 1 &&
+      ['clock', 'pid', 'counter', 'host'].some((source) => sources.has(source as FreshSource)))
+  );
+}
+
+/** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
+export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
+
+/** The defect that the value shows by itself. A value of unknown origin has none. */
+export function valueDefectOf(keyState: KeyState): Defect | null {
+  const sources = tokenSourcesOf(keyState);
+  if (isUnique(sources)) return null;
+  if (sources.has('shared')) return 'sharedToken';
+  const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
+  if (made.length > 0) return 'weakToken';
+  return leavesOf(keyState.value).every(({ kind }) => kind === 'constant') ? 'fixedValue' : 'businessValue';
+}
+
+/**
+ * Who makes a value differ from a competitor's:
+ * - `request`: the request generates a part of it
+ * - `caller`: it is an argument
+ * - `process`: it is state, configuration or a value that was generated once
+ * - `key`: nobody, because it follows from the key
+ * - `unknown`: it comes from code that was not read
+ */
+export type TokenMaker = 'request' | 'caller' | 'process' | 'key' | 'unknown';
+
+export function makerOf(keyState: KeyState): TokenMaker {
+  const makers = leavesOf(initialValue(keyState)).map((leaf): TokenMaker | 'clock' => {
+    if (leaf.kind === 'reply') return 'request';
+    if (leaf.kind === 'unknown') return derivesFrom(keyState.key, leaf) ? 'key' : makerOfUnknown(leaf);
+    if (leaf.kind !== 'fresh') return 'key';
+    if (leaf.created === 'once' || leaf.source === 'host') return 'process';
+    return RANDOM_SOURCES.has(leaf.source) ? 'request' : 'clock';
+  });
+  // A clock separates the requests of one process, if another part identifies the process.
+  if (makers.includes('clock') && makers.includes('process')) return 'request';
+  return (
+    (['request', 'caller', 'unknown', 'process'] as const).find((maker) => makers.includes(maker)) ?? 'key'
+  );
+}
+
+function makerOfUnknown(value: Value): TokenMaker {
+  if (value.kind !== 'unknown') return value.kind === 'fresh' ? 'request' : 'process';
+  const [parent] = value.from;
+  switch (value.origin) {
+    case 'parameter':
+      return 'caller';
+    case 'member': {
+      const maker = parent ? makerOfUnknown(parent) : 'unknown';
+      const mayBeGetter = parent?.kind === 'unknown' && isRequestContextName(parent.name);
+      return maker === 'process' && mayBeGetter ? 'unknown' : maker;
+    }
+    case 'result':
+      // `sha256(randomUUID())`
+      return value.from.flatMap(leavesOf).some(isRandomPerRequest) ? 'request' : 'unknown';
+    case 'global':
+      return isProcessProperty(value) ? 'process' : 'unknown';
+    case 'computed':
+      return 'unknown';
+    default:
+      return 'process';
+  }
+}
+
+const isRandomPerRequest = (value: Value): boolean =>
+  value.kind === 'fresh' && value.created === 'perRequest' && RANDOM_SOURCES.has(value.source);
+
+export interface Token {
+  /** It has a globally unique part. */
+  readonly isUnique: boolean;
+  /** Two concurrent requests store different values, assuming that callers pass unique ones. */
+  readonly isOwn: boolean;
+  /** It consists of constants and parts of the key, so all competitors for the key store the same. */
+  readonly followsFromKey: boolean;
+  /** Its varying part that is not unique. */
+  readonly weak: Exclude<FreshSource, 'unique'> | null;
+}
+
+/** Describes the stored value, for messages and fixes. */
+export function tokenOf(keyState: KeyState): Token {
+  const sources = tokenSourcesOf(keyState);
+  const weak = (['clock', 'random', 'pid', 'host', 'counter'] as const).find((source) => sources.has(source));
+  const inKey = new Set(leavesOf(keyState.key).map(({ id }) => id));
+  const followsFromKey = leavesOf(keyState.value).every(
+    ({ kind, id }) => kind === 'constant' || inKey.has(id),
+  );
+  return { isUnique: sources.has('unique'), isOwn: isUnique(sources), followsFromKey, weak: weak ?? null };
+}

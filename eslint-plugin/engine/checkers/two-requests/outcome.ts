@@ -1,0 +1,97 @@
+/** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
+import { readsValue } from '../../explore/control-dependence.js';
+import { comparesToken, hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { keyOfRequest, type Overlap } from '../../explore/overlap.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom, leavesOf, type Fresh, type Value } from '../../interpreter/values.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+
+export type Outcome =
+  | { readonly kind: 'noOverlap'; readonly trace: Trace }
+  | {
+      readonly kind: 'separate' | 'sharedToken' | 'sharedSlot' | 'lostRelease';
+      readonly trace: Trace;
+      readonly keyOfB: KeyState;
+      /** The write that puts B's token or flag where A finds it. */
+      readonly slot?: Node | undefined;
+    };
+
+/** Null if the two requests could not be made to overlap, or did not finish. */
+export function runTwoRequests(
+  { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
+  repeats: Overlap['repeats'],
+): Outcome | null {
+  const distinct = new Set(
+    leavesOf(initialValue(keyState))
+      .filter((leaf) => leaf.kind === 'unknown' && !derivesFrom(keyState.key, leaf))
+      .map(({ id }) => id),
+  );
+  const overlap = { acquire: keyState.acquire.number, repeats, distinct };
+  const trace = replay({ overlap });
+  const { server, stopped, run } = trace;
+  const [keyOfA, keyOfB] = [keyOfRequest(server, overlap, 'A'), keyOfRequest(server, overlap, 'B')];
+  const second = run.secondRequest;
+  if (stopped !== null || !keyOfA || !second || second.parkedAt === null) return null;
+  const { parkedAt, sharedWrites: writes } = second;
+  const ofB = commandsOf('B', keyOfA, trace);
+  const attempts = trace.commands.filter(
+    ({ site, activation }) => activation.request === 'B' && site === keyOfA.acquire.site,
+  );
+  if ([...attempts, ...ofB].every(({ eventIndex }) => eventIndex >= parkedAt))
+    return { kind: 'noOverlap', trace };
+  if (!keyOfB || keyOfB.acquire.eventIndex >= parkedAt) return null;
+  const result = { trace, keyOfB };
+  if (isSameValue(initialValue(keyOfA), initialValue(keyOfB))) return { kind: 'sharedToken', ...result };
+  if (presentsOtherToken(keyOfA, keyOfB, trace)) {
+    const slot = writes.findLast(({ value }) => foreignPartsOf(value, keyOfA).length > 0)?.site;
+    return { kind: 'sharedSlot', ...result, slot };
+  }
+  const isLeftHeld =
+    uses.some((use) => hasEffect(use, 'delete')) &&
+    server.keyStates.includes(keyOfB) &&
+    ofB.every(
+      ({ eventIndex, effects }) => eventIndex < parkedAt || effects.some(({ kind }) => kind === 'extend'),
+    );
+  return isLeftHeld
+    ? { kind: 'lostRelease', ...result, slot: writes[0]?.site }
+    : { kind: 'separate', ...result };
+}
+
+const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }: Trace): Command[] =>
+  commands.filter(
+    ({ activation, effects }) =>
+      activation.request === request &&
+      effects.some(({ key, keyState }) => (keyState?.symbolicKey ?? symbolicKeyOf(key)) === symbolicKey),
+  );
+
+/** A reply, such as that of INCR, is the server's and differs for each request. */
+const isSameValue = (a: Value, b: Value): boolean =>
+  a.id === b.id && leavesOf(a).every(({ kind }) => kind !== 'reply');
+
+/** The parts of a value that were generated for another acquisition than this one. */
+function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
+  const mine = leavesOf(initialValue(own)).filter((leaf) => leaf.kind === 'fresh');
+  return leavesOf(value)
+    .filter((leaf) => leaf.kind === 'fresh')
+    .filter(
+      (leaf) =>
+        leaf.source !== 'clock' &&
+        !mine.some(({ id }) => id === leaf.id) &&
+        (leaf.by === 'B' || mine.some(({ site }) => site && site === leaf.site)),
+    );
+}
+
+/** True if A compares B's key with a token that is not A's own, in Redis or after a GET. */
+function presentsOtherToken(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
+  const isForeign = (value: Value): boolean => foreignPartsOf(value, keyOfA).length > 0;
+  const late = commandsOf('A', keyOfA, trace).filter(({ number }) => number > keyOfB.acquire.number);
+  const read = late.find(readsValue);
+  if (!read) return late.some((command) => comparesToken(command) && command.args.some(isForeign));
+  const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;
+  return trace.run.equalityTests.some(
+    ({ operands, eventIndex }) =>
+      eventIndex > read.eventIndex && eventIndex <= end && operands.every(isForeign),
+  );
+}

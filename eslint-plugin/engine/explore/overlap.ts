@@ -1,0 +1,68 @@
+/**
+ * Runs two requests in one heap:
+ * 1. A acquires, and is parked when it first waits for its work.
+ * 2. Its keys expire.
+ * 3. B makes the same call, and is parked in its own work.
+ * 4. A runs to its end, then B.
+ *
+ * If one step acquires and a later one releases, each request runs the acquiring step, and then each runs the rest.
+ */
+import { ignoreThrown } from '../interpreter/background.js';
+import type { Run } from '../interpreter/run.js';
+import type { Request } from '../interpreter/values.js';
+import type { KeyState, Server } from '../models/redis/server.js';
+import { callStack } from './key-context.js';
+
+export interface Overlap {
+  /** The number of A's acquire. */
+  readonly acquire: number;
+  /** What B repeats: the outside call at this depth of the acquire's call stack, or the steps from this index on. */
+  readonly repeats: { readonly depth: number } | { readonly step: number };
+  /** The ids of the inputs for which B receives another value than A. */
+  readonly distinct: ReadonlySet<string>;
+}
+
+/** The key that a request acquired at A's call site, whether or not it still holds it. */
+export function keyOfRequest(server: Server, { acquire }: Overlap, request: Request): KeyState | undefined {
+  const first = server.acquired.find((keyState) => keyState.acquire.number === acquire);
+  return request === 'A'
+    ? first
+    : server.acquiredByB.find(({ symbolicKey }) => symbolicKey === first?.symbolicKey);
+}
+
+/** True if the request holds the lock, and waits for external work or for a command on another key. */
+function isAtWork(request: Request, overlap: Overlap, { scheduler }: Run, server: Server): boolean {
+  const held = keyOfRequest(server, overlap, request);
+  if (!held || !server.keyStates.includes(held)) return false;
+  const isOnLock = server.commands.at(-1)?.effects.some(({ keyState }) => keyState === held);
+  return scheduler.isWaiting || !isOnLock;
+}
+
+/**
+ * Arranges for B to arrive while A works.
+ * @returns a function that runs the rest of B, once A has ended
+ */
+export function interruptWork(overlap: Overlap, depth: number, run: Run, server: Server): () => void {
+  const { scheduler } = run;
+  let resumeB = (): void => undefined;
+  scheduler.interruptWhen(
+    () => isAtWork('A', overlap, run, server),
+    () => {
+      const acquire = server.commands[overlap.acquire];
+      const repeat = acquire && callStack(acquire).find((call) => call.depth === depth)?.repeat;
+      if (!repeat) return;
+      const resumeA = scheduler.park();
+      server.expireKeys(keyOfRequest(server, overlap, 'A'));
+      ignoreThrown(() => run.startSecondRequest(repeat));
+      // A promise that A did not need an assumed wake-up for is one that B waits for because of A, as in a queue.
+      scheduler.runUntil(() => isAtWork('B', overlap, run, server), scheduler.assumedWakeups);
+      resumeB = scheduler.park();
+      run.parkSecondRequest();
+      resumeA();
+    },
+  );
+  return () => {
+    resumeB();
+    scheduler.runUntil(() => false);
+  };
+}

@@ -1,0 +1,90 @@
+/** What a verdict without a finding rests on: a run, an assumption, or something that could not be followed. */
+import type { Node } from '../syntax.js';
+
+interface BasisSpec {
+  /** A `gap` makes the lock undecided. */
+  readonly kind: 'run' | 'assumption' | 'gap';
+  readonly en: string;
+  readonly zh: string;
+}
+
+const assumption = (en: string, zh: string): BasisSpec => ({
+  kind: 'assumption',
+  en: `Assumed: ${en}`,
+  zh: `假设：${zh}`,
+});
+
+export const BASES = {
+  twoRequests: {
+    kind: 'run',
+    en: 'Two overlapping requests were run, and each had its own token',
+    zh: '已运行两个相互重叠的请求，二者各有自己的令牌',
+  },
+  noOverlap: {
+    kind: 'run',
+    en: 'Two requests were run, and the second did not reach Redis while the first worked',
+    zh: '已运行两个请求，第一个执行期间，第二个不会访问 Redis',
+  },
+  callerToken: assumption('callers pass a unique token', '调用方传入的令牌是唯一的'),
+  singleHolder: assumption(
+    'each process has its own token and holds the lock for one task at a time',
+    '每个进程有自己的令牌，且同一时间只为一个任务持有这把锁',
+  ),
+  objectPerRequest: assumption('each request creates its own lock object', '每个请求各自创建锁对象'),
+  calledOnce: assumption('this callback is called once for each token', '每生成一个令牌，这个回调只调用一次'),
+  tokenNotShared: assumption(
+    'requests do not share the token; a second request was modelled, not run',
+    '请求之间不共用令牌；第二个请求只是模拟的，没有实际运行',
+  ),
+  stableOwner: assumption(
+    'one owner does not hold the lock twice at a time',
+    '同一个持有者不会同时两次持有这把锁',
+  ),
+  lockLibrary: assumption(
+    'the lock library or helper creates and compares a unique token',
+    '锁库或加锁函数会生成并比较唯一的令牌',
+  ),
+  releaseOnly: assumption(
+    'the release receives the token of its own acquire',
+    '释放时拿到的是本次加锁的令牌',
+  ),
+  notReleased: assumption('the lock is left to expire', '这把锁留待自然过期'),
+  releasedInTime: assumption(
+    'the release arrives within the margin before the TTL',
+    '释放命令能在 TTL 之前留出的余量内到达',
+  ),
+  forcedChange: assumption(
+    'this command is meant to change the lock whoever holds it',
+    '这条命令本来就要修改锁，不论持有者是谁',
+  ),
+  otherKeys: assumption('this general-purpose delete serves other keys', '这个通用删除函数用于其他键'),
+  underOtherLock: assumption(
+    'another lock makes the test and the write atomic',
+    '另一把锁保证了检查和写入的原子性',
+  ),
+  refusalHandled: assumption(
+    'code that was not analysed stops a refused request',
+    '未经分析的代码会拦下加锁失败的请求',
+  ),
+  fallbackIntended: assumption(
+    'a refused request is meant to work without the lock',
+    '加锁失败的请求本来就可以不持锁执行',
+  ),
+  optionsNotRead: {
+    kind: 'gap',
+    en: 'The options of this command are not known here, so its NX and TTL were not checked',
+    zh: '无法确定这条命令的选项，因此未检查 NX 和 TTL',
+  },
+  tokenNotFollowed: {
+    kind: 'gap',
+    en: 'The source of the token could not be followed, so two requests may store the same value',
+    zh: '无法追踪令牌的来源，两个请求可能写入同一个值',
+  },
+} as const satisfies Record<string, BasisSpec>;
+
+export type BasisName = keyof typeof BASES;
+
+export interface Basis {
+  readonly name: BasisName;
+  readonly site: Node;
+}

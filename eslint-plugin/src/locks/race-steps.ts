@@ -1,0 +1,86 @@
+/** Reads the steps of a race from a trace in which A's lock expires and B acquires it. */
+import { localSite, type Command, type KeyState, type Trace } from 'lockproof-engine';
+import type { RaceDeed, RaceStep } from '../race.js';
+import type { Node } from '../types.js';
+import { locateStep } from './race-scenarios.js';
+
+const stepAt = (site: Node | null, step: Pick<RaceStep, 'who' | 'deed' | 'holder'>): RaceStep => ({
+  ...locateStep(site),
+  ...step,
+  isHarm: false,
+});
+
+export const commandStep = (
+  who: RaceStep['who'],
+  deed: RaceDeed,
+  command: Command,
+  holder: RaceStep['holder'],
+): RaceStep => stepAt(command.number < 0 ? null : localSite(command), { who, deed, holder });
+
+/** Null for a lock library, whose real commands are not modelled. */
+export function describeExchange({ name, reply, library, number }: Command): RaceStep['redis'] {
+  const answer =
+    reply?.kind === 'reply' ? reply.variants[0] : reply?.kind === 'constant' ? reply.value : undefined;
+  if (library !== null || number < 0 || answer === undefined) return null;
+  return { command: name.toUpperCase(), reply: answer === null ? 'nil' : String(answer) };
+}
+
+/** The last call in the analysed file that A awaits between two events. */
+export const workBetween = ({ events }: Trace, from: number, to: number): Node | null =>
+  events
+    .slice(from + 1, to)
+    .findLast(
+      ({ kind, site, scope: { activation } }) =>
+        kind === 'call' &&
+        site.parent?.type === 'AwaitExpression' &&
+        activation.module.tag === '' &&
+        activation.request === 'A' &&
+        !activation.background,
+    )?.site ?? null;
+
+/**
+ * The steps up to the first harm. B's steps are its own commands if it ran the program, and otherwise the acquire that the model made for it.
+ * @param lock the key in this trace or in its baseline
+ */
+export function stepsOfTrace(trace: Trace, lock: KeyState, isAlike: boolean): RaceStep[] | null {
+  const { commands, server, plan } = trace;
+  const effectsOf = ({ effects }: Command): Command['effects'] =>
+    effects.filter(({ keyState }) => keyState?.symbolicKey === lock.symbolicKey);
+  const keyOfB = server.acquiredByB.find(({ symbolicKey }) => symbolicKey === lock.symbolicKey);
+  const takeover = keyOfB?.acquire ?? commands[plan.interleaving?.at ?? -1];
+  if (!takeover) return null;
+  const acquire = commands[lock.acquire.number] ?? lock.acquire;
+  const steps = [
+    commandStep('A', 'takes', acquire, 'A'),
+    stepAt(workBetween(trace, acquire.eventIndex, takeover.eventIndex), {
+      who: 'A',
+      deed: 'outlives',
+      holder: null,
+    }),
+    commandStep('B', isAlike ? 'takesAlike' : 'takes', keyOfB?.acquire ?? acquire, 'B'),
+  ];
+  const later = commands.slice(takeover.number + (keyOfB ? 1 : 0));
+  const changeOf = (command: Command): RaceDeed | null => {
+    const kinds = effectsOf(command).map(({ kind }) => kind);
+    return kinds.includes('delete') ? 'deletes' : kinds.includes('extend') ? 'extends' : null;
+  };
+  const harm = later.find((command) => command.activation.request === 'A' && changeOf(command));
+  for (const command of later.filter((each) => effectsOf(each).length > 0)) {
+    const redis = describeExchange(command);
+    const change = changeOf(command);
+    if (command === harm && change) {
+      const holder = change === 'deletes' ? null : 'B';
+      return [...steps, { ...commandStep('A', change, command, holder), redis, isHarm: true }];
+    }
+    if (command.activation.request === 'B') {
+      if (change === 'deletes')
+        steps.push({ ...commandStep('B', change, command, null), redis, text: RELEASES });
+    } else if (harm)
+      steps.push(...(command.name === 'get' ? [commandStep('A', 'mistakes', command, 'B')] : []));
+    else if (!steps.some(({ deed }) => deed === 'isTold'))
+      steps.push({ ...commandStep('A', 'isTold', command, 'B'), redis });
+  }
+  return steps;
+}
+
+const RELEASES = { en: 'releases the lock', zh: '释放锁' };

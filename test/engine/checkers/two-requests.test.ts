@@ -1,0 +1,151 @@
+/** Request B runs the program in A's heap: what the two share is reported, and what keeps them apart is named. */
+import { describe, expect, test } from 'vitest';
+import { TOKEN_DEFECTS } from '../../../eslint-plugin/engine/dist/index.js';
+import { expectMarked, judged, START } from './analyzed.js';
+
+/** A correct lock around some work, apart from what `token` holds. */
+const section = (key: string, token: string, mark = '', released = token): string => `
+  if (!(await redis.set(${key}, ${token}, 'EX', 9, 'NX'))) return;${mark && ` // ! ${mark}`}
+  try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${key}, ${released}))) console.warn('lost'); }
+`;
+
+const FIXED = "'lock:press'";
+const BY_DESK = "'lock:' + desk";
+
+expectMarked(TOKEN_DEFECTS, {
+  'a consumer that names itself once': `${START}
+    export async function listen(channel) {
+      const me = randomUUID();
+      await channel.consume('print', async ({ desk }) => { ${section(BY_DESK, 'me', 'sharedToken')} });
+    }`,
+  'an interval that does not wait for its last tick': `${START}
+    const ME = randomUUID();
+    setInterval(async () => { ${section(FIXED, 'ME', 'sharedToken')} }, 1000);`,
+  'a token that the first request creates for all': `${START}
+    let me;
+    export async function run(desk) { if (!me) me = randomUUID(); ${section(BY_DESK, 'me', 'sharedToken')} }`,
+  'a host name from the environment': `${START}
+    export async function run() { ${section(FIXED, 'process.env.POD_NAME', 'sharedToken')} }`,
+  'a wrapper that is built once': `${START}
+    export function alone(name) {
+      const me = randomUUID();
+      return async () => { ${section("'lock:' + name", 'me', 'sharedToken')} };
+    }`,
+  'a module variable between the acquire and the release': `${START}
+    let current;
+    export async function run() { current = randomUUID(); ${section(FIXED, 'current', 'sharedSlot')} }`,
+  "a caller's token in a service's field": `${START}
+    @Injectable()
+    export class Press {
+      async run(desk, token) { this.token = token; ${section(BY_DESK, 'token', 'sharedSlot', 'this.token')} }
+    }`,
+  'a table of tokens behind two functions': `${START}
+    const tokens = new Map();
+    export async function lock(key) {
+      const token = randomUUID();
+      if (!(await redis.set(key, token, 'EX', 9, 'NX'))) return false; // ! sharedSlot
+      tokens.set(key, token);
+      return true;
+    }
+    export async function unlock(key) {
+      if ((await redis.get(key)) === tokens.get(key)) await redis.del(key);
+    }`,
+  'a flag that the first request clears for both': `${START}
+    let isHeld = false;
+    export async function run() {
+      const token = randomUUID();
+      if (!(await redis.set(${FIXED}, token, 'EX', 9, 'NX'))) return; // ! lostRelease
+      isHeld = true;
+      await print();
+      if (isHeld) await redis.eval(UNLOCK, 1, ${FIXED}, token);
+      isHeld = false;
+    }`,
+  'work that only talks to Redis': `${START}
+    const ME = randomUUID();
+    export async function sell() {
+      if (!(await redis.set(${FIXED}, ME, 'EX', 9, 'NX'))) return; // ! sharedToken
+      await redis.set('stock', (await redis.get('stock')) - 1);
+      await redis.eval(UNLOCK, 1, ${FIXED}, ME);
+    }`,
+});
+
+describe('a lock without a defect of its token rests on', () => {
+  const CASES: Readonly<Record<string, readonly [code: string, ...bases: string[]]>> = {
+    'a token for each call': [
+      `export async function run(desk) { const token = randomUUID(); ${section(BY_DESK, 'token')} }`,
+      'twoRequests',
+    ],
+    'a token on the request object': [
+      `export async function run(request, desk) { request.token = randomUUID(); ${section(BY_DESK, 'request.token')} }`,
+      'twoRequests',
+    ],
+    'a lock object for each call': [
+      `class Turn { id = randomUUID(); async take() { ${section(FIXED, 'this.id')} } }
+       export const run = () => new Turn().take();`,
+      'twoRequests',
+    ],
+    'a flag that turns the second call away': [
+      `const ME = randomUUID(); let isRunning = false;
+       async function work() { ${section(FIXED, 'ME')} }
+       export async function run() { if (isRunning) return; isRunning = true; try { await work(); } finally { isRunning = false; } }`,
+      'noOverlap',
+      'singleHolder',
+    ],
+    'a chain of promises that queues the calls': [
+      `const ME = randomUUID(); let last = Promise.resolve();
+       async function work(desk) { ${section(BY_DESK, 'ME')} }
+       export const run = (desk) => (last = last.then(() => work(desk)));`,
+      'noOverlap',
+      'singleHolder',
+    ],
+    'a mutex of a package': [
+      `const ME = randomUUID(); const mutex = new Mutex();
+       export const run = () => mutex.runExclusive(async () => { ${section(FIXED, 'ME')} });`,
+      'singleHolder',
+    ],
+    'one token for the items of one request': [
+      `export async function run(db, desks) {
+         const token = randomUUID();
+         await db.each(desks, async (desk) => { ${section(BY_DESK, 'token')} });
+       }`,
+      'twoRequests',
+      'calledOnce',
+    ],
+    'a service that each request gets anew': [
+      `@Injectable({ scope: Scope.REQUEST })
+       export class Press { id = randomUUID(); async run(desk) { ${section(BY_DESK, 'this.id')} } }`,
+      'objectPerRequest',
+    ],
+    'a main loop': [
+      `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
+      'singleHolder',
+    ],
+    'a function that the file calls once': [
+      `const ME = randomUUID(); async function prepare() { ${section(FIXED, 'ME')} } prepare();`,
+      'singleHolder',
+    ],
+    'leader election': [
+      `const ME = randomUUID();
+       export const campaign = () => redis.set('leader', ME, 'EX', 9, 'NX');
+       export const resign = () => redis.eval(UNLOCK, 1, 'leader', ME);`,
+      'singleHolder',
+    ],
+    "a caller's token": [
+      `export async function run(desk, token) { ${section(BY_DESK, 'token')} }`,
+      'twoRequests',
+      'callerToken',
+    ],
+    'a value from code that is not read': [
+      `export async function run(desk) { const token = await registry.issue(); ${section(BY_DESK, 'token')} }`,
+      'tokenNotFollowed',
+    ],
+  };
+
+  test.each(Object.entries(CASES))('%s', (_, [code, ...expected]) => {
+    const { findings, bases } = judged(START + code);
+    expect(findings.map(({ defect }) => defect).filter((defect) => defect !== 'handWritten')).toEqual([]);
+    expect([...new Set(bases.map(({ name }) => name))].filter((name) => name !== 'releaseOnly')).toEqual(
+      expected,
+    );
+  });
+});
