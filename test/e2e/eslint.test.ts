@@ -1,7 +1,8 @@
 /** Beside an extension that shows what the workspace's own ESLint reports, with the same rules. */
-import { expect, inject, it, onTestFinished } from 'vitest';
-import { createProject, wrongLock } from '../extension/support/project.js';
+import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from 'vitest';
+import { createProject, repairedLock, wrongLock } from '../extension/support/project.js';
 import { ownVscode } from './workbench/vscode.js';
+import type { Workbench } from './workbench/workbench.js';
 
 const FOUND = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
 const CONFIG = `import parser from '@typescript-eslint/parser';
@@ -34,4 +35,48 @@ it('shows no finding twice, and none in a file that ESLint ignores', async () =>
   await workbench.openFile('stock.ts');
   project.write('.vscode/settings.json', '{ "lockproof.hideDuplicates": false }');
   await workbench.waitForProblems('lockproof', FOUND);
+});
+
+describe('saving beside another provider of source.fixAll, whose edits move lines', () => {
+  const project = createProject(['eslint', '@typescript-eslint/parser']);
+  const padded = `\n\n\n${wrongLock}`;
+  let workbench: Workbench;
+  afterAll(project.remove);
+  beforeAll(async () => {
+    project.write(
+      'eslint.config.mjs',
+      `import parser from '@typescript-eslint/parser';
+      const rules = { 'no-multiple-empty-lines': ['error', { max: 1, maxBOF: 0 }] };
+      export default [{ files: ['**/*.ts'], languageOptions: { parser }, rules }];`,
+    );
+    workbench = await vscode.open(project.folder);
+    await workbench.openFile('stock.ts');
+    await workbench.waitForProblems('lockproof', FOUND);
+    await workbench.closeFile();
+  });
+
+  it.each([
+    ['Lockproof', 'Lockproof: Restart Server'],
+    ['the other', 'Restart the ESLint stand-in'],
+  ])('garbles nothing if %s comes first', async (first, restart) => {
+    await workbench.runCommand(restart);
+    const cases = [
+      [['source.fixAll'], wrongLock],
+      [['source.fixAll', 'source.fixAll.lockproof'], repairedLock],
+      [['source.fixAll.lockproof', 'source.fixAll.eslint'], repairedLock],
+    ] as const;
+    for (const [index, [kinds, expected]] of cases.entries()) {
+      const name = `${first.replace(' ', '-')}-${index}.ts`;
+      const onSave = Object.fromEntries(kinds.map((kind) => [kind, 'explicit']));
+      project.write('.vscode/settings.json', JSON.stringify({ 'editor.codeActionsOnSave': onSave }));
+      project.write(name, padded);
+      await workbench.openFile(name);
+      await workbench.waitForProblems('lockproof', FOUND);
+      await workbench.saveUntil(`the result of ${kinds.join()}`, () => {
+        expect([wrongLock, repairedLock]).toContain(project.read(name).trimStart());
+        return project.read(name) === expected;
+      });
+      await workbench.closeFile();
+    }
+  });
 });
