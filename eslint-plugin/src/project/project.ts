@@ -16,6 +16,7 @@ import type { RuleEntries } from './config.js';
 import { respectDisableComments } from './disabled-code.js';
 import type { FileContent } from './encoding.js';
 import { attempt, CancelledError, Interruption } from './errors.js';
+import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
 import { joinLock, omitHelpers } from './join.js';
 import { languageOfFile, needsFrontend, type FrontendId, type LanguageId } from './languages.js';
 import { ProjectModel } from './model.js';
@@ -140,6 +141,15 @@ export class Project {
       planFixes(request, options).map((fix) => respectDisableComments(request.file, fix)),
     );
     return !fixes || fixes instanceof Error ? [declineFix(finding, fixes)] : fixes;
+  }
+
+  /** Yields each chosen fix after it has been laid over its files, as by `setText`. */
+  applyFixes(
+    files: readonly FileToFix[],
+    { choose, ...options }: RequestOptions & { readonly choose: ChooseFix },
+  ): AsyncGenerator<AppliedRewrite> {
+    const summarize = ({ path, explicit }: FileToFix) => this.summarize(path, { ...options, explicit });
+    return applyFixes({ summarize, setText: this.setText.bind(this) }, files, choose);
   }
 
   /** The steps of the finding's race after its best fix. */

@@ -1,5 +1,5 @@
 /** Maps documents to paths and to workspace folders. */
-import { dirname, isAbsolute, join, parse, relative, sep } from 'node:path';
+import { isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
 
@@ -15,11 +15,6 @@ export function pathOf(uri: string): string | undefined {
   } catch {
     return undefined; // A host on a system without UNC paths, or `%2F` in a name.
   }
-}
-
-export function foldersAbove(path: string): string[] {
-  const folder = dirname(path);
-  return folder === path ? [] : [folder, ...foldersAbove(folder)];
 }
 
 function contains(folder: string, path: string): boolean {

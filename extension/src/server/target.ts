@@ -1,10 +1,10 @@
 /** Combines the editor's settings and the ESLint configuration into the scope in which a file is analysed. */
 import { parse } from 'node:path';
+import type { EslintLevels } from '../../../runtime/dist/esm/cli/eslint-levels.js';
 import { isInstalled, languageOfFile, needsFrontend } from '../protocol/languages.js';
 import { withoutPrefix } from '../protocol/names.js';
 import type { Settings } from '../protocol/settings.js';
 import type { Scope, Target } from './analysis/types.js';
-import type { EslintLevels } from './eslint/levels.js';
 import { folderOf } from './folders.js';
 import { changedSettings } from './settings.js';
 import { textsIn } from './texts.js';

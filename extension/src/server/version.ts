@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { foldersAbove } from './folders.js';
+import { dirname, join } from 'node:path';
+import { ancestorsOf } from '../../../runtime/dist/esm/cli/paths.js';
 
 /** Set by the bundler. */
 export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';
@@ -9,8 +9,8 @@ export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';
 const PLUGIN_FOLDERS = ['eslint-plugin-lockproof', 'lockproof/eslint-plugin'];
 
 /** The manifest of the ESLint plugin that is installed for a file. */
-export const findPluginManifest = (path: string): string | undefined =>
-  foldersAbove(path)
+const findPluginManifest = (path: string): string | undefined =>
+  ancestorsOf(dirname(path))
     .flatMap((folder) => PLUGIN_FOLDERS.map((name) => join(folder, 'node_modules', name, 'package.json')))
     .find((manifest) => existsSync(manifest));
 

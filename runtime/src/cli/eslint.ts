@@ -1,6 +1,8 @@
 /** The project's own ESLint and its configuration files. */
 import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type * as EslintModule from 'eslint';
 import { readOrEmpty } from './paths.js';
 import { findPackage } from './project.js';
@@ -28,13 +30,17 @@ export function readsEslintrc(folder: string): boolean {
 }
 
 /** @returns null unless ESLint 8.57 or later is installed */
-export async function createEslint(cwd: string, kind: ConfigKind): Promise<EslintModule.ESLint | null> {
+export async function createEslint(
+  cwd: string,
+  kind: ConfigKind,
+  options: EslintModule.ESLint.Options = {},
+): Promise<EslintModule.ESLint | null> {
   const url = findPackage('eslint', cwd);
   if (url === null) return null;
-  const { loadESLint } = (await import(url)) as Partial<typeof EslintModule>;
+  const { loadESLint } = createRequire(url)(fileURLToPath(url)) as Partial<typeof EslintModule>;
   const load: ((options: object) => Promise<typeof EslintModule.ESLint>) | undefined = loadESLint;
   const ESLint = await load?.({ useFlatConfig: kind === 'flat' });
-  return ESLint ? new ESLint({ cwd }) : null;
+  return ESLint ? new ESLint({ ...options, cwd }) : null;
 }
 
 /** The cause of a configuration error, without ESLint's advice on the following lines. */

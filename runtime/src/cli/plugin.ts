@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import type * as ProjectModule from 'eslint-plugin-lockproof/project';
 import { Problem } from './command.js';
-import { findPackage, INSTALL_GUIDE, packageFolder } from './project.js';
+import { INSTALL_GUIDE, packageFolder } from './installation.js';
+import { findPackage } from './project.js';
 import type { Texts } from './texts/index.js';
 
 export const PLUGIN = 'eslint-plugin-lockproof';

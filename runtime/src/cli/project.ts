@@ -5,13 +5,6 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ancestorsOf } from './paths.js';
 
-const require = createRequire(import.meta.url);
-
-export const { version } = require('lockproof/package.json') as { version: string };
-/** Where this package is installed. */
-export const packageFolder = dirname(require.resolve('lockproof/package.json'));
-export const INSTALL_GUIDE = join(packageFolder, 'docs/cli.md');
-
 /**
  * Resolves a package as the project's code would.
  *
@@ -32,11 +25,11 @@ export function writeInto(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-const NPM = { name: 'npm', lockFiles: ['package-lock.json'], addDev: 'install --save-dev' };
+const NPM = { name: 'npm', lockFiles: ['package-lock.json'], add: 'install', dev: '--save-dev' };
 const MANAGERS = [
-  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], addDev: 'add --save-dev' },
-  { name: 'yarn', lockFiles: ['yarn.lock'], addDev: 'add --dev' },
-  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], addDev: 'add --dev' },
+  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], add: 'add', dev: '--save-dev' },
+  { name: 'yarn', lockFiles: ['yarn.lock'], add: 'add', dev: '--dev' },
+  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], add: 'add', dev: '--dev' },
   NPM,
 ];
 
@@ -47,8 +40,14 @@ const detectManager = (folder: string): typeof NPM =>
 
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
 export function installing(packages: readonly string[], folder: string = process.cwd()): string {
-  const { name, addDev } = detectManager(folder);
-  return [name, addDev, ...packages].join(' ');
+  const { name, add, dev } = detectManager(folder);
+  return [name, add, dev, ...packages].join(' ');
+}
+
+/** The command that adds a production dependency. */
+export function adding(source: string, folder: string): string {
+  const { name, add } = detectManager(folder);
+  return `${name} ${add} ${source}`;
 }
 
 /** The command that installs what `package.json` lists. */

@@ -11,7 +11,7 @@ import {
   type Life,
   type Options,
 } from './command.js';
-import { version } from './project.js';
+import { version } from './installation.js';
 import { commandHelp, generalHelp, type CommandName } from './help.js';
 import type { Terminal } from './terminal.js';
 import { LANGUAGES, textsFor, type Texts } from './texts/index.js';

@@ -6,7 +6,11 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { findEslintConfig, type EslintConfig } from './find-config.js';
+import {
+  createConfigFinder,
+  type ConfigFile,
+  type EslintLevels,
+} from '../../../../runtime/dist/esm/cli/eslint-levels.js';
 
 /** Includes the start of the process: a busy machine takes long to load many plugins. */
 const TIMEOUT_MS = 30_000;
@@ -16,15 +20,7 @@ const IDLE_MS = 5_000;
 
 export interface Question {
   readonly filename: string;
-  readonly flat: boolean;
-}
-
-export interface EslintLevels {
-  readonly rules: Readonly<Record<string, unknown>>;
-  /** `settings.lockproof`. */
-  readonly settings: Readonly<Record<string, unknown>>;
-  /** False if ESLint does not lint the file, and the levels are those of a JavaScript file beside it. */
-  readonly isLinted: boolean;
+  readonly config: ConfigFile;
 }
 
 /** Null if the configuration does not use our rules. */
@@ -33,13 +29,12 @@ export type EslintAnswer = EslintLevels | 'ignored' | null;
 export class EslintLevelReader {
   readonly #log: (line: string) => void;
   readonly #onLateAnswer: () => void;
-  /** By the folder of a source file. */
-  readonly #configs = new Map<string, EslintConfig | null>();
+  #findConfig = createConfigFinder();
   /** By file; settled once ESLint has answered or the wait is over. */
   readonly #asked = new Map<string, Promise<unknown>>();
   /** By file. They outlive a change of the configuration, which may be broken halfway through an edit. */
   readonly #answers = new Map<string, EslintAnswer>();
-  /** By the folder of the configuration, like `#readers`: its first answer, which stands in for files without lock code. */
+  /** By the path of the configuration, like `#readers`: its first answer, which stands in for files without lock code. */
   readonly #samples = new Map<string, EslintLevels | null>();
   readonly #readers = new Map<string, Reader>();
 
@@ -49,12 +44,10 @@ export class EslintLevelReader {
   }
 
   async read(path: string, isExact: boolean): Promise<EslintAnswer> {
-    const folder = dirname(path);
-    if (!this.#configs.has(folder)) this.#configs.set(folder, findEslintConfig(path));
-    const config = this.#configs.get(folder);
+    const config = this.#findConfig(path);
     if (!config) return null;
     if (!this.#asked.has(path)) {
-      const sample = this.#samples.get(config.cwd);
+      const sample = this.#samples.get(config.path);
       if (!isExact && sample !== undefined) return sample;
       this.#asked.set(path, this.#askBriefly(path, config));
     }
@@ -64,10 +57,11 @@ export class EslintLevelReader {
 
   clear(): void {
     for (const reader of this.#readers.values()) reader.end();
-    for (const cache of [this.#configs, this.#asked, this.#samples, this.#readers]) cache.clear();
+    this.#findConfig = createConfigFinder();
+    for (const cache of [this.#asked, this.#samples, this.#readers]) cache.clear();
   }
 
-  async #askBriefly(path: string, config: EslintConfig): Promise<void> {
+  async #askBriefly(path: string, config: ConfigFile): Promise<void> {
     const previous = this.#answers.get(path) ?? null;
     const asking = this.#ask(path, config);
     if ((await Promise.race([asking, delay(WAIT_MS, 'late', { ref: false })])) !== 'late') return;
@@ -76,18 +70,18 @@ export class EslintLevelReader {
     });
   }
 
-  async #ask(path: string, config: EslintConfig): Promise<void> {
-    let reader = this.#readers.get(config.cwd);
+  async #ask(path: string, config: ConfigFile): Promise<void> {
+    let reader = this.#readers.get(config.path);
     // A scan must not start a broken configuration once per file.
     if (reader?.hasFailed) return;
-    if (!reader?.isAlive) this.#readers.set(config.cwd, (reader = new Reader(config)));
+    if (!reader?.isAlive) this.#readers.set(config.path, (reader = new Reader(config)));
     try {
       const answer = await reader.ask(path);
       this.#answers.set(path, answer);
-      if (answer !== 'ignored' && !this.#samples.has(config.cwd)) this.#samples.set(config.cwd, answer);
+      if (answer !== 'ignored' && !this.#samples.has(config.path)) this.#samples.set(config.path, answer);
     } catch (error) {
-      reader.hasFailed = !this.#samples.has(config.cwd);
-      this.#log(`The ESLint configuration in ${config.cwd} gave no levels: ${(error as Error).message}`);
+      reader.hasFailed = !this.#samples.has(config.path);
+      this.#log(`The ESLint configuration ${config.path} gave no levels: ${(error as Error).message}`);
     }
   }
 }
@@ -96,16 +90,20 @@ type Reply = { readonly levels: EslintAnswer } | { readonly error: string };
 
 /** The child process for one configuration. It handles requests in sequence. */
 class Reader {
-  readonly #config: EslintConfig;
+  readonly #config: ConfigFile;
   readonly #child: ChildProcess;
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
   isAlive = true;
   hasFailed = false;
 
-  constructor(config: EslintConfig) {
+  constructor(config: ConfigFile) {
     this.#config = config;
-    this.#child = fork(join(__dirname, 'eslint-levels.js'), { cwd: config.cwd, silent: true, execArgv: [] });
+    this.#child = fork(join(__dirname, 'eslint-levels.js'), {
+      cwd: dirname(config.path),
+      silent: true,
+      execArgv: [],
+    });
     this.#child.once('exit', () => {
       this.isAlive = false;
     });
@@ -155,7 +153,7 @@ class Reader {
         settle(`no answer within ${TIMEOUT_MS} ms`, null);
       }, TIMEOUT_MS);
       this.#child.once('message', onMessage).once('exit', onExit);
-      const question: Question = { filename, flat: this.#config.flat };
+      const question: Question = { filename, config: this.#config };
       this.#child.send(question);
     });
   }

@@ -1,7 +1,7 @@
 /** Analyses files on the main thread, and adds worker threads once a run proves long enough to repay their start. */
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import { packageFolder } from '../project.js';
+import { packageFolder } from '../installation.js';
 import type { Analyzer, AnalyzerSetup, FileReport } from './analyzer.js';
 import type { SourceFile } from './discover.js';
 import type { CheckOptions } from './options.js';

@@ -1,7 +1,7 @@
 /** Reads the installed rule pages and language guides. All rule pages share one structure. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageFolder } from '../project.js';
+import { packageFolder } from '../installation.js';
 
 export const readGuide = (language: string): string =>
   readFileSync(join(packageFolder, `dist/cli/${language}.md`), 'utf8');

@@ -7,7 +7,7 @@ import { readEslintConfigs } from '../check/eslint-config.js';
 import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { readGuide } from '../explain/page.js';
 import { loadModel, type Model } from '../plugin.js';
-import { version } from '../project.js';
+import { version } from '../installation.js';
 import { selectExcerpt } from './excerpt.js';
 import { createRenamer } from './names.js';
 import { tokenize } from './tokens.js';

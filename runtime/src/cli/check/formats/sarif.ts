@@ -3,7 +3,7 @@ import { isAbsolute, join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
 import { relativePath } from '../../paths.js';
-import { version } from '../../project.js';
+import { version } from '../../installation.js';
 import { countLocks, hasFailed, listIncomplete, listUndecided, ruleName } from '../result.js';
 import type { Run } from '../run.js';
 import { createFingerprinter } from './fingerprint.js';
