@@ -3,7 +3,7 @@ import { copyFile, cp, readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { build } from 'esbuild';
 import { writeNotices } from './notices.mjs';
-import { copyReadme, copyRulePages } from './pages.mjs';
+import { copyChangelog, copyReadme, copyRulePages } from './pages.mjs';
 import { slimTypescript } from './slim-typescript.mjs';
 
 const here = import.meta.dirname;
@@ -43,6 +43,7 @@ await cp(`${here}/../eslint-plugin/dist/tree-sitter`, `${here}/dist/tree-sitter`
 const grammars = ['go', 'java', 'python'].map((name) => `../node_modules/tree-sitter-${name}/package.json`);
 await writeNotices([...Object.keys(metafile.inputs), ...grammars], here);
 await copyReadme(`${here}/README.md`, `${here}/dist/README.md`);
+await copyChangelog(`${here}/../CHANGELOG.md`, `${here}/dist/CHANGELOG.md`);
 await copyRulePages(`${here}/../eslint-plugin/docs/rules`, `${here}/dist/rules`);
 await copyFile(`${here}/../eslint-plugin/dist/config.schema.json`, `${here}/dist/config.schema.json`);
 await copyFile(`${here}/../LICENSE`, `${here}/LICENSE`);

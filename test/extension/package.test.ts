@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
 import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.js';
 
@@ -29,6 +30,7 @@ it('holds the bundles, the licences, and nothing else', () => {
   expect(vsce('ls').trim().split('\n').sort()).toEqual([
     'LICENSE',
     'README.md',
+    'dist/CHANGELOG.md',
     'dist/NOTICES.txt',
     'dist/analysis.js',
     'dist/config.schema.json',
@@ -54,6 +56,17 @@ it('holds the bundles, the licences, and nothing else', () => {
     'package.nls.json',
     'package.nls.zh-cn.json',
   ]);
+});
+
+it('has a page with the example and then all rules, and without links or build steps', () => {
+  const [page = '', changelog] = ['README.md', 'CHANGELOG.md'].map((name) =>
+    readFileSync(join(cwd, 'dist', name), 'utf8'),
+  );
+  const [opening, rules] = page.split(/^## /m);
+  expect(opening).toContain('```diff');
+  for (const rule of Object.keys(RULES)) expect(rules).toContain(`\`${rule}\``);
+  expect(page).not.toMatch(/\]\(|npm ci/);
+  expect(changelog).not.toContain('](');
 });
 
 it('is at most 2.0 MB', () => {

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { readMarkdown } from '../support/markdown.js';
+import { repairedLock, wrongLock } from './support/project.js';
 
 const extension = resolve(import.meta.dirname, '../../extension');
 const READMES = ['README.md', 'README.zh-CN.md'].map((name) => {
@@ -20,6 +21,18 @@ it('has the same headings, code, tables and pictures in both languages', () => {
   const [english, chinese] = READMES;
   const pictures = chinese?.pictures.map((path) => path.replace('.zh-CN', ''));
   expect({ ...chinese, pictures }).toEqual(english);
+});
+
+it.each([
+  ['-', wrongLock],
+  ['+', repairedLock],
+])('opens with the lock that the tests fix: the lines marked %s', (sign, source) => {
+  const lines = (READMES[0]?.code[0] ?? '')
+    .split('\n')
+    .filter((line) => [sign, ' '].includes(line.charAt(0)));
+  expect(source.replaceAll(/^ *\/\/.*\n/gm, '')).toContain(
+    lines.map((line) => `  ${line.slice(1)}`).join('\n'),
+  );
 });
 
 it('shows pictures that exist', () => {
