@@ -2,14 +2,14 @@
  * `tsx test/bench/editor-typing.ts [FILE…]`: the server's CPU time per keystroke in a TypeScript file with imports, beside the
  * parse of that file by `@typescript-eslint/parser`. The default is a generated project. Linux only.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import parser from '@typescript-eslint/parser';
 import { CancellationTokenSource, DocumentDiagnosticRequest } from 'vscode-languageserver/node';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject } from '../extension/support/project.js';
 import { until } from '../support/until.js';
+import { cpuMsOf, median, parseMsOf, peakMemoryMbOf } from './editor/cpu.js';
 import { writeServices } from './editor/services.js';
 
 /** V8 is still compiling both the parser and the analysis during these rounds. */
@@ -19,15 +19,6 @@ const BURST_KEYS = 10;
 const KEY_INTERVAL_MS = 120;
 const MAX_RATIO = 4;
 const MAX_MEMORY_MB = 300;
-
-/** Of all threads, so that compilation and garbage collection count. */
-const cpuMsOf = (pid: number): number =>
-  readdirSync(`/proc/${pid}/task`)
-    .map((thread) => parseFloat(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8')) / 1e6)
-    .reduce((sum, ms) => sum + ms);
-
-const peakMemoryMbOf = (pid: number): number =>
-  Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
 /** @param prepare sets up a round, and returns the part to measure */
 async function sampleCpuMs(
@@ -45,16 +36,9 @@ async function sampleCpuMs(
   return samples;
 }
 
-const median = (samples: readonly number[]): number =>
-  [...samples].sort((a, b) => a - b)[samples.length >> 1] ?? NaN;
-
 async function measure(path: string) {
   const text = readFileSync(path, 'utf8');
-  const options = { filePath: path, range: true, loc: true, tokens: true, comment: true };
-  const parses = await sampleCpuMs(process.pid, WARM_UP + ROUNDS, () =>
-    Promise.resolve(() => parser.parseForESLint(text, options)),
-  );
-  const parse = median(parses.slice(WARM_UP));
+  const parse = parseMsOf(path, WARM_UP, ROUNDS);
 
   const server = await LanguageServer.start([]);
   const pid = server.process.pid ?? 0;

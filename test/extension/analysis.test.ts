@@ -9,16 +9,7 @@ import {
   LSPErrorCodes,
 } from 'vscode-languageserver/node';
 import { wrongLock } from './support/project.js';
-import {
-  BLIND_KV,
-  FINISH,
-  GUARDED_KV,
-  KV_CALLER,
-  MUTEX,
-  mutexCaller,
-  REDIS,
-  START,
-} from './support/samples.js';
+import { BLIND_KV, FINISH, GUARDED_KV, KV_CALLER, REDIS, START } from './support/samples.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
 
 const RULE = 'lockproof/no-blind-release';
@@ -59,9 +50,8 @@ it.each([
   ['a test', 'a.test.js', LOCK, 'skipped'],
   ['a syntax error', 'a.js', `${LOCK}\nconst x =`, 'skipped'],
   ['an undecided lock', 'a.js', FINISH, 'inconclusive'],
-  ['a lock whose helper is wrong', 'backup.js', mutexCaller('backup'), 'inconclusive'],
 ])('has no finding and the right status for %s', async (_, name, text, state) => {
-  const document = await createWorkspace(server, { 'mutex.js': MUTEX, [name]: text }).open(name);
+  const document = await createWorkspace(server, { [name]: text }).open(name);
   expect([...(await document.diagnostics()), ...(await document.fixAll())]).toEqual([]);
   expect(server.statusOf(document)).toMatchObject({ state });
 });

@@ -31,6 +31,7 @@ const finding: EditorFinding = {
   underline: range(1, 6, 9),
   page: 'file:///rules/no-blind-release.md',
   related: [],
+  isInHelper: false,
   race: { key: 'key', steps: [], cost: '', expiresAfter: null },
 };
 

@@ -255,10 +255,12 @@ it('requests a pull after the typing has stopped', async () => {
 });
 
 // https://github.com/microsoft/vscode-eslint/issues/1344
-it('never makes a save wait for long, and says that it ran out of time', async () => {
+it('never makes a save wait for long, and says once that it ran out of time', async () => {
   const server = await start();
   const document = await openLock(server, 'long.ts');
   await document.change(`${wrongLock}${'export const a = [1, 2, 3].map((b) => b + 1);\n'.repeat(10_000)}`);
+  expect(await fixAll(document)).toEqual([]);
+  await document.change(`${document.text}export {};`);
   expect(await fixAll(document)).toEqual([]);
   expect(server.messages).toEqual([expect.stringContaining('long.ts is saved without fixes')]);
 });

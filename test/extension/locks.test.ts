@@ -69,6 +69,19 @@ it('gives each lock its own id, a label and a verdict, which includes that of it
   expect(unchecked).toMatchObject([{ uri: uriOf('broken.js'), range: { start: { line: 10 } } }]);
 });
 
+it('calls a lock with only warnings not wrong, and points its actions at the most severe finding', async () => {
+  const { locks, uriOf } = await scan({
+    'mutex.js': MUTEX,
+    'backup.js': mutexCaller('backup'),
+    'kv.js': GUARDED_KV,
+    'payout.js': KV_CALLER.replace(/if \(!\(await remove.*/, 'await remove(lockKey, token);'),
+  });
+  expect(locks).toMatchObject([
+    { verdict: 'wrong', mainFinding: { uri: uriOf('mutex.js'), hasRace: true } },
+    { verdict: 'warning', mainFinding: { uri: uriOf('payout.js') } },
+  ]);
+});
+
 it('does not pass a lock whose findings are disabled', async () => {
   const { locks, open } = await scan({ 'mutex.js': `/* eslint-disable */\n${MUTEX}` });
   expect(locks.map(({ verdict }) => verdict)).toEqual(['suppressed']);

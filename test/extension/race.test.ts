@@ -78,7 +78,8 @@ it('starts with the harm also where a finding has no race', async () => {
   await queue.add(id);
   return true;
 }`;
-  const start = await createWorkspace(server, { 'start.js': text, 'finish.js': FINISH }).open('start.js');
+  const finish = `${REDIS}export const finish = (id) => redis.eval("${COMPARE_AND_DELETE}", 1, \`job:lock:\${id}\`, '1');`;
+  const start = await createWorkspace(server, { 'start.js': text, 'finish.js': finish }).open('start.js');
   expect(await start.diagnostics()).toMatchObject([
     { message: expect.stringMatching(/^Can mistake another request's lock for its own\. Every/) as string },
   ]);

@@ -11,11 +11,12 @@ import {
 } from 'vscode';
 import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
 import { DebugInfoRequest } from '../protocol/messages.js';
-import { EXPLAIN, LOCKPROOF } from '../protocol/names.js';
+import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
 import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
-import { annotateLock, fixAll, fixFinding } from './fixes.js';
+import { annotateLock, fixAll, fixFinding, runOnLock } from './fixes.js';
 import type { Row } from './locks/rows.js';
+import { addRuntime } from './runtime.js';
 import type { WorkspaceScan } from './scan/scan.js';
 import type { Server } from './server.js';
 
@@ -32,6 +33,9 @@ export function registerCommands(
     ...deprecatedCommands(context, scan),
     fixAll,
     fixFinding: (uri: string, position: Position, id?: string) => fixFinding(server, uri, position, id),
+    fixLock: (row?: Row) => runOnLock(FIX_FINDING, row),
+    showLockRace: (row?: Row) => runOnLock(SHOW_RACE, row),
+    addRuntime,
     markAsLock: (row?: Row) => annotateLock(server, row, 'lock'),
     markAsNotLock: (row?: Row) => annotateLock(server, row, 'not-a-lock'),
     explain: (explanation: object) =>

@@ -6,6 +6,9 @@ import { FIX_ALL } from '../protocol/names.js';
 import type { Row } from './locks/rows.js';
 import type { Server } from './server.js';
 
+/** `files.refactoring.autoSave` then saves an edit to several files, as it does for the menu of quick fixes. */
+const LIKE_QUICK_FIX = { isRefactoring: true };
+
 /** The edits of fix on save, without its time limit. */
 export async function fixAll(): Promise<void> {
   const document = window.activeTextEditor?.document;
@@ -39,7 +42,20 @@ export async function fixFinding(
   const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
   if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
   else if (!action?.edit || !client.validateWorkspaceEdit(action.edit)) reportChanged();
-  else await workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(action.edit));
+  else
+    await workspace.applyEdit(
+      await client.protocol2CodeConverter.asWorkspaceEdit(action.edit),
+      LIKE_QUICK_FIX,
+    );
+}
+
+/** Runs a finding's command from a row of the view. The server answers for open documents only. */
+export async function runOnLock(command: string, row: Row | undefined): Promise<void> {
+  const finding = row?.lock?.mainFinding;
+  if (!finding) return;
+  const { line, character } = finding.range.start;
+  await showSource(finding.uri, new Range(line, character, line, character));
+  await commands.executeCommand(command, finding.uri, finding.range.start);
 }
 
 /** "This is a lock" and "Not a lock" write a comment, so that ESLint and CI agree with the editor. */

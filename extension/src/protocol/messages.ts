@@ -1,5 +1,5 @@
 /** Lockproof's extensions to the Language Server Protocol. */
-import type { Annotation, Lock, Role } from 'eslint-plugin-lockproof/project';
+import type { Annotation, Finding, Lock, Role } from 'eslint-plugin-lockproof/project';
 import {
   ProgressType,
   ProtocolNotificationType,
@@ -94,29 +94,35 @@ export interface Note extends Location {
   readonly message: string;
 }
 
+export interface Problem extends Note {
+  readonly severity: Finding['severity'];
+}
+
 export interface LockUse extends Location {
   readonly role: Role;
-  /** The messages of the findings on this command, also inside a helper. */
-  readonly problems: readonly string[];
+  /** The findings on this command, also inside a helper. */
+  readonly problems: readonly Problem[];
 }
 
 export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
-  /** `suppressed`: its only findings are hidden by disable comments. */
-  readonly verdict: Lock['verdict'] | 'suppressed';
+  /** `warning`: none of its findings is an error. `suppressed`: disable comments hide all of them. */
+  readonly verdict: Lock['verdict'] | 'suppressed' | 'warning';
   /** Unique in the window. */
   readonly id: string;
   readonly label: string;
   readonly evidence: readonly string[];
   readonly uses: readonly LockUse[];
   /** The findings that lie on none of `uses`, such as those inside a helper. */
-  readonly otherFindings: readonly Note[];
+  readonly otherFindings: readonly Problem[];
+  /** The finding that Fix and Show the race refer to. */
+  readonly mainFinding: (Location & { readonly hasRace: boolean }) | null;
   readonly gaps: readonly Note[];
 }
 
 export interface ScanUpdate {
   /** Files whose findings have changed. */
   readonly results: readonly ScannedFile[];
-  /** All locks: wrong ones first, then undecided ones. */
+  /** All locks: the most severe first. */
   readonly locks: readonly LockEntry[];
   readonly unchecked: readonly Note[];
 }
@@ -190,6 +196,16 @@ export const RaceRequest = {
 export const FixRequest = {
   type: new ProtocolRequestType<FindingParams, CodeAction | null, never, void, void>('lockproof/fix'),
 } as const;
+
+/** The argument of the `ADD_RUNTIME` command. */
+export interface RuntimeInstall {
+  /** The URI of the package that gets the dependency. */
+  readonly folder: string;
+  /** Where `command` expects the tarball, relative to `folder`. */
+  readonly tarball: string;
+  readonly command: string;
+  readonly instructions: string;
+}
 
 export interface DebugInfo {
   /** Versions, settings, memory and recent timings, without source text. */

@@ -8,6 +8,9 @@ export const FIX_ALL = 'source.fixAll.lockproof';
 export const SHOW_RACE = 'lockproof.showRace';
 export const FIX_FINDING = 'lockproof.fixFinding';
 
+/** The extension's dialog for installing the runtime. */
+export const ADD_RUNTIME = 'lockproof.addRuntime';
+
 /** The server's command for actions that edit nothing. It shows a message and offers to open related files. */
 export const EXPLAIN = 'lockproof.explain';
 

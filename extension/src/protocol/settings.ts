@@ -66,8 +66,8 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     choices: {
       recommended: { en: 'Mistakes that lose or steal a lock.', zh: '会丢锁或误删他人锁的错误。' },
       strict: {
-        en: 'Also guessed TTLs, tokens in logs and writes without a guard.',
-        zh: '还包括凭感觉设的 TTL、写进日志的令牌和没有防护的写入。',
+        en: 'Also likely locks, tokens in logs and writes without a guard.',
+        zh: '还包括疑似的锁、写进日志的令牌和没有防护的写入。',
       },
       all: { en: 'Every rule.', zh: '所有规则。' },
     },

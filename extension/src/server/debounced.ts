@@ -2,10 +2,13 @@ import { CancellationTokenSource, type CancellationToken } from 'vscode-language
 import { isCancellation } from './analysis/thread.js';
 
 /** Returns a function that cancels the previous run of `work`, and starts a new one after a pause. */
-export function debounced(pauseMs: number, work: (token: CancellationToken) => Promise<void>): () => void {
+export function debounced(
+  defaultPauseMs: number,
+  work: (token: CancellationToken) => Promise<void>,
+): (pauseMs?: number) => void {
   let timer: NodeJS.Timeout | undefined;
   let running: CancellationTokenSource | undefined;
-  return () => {
+  return (pauseMs = defaultPauseMs) => {
     clearTimeout(timer);
     running?.cancel();
     timer = setTimeout(() => {

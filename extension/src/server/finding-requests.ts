@@ -8,7 +8,9 @@ import {
   type CancellationToken,
   type CodeAction,
   type Connection,
+  type TextDocuments,
 } from 'vscode-languageserver/node';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { FixRequest, RaceRequest } from '../protocol/messages.js';
 import { EXPLAIN, FIX_ALL } from '../protocol/names.js';
 import type { AnalysisThread } from './analysis/thread.js';
@@ -32,6 +34,7 @@ const MAX_PLANNED_FINDINGS = 4;
 
 interface Services {
   readonly connection: Connection;
+  readonly documents: TextDocuments<TextDocument>;
   readonly window: Window;
   readonly thread: AnalysisThread;
   readonly reportOf: (uri: string, token: CancellationToken) => Promise<Pick<Report, 'findings' | 'target'>>;
@@ -103,20 +106,28 @@ async function fixAll(
   { reportOf, thread, window }: Services,
   uri: string,
   token: CancellationToken,
+  isSave = false,
 ): Promise<CodeAction[]> {
   const { findings, target } = await reportOf(uri, token);
-  const edit = target && findings.length > 0 ? await thread.run('fixAll', target, { token }) : null;
+  const edit =
+    target && findings.length > 0 ? await thread.run('fixAll', { ...target, isSave }, { token }) : null;
   return editActions(textsIn(window.language).fixAll, edit).map((action) => ({ ...action, kind: FIX_ALL }));
 }
 
+/** After the time limit, the planning goes on until the next edit, so that later saves can skip the fixes that it declines. */
 async function fixOnSave(services: Services, uri: string): Promise<CodeAction[]> {
-  const { window, mayHaveFindings } = services;
+  const { window, documents, mayHaveFindings } = services;
   const source = new CancellationTokenSource();
-  const actions = await Promise.race([fixAll(services, uri, source.token), delay(FIX_ON_SAVE_MS, null)]);
+  const listener = documents.onDidChangeContent(() => {
+    source.cancel();
+  });
+  const planning = fixAll(services, uri, source.token, true).finally(() => {
+    listener.dispose();
+  });
+  const actions = await Promise.race([planning, delay(FIX_ON_SAVE_MS, null)]);
   if (actions) return actions;
-  source.cancel();
-  if (mayHaveFindings(uri))
-    window.warn(textsIn(window.language).fixOnSaveTimedOut(decodeURIComponent(posix.basename(uri))));
+  const name = decodeURIComponent(posix.basename(uri));
+  if (mayHaveFindings(uri)) window.warnOnce(textsIn(window.language).fixOnSaveTimedOut(name));
   return [];
 }
 

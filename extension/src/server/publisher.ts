@@ -21,6 +21,8 @@ import type { Reports } from './reports.js';
 import type { Window } from './window.js';
 
 const PAUSE_MS = 200;
+/** The other open documents wait for a longer pause in typing: an edit to a helper makes each caller's analysis stale. */
+const OTHERS_PAUSE_MS = 1_500;
 /** A slower analysis would not finish between two keystrokes. */
 const SLOW_MS = 100;
 
@@ -35,7 +37,10 @@ export class Publisher {
   readonly #delivered = new WeakMap<TextDocument, string>();
   readonly #lastPull = new WeakMap<TextDocument, { version: number; ms: number }>();
 
-  readonly schedule = debounced(PAUSE_MS, (token) => this.#deliverChanges(token));
+  readonly #edited = new Set<TextDocument>();
+  readonly #scheduleEdited = debounced(PAUSE_MS, (token) => this.#deliverChanges([...this.#edited], token));
+
+  readonly schedule = debounced(PAUSE_MS, (token) => this.#deliverChanges(this.#documents.all(), token));
 
   constructor(
     connection: Connection,
@@ -47,9 +52,16 @@ export class Publisher {
     this.#documents = documents;
     this.#reports = reports;
     this.#window = window;
-    documents.onDidClose(({ document: { uri } }) => {
-      if (!window.pullsDiagnostics) void connection.sendDiagnostics({ uri, diagnostics: [] });
+    documents.onDidClose(({ document }) => {
+      this.#edited.delete(document);
+      if (!window.pullsDiagnostics) void connection.sendDiagnostics({ uri: document.uri, diagnostics: [] });
     });
+  }
+
+  markEdited(document: TextDocument): void {
+    this.#edited.add(document);
+    this.#scheduleEdited();
+    this.schedule(OTHERS_PAUSE_MS);
   }
 
   async pull(
@@ -94,11 +106,13 @@ export class Publisher {
     }
   }
 
-  async #deliverChanges(token: CancellationToken): Promise<void> {
-    for (const document of this.#documents.all()) {
+  async #deliverChanges(documents: readonly TextDocument[], token: CancellationToken): Promise<void> {
+    for (const document of documents) {
       const diagnostics = await this.#diagnose(document, { token, isBackground: true });
       if (token.isCancellationRequested) return;
+      this.#edited.delete(document);
       const { uri, version } = document;
+      if (this.#documents.get(uri) !== document) continue;
       const { pullsDiagnostics } = this.#window;
       // An editor may drop a push for a version that it has left behind, so each version gets its own.
       const id = pullsDiagnostics ? hash(diagnostics) : `${version} ${hash(diagnostics)}`;

@@ -50,7 +50,8 @@ export class Reports {
       this.#describeError(error),
     );
     const entry = this.#entryOf(document);
-    const { state, reason, findings } = report;
+    const { state, reason } = report;
+    const findings = report.findings.filter(({ isInHelper }) => !isInHelper);
     const { uri, version } = document;
     const last = entry.status;
     if (
@@ -115,7 +116,7 @@ export class Reports {
     entry.lastParsed = { text: document.getText(), findings };
     if (outcome.status === 'failed' || outcome.status === 'skipped')
       return { state: outcome.status, reason: outcome.message, findings };
-    if (findings.length > 0)
+    if (findings.some(({ isInHelper }) => !isInHelper))
       return {
         state: 'findings',
         findings,

@@ -21,6 +21,8 @@ import type { Window } from './window.js';
 
 const PROGRESS_MS = 100;
 const PAUSE_MS = 500;
+/** An edit to a helper makes the analysis of all its callers stale, which takes seconds to repeat. */
+const TYPING_PAUSE_MS = 3_000;
 
 interface Result extends Pick<ScannedFile, 'diagnostics'> {
   readonly dependencies?: readonly string[];
@@ -113,6 +115,12 @@ export class Scan {
     if (!this.isActive) return;
     for (const path of paths) this.#changed.add(path);
     this.#schedule();
+  }
+
+  markEdited(path: string): void {
+    if (!this.isActive) return;
+    this.#changed.add(path);
+    this.#schedule(TYPING_PAUSE_MS);
   }
 
   annotate(params: AnnotateParams): Promise<TextDocumentEdit[]> {

@@ -33,7 +33,12 @@ const listCapabilities = ({ pullsDiagnostics, isExtension }: Window): ServerCapa
   hoverProvider: true,
   workspace: { workspaceFolders: { supported: true, changeNotifications: true } },
   ...(pullsDiagnostics && {
-    diagnosticProvider: { identifier: LOCKPROOF, interFileDependencies: true, workspaceDiagnostics: false },
+    // VS Code would pull all tabs again during typing. The publisher asks for that once it has stopped.
+    diagnosticProvider: {
+      identifier: LOCKPROOF,
+      interFileDependencies: !isExtension,
+      workspaceDiagnostics: false,
+    },
   }),
   // The extension registers the command itself, so that a restarted server cannot register it twice.
   ...(!isExtension && { executeCommandProvider: { commands: [EXPLAIN] } }),
@@ -59,6 +64,7 @@ export function serve(connection: Connection): void {
   );
   handleFindingRequests({
     connection,
+    documents,
     window,
     thread,
     reportOf: async (uri, token) => {

@@ -22,31 +22,39 @@ export interface Session {
 }
 
 export function propagateDiskChange({ thread, publisher, scan }: Session, paths: readonly string[]): void {
-  thread.invalidate('disk');
+  thread.invalidate('disk', paths);
   publisher.schedule();
   scan.markChanged(paths);
 }
 
 export function followDocuments(session: Session): void {
   const { documents, thread, window, reports, publisher, scan } = session;
-  const knownVersions = new Set([VERSION]);
+  const versions = new WeakMap<TextDocument, number>();
+  const updateBuffer = (document: TextDocument): void => {
+    const { uri, version } = document;
+    versions.set(document, version);
+    thread.setBuffer(reports.pathOf(document), { uri, version, text: document.getText() });
+  };
 
   documents.onDidOpen(({ document }) => {
+    updateBuffer(document);
     publisher.schedule();
+    scan.markChanged([reports.pathOf(document)]);
     void warmUp(session, document);
     const installed = findPluginVersion(reports.pathOf(document));
-    if (installed === null || knownVersions.has(installed)) return;
-    knownVersions.add(installed);
-    window.warn(textsIn(window.language).otherVersion(installed, VERSION));
+    if (installed !== null && installed !== VERSION)
+      window.warnOnce(textsIn(window.language).otherVersion(installed, VERSION));
   });
 
   documents.onDidChangeContent(({ document }) => {
+    // The event also follows each `didOpen`.
+    if (versions.get(document) === document.version) return;
+    updateBuffer(document);
     const path = reports.pathOf(document);
-    thread.setBuffer(path, { uri: document.uri, version: document.version, text: document.getText() });
     void window.settingsOf(path).then(({ run }) => {
       if (run === 'onSave') return;
-      publisher.schedule();
-      scan.markChanged([path]);
+      publisher.markEdited(document);
+      scan.markEdited(path);
     });
   });
 

@@ -10,7 +10,12 @@ const catalog = {
     release: { en: 'The lock is released here.', zh: '在这里释放锁。' },
     renewal: { en: 'The lock is renewed here.', zh: '在这里续期。' },
     script: { en: 'The script is defined here.', zh: '脚本在这里定义。' },
+    helper: { en: 'The finding is here.', zh: '问题在这里。' },
   },
+  inHelper: message({
+    en: (place: string, finding: string) => `This call goes through ${place}. ${finding}`,
+    zh: (place, finding) => `这个调用会经过 ${place}。${finding}`,
+  }),
 
   fix: { en: 'Fix', zh: '修复' },
   showRace: { en: 'Show the race', zh: '显示竞态' },
@@ -54,10 +59,10 @@ const catalog = {
     zh: '添加 lockproof 运行时，让修复更简短…',
   },
   howToInstall: message({
-    en: (version: string) =>
-      `The runtime is not on npm. Run “npm run package” in a clone of Lockproof, copy artifacts/lockproof-${version}.tgz into this project's vendor folder, and run “npm install ./vendor/lockproof-${version}.tgz”. Fixes then use it.`,
-    zh: (version) =>
-      `运行时没有发布到 npm。请在 Lockproof 的仓库中运行“npm run package”，把 artifacts/lockproof-${version}.tgz 复制到本项目的 vendor 目录，再运行“npm install ./vendor/lockproof-${version}.tgz”。之后的修复就会使用它。`,
+    en: (tarball: string, command: string) =>
+      `The runtime is not on npm. “npm run package” in a clone of Lockproof builds artifacts/${tarball}. Copy it into this package's vendor folder, and run “${command}”.`,
+    zh: (tarball, command) =>
+      `运行时没有发布到 npm。在 Lockproof 的仓库中运行“npm run package”可生成 artifacts/${tarball}。请把它复制到这个包的 vendor 目录，再运行“${command}”。`,
   }),
   fixOnSaveTimedOut: message({
     en: (file: string) =>

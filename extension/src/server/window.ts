@@ -48,6 +48,7 @@ export class Window {
   readonly #hooks: Hooks;
   readonly #settings: SettingsByFolder;
   readonly #eslint: EslintLevelReader;
+  readonly #warnings = new Set<string>();
   #capabilities: ClientCapabilities = {};
   #isTrusted = false;
   #settling: NodeJS.Timeout | undefined;
@@ -116,7 +117,9 @@ export class Window {
     return this.#isTrusted ? this.#eslint.read(path, isExact) : null;
   }
 
-  warn(message: string): void {
+  warnOnce(message: string): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
     void this.#connection.sendNotification(ShowMessageNotification.type, {
       type: MessageType.Warning,
       message,

@@ -13,7 +13,7 @@ import {
 } from 'vscode';
 import type { Location } from 'vscode-languageclient';
 import { durationIn } from '../../protocol/duration.js';
-import type { LockEntry, LockUse, Note } from '../../protocol/messages.js';
+import type { LockEntry, LockUse, Note, Problem } from '../../protocol/messages.js';
 
 export interface Row extends Readonly<TreeItem> {
   readonly children?: Row[];
@@ -22,10 +22,12 @@ export interface Row extends Readonly<TreeItem> {
 
 const { Collapsed, Expanded } = TreeItemCollapsibleState;
 const WRONG = new ThemeIcon('error', new ThemeColor('problemsErrorIcon.foreground'));
+const WARNING = new ThemeIcon('warning', new ThemeColor('problemsWarningIcon.foreground'));
 const UNDECIDED = new ThemeIcon('question', new ThemeColor('problemsWarningIcon.foreground'));
 
 const VERDICTS: Record<LockEntry['verdict'], [label: string, icon: ThemeIcon]> = {
   wrong: [l10n.t('wrong'), WRONG],
+  warning: [l10n.t('warning'), WARNING],
   undecided: [l10n.t('undecided'), UNDECIDED],
   suppressed: [l10n.t('suppressed'), new ThemeIcon('eye-closed')],
   pass: [l10n.t('passed'), new ThemeIcon('pass', new ThemeColor('testing.iconPassed'))],
@@ -44,7 +46,7 @@ const ROLES: Record<LockUse['role'], [label: string, icon: string]> = {
 };
 
 export function createLockRow(lock: LockEntry): Row {
-  const { id, label, verdict, confidence, ttlMs, uses, otherFindings, gaps, evidence } = lock;
+  const { id, label, verdict, confidence, ttlMs, uses, otherFindings, mainFinding, gaps, evidence } = lock;
   const [verdictLabel, iconPath] = VERDICTS[verdict];
   const files = new Set(uses.map(({ uri }) => uri)).size;
   const facts = [
@@ -59,11 +61,16 @@ export function createLockRow(lock: LockEntry): Row {
     iconPath,
     description: facts.join(', '),
     tooltip: [`${label}: ${verdictLabel}`, ...evidence].join('\n'),
-    contextValue: confidence === 'confirmed' && verdict !== 'undecided' ? 'lock' : 'possibleLock',
+    // The menus of the manifest match these words.
+    contextValue: [
+      confidence === 'confirmed' && verdict !== 'undecided' ? 'lock' : 'possibleLock',
+      ...(mainFinding ? ['finding'] : []),
+      ...(mainFinding?.hasRace ? ['race'] : []),
+    ].join(' '),
     collapsibleState: verdict === 'pass' ? Collapsed : Expanded,
     children: [
       ...uses.map(createUseRow),
-      ...otherFindings.map((note) => createNoteRow(note, WRONG)),
+      ...otherFindings.map((note) => createNoteRow(note, iconOf([note]))),
       ...gaps.map((note) => createNoteRow(note, UNDECIDED)),
     ],
     lock,
@@ -79,15 +86,21 @@ export const createUncheckedRow = (files: readonly Note[]): Row => ({
   children: files.map((note) => createNoteRow(note, UNDECIDED)),
 });
 
+const iconOf = (problems: readonly Problem[]): ThemeIcon =>
+  problems.some(({ severity }) => severity === 'error') ? WRONG : WARNING;
+
 function createUseRow(use: LockUse): Row {
   const [label, icon] = ROLES[use.role];
-  const { place, folder, ...link } = linkTo(use, use.problems);
+  const { place, folder, ...link } = linkTo(
+    use,
+    use.problems.map(({ message }) => message),
+  );
   // The folder comes last, because a narrow side bar cuts off the end.
   return {
     ...link,
     label,
     description: `${place} ${folder}`,
-    iconPath: use.problems.length > 0 ? WRONG : new ThemeIcon(icon),
+    iconPath: use.problems.length > 0 ? iconOf(use.problems) : new ThemeIcon(icon),
   };
 }
 

@@ -1,4 +1,4 @@
-/** The "Redis Locks" view. It appears once a scan has something to list. */
+/** The "Redis Locks" view. While it has no rows, the manifest's welcome text offers a scan. */
 import { commands, EventEmitter, TreeItem, window, type Disposable } from 'vscode';
 import type { ScanUpdate } from '../../protocol/messages.js';
 import { LOCKPROOF } from '../../protocol/names.js';
@@ -18,26 +18,23 @@ export class LocksView implements Disposable {
     },
   });
 
-  update({ locks, unchecked }: Omit<ScanUpdate, 'results'>): void {
+  /** @param update null until a scan has finished */
+  update(update: Omit<ScanUpdate, 'results'> | null): void {
+    const { locks = [], unchecked = [] } = update ?? {};
     this.#rows = [
       ...locks.map(createLockRow),
       ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : []),
     ];
     this.#changed.fire();
-    void this.#updateVisibility();
+    void commands.executeCommand('setContext', `${LOCKPROOF}.isScanned`, update !== null);
   }
 
   async reveal(): Promise<void> {
-    await this.#updateVisibility();
     if (this.#rows.length > 0) await commands.executeCommand(`${VIEW}.focus`, { preserveFocus: true });
   }
 
   dispose(): void {
     this.#view.dispose();
     this.#changed.dispose();
-  }
-
-  async #updateVisibility(): Promise<void> {
-    await commands.executeCommand('setContext', `${LOCKPROOF}.hasLocks`, this.#rows.length > 0);
   }
 }

@@ -95,6 +95,10 @@ export class WorkspaceScan implements Disposable {
     progress: Progress<{ increment: number; message: string }>,
     token: CancellationToken,
   ): Promise<ScanResult | undefined> {
+    if (!workspace.workspaceFolders?.length) {
+      void askForFolder();
+      return undefined;
+    }
     const uris = await findSourceFiles(token);
     if (token.isCancellationRequested) return undefined;
     if (uris.length === 0) {
@@ -143,8 +147,14 @@ export class WorkspaceScan implements Disposable {
 
   #clearResults(): void {
     this.#findings.scanned.clear();
-    this.#view.update({ locks: [], unchecked: [] });
+    this.#view.update(null);
   }
+}
+
+async function askForFolder(): Promise<void> {
+  const message = l10n.t('Open a folder to scan it. Open files are checked as you type.');
+  if (await window.showInformationMessage(message, l10n.t('Open Folder')))
+    await commands.executeCommand('vscode.openFolder');
 }
 
 async function showSummary({ findings, files, looked, unchecked, ms, cancelled }: ScanResult): Promise<void> {

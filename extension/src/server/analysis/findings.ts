@@ -6,16 +6,21 @@ import {
   type Finding,
   type Lock,
   type Role,
+  type Use,
 } from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
 import { textsIn } from '../texts.js';
+import { findingsOn, findMostSevere, overlaps } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
 import { describeRace } from './race.js';
+import type { Sources, Span } from './sources.js';
 import type { Analysis, EditorFinding, Target } from './types.js';
 
 export interface Described {
   readonly record: Finding;
+  /** The finding whose race is shown: `record`, or the one on the other half of its lock. */
+  readonly racing: Finding;
   readonly lock: Lock | undefined;
   readonly finding: EditorFinding;
 }
@@ -40,18 +45,68 @@ export async function describeFile(
 ): Promise<{ summary: FileSummary; locks: Lock[]; described: Described[] }> {
   const { project, options } = context;
   const summary = await project.summarize(path, { ...options, explicit: isOpen });
-  const needsJoin = summary.findings.length > 0 ? summary.findings.some(isSplit) : isOpen;
-  const locks = needsJoin ? await project.locks([summary], options) : [];
+  const isJoined = isOpen && (summary.findings.length === 0 || callsHelper(summary));
+  const locks = isJoined || summary.findings.some(isSplit) ? await project.locks([summary], options) : [];
   const counts = new Map<string, number>();
-  const described = summary.findings.map((record) => {
-    const name = [record.rule, record.outline?.pattern, record.race?.steps.at(-1)?.within].join(' ');
+  const describe = (record: Finding, call?: Use): Described => {
+    const name = [
+      record.rule,
+      record.outline?.pattern,
+      call?.within ?? record.race?.steps.at(-1)?.within,
+    ].join(' ');
     const ordinal = counts.get(name) ?? 0;
     counts.set(name, ordinal + 1);
     const lock = isSplit(record) ? locks.find(({ id }) => id === record.lockId) : undefined;
-    return { record, lock, finding: describeFinding(context, record, lock, `${name} ${ordinal}`) };
-  });
-  return { summary, locks, described };
+    const parts = { record, lock, racing: findRacing(record, lock) };
+    const finding = describeFinding(context, parts, `${name} ${ordinal}`);
+    return { ...parts, finding: call ? moveToCall(context, finding, record, call) : finding };
+  };
+  const own = summary.findings.map((record) => describe(record));
+  const hints = (isOpen ? findHelperCalls(summary, locks) : []).map(({ record, call }) =>
+    describe(record, call),
+  );
+  return { summary, locks, described: [...own, ...hints] };
 }
+
+const callsHelper = ({ path, locks }: FileSummary): boolean =>
+  locks.some(({ uses }) => uses.some(({ callStack }) => callStack.some((call) => call.path !== path)));
+
+/** The calls in a file that lead to a finding in another file, unless the call has a finding of its own or a comment disables it. */
+function findHelperCalls(summary: FileSummary, locks: readonly Lock[]): { record: Finding; call: Use }[] {
+  const reported = [...summary.findings, ...summary.suppressed];
+  return locks.flatMap(({ uses, findings }) =>
+    uses
+      .filter((call) => call.path === summary.path && !reported.some((record) => overlaps(record, call)))
+      .flatMap((call) => {
+        const record = findMostSevere(findingsOn(call, findings));
+        return record ? [{ record, call }] : [];
+      }),
+  );
+}
+
+function moveToCall(
+  { scope, sources }: Context,
+  finding: EditorFinding,
+  record: Finding,
+  call: Use,
+): EditorFinding {
+  return {
+    ...finding,
+    ...locateRanges(sources, call),
+    severity: 'hint',
+    message: textsIn(scope.language).inHelper(placeOf(record), finding.message),
+    related: [{ role: 'helper', ...sources.locate(record) }],
+    isInHelper: true,
+  };
+}
+
+/** The file that stores a shared value has no release to draw. The release's own finding shows the same race. */
+function findRacing(record: Finding, lock: Lock | undefined): Finding {
+  if (record.race || withoutPrefix(record.rule) !== 'require-unique-token') return record;
+  return lock?.findings.find(({ race }) => race?.steps.at(-1)?.deed === 'deletes') ?? record;
+}
+
+const placeOf = ({ path, line }: Finding): string => `${basename(path)}:${line}`;
 
 /** True if the lock's acquire or release is not in the finding's file. */
 const isSplit = ({ outline }: Finding): boolean =>
@@ -60,27 +115,34 @@ const isSplit = ({ outline }: Finding): boolean =>
 
 function describeFinding(
   context: Context,
-  record: Finding,
-  lock: Lock | undefined,
+  { record, racing, lock }: Omit<Described, 'finding'>,
   id: string,
 ): EditorFinding {
   const { sources, scope } = context;
-  const { rule, path, range, race } = record;
+  const { rule } = record;
+  const { race } = racing;
   const level = scope.levels[rule];
+  return {
+    id,
+    rule,
+    severity: level === 'hint' || level === 'info' ? level : record.severity,
+    message: formatMessage({ ...record, race }, scope.language),
+    ...locateRanges(sources, record),
+    page: pageOf(withoutPrefix(rule), scope.language),
+    related: listRelated(context, record, lock),
+    race: race && describeRace(context, { ...racing, race }, lock),
+    isInHelper: false,
+  };
+}
+
+function locateRanges(sources: Sources, { path, range }: Span): Pick<EditorFinding, 'range' | 'underline'> {
   const [firstLine = ''] = sources
     .textOf(path)
     .slice(...range)
     .split('\n', 1);
   return {
-    id,
-    rule,
-    severity: level === 'hint' || level === 'info' ? level : record.severity,
-    message: formatMessage(record, scope.language),
-    range: sources.locate(record).range,
+    range: sources.locate({ path, range }).range,
     underline: sources.locate({ path, range: [range[0], range[0] + firstLine.trimEnd().length] }).range,
-    page: pageOf(withoutPrefix(rule), scope.language),
-    related: listRelated(context, record, lock),
-    race: race && describeRace(context, { ...record, race }, lock),
   };
 }
 
@@ -109,11 +171,11 @@ function findDoubt({ scope }: Context, { outcome }: FileSummary, locks: readonly
   const texts = textsIn(scope.language);
   if (outcome.status === 'partial') return toPlainText(outcome.message);
   const [elsewhere] = locks.flatMap(({ findings }) => findings);
-  if (elsewhere) return texts.wrongElsewhere(`${basename(elsewhere.path)}:${elsewhere.line}`);
+  if (elsewhere) return texts.wrongElsewhere(placeOf(elsewhere));
   const undecided = locks.find(({ verdict }) => verdict === 'undecided');
   if (undecided) return texts.undecided(undecided.keyPattern ?? undecided.key);
   const [hidden] = locks.flatMap(({ suppressed }) => suppressed);
-  return hidden ? texts.suppressed(`${basename(hidden.path)}:${hidden.line}`) : null;
+  return hidden ? texts.suppressed(placeOf(hidden)) : null;
 }
 
 const SAMPLE = `import { Redis } from 'ioredis';

@@ -1,54 +1,63 @@
 /** Plans fixes on request, for the findings that the user points at. */
 import { basename } from 'node:path';
-import type { Declined, Fix, Rewrite } from 'eslint-plugin-lockproof/project';
-import type { TextDocumentEdit } from 'vscode-languageserver/node';
+import type { Declined, Fix } from 'eslint-plugin-lockproof/project';
 import type { FixableRace } from '../../protocol/messages.js';
+import { withoutPrefix } from '../../protocol/names.js';
 import { textsIn } from '../texts.js';
-import { VERSION } from '../version.js';
-import { addRuntimeTo, planRaceTest, runtimeStateOf } from './additions.js';
+import { addRuntimeTo, describeInstall, planRaceTest, runtimeStateOf } from './additions.js';
 import { disableFile, disableLine, findCommentStyle } from './comments.js';
-import { editsBetween } from './edits.js';
 import { describeFile, type Described } from './findings.js';
 import { toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
 import { describeRace } from './race.js';
 import type { EditOffer, Explanation, Offers, Target } from './types.js';
 
-/** A fix may uncover another finding. The bound ends two fixes that undo each other. */
-const MAX_FIXES_PER_FINDING = 4;
-
 interface FindingTarget extends Target {
   readonly findingId: string;
 }
 
-/** Compares the caches with the disk first: an edit to a closed file has no version that would protect it. */
-function openFresh(projects: Projects, scope: Target['scope']): Context {
-  const context = projects.open(scope);
-  context.project.invalidate();
-  return context;
-}
-
-const findDescribed = async (
+/** The fixes of a finding, best first. While the lock's acquire lacks NX, the acquire's fix stands in for them. */
+async function planFinding(
   context: Context,
   { path, findingId }: FindingTarget,
-): Promise<Described | undefined> =>
-  (await describeFile(context, path)).described.find(({ finding }) => finding.id === findingId);
+): Promise<{ described: Described; fixes: readonly Fix[] } | null> {
+  const { project, options } = context;
+  const all = (await describeFile(context, path)).described;
+  const described = all.find(({ finding }) => finding.id === findingId);
+  if (!described) return null;
+  const fixes = await project.planFixes(described.record, options);
+  if (fixes[0]?.kind !== 'declined' || fixes[0].reason !== 'withoutNx') return { described, fixes };
+  const acquire = all.find(
+    ({ record }) =>
+      record.lockId === described.record.lockId && withoutPrefix(record.rule) === 'no-unchecked-acquire',
+  );
+  const first = acquire && (await project.planFix(acquire.record, options));
+  return { described, fixes: first && first.kind !== 'declined' ? [first] : fixes };
+}
 
 export async function listOffers(projects: Projects, target: FindingTarget): Promise<Offers | null> {
-  const context = openFresh(projects, target.scope);
-  const described = await findDescribed(context, target);
-  if (!described) return null;
-  const { project, sources, options } = context;
-  const { record, finding } = described;
-  const fixes = await project.planFixes(record, options);
+  const context = projects.openFresh(target.scope);
+  const planned = await planFinding(context, target);
+  if (!planned) return null;
+  const { described, fixes } = planned;
   const withRuntime = fixes.some(inlinesScript) ? await offerRuntime(projects, target, described) : [];
+  return {
+    finding: described.finding,
+    fixes: [...fixes.map((fix) => describeFix(context, described, fix)), ...withRuntime],
+    ...offerDisabling(context, described),
+  };
+}
+
+function offerDisabling(
+  { scope, sources }: Context,
+  { record, finding }: Described,
+): Omit<Offers, 'finding' | 'fixes'> {
+  if (finding.isInHelper) return { disableLine: null, disableFile: null };
   const text = sources.textOf(record.path);
-  const tool = target.scope.onlyListedRules ? 'eslint' : 'lockproof';
+  const tool = scope.onlyListedRules ? 'eslint' : 'lockproof';
   const line = disableLine(text, record, findCommentStyle(text, record), tool);
   const file = disableFile(text, record, tool);
   return {
-    finding,
-    fixes: [...fixes.map((fix) => describeFix(context, described, fix)), ...withRuntime],
     disableLine: line && sources.toEdit(record.path, [line]),
     disableFile: file && sources.toEdit(record.path, [file]),
   };
@@ -61,15 +70,16 @@ const inlinesScript = (fix: Fix): boolean =>
 
 async function offerRuntime(
   projects: Projects,
-  { scope, path }: Target,
+  { scope }: Target,
   described: Described,
 ): Promise<Offers['fixes']> {
   const texts = textsIn(scope.language);
+  const { path } = described.record;
   const state = runtimeStateOf(path);
-  if (state === 'missing')
-    return [{ title: texts.addRuntime, message: texts.howToInstall(VERSION), links: [] }];
+  const install = state === 'missing' && describeInstall(path, scope.language);
+  if (install) return [{ title: texts.addRuntime, message: install.instructions, links: [], install }];
   if (state !== 'declared') return [];
-  const context = openFresh(projects, { ...scope, settings: { ...scope.settings, addsRuntime: true } });
+  const context = projects.openFresh({ ...scope, settings: { ...scope.settings, addsRuntime: true } });
   const fix = await context.project.planFix(described.record, context.options);
   const manifests = fix.kind === 'declined' ? [] : addRuntimeTo(fix.needsRuntime, context.sources);
   const offer = describeFix(context, described, fix);
@@ -123,12 +133,13 @@ function explainRefusal(
 /** The race of a finding, and the same race after its best fix. */
 export async function replayRace(projects: Projects, target: FindingTarget): Promise<FixableRace | null> {
   const context = projects.open(target.scope);
-  const described = await findDescribed(context, target);
-  if (!described) return null;
+  const planned = await planFinding(context, target);
+  const fix = planned?.fixes[0];
+  if (!planned || !fix) return null;
+  const { described } = planned;
   const { project, sources, options } = context;
-  const { record, finding, lock } = described;
+  const { racing: record, finding, lock } = described;
   if (!record.race || !finding.race) return null;
-  const fix = await project.planFix(record, options);
   const current = {
     ...finding.race,
     findingId: finding.id,
@@ -140,32 +151,4 @@ export async function replayRace(projects: Projects, target: FindingTarget): Pro
     steps && describeRace(context, { ...record, race: { ...record.race, steps } }, lock, fix.files);
   const texts = Object.fromEntries(fix.files.map(({ path, after }) => [sources.uriOf(path), after]));
   return { ...current, fixed: { texts, race } };
-}
-
-/** Applies the safe fixes that stay within the file, each planned on the result of the previous one. */
-export async function fixAll(projects: Projects, { scope, path }: Target): Promise<TextDocumentEdit | null> {
-  const context = openFresh(projects, scope);
-  const { project, sources, options } = context;
-  if (!sources.isOpen(path)) return null;
-  const before = sources.textOf(path);
-  let after = before;
-  try {
-    const { findings } = await project.summarize(path, { ...options, explicit: true });
-    for (let budget = findings.length * MAX_FIXES_PER_FINDING; budget > 0; budget--) {
-      const change = (await findSafeFix(context, path))?.files[0];
-      if (!change) break;
-      project.setText(path, (after = change.after));
-    }
-  } finally {
-    project.setText(path, before);
-  }
-  return after === before ? null : sources.toEdit(path, editsBetween(before, after));
-}
-
-async function findSafeFix({ project, options }: Context, path: string): Promise<Rewrite | null> {
-  for (const finding of (await project.summarize(path, { ...options, explicit: true })).findings) {
-    const fix = await project.planFix(finding, { ...options, singleFile: true });
-    if (fix.kind === 'safe') return fix;
-  }
-  return null;
 }

@@ -1,15 +1,15 @@
 /** The `Lock` records of the scanned files, for the "Redis Locks" view. */
 import { basename } from 'node:path';
-import type { FileSummary, Lock, Use } from 'eslint-plugin-lockproof/project';
+import type { FileSummary, Finding, Lock } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import type { AnnotateParams, LockEntry } from '../../protocol/messages.js';
+import type { AnnotateParams, LockEntry, Problem } from '../../protocol/messages.js';
 import { annotate } from './comments.js';
+import { findingsOn, findMostSevere, overlaps } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
-import type { Span } from './sources.js';
 import type { Target } from './types.js';
 
-const VERDICT_ORDER = { wrong: 0, undecided: 1, suppressed: 2, pass: 3 };
+const VERDICT_ORDER = { wrong: 0, warning: 1, undecided: 2, suppressed: 3, pass: 4 };
 
 interface Targets {
   readonly targets: readonly Target[];
@@ -40,27 +40,36 @@ export async function listLocks(projects: Projects, targets: Targets): Promise<L
 
 function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry {
   const { id, confidence, ttlMs, findings } = lock;
-  const listProblems = (use: Use): string[] =>
-    findings
-      .filter((finding) => [use, ...use.callStack].some((call) => overlaps(call, finding)))
-      .map((finding) => formatMessage(finding, scope.language));
+  const toProblem = (finding: Finding): Problem => ({
+    ...sources.locate(finding),
+    severity: finding.severity,
+    message: formatMessage(finding, scope.language),
+  });
+  const main = findMostSevere(findings);
   return {
     id,
     label: chooseLabel(lock),
-    verdict: lock.verdict === 'pass' && lock.suppressed.length > 0 ? 'suppressed' : lock.verdict,
+    verdict: chooseVerdict(lock, main),
     confidence,
     ttlMs,
     evidence: lock.evidence.map(({ message }) => toPlainText(message)),
-    uses: lock.uses.map((use) => ({ ...sources.locate(use), role: use.role, problems: listProblems(use) })),
+    uses: lock.uses.map((use) => ({
+      ...sources.locate(use),
+      role: use.role,
+      problems: findingsOn(use, findings).map(toProblem),
+    })),
     otherFindings: findings
       .filter((finding) => !lock.uses.some((use) => overlaps(use, finding)))
-      .map((finding) => ({ ...sources.locate(finding), message: formatMessage(finding, scope.language) })),
+      .map(toProblem),
+    mainFinding: main ? { ...sources.locate(main), hasRace: main.race !== null } : null,
     gaps: lock.gaps.map((gap) => ({ ...sources.locate(gap), message: toPlainText(gap.message) })),
   };
 }
 
-const overlaps = (a: Span, b: Span): boolean =>
-  a.path === b.path && a.range[0] < b.range[1] && b.range[0] < a.range[1];
+function chooseVerdict({ verdict, suppressed }: Lock, main: Finding | undefined): LockEntry['verdict'] {
+  if (main?.severity === 'warning') return 'warning';
+  return verdict === 'pass' && suppressed.length > 0 ? 'suppressed' : verdict;
+}
 
 /** A key without a literal part is usually a parameter called `key`, so its function says more. */
 function chooseLabel({ keyPattern, key, uses: [first] }: Lock): string {

@@ -3,6 +3,7 @@ import { parse } from 'node:path';
 import { createProject, RULES, type Project, type RequestOptions } from 'eslint-plugin-lockproof/project';
 import { LOCKPROOF } from '../../protocol/names.js';
 import { editsOnlyProse, type ParsedText } from './comment-edit.js';
+import { DeclinedFixes } from './declined-fixes.js';
 import { parseScript } from './parser.js';
 import { Sources } from './sources.js';
 import type { Changes, OpenBuffer, Scope } from './types.js';
@@ -22,6 +23,7 @@ export interface Context {
 }
 
 export class Projects {
+  readonly declined = new DeclinedFixes();
   /** The most recently used one comes last. */
   readonly #projects = new Map<string, Project>();
   readonly #buffers = new Map<string, OpenBuffer>();
@@ -39,8 +41,9 @@ export class Projects {
    * An edit to the prose of a comment is held back until the next save, which keeps all analyses cached.
    * @param needsExactText for tasks that compute edits
    */
-  update({ buffers, disk, settings }: Changes, needsExactText: boolean): void {
-    if (settings) this.#projects.clear();
+  update({ buffers, saved, disk, settings }: Changes, needsExactText: boolean): void {
+    if (settings) for (const cache of [this.#projects, this.declined]) cache.clear();
+    for (const path of [...buffers.keys(), ...saved]) this.declined.forgetAfterChange(path);
     if (disk) for (const project of this.#projects.values()) project.invalidate();
     for (const [path, buffer] of buffers) {
       if (buffer) this.#buffers.set(path, buffer);
@@ -64,6 +67,13 @@ export class Projects {
     const [oldest = key] = this.#projects.keys();
     if (this.#projects.size > MAX_PROJECTS) this.#projects.delete(oldest);
     return { scope, project, sources: new Sources(project, this.#buffers), options: this.#options };
+  }
+
+  /** Compares the caches with the disk first: an edit to a closed file has no version that would protect it. */
+  openFresh(scope: Scope): Context {
+    const context = this.open(scope);
+    context.project.invalidate();
+    return context;
   }
 
   #parse(text: string, path: string): ReturnType<typeof parseScript> {

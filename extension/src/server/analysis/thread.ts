@@ -39,13 +39,15 @@ interface Job extends RunOptions {
 
 const pathOf = ({ params, task }: Job): string => ('path' in params ? String(params.path) : task);
 
+const noChanges = (): Changes => ({ buffers: new Map(), saved: new Set(), disk: false, settings: false });
+
 export class AnalysisThread {
   readonly #log: (line: string) => void;
   readonly #interrupt = new Int32Array(new SharedArrayBuffer(4));
   readonly #buffers = new Map<string, OpenBuffer>();
   readonly #crashes = new Map<string, number>();
   readonly #queue: Job[] = [];
-  #changes: Changes = { buffers: new Map(), disk: false, settings: false };
+  #changes = noChanges();
   #diskRevision = 0;
   #worker: Worker | null = null;
   #running: Job | null = null;
@@ -62,7 +64,8 @@ export class AnalysisThread {
     this.#interruptTask();
   }
 
-  invalidate(input: 'disk' | 'settings'): void {
+  invalidate(input: 'disk' | 'settings', paths: readonly string[] = []): void {
+    for (const path of paths) this.#changes.saved.add(path);
     this.#changes[input] = true;
     this.#diskRevision++;
   }
@@ -115,7 +118,7 @@ export class AnalysisThread {
 
   #start(job: Job): void {
     const changes = this.#worker ? this.#changes : { ...this.#changes, buffers: this.#buffers };
-    this.#changes = { buffers: new Map(), disk: false, settings: false };
+    this.#changes = noChanges();
     this.#running = job;
     Atomics.store(this.#interrupt, 0, 0);
     this.#worker ??= this.#createWorker();

@@ -2,7 +2,7 @@
 import type { LockStep } from 'eslint-plugin-lockproof';
 import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
-import type { Race } from '../../protocol/messages.js';
+import type { Race, RuntimeInstall } from '../../protocol/messages.js';
 import type { Level } from '../../protocol/settings.js';
 import type { Language } from '../texts.js';
 
@@ -33,6 +33,8 @@ export interface OpenBuffer {
 export interface Changes {
   /** By path; null for a closed document. */
   readonly buffers: Map<string, OpenBuffer | null>;
+  /** The files that are known to have changed on disk. */
+  readonly saved: Set<string>;
   disk: boolean;
   settings: boolean;
 }
@@ -47,7 +49,9 @@ export interface EditorFinding {
   /** The first line of `range`, which is all that is underlined. */
   readonly underline: Range;
   readonly page: string;
-  readonly related: readonly (Location & { readonly role: LockStep['role'] })[];
+  readonly related: readonly (Location & { readonly role: LockStep['role'] | 'helper' })[];
+  /** True for the hint on a call of a helper that has the finding. */
+  readonly isInHelper: boolean;
   readonly race: (Race & { readonly expiresAfter: string | null }) | null;
 }
 
@@ -75,6 +79,8 @@ export interface Explanation {
   readonly title: string;
   readonly message: string;
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
+  /** The extension shows its own dialog for this. */
+  readonly install?: RuntimeInstall;
 }
 
 export interface Offers {

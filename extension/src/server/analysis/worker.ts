@@ -2,7 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
 import { analyze, warmUp } from './findings.js';
-import { fixAll, listOffers, replayRace } from './fixes.js';
+import { fixAll } from './fix-all.js';
+import { listOffers, replayRace } from './fixes.js';
 import { annotateLock, listLocks } from './locks.js';
 import { Projects } from './projects.js';
 import type { Changes, Target } from './types.js';

@@ -8,7 +8,7 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { EXPLAIN, FIX_ALL, SHOW_RACE } from '../../protocol/names.js';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL, SHOW_RACE } from '../../protocol/names.js';
 import type { EditOffer, Offers } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
@@ -79,8 +79,11 @@ export function toAction(
   client: Client,
   isUnread = false,
 ): CodeAction {
-  if (!('edits' in fix))
-    return { title: fix.title, command: { command: EXPLAIN, title: fix.title, arguments: [fix] } };
+  if (!('edits' in fix)) {
+    const [command, argument] =
+      fix.install && client.isExtension ? [ADD_RUNTIME, fix.install] : [EXPLAIN, fix];
+    return { title: fix.title, command: { command, title: fix.title, arguments: [argument] } };
+  }
   const texts = textsIn(client.language);
   const { title, caveats, edits } = fix;
   const needsPreview =

@@ -7,15 +7,10 @@ import type { EditorFinding } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
 import { raceTextsIn } from './race-texts.js';
-import { readRationale } from './rule-page.js';
 
 const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$~&!]/g, '\\$&');
 
-export async function createHover(
-  uri: string,
-  finding: EditorFinding,
-  { language, isExtension }: Window,
-): Promise<Hover> {
+export function createHover(uri: string, finding: EditorFinding, { language, isExtension }: Window): Hover {
   const { race, range, page, id } = finding;
   const texts = textsIn(language);
   const { line, moment } = raceTextsIn(language);
@@ -30,8 +25,9 @@ export async function createHover(
     `[${title}](${commandLink(command, uri, range.start, id)})`;
   const readMore = `[${texts.readMore}](${encodeLink(page)})`;
   const harm = race?.steps.find(({ isHarm }) => isHarm);
-  const sentence =
-    race && harm ? moment(harm.text, placeOf(harm), race.expiresAfter) : await readRationale(page);
+  // VS Code shows the message itself, right above.
+  const withoutRace = isExtension ? null : escapeMarkdown(finding.message);
+  const sentence = race && harm ? moment(harm.text, placeOf(harm), race.expiresAfter) : withoutRace;
   // Other editors have neither command links nor the panel, so they get the steps as a list.
   const steps = race?.steps.map(
     (step, index) => `${index + 1}. ${[step.text, placeOf(step)].filter(Boolean).join(' · ')}`,

@@ -1,0 +1,82 @@
+/** What the editor says and offers where the cause of a finding stands elsewhere. */
+import { expect, it } from 'vitest';
+import { CodeActionTriggerKind, DiagnosticSeverity } from 'vscode-languageserver/node';
+import { RaceRequest } from '../../extension/src/protocol/messages.js';
+import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.js';
+import { createWorkspace, shareServer } from './support/workspace.js';
+
+const server = await shareServer({ isExtension: true });
+
+it('hints at the calls of a wrong helper, with its fix and race and a link to it', async () => {
+  const { open, apply, uriOf } = createWorkspace(server, {
+    'mutex.js': MUTEX,
+    'backup.js': mutexCaller('backup'),
+  });
+  const caller = await open('backup.js');
+  const hints = await caller.diagnostics();
+  expect(hints.map(({ range }) => caller.textAt(range))).toEqual([
+    "lock('cron:backup')",
+    "unlock('cron:backup')",
+  ]);
+  expect(hints[1]).toMatchObject({
+    severity: DiagnosticSeverity.Hint,
+    code: 'lockproof/no-blind-release',
+    relatedInformation: [{ location: { uri: uriOf('mutex.js'), range: { start: { line: 8 } } } }],
+  });
+  expect(server.statusOf(caller)).toMatchObject({ state: 'inconclusive', findings: 0 });
+  expect(await caller.fixAll()).toEqual([]);
+  const actions = await caller.codeActions(caller.rangeOf("unlock('cron"));
+  expect(actions.map(({ title }) => title)).toContain('Show the race');
+  expect(actions.filter(({ title }) => title.startsWith('Disable'))).toEqual([]);
+  expect(apply(actions[0]?.edit)).toEqual(expect.arrayContaining(['backup.js', 'mutex.js']));
+});
+
+it('gives no hint for a finding that the helper disables', async () => {
+  const files = { 'mutex.js': `// lockproof-disable\n${MUTEX}`, 'backup.js': mutexCaller('backup') };
+  expect(await (await createWorkspace(server, files).open('backup.js')).diagnostics()).toEqual([]);
+});
+
+it('shows the same race from both halves of a lock', async () => {
+  const files = { 'start.js': START.replace('crypto.randomUUID()', "'1'"), 'finish.js': FINISH };
+  const { open } = createWorkspace(server, files);
+  const stepsAt = async (name: string, call: string) => {
+    const document = await open(name);
+    const params = { textDocument: { uri: document.uri }, position: document.rangeOf(call).start };
+    return (await server.connection.sendRequest(RaceRequest.type, params))?.steps;
+  };
+  const steps = await stepsAt('start.js', 'redis.set');
+  expect(steps?.at(-1)?.text).toBe("A deletes B's lock");
+  expect(steps).toEqual(await stepsAt('finish.js', 'redis.del'));
+});
+
+it('offers NX from the release, if the acquire lacks it', async () => {
+  const text = `${REDIS}export async function sweep(work) {
+  if (await redis.exists('sweep:lock')) return;
+  await redis.set('sweep:lock', 'on', 'PX', 8000);
+  try { await work(); } finally { await redis.del('sweep:lock'); }
+}`;
+  const document = await createWorkspace(server, { 'sweep.js': text }).open('sweep.js');
+  const [action] = await document.codeActions(document.rangeOf('redis.del'));
+  if (action) await document.apply(action);
+  expect(document.text).toContain("'NX'");
+});
+
+it('plans a declined fix again on save only after its lock or another file has changed', async () => {
+  const lock = `${REDIS}export async function sweep(work) {
+  if (!(await redis.set('sweep:lock', 'on', 'PX', 8000, 'NX'))) return;
+  try { await work(); } finally { await redis.del('sweep:lock'); }
+}\n`;
+  const reader = "export const isOn = async () => (await redis.get('sweep:lock')) === 'on';\n";
+  const { open, changeOnDisk } = createWorkspace(server, { 'sweep.js': lock + reader, 'status.js': '' });
+  const document = await open('sweep.js');
+  const save = () =>
+    document.codeActions(document.rangeOf(''), ['source.fixAll.lockproof'], CodeActionTriggerKind.Automatic);
+  const expectFix = () => expect.poll(save, { timeout: 60_000 }).toHaveLength(1);
+  expect(await document.fixAll()).toEqual([]);
+  await document.change(lock);
+  await expectFix();
+  await changeOnDisk('status.js', REDIS + reader);
+  expect(await document.fixAll()).toEqual([]);
+  await changeOnDisk('status.js', '');
+  await expectFix();
+});
