@@ -68,7 +68,8 @@ describe('in the window of one folder', () => {
   it('scans the workspace, and its results follow the disk', async () => {
     const { page } = workbench;
     await workbench.openFile('src/start.js');
-    await workbench.runCommand('Lockproof: Scan Workspace');
+    await page.locator('.part.activitybar').getByRole('tab', { name: 'Redis Locks' }).click();
+    await page.locator('.part.sidebar').getByRole('button', { name: 'Scan Workspace' }).last().click();
     expect(await workbench.waitForNotification(/^Findings:/)).toMatch(/^Findings: 3, in 2 of 3 files/);
     await workbench.waitForProblems('lockproof', [...FOUND, SPLIT]);
     await workbench.screenshot('scan');
@@ -134,5 +135,18 @@ describe('in the window of one folder', () => {
     await row.getByRole('button', { name: 'Not a lock' }).click();
     await row.waitFor({ state: 'detached' });
     expect(await workbench.editorText()).toContain('// lockproof: not-a-lock');
+  });
+
+  it('shows the race of a lock and fixes it, from its row', async () => {
+    project.write('jobs.ts', wrongLock.replace('order:', 'job:'));
+    const row = workbench.lockRows.filter({ hasText: 'job:lock:*' });
+    await row.hover();
+    await row.getByRole('button', { name: 'Show the Race' }).click();
+    await workbench.page.locator('.tab', { hasText: 'The race for job:lock:*' }).waitFor();
+    await row.hover();
+    await workbench.screenshot('row-actions');
+    await row.getByRole('button', { name: 'Fix', exact: true }).click();
+    await row.filter({ hasText: 'passed' }).waitFor();
+    expect(await workbench.editorText()).toContain('releaseLease(lease)');
   });
 });

@@ -21,6 +21,7 @@ import type { Reports } from './reports.js';
 import type { Window } from './window.js';
 
 const PAUSE_MS = 200;
+const MAX_PAUSE_MS = 750;
 /** The other open documents wait for a longer pause in typing: an edit to a helper makes each caller's analysis stale. */
 const OTHERS_PAUSE_MS = 1_500;
 /** A slower analysis would not finish between two keystrokes. */
@@ -60,7 +61,7 @@ export class Publisher {
 
   markEdited(document: TextDocument): void {
     this.#edited.add(document);
-    this.#scheduleEdited();
+    this.#scheduleEdited(this.#pauseFor(document));
     this.schedule(OTHERS_PAUSE_MS);
   }
 
@@ -84,6 +85,11 @@ export class Publisher {
     else this.schedule();
   }
 
+  /** A document that is slow to analyse waits longer, because the next key would throw more work away. */
+  #pauseFor(document: TextDocument): number {
+    return Math.min(Math.max(this.#reports.statusOf(document)?.ms ?? 0, PAUSE_MS), MAX_PAUSE_MS);
+  }
+
   async #diagnose(document: TextDocument, options: RunOptions): Promise<Diagnostic[]> {
     const { findings } = await this.#reports.of(document, options);
     return findings.map((finding) => toDiagnostic(finding, this.#window.language));
@@ -95,7 +101,7 @@ export class Publisher {
     let version = last && last.ms > SLOW_MS ? last.version : document.version;
     while (version !== document.version) {
       ({ version } = document);
-      await delay(PAUSE_MS);
+      await delay(this.#pauseFor(document));
     }
     const isNew = version !== last?.version && !token.isCancellationRequested;
     const started = performance.now();

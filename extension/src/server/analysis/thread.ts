@@ -13,6 +13,8 @@ import type { Reply, Tasks } from './worker.js';
 /** CPU time, which a busy machine does not stretch. */
 const MAX_CPU_MS = 30_000;
 const HEAP_MB = 512;
+/** Node 24 lets the young generation grow by another 100 MB, which makes the analysis no faster. */
+const YOUNG_GENERATION_MB = 24;
 const MAX_CRASHES = 2;
 
 /** The same input has exhausted the thread's memory or time repeatedly. */
@@ -140,7 +142,7 @@ export class AnalysisThread {
   #createWorker(): Worker {
     const worker = new Worker(join(__dirname, 'analysis.js'), {
       workerData: this.#interrupt,
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB },
+      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
       stdout: true, // A library's output must not corrupt the protocol stream.
     });
     worker.on('message', (reply: Reply) => {
