@@ -1,4 +1,5 @@
 /** Checks arguments. Each error names the argument, what was given and what is expected. */
+import type { LockLease } from './lease.js';
 
 /** Below this TTL, the margin for clock drift would leave almost no lease. */
 export const SHORTEST_TTL_MS = 100;
@@ -32,10 +33,13 @@ export interface AcquireOptions {
   /** The longest time to hold the lock, including renewals, in milliseconds; no limit by default. */
   maxHoldMs?: number;
   /**
-   * For `withLock`: if an enclosing `withLock` of this async call chain holds the lock on the same client, run under its lease
-   * instead of waiting for it. The default is false.
+   * For `withLock`: run under a lease that already holds the lock on the same client, instead of waiting for it.
+   *
+   * - A lease: that one. This is the safe form.
+   * - `true`: that of an enclosing `withLock` in this async context, which task queues and callbacks can pass to other requests.
+   * - `false`: none, and nested calls cannot find this one. That avoids the cost of `AsyncLocalStorage`.
    */
-  reentrant?: boolean;
+  reentrant?: boolean | LockLease;
 }
 
 export interface ResumeOptions extends AcquireOptions {
@@ -54,7 +58,7 @@ export interface CheckedOptions {
   renew: boolean;
   fence: boolean;
   maxHoldMs: number;
-  reentrant: boolean;
+  reentrant: boolean | object | undefined;
 }
 
 const KNOWN = ['ttlMs', 'waitMs', 'signal', 'fair', 'renew', 'fence', 'maxHoldMs', 'reentrant'];
@@ -81,7 +85,8 @@ export function checkKeys(key: unknown): readonly string[] {
   if (!Array.isArray(key)) return [checkKey(key)];
   const keys = key.map(checkKey);
   if (keys.length === 0) return wrongType('the list of keys is empty: give at least one');
-  const twice = keys.find((each, i) => keys.indexOf(each) < i);
+  const unseen = new Set(keys);
+  const twice = keys.find((each) => !unseen.delete(each));
   return twice === undefined
     ? keys
     : wrongType(`key ${JSON.stringify(twice)} appears twice in the list: give each once`);
@@ -152,6 +157,12 @@ export function checkFlag(name: string, flag: unknown): boolean {
     : fail(TypeError, `${name} must be true or false, got ${show(flag)}`);
 }
 
+function checkReentrant(value: unknown): CheckedOptions['reentrant'] {
+  if (value === undefined || typeof value === 'boolean') return value;
+  if (typeof value === 'object' && value !== null && 'throwIfLost' in value) return value;
+  return fail(TypeError, `reentrant must be true or false, or a lease, got ${show(value)}`);
+}
+
 function checkSignal(signal: unknown): AbortSignal | null {
   if (signal === undefined) return null;
   // Duck typing, because some frameworks pass a polyfill or a signal from another realm.
@@ -189,7 +200,7 @@ export function checkOptions(
     renew = defaults.renew ?? renewByDefault,
     fence = defaults.fence ?? false,
     maxHoldMs = defaults.maxHoldMs ?? Infinity,
-    reentrant = defaults.reentrant ?? false,
+    reentrant = defaults.reentrant,
   } = options;
   return {
     ttlMs: checkTtl(ttlMs),
@@ -197,7 +208,7 @@ export function checkOptions(
     signal: checkSignal(signal),
     fair: checkFlag('fair', fair),
     renew: checkFlag('renew', renew),
-    reentrant: checkFlag('reentrant', reentrant),
+    reentrant: checkReentrant(reentrant),
     fence: checkFlag('fence', fence),
     maxHoldMs: checkMs('maxHoldMs', maxHoldMs, SHORTEST_TTL_MS, Infinity),
   };

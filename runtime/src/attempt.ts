@@ -1,5 +1,6 @@
 /** One attempt to acquire a lock. */
 import type { CheckedOptions } from './arguments.js';
+import { isPermanent, kindOf } from './clients/error-kinds.js';
 import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.js';
 import { releaseOrphan, sendRelease } from './commands/release.js';
 import { deadlineOf } from './deadline.js';
@@ -29,11 +30,11 @@ export async function attemptAcquire(
   leftMs: number,
   queue: QueueRequest | null,
 ): Promise<Acquisition | BusyReply> {
-  const { redis, key } = target;
+  const { redis, key, locks, queues, fences } = target;
   const { ttlMs, renew, maxHoldMs } = options;
   const end = start + leftMs;
   for (let tries = 1; ; tries += 1) {
-    const owned: OwnedLock = { token: newToken(), ...target };
+    const owned: OwnedLock = { token: newToken(), redis, key, locks, queues, fences };
     const deadline = deadlineOf(start, ttlMs);
     const timeoutMs = Math.min(deadline - start, Math.max(end - start, MIN_TIMEOUT_MS));
     let reply: number | BusyReply;
@@ -59,19 +60,18 @@ export async function attemptAcquire(
   }
 }
 
-const PERMANENT_ERROR = /\b(?:ERR|NOPERM|NOAUTH|WRONGPASS|WRONGTYPE|CROSSSLOT|subscriber mode)\b/;
-
 /** True if a later attempt may succeed, as after a failover. */
 export const isTransient = ({ cause }: LockUnavailableError): boolean =>
-  !(cause instanceof ClientClosedError || PERMANENT_ERROR.test(String(cause)));
+  !(cause instanceof ClientClosedError || isPermanent(cause));
 
 function findHint(text: string, { fences }: LockTarget): string | null {
   const fenceKeys = fences.map((fence) => `"${fence}"`).join(', ');
   if (text.includes(FOREIGN_FENCE)) return `${fenceKeys} was left unchanged: use another lock key`;
-  if (/(?:NOPERM|unknown command).*\beval/i.test(text)) {
+  const kind = kindOf(text);
+  if (/\beval/i.test(text) && (kind === 'denied' || text.includes('unknown command'))) {
     return 'locks are Lua scripts: allow +eval and +evalsha, or use a server that has them';
   }
-  if (!/NOPERM|ACL|user executing/.test(text)) return null;
+  if (kind !== 'denied' && (kind !== 'keysRefused' || /slot|lua/i.test(text))) return null;
   if (fences.length === 0) return 'allow its key, +get, +set, +del, +exists, +pttl and +pexpire';
   return `its fence is kept in ${fenceKeys}: allow that key, +time, +hget and +hset`;
 }

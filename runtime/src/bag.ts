@@ -22,10 +22,6 @@ export class Bag<T> {
     last.index = entry.index;
   }
 
-  filter(matches: (item: T) => boolean): T[] {
-    return this.#entries.filter(({ item }) => matches(item)).map(({ item }) => item);
-  }
-
   items(): T[] {
     return this.#entries.map(({ item }) => item);
   }

@@ -1,5 +1,6 @@
 /** Names that the main entry keeps for programs written against earlier versions. */
 import { isTransient } from './attempt.js';
+import { kindOf } from './clients/error-kinds.js';
 import { LockError, LockUnavailableError } from './errors.js';
 import type * as events from './events/index.js';
 import { channelOf as eventChannelOf } from './events/publish.js';
@@ -11,16 +12,13 @@ export {
   LocksClosedError,
 } from './errors.js';
 
-/** Transient errors that prove that nothing was written. */
-const NOT_EXECUTED =
-  /connection is closed|connection has failed|isn't writeable|none of startup nodes|offline|\b(?:READONLY|OOM|MISCONF|LOADING|CLUSTERDOWN)\b/i;
-
 /**
  * `instanceof` matches a failed acquire that may have reached Redis.
  *
  * @deprecated Use `LockUnavailableError`, which is what the runtime throws, with the code `LOCKPROOF_UNAVAILABLE`.
  */
 export class LockUnknownError extends LockError {
+  static override readonly name: string = 'LockUnknownError';
   override readonly code = 'LOCKPROOF_UNKNOWN';
 
   constructor(key: string, action: string, cause: unknown) {
@@ -30,7 +28,7 @@ export class LockUnknownError extends LockError {
   /** @internal */
   static override [Symbol.hasInstance](error: unknown): boolean {
     if (!(error instanceof LockUnavailableError)) return super[Symbol.hasInstance](error);
-    return error.action === 'acquire' && isTransient(error) && !NOT_EXECUTED.test(String(error.cause));
+    return error.action === 'acquire' && isTransient(error) && kindOf(error.cause) !== 'notNow';
   }
 }
 

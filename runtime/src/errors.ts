@@ -23,6 +23,7 @@ export abstract class LockError extends Error {
 
   constructor(message: string, key: string, options?: ErrorOptions) {
     super(message, options);
+    // Each class states its name, which a minifier would change.
     this.name = new.target.name;
     this.key = key;
   }
@@ -30,12 +31,13 @@ export abstract class LockError extends Error {
 
 /** Another client holds the lock, and `waitMs` has elapsed. */
 export class LockBusyError extends LockError {
+  static override readonly name: string = 'LockBusyError';
   override readonly code = 'LOCKPROOF_BUSY';
 
   constructor(key: string, waitMs: number, isHeldByCaller = false) {
     const waited = waitMs > 0 ? ` (waited ${String(waitMs)} ms)` : '';
     const problem = isHeldByCaller
-      ? `is already held by the caller itself${waited}: use withLock with { reentrant: true } for the nested call, or pass the lease down`
+      ? `is already held by the caller itself${waited}: give the nested withLock { reentrant: lease }, or { reentrant: true }`
       : `is held by someone else${waited}`;
     super(`the lock "${key}" ${problem}`, key);
   }
@@ -43,6 +45,7 @@ export class LockBusyError extends LockError {
 
 /** You no longer hold the lock, but your work is still running. Someone else may be working at the same time. */
 export class LeaseLostError extends LockError {
+  static override readonly name: string = 'LeaseLostError';
   override readonly code = 'LOCKPROOF_LOST';
   /** `released` means that the lock was released while some work was still running, for example a promise without `await`. */
   readonly reason: LossCause | 'released';
@@ -73,6 +76,7 @@ export class LeaseLostError extends LockError {
  * possible.
  */
 export class LockUnavailableError extends LockError {
+  static override readonly name: string = 'LockUnavailableError';
   override readonly code = 'LOCKPROOF_UNAVAILABLE';
   /** The operation that failed, such as `acquire` or `renew`. */
   readonly action: string;
@@ -85,6 +89,7 @@ export class LockUnavailableError extends LockError {
 
 /** `close()` was called. */
 export class LocksClosedError extends LockError {
+  static override readonly name: string = 'LocksClosedError';
   override readonly code = 'LOCKPROOF_CLOSED';
 
   constructor(key: string) {

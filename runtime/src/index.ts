@@ -1,5 +1,5 @@
 /** Redis locks that only their holder can release. */
-export type { AcquireOptions } from './arguments.js';
+export type { AcquireOptions, LockKey, LockKeys, OptionsInput, ResumeOptions } from './arguments.js';
 export type { RedisClient } from './clients/index.js';
 export type { ReleaseOutcome } from './commands/release.js';
 export * from './deprecated.js';
@@ -7,6 +7,7 @@ export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from '
 export type { LockErrorCode, LossCause } from './errors.js';
 export { acquireLease, tryAcquireLease, withLock } from './functional.js';
 export { LockLease } from './lease.js';
-export { createLocks, Locks } from './locks.js';
+export { createLocks, Locks, type LockHolder } from './locks.js';
 export { releaseLease, renewLease } from './token-calls.js';
+export type { ReleaseOptions, RenewOptions, StoredToken } from './token-calls.js';
 export type { Work } from './work.js';

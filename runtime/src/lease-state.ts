@@ -1,5 +1,4 @@
 /** The state machine behind a `LockLease`: deadline, renewal, loss and release. */
-import { Bag } from './bag.js';
 import { Alarm, type Clock } from './clock.js';
 import { lossOf, releaseOrphan, sendRelease, type ReleaseResult } from './commands/release.js';
 import { sendRenew, type RenewalResult } from './commands/renew.js';
@@ -36,19 +35,19 @@ interface Renewal {
   start: number;
 }
 
-const activeLeases = new Bag<LeaseState>();
+const activeLeases = new Map<string, readonly LeaseState[]>();
 
 /** Returns this process's active leases with a token. `resume` can create several. */
-export const findLeases = (token: string): LeaseState[] =>
-  activeLeases.filter(({ owned }) => owned.token === token);
+export const findLeases = (token: string): readonly LeaseState[] => activeLeases.get(token) ?? [];
 
 export class LeaseState {
   readonly acquisition: Acquisition;
   readonly owned: OwnedLock;
+  /** The `withLock` calls that share the lease if one of them acquired it. The last to finish releases it. */
+  calls = 0;
   readonly #clock: Clock;
   readonly #observe: Observe;
   readonly #deadline: Deadline;
-  readonly #entry = activeLeases.add(this);
   /** Created on first use, as most leases never need one. */
   #signal: LeaseSignal | null = null;
   #abortReason: Error | null = null;
@@ -67,6 +66,7 @@ export class LeaseState {
     const { owned, start, ttlMs } = acquisition;
     this.acquisition = acquisition;
     this.owned = owned;
+    activeLeases.set(owned.token, [...findLeases(owned.token), this]);
     this.#clock = owned.redis.clock;
     this.#observe = observe;
     this.#onDetach = onDetach;
@@ -90,6 +90,11 @@ export class LeaseState {
   /** Null if the lease is held. */
   get endReason(): LeaseLostError | null {
     return this.checkHeld() ? null : (this.#loss ?? new LeaseLostError(this.owned.key, 'released'));
+  }
+
+  /** True while an early release by one `withLock` would free the lock under another. */
+  get isShared(): boolean {
+    return this.calls > 1 && this.checkHeld();
   }
 
   /** Such a lease reports no loss. */
@@ -253,7 +258,10 @@ export class LeaseState {
   #stop(): void {
     this.#hasEnded = true;
     this.#alarm.stop();
-    activeLeases.remove(this.#entry);
+    const { token } = this.owned;
+    const others = findLeases(token).filter((lease) => lease !== this);
+    if (others.length > 0) activeLeases.set(token, others);
+    else activeLeases.delete(token);
     this.stopRenewing();
   }
 

@@ -9,17 +9,26 @@ import type { SendAs } from './scripts/run.js';
  * `JSON.stringify` and `util.inspect` show `key` and `ttlMs`, never the token.
  */
 export class LockLease {
+  /** @internal The build minifies names, and logs show this one. */
+  static readonly name: string = 'LockLease';
   /** The key that you passed; several keys are joined with commas. */
   readonly key: string;
   /** The TTL, in milliseconds. */
   readonly ttlMs: number;
   readonly #state: LeaseState;
+  readonly #isBorrowed: boolean;
 
-  /** @internal Use `acquire`. */
-  constructor(state: LeaseState) {
+  /** @internal Use `acquire`. A borrowed lease cannot release the lock. */
+  constructor(state: LeaseState, isBorrowed = false) {
+    this.#isBorrowed = isBorrowed;
     this.key = state.owned.key;
     this.ttlMs = state.acquisition.ttlMs;
     this.#state = state;
+  }
+
+  /** @internal Returns undefined for other values, and for a lease of another copy of this package. */
+  static stateOf(lease: object): LeaseState | undefined {
+    return #state in lease ? lease.#state : undefined;
   }
 
   /** All keys of the lock, as `resume`, `renewLease` and `releaseLease` accept them. */
@@ -82,6 +91,7 @@ export class LockLease {
 
   /**
    * Releases the lock if it is still yours. Never rejects: a failure emits a process warning. You can call it more than once.
+   * In a nested `withLock`, the lock stays with the outer call.
    *
    * @returns the outcome, the same each time. `absent` and `taken` mean that the lock was lost
    */
@@ -91,6 +101,7 @@ export class LockLease {
 
   /** @internal Use `releaseLease`. */
   releaseAs(sendAs: SendAs, throws: boolean): Promise<ReleaseOutcome> {
+    if (this.#state.isShared || (this.#isBorrowed && this.held)) return Promise.resolve({ released: true });
     return this.#state.release(sendAs).then((result) => reportRelease(this.#state.owned, result, throws));
   }
 

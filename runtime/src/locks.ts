@@ -47,6 +47,8 @@ export interface LockHolder {
 }
 
 export class Locks {
+  /** @internal The build minifies names, and dependency injection shows this one. */
+  static readonly name: string = 'Locks';
   readonly #redis: RedisAdapter;
   readonly #defaults: OptionsInput;
   readonly #leases = new Bag<LeaseState>();
@@ -105,16 +107,17 @@ export class Locks {
     checkWork(work);
     const checked = checkOptions(this.#defaults, options, true);
     const target = this.#resolveTarget(key, checked);
-    let hold = checked.reentrant ? findHoldToReenter(target) : null;
+    const { reentrant } = checked;
+    let hold = reentrant ? findHoldToReenter(target, reentrant) : null;
     if (hold) {
       this.#throwIfCancelled(target.key, checked.signal);
     } else {
       const state = await this.#acquireOrThrow(target, checked);
-      hold = { state, lease: new LockLease(state), count: 0 };
+      hold = { state, lease: new LockLease(state), isBorrowed: false };
     }
     this.#runningWork += 1;
     try {
-      return await runWork(hold, work, this.#observe);
+      return await runWork(hold, work, this.#observe, reentrant === true || reentrant === undefined);
     } finally {
       this.#runningWork -= 1;
       this.#signalIfIdle();

@@ -196,13 +196,14 @@ const processMs = (): number => Math.round(performance.now());
 const PARTS = 1_000;
 const LARGEST = 24 * 60 * 60 * 1_000 * PARTS;
 
+const perfHooks = builtin('node:perf_hooks');
+
 /** Allocates its histogram on the first value. It stays empty outside Node. */
 class LazyHistogram {
   #histogram: RecordableHistogram | null = null;
 
   record(value: number): void {
-    const options = { lowest: 1, highest: LARGEST, figures: 3 };
-    this.#histogram ??= builtin('node:perf_hooks')?.createHistogram(options) ?? null;
+    this.#histogram ??= perfHooks?.createHistogram({ lowest: 1, highest: LARGEST, figures: 3 }) ?? null;
     this.#histogram?.record(Math.min(Math.max(1, Math.round(value * PARTS)), LARGEST));
   }
 

@@ -13,9 +13,14 @@ interface Global {
   process?: { getBuiltinModule?<Id extends keyof Builtins>(id: Id): Builtins[Id] };
 }
 
-/** Returns undefined outside Node. */
-export const builtin = <Id extends keyof Builtins>(id: Id): Builtins[Id] | undefined =>
-  (globalThis as Global).process?.getBuiltinModule?.(id);
+/** Returns undefined outside Node. In the edge runtime of Next.js, every function of `process` throws. */
+export function builtin<Id extends keyof Builtins>(id: Id): Builtins[Id] | undefined {
+  try {
+    return (globalThis as Global).process?.getBuiltinModule?.(id);
+  } catch {
+    return undefined;
+  }
+}
 
 /** Returns a function that runs callbacks in the current async context. */
 export const captureContext = (): ((fn: () => void) => void) =>

@@ -1,18 +1,18 @@
-/** Tracks which locks the current async call chain holds through `withLock`. */
+/** Finds the lease that a nested `withLock` runs under: the one that it was given, or one of its async context. */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { wrongType } from './arguments.js';
 import type { RedisAdapter } from './clients/adapter.js';
 import type { LockTarget } from './keys.js';
 import type { LeaseState } from './lease-state.js';
-import type { LockLease } from './lease.js';
+import { LockLease } from './lease.js';
 import { builtin } from './node.js';
 
 /** A lease, shared by the `withLock` that acquired it and by those that re-entered it. */
 export interface Hold {
   readonly lease: LockLease;
   readonly state: LeaseState;
-  /** The number of calls whose work is running. The last one releases the lock. */
-  count: number;
+  /** The lease came from `acquire`, whose caller releases it. */
+  readonly isBorrowed: boolean;
 }
 
 /** Timers inherit a scope and can outlive its work, so `hold` is cleared when the work ends. */
@@ -28,12 +28,23 @@ const scopes = Storage && new Storage<readonly Scope[]>();
 
 const activeScopes = (): Scope[] => scopes?.getStore()?.filter(({ hold }) => hold) ?? [];
 
+let openScopes = 0;
+
+/** Before Node 24, an enabled `AsyncLocalStorage` slows every promise of the process, so the last scope disables it. */
 export async function runInScope<T>(hold: Hold, work: () => Promise<T>): Promise<T> {
+  if (!scopes) return work();
   const scope: Scope = { hold };
+  openScopes += 1;
   try {
-    return await (scopes ? scopes.run([...activeScopes(), scope], work) : work());
+    return await scopes.run([...activeScopes(), scope], work);
   } finally {
     scope.hold = null;
+    openScopes -= 1;
+    try {
+      if (openScopes === 0) scopes.disable();
+    } catch {
+      // Edge runtimes do not implement it.
+    }
   }
 }
 
@@ -42,33 +53,46 @@ function isSameClient(a: RedisAdapter, b: RedisAdapter): boolean {
   return a.nodes.length === b.nodes.length && a.nodes.every((node) => b.nodes.includes(node));
 }
 
+/** Returns how many of the target's keys a lease holds. */
+function countCovered({ owned }: LeaseState, { redis, locks }: LockTarget): number {
+  if (!isSameClient(owned.redis, redis)) return 0;
+  const held = new Set(owned.locks);
+  return locks.filter((lock) => held.has(lock)).length;
+}
+
 /** Returns the enclosing holds that share a key with the target, innermost first. */
-const findOverlappingHolds = ({ redis, locks }: LockTarget): Hold[] =>
+const findOverlappingHolds = (target: LockTarget): Hold[] =>
   activeScopes()
     .flatMap(({ hold }) => hold ?? [])
-    .filter(
-      ({ state: { owned } }) =>
-        isSameClient(owned.redis, redis) && locks.some((lock) => owned.locks.includes(lock)),
-    )
+    .filter(({ state }) => countCovered(state, target) > 0)
     .reverse();
 
 export const isHeldByCaller = (target: LockTarget): boolean =>
   findOverlappingHolds(target).some(({ lease }) => lease.held);
 
-/**
- * Returns the enclosing hold to re-enter, or null if the lock has to be acquired.
- *
- * @throws LeaseLostError if the enclosing lease was lost; TypeError if it covers only some of the keys
- */
-export function findHoldToReenter(target: LockTarget): Hold | null {
+function findEnclosingHold(target: LockTarget): Hold | undefined {
   if (!scopes)
-    return wrongType(
-      'reentrant: true needs AsyncLocalStorage, which this runtime lacks: pass the lease down instead',
-    );
-  const hold = findOverlappingHolds(target).find(({ state }) => state.checkHeld() || state.loss !== null);
+    wrongType('reentrant: true needs AsyncLocalStorage, which this runtime lacks: pass { reentrant: lease }');
+  return findOverlappingHolds(target).find(({ state }) => state.checkHeld() || state.loss !== null);
+}
+
+function holdOf(lease: object, target: LockTarget): Hold | undefined {
+  const state = LockLease.stateOf(lease) ?? wrongType('reentrant is not a lease of this copy of lockproof');
+  if (countCovered(state, target) === 0) return undefined;
+  const isBorrowed = state.calls === 0;
+  return { state, lease: isBorrowed ? new LockLease(state, true) : (lease as LockLease), isBorrowed };
+}
+
+/**
+ * Returns the hold to re-enter, or null if the lock has to be acquired.
+ *
+ * @throws LeaseLostError if its lease has ended; TypeError if it covers only some of the keys
+ */
+export function findHoldToReenter(target: LockTarget, reentrant: true | object): Hold | null {
+  const hold = reentrant === true ? findEnclosingHold(target) : holdOf(reentrant, target);
   if (!hold) return null;
   hold.lease.throwIfLost();
-  if (target.locks.every((lock) => hold.state.owned.locks.includes(lock))) return hold;
+  if (countCovered(hold.state, target) === target.locks.length) return hold;
   return wrongType(
     `cannot re-enter "${target.key}": the caller already holds "${hold.lease.key}", which covers only some of these keys. ` +
       'Lock all of them in the outer call, or only the new ones here',

@@ -21,11 +21,16 @@ import { LockLease } from './lease.js';
 import { announce } from './losses.js';
 
 /** The value that an acquire stored, or the empty result of one that failed. */
-type StoredToken = LockKey | null | undefined | false;
+export type StoredToken = LockKey | null | undefined | false;
 
-interface ReleaseOptions {
+export interface ReleaseOptions {
   /** Reject if Redis refuses or does not reply, as your client would. By default, that emits a process warning. */
   throws?: boolean;
+}
+
+export interface RenewOptions {
+  /** Set any integer TTL, even a shorter one, as PEXPIRE would. */
+  exact?: boolean;
 }
 
 const isMissing = (token: StoredToken): boolean => !token && token !== 0 && token !== 0n;
@@ -98,6 +103,7 @@ async function releaseByToken(
 ): Promise<ReleaseOutcome> {
   if (isMissing(token)) return { released: false, reason: 'absent' };
   const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
+  if (affected.some(({ lease }) => lease.isShared)) return { released: true };
   const now = owned.redis.clock.now();
   const command = sendRelease(owned, { sendAs: 'text' });
   let isTracked = false;
@@ -119,7 +125,6 @@ async function releaseByToken(
  * Extends a lock whose token you have stored yourself. It never creates a key.
  *
  * @param ttlMs the new TTL in milliseconds, an integer of at least 100. A longer remaining TTL is kept
- * @param options with `exact: true`, any integer TTL is set, even a shorter one, as PEXPIRE would
  * @returns false if the lock is lost or the token is missing: then stop your work
  * @throws LockUnavailableError if Redis refused or did not reply. You may still hold the lock
  */
@@ -128,7 +133,7 @@ export async function renewLease(
   key: LockKeys,
   token: StoredToken,
   ttlMs: number | string,
-  options: { exact?: boolean } = {},
+  options: RenewOptions = {},
 ): Promise<boolean> {
   if (isMissing(token)) return false;
   const { exact = false } = options;

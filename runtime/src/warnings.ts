@@ -6,7 +6,8 @@ import { builtin } from './node.js';
 export const WARNING_INTERVAL_MS = 60_000;
 
 export function emitWarning(code: string, message: string): void {
-  if (builtin('node:process')) process.emitWarning(message, { type: 'LockproofWarning', code });
+  const node = builtin('node:process');
+  if (node) node.emitWarning(message, { type: 'LockproofWarning', code });
   else console.warn(message);
 }
 

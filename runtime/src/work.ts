@@ -8,12 +8,17 @@ import { runInScope, type Hold } from './reentrancy.js';
 /** Work under a lock. */
 export type Work<T> = (lease: LockLease) => T | PromiseLike<T>;
 
-/** The work's own error takes precedence over a lost lease. A `LeaseLostError` carries the work's result. */
-export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe): Promise<T> {
-  hold.count += 1;
+/**
+ * The work's own error takes precedence over a lost lease. A `LeaseLostError` carries the work's result.
+ *
+ * @param isScoped whether nested calls can find the hold in their async context
+ */
+export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, isScoped: boolean): Promise<T> {
+  if (!hold.isBorrowed) hold.state.calls += 1;
+  const run = (): Promise<T> => measureWork(hold, work, observe);
   let result: T;
   try {
-    result = await runInScope(hold, () => measureWork(hold, work, observe));
+    result = await (isScoped ? runInScope(hold, run) : run());
   } catch (error) {
     await leaveHold(hold);
     throw error;
@@ -27,9 +32,10 @@ export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe): P
   throw new LeaseLostError(hold.lease.key, reason).withResult(result);
 }
 
-function leaveHold(hold: Hold): Promise<ReleaseOutcome> | null {
-  hold.count -= 1;
-  return hold.count === 0 ? hold.lease.release() : null;
+function leaveHold({ state, lease, isBorrowed }: Hold): Promise<ReleaseOutcome> | null {
+  if (isBorrowed) return null;
+  state.calls -= 1;
+  return state.calls === 0 ? lease.release() : null;
 }
 
 async function measureWork<T>({ lease, state }: Hold, work: Work<T>, observe: Observe): Promise<T> {

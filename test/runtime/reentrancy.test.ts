@@ -1,4 +1,4 @@
-import { createLocks, withLock, type Locks } from 'lockproof';
+import { createLocks, releaseLease, withLock, type LockLease, type Locks } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { beforeEach, expect, test } from 'vitest';
 import { hear } from '../support/hear.js';
@@ -88,4 +88,48 @@ test('a lost lease cannot be re-entered', async () => {
 
 test('a lease does not cover additional keys', async () => {
   await expect(locks.withLock('a', () => enter(['a', 'b']))).rejects.toThrow(/only some of these keys/);
+});
+
+const earlyReleases: [string, (lease: LockLease) => Promise<unknown>][] = [
+  ['release()', (lease) => lease.release()],
+  ['releaseLease', (lease) => releaseLease(lease)],
+  ['its token', (lease) => releaseLease(store, lease.key, lease.token)],
+];
+
+test.each(earlyReleases)('a nested release by %s leaves the lock to the outer call', async (_, release) => {
+  await locks.withLock('a', async (outer) => {
+    await locks.withLock('a', REENTRANT, release);
+    await locks.withLock('a', { reentrant: outer }, release);
+    expect([outer.held, await store.get('a')]).toEqual([true, outer.token]);
+  });
+  expect(await store.keys()).toEqual([]);
+});
+
+test('a lease from acquire is shared, and only its owner releases it', async () => {
+  const owner = await locks.acquire('a');
+  await locks.withLock('a', { reentrant: owner }, (lease) => lease.release());
+  expect(await store.get('a')).toBe(owner.token);
+  await owner.release();
+  expect(await store.keys()).toEqual([]);
+  await expect(locks.withLock('a', { reentrant: owner }, () => 1)).rejects.toMatchObject({
+    reason: 'released',
+  });
+});
+
+test('with reentrant: false, only a call that is given the lease enters', () =>
+  locks.withLock('a', { reentrant: false }, async (outer) => {
+    await expect(enter()).rejects.toThrow(/someone else/);
+    expect(await locks.withLock('a', { reentrant: outer }, ({ token }) => token)).toBe(outer.token);
+  }));
+
+test('the end of one call does not hide the lease of another', async () => {
+  await locks.withLock('b', () => 1);
+  const { opened, open } = createGate();
+  const first = locks.withLock('a', async (outer) => {
+    await opened;
+    return (await enter()) === outer;
+  });
+  await locks.withLock('b', () => 1);
+  open();
+  expect(await first).toBe(true);
 });

@@ -33,11 +33,13 @@ interface Connection {
   readonly isOpaque?: boolean;
 }
 
-/** The runtime only runs scripts, and defines nothing on the user's client. */
+/** The runtime defines nothing on the user's client. */
 export interface ClientAdapter extends Connection {
   /** `script` describes the text, for a store that cannot run Lua. */
   eval(text: string, keys: readonly string[], args: readonly string[], script: Script): Promise<unknown>;
   evalSha?: SendScript;
+  /** A shortcut for one server. Without it, scripts do the same work. */
+  command?: SendCommand;
 }
 
 export interface QuorumAdapter extends Connection {
@@ -48,6 +50,12 @@ export interface QuorumAdapter extends Connection {
 export const ADAPTER = Symbol.for('lockproof.adapter');
 
 type SendScript = (textOrSha: string, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
+
+export type SendCommand = (
+  name: 'SET' | 'MGET',
+  keys: readonly string[],
+  args: readonly string[],
+) => Promise<unknown>;
 
 export type Scripting = Record<'eval' | 'evalSha', SendScript>;
 

@@ -24,6 +24,9 @@ export function glide(client: GlideClient): ClientAdapter {
     keyPrefix: '',
     isCluster: callable.invokeScriptWithRoute !== undefined,
     isClosed: () => callable.isClosed === true,
-    ...withResend(byCommand((command, args) => callable.customCommand([command, ...args]))),
+    ...withResend({
+      ...byCommand((command, args) => callable.customCommand([command, ...args])),
+      command: (name, keys, args) => callable.customCommand([name, ...keys, ...args]),
+    }),
   };
 }

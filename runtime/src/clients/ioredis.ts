@@ -14,12 +14,16 @@ export interface IoredisClient {
 interface Callable {
   status?: string;
   stream?: Writable;
+  /** The commands that await a reply. */
+  commandQueue?: { length: number };
   isCluster?: boolean;
   options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
   on(event: '-node', listener: () => void): unknown;
   duplicate(options: object): SubscribingClient | Promise<SubscribingClient>;
   nodes(role: 'master'): Callable[] | Promise<Callable[]>;
   eval(script: string, keys: number, ...rest: string[]): Promise<unknown>;
+  connector?: object;
+  call(command: string, ...args: string[]): Promise<unknown>;
   evalsha(sha: string, keys: number, ...rest: string[]): Promise<unknown>;
 }
 
@@ -62,6 +66,13 @@ export function ioredis(client: IoredisClient): ClientAdapter {
       joinBatch();
       return callable.evalsha(sha, keys.length, ...keys, ...args);
     },
+    // Not `set`, which subclasses redefine. ioredis-mock has no connector, and rejects `call`.
+    ...(callable.connector && {
+      command: (name: string, keys: readonly string[], args: readonly string[]) => {
+        joinBatch();
+        return callable.call(name, ...keys, ...args);
+      },
+    }),
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
       let subscriber: SubscribingClient | undefined;
@@ -114,7 +125,7 @@ function countDroppedNodes(cluster: Callable): () => number {
 }
 
 /**
- * Batches the commands of one tick into fewer socket writes; ioredis writes each separately.
+ * Batches the commands of one tick into fewer socket writes; ioredis writes each separately. A command that is alone is not delayed.
  *
  * @returns a function to call before each command
  */
@@ -129,6 +140,7 @@ function batchWrites(client: Callable): () => void {
     room -= 1;
     if (corked && room > 0) return;
     if (corked) uncork();
+    else if (client.commandQueue?.length === 0) return;
     // A promise, because faked timers or a faked `process.nextTick` would leave the socket corked.
     else void Promise.resolve().then(uncork);
     corked = client.stream;

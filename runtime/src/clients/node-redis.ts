@@ -1,6 +1,12 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
 import { systemClock } from '../clock.js';
-import { byCommand, COMMANDS_AT_ONCE, type ClientAdapter, type Scripting } from './adapter.js';
+import {
+  byCommand,
+  COMMANDS_AT_ONCE,
+  type ClientAdapter,
+  type Scripting,
+  type SendCommand,
+} from './adapter.js';
 import { withResend } from './resend.js';
 
 /** The methods that the runtime calls. */
@@ -34,6 +40,7 @@ interface Callable extends Partial<SingleClient> {
   /** Present only on a Cluster client. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
+  sendCommand(command: string[]): Promise<unknown>;
   sendCommand(firstKey: string | undefined, isReadonly: boolean, command: string[]): Promise<unknown>;
   eval(script: string, call: Call): Promise<unknown>;
   evalSha(sha: string, call: Call): Promise<unknown>;
@@ -47,7 +54,9 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
     clock: systemClock,
     keyPrefix,
     isClosed: () => callable.isOpen === false,
-    ...withResend(callable.nodeClient ? clusterScripting(callable, keyPrefix) : clientScripting(callable)),
+    ...withResend(
+      callable.nodeClient ? clusterScripting(callable, keyPrefix) : clientScripting(callable, keyPrefix),
+    ),
     isCluster: callable.nodeClient !== undefined,
     // A pool and a sentinel can't be duplicated.
     ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
@@ -58,7 +67,7 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
 const { setImmediate: nextTurn } = globalThis;
 
 /** Sends a few commands in each turn of the event loop, in their order: node-redis would write all of them at once. */
-function sendInBatches(send: Scripting['evalSha']): Scripting['evalSha'] {
+function createBatcher(): (send: () => Promise<unknown>) => Promise<unknown> {
   const waiting: (() => void)[] = [];
   let room = COMMANDS_AT_ONCE;
   let isScheduled = false;
@@ -69,19 +78,26 @@ function sendInBatches(send: Scripting['evalSha']): Scripting['evalSha'] {
     isScheduled = next.length > 0;
     if (isScheduled) nextTurn(turn);
   };
-  return (...call) => {
+  return (send) => {
     if (!isScheduled) nextTurn(turn);
     isScheduled = true;
     room -= 1;
-    if (room >= 0) return send(...call);
-    return new Promise<void>((resolve) => waiting.push(resolve)).then(() => send(...call));
+    if (room >= 0) return send();
+    return new Promise<void>((resolve) => waiting.push(resolve)).then(send);
   };
 }
 
-const clientScripting = (client: Callable): Scripting => ({
-  eval: (script, keys, args) => client.eval(script, { keys, arguments: args }),
-  evalSha: sendInBatches((sha, keys, args) => client.evalSha(sha, { keys, arguments: args })),
-});
+function clientScripting(client: Callable, keyPrefix: string): Scripting & { command?: SendCommand } {
+  const inBatch = createBatcher();
+  const command: SendCommand = (name, keys, args) =>
+    inBatch(() => client.sendCommand([name, ...keys.map((key) => keyPrefix + key), ...args]));
+  return {
+    eval: (script, keys, args) => client.eval(script, { keys, arguments: args }),
+    evalSha: (sha, keys, args) => inBatch(() => client.evalSha(sha, { keys, arguments: args })),
+    // Only a single client has `unref`. A sentinel's `sendCommand` takes other arguments.
+    ...(client.unref && { command }),
+  };
+}
 
 /** Uses raw commands, because `eval` of a version 4 cluster picks a random node. The client does not prefix their keys. */
 function clusterScripting(cluster: Callable, keyPrefix: string): Scripting {
@@ -114,7 +130,8 @@ const subscriberFor =
       if (isClosed) return;
       // No automatic reconnect: missed messages would go unnoticed.
       const socket = { ...single.options?.socket, reconnectStrategy: false };
-      subscriber = single.duplicate({ socket, pingInterval: undefined });
+      // A connection clears the client-side cache that it shares when it opens or closes.
+      subscriber = single.duplicate({ socket, pingInterval: undefined, clientSideCache: undefined });
       subscriber.on('error', () => {
         isClosed = true;
         onEnd();

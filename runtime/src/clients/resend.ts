@@ -1,25 +1,29 @@
 /** For clients that reject pending commands on a disconnect instead of resending them. */
-import type { ClientAdapter, Scripting } from './adapter.js';
+import type { ClientAdapter, Scripting, SendCommand } from './adapter.js';
+import { kindOf } from './error-kinds.js';
 
-const DISCONNECTED = /socket closed unexpectedly|ECONNRESET|EPIPE|connection (?:error|lost|closed)/i;
+type Sending = Scripting & { command?: SendCommand };
 
-/** Resends an interrupted script once. The token makes every script safe to repeat. */
-export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, 'connection'> {
+/** Resends an interrupted command once. The token makes every command safe to repeat. */
+export function withResend(client: Sending): Sending & Pick<ClientAdapter, 'connection'> {
   let resends = 0;
   const resendOnce =
-    (send: Scripting['eval']): Scripting['eval'] =>
-    (...call) =>
+    <Call extends unknown[]>(send: (...call: Call) => Promise<unknown>) =>
+    (...call: Call): Promise<unknown> =>
       send(...call).catch((error: unknown) => {
-        if (!DISCONNECTED.test(String(error))) throw error;
-        resends += 1;
+        const kind = kindOf(error);
+        // `runWithFallback` resends after the second kind.
+        if (kind === 'interrupted' || kind === 'slowOrMigrating') resends += 1;
+        if (kind !== 'interrupted') throw error;
         return send(...call).catch((second: unknown) => {
           // The outcome of the first command is still unknown, so its error is the one to report.
-          throw String(second).includes('NOSCRIPT') ? second : error;
+          throw kindOf(second) === 'noScript' ? second : error;
         });
       });
   return {
     connection: () => resends,
-    eval: resendOnce((...call) => client.eval(...call)),
-    evalSha: resendOnce((...call) => client.evalSha(...call)),
+    eval: resendOnce(client.eval),
+    evalSha: resendOnce(client.evalSha),
+    ...(client.command && { command: resendOnce(client.command) }),
   };
 }

@@ -1,8 +1,9 @@
+import type { RedisAdapter } from '../clients/adapter.js';
 import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
 import { NoMajorityError } from '../quorum.js';
 import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
 import type { WaitMode } from '../scripts/protocol.js';
-import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
+import { parseInteger, redactCommand, runScript, runWithFallback } from '../scripts/run.js';
 import { withTimeout } from '../timeout.js';
 import { releaseOrphan } from './release.js';
 
@@ -28,14 +29,37 @@ export function sendAcquire(
   queue: QueueRequest | null,
 ): Promise<unknown> {
   const { redis, locks, fences } = owned;
-  const args = [owned.token, String(ttlMs)];
+  const ttl = String(ttlMs);
+  const args = [owned.token, ttl];
   if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
-  let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
+  let command =
+    !queue && locks.length === 1 && fences.length === 0
+      ? acquireOne(owned, ttl)
+      : runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
   if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
   if ('nodes' in redis) command = confirmQuorum(owned, command);
   return withTimeout(redis.clock, command, timeoutMs, () => {
     releaseOrphan(owned);
   });
+}
+
+/** Clients on which a script has run. On others, a plain SET could acquire a lock that cannot be released. */
+const canRunScripts = new WeakSet<RedisAdapter>();
+
+/** Tries a plain SET first. Its nil is ambiguous, so the script decides then: the SET may have been resent, or hit another type. */
+function acquireOne({ redis, locks, token }: OwnedLock, ttl: string): Promise<unknown> {
+  const byScript = async (): Promise<unknown> => {
+    const reply = await runScript({ redis, locks }, ACQUIRE, [token, ttl]);
+    canRunScripts.add(redis);
+    return reply;
+  };
+  if ('nodes' in redis || !redis.command || !canRunScripts.has(redis) || redis.isClosed()) return byScript();
+  return redis.command('SET', locks, [token, 'NX', 'PX', ttl]).then(
+    (reply) => (String(reply) === 'OK' ? 1 : byScript()),
+    (error: unknown) => {
+      throw redactCommand(error);
+    },
+  );
 }
 
 /** Returns the fencing token (1 without a fence) if the lock was acquired. */
@@ -45,9 +69,12 @@ export function parseAcquireReply({ locks, key }: LockTarget, reply: unknown): n
   return { lock: locks[-value % locks.length] ?? key, urgency: Math.floor(-value / locks.length) };
 }
 
+/** Clients limit their pending commands: valkey-glide to 1,000. */
+const CHECKS_AT_ONCE = 200;
+
 /**
  * A sharding proxy looks like one server, but sends a script to the shard of its first key, where the other keys exclude no one.
- * So each other key is checked by a command that is routed by that key: a renewal that extends nothing.
+ * So the other keys are read back by commands that it routes by key: MGET, or else a renewal of each that extends nothing.
  */
 async function confirmSameShard(
   { redis, locks, token }: OwnedLock,
@@ -58,7 +85,20 @@ async function confirmSameShard(
   const isOwned = async (lock: string): Promise<boolean> =>
     Number(await runScript({ redis, locks: [lock] }, RENEW, [token, '0'])) > 0;
   const [first = '', ...others] = locks;
-  if ((await Promise.all(others.map(isOwned))).every(Boolean)) return reply;
+  const areOwned = async (keys: string[]): Promise<boolean> => {
+    for (let from = 0; from < keys.length; from += CHECKS_AT_ONCE) {
+      if ((await Promise.all(keys.slice(from, from + CHECKS_AT_ONCE).map(isOwned))).includes(false))
+        return false;
+    }
+    return true;
+  };
+  // An ACL need not allow MGET.
+  const holders =
+    'nodes' in redis || others.length < 2
+      ? null
+      : await redis.command?.('MGET', others, []).catch(() => null);
+  if (Array.isArray(holders) ? holders.every((holder) => String(holder) === token) : await areOwned(others))
+    return reply;
   if (!(await isOwned(first))) throw new Error('the lock was lost right after it was acquired');
   throw new Error(
     `CROSSSLOT a proxy stores these keys on different shards, so they cannot be locked atomically: ${SAME_TAG_HINT}`,

@@ -1,9 +1,11 @@
+import { isPermanent } from '../clients/error-kinds.js';
 import { LockUnavailableError } from '../errors.js';
 import type { OwnedLock } from '../keys.js';
-import { RELEASE } from '../scripts/index.js';
-import { RELEASED_TO_POLLERS } from '../scripts/protocol.js';
-import { parseInteger, runWithFallback, type SendAs } from '../scripts/run.js';
+import { LEAVE, RELEASE, RELEASE_FOREIGN } from '../scripts/index.js';
+import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.js';
+import { parseInteger, runScript, runWithFallback, type SendAs } from '../scripts/run.js';
 import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
+import { PACKAGE_MARK } from '../token.js';
 import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.js';
 import { warnReleaseFailed } from '../warnings.js';
 
@@ -38,20 +40,27 @@ export function sendRelease(
   owned: OwnedLock,
   { holdMs = 0, timeoutMs = COMMAND_TIMEOUT_MS, sendAs }: ReleaseRequest,
 ): Promise<ReleaseResult> {
-  const { redis, token } = owned;
+  const { redis, token, locks, queues, fences } = owned;
   const connection = redis.connection();
   const args = shouldOpenHandover(holdMs) ? [token, 'open'] : [token];
-  const command = runWithFallback(owned, RELEASE, args, sendAs).then(parseInteger);
+  const isForeign =
+    locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
+  const command = (
+    isForeign
+      ? runWithFallback({ redis, locks, queues: queues.slice(1) }, RELEASE_FOREIGN, [token], 'text')
+      : runWithFallback(owned, RELEASE, args, sendAs)
+  ).then(parseInteger);
   return withTimeout(redis.clock, command, timeoutMs).then(
     (reply): ReleaseResult => {
-      if (reply === RELEASED_TO_POLLERS) for (const lock of owned.locks) yieldedLocks.add(redis, lock);
+      if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
+      if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
       if (reply > 0) return { outcome: { released: true } };
       // After a reconnect the script may have run twice, and the second run proves no loss.
       if (redis.connection() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
       return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
     },
     (cause: unknown): ReleaseResult => {
-      releaseOrphan(owned);
+      if (!isPermanent(cause)) releaseOrphan(owned);
       const error = new LockUnavailableError(owned.key, 'release', cause);
       return { outcome: { released: false, reason: 'unconfirmed' }, error };
     },
@@ -75,14 +84,20 @@ const LAST_RETRY_MS = 32_000;
 
 /** Releases, in the background, a lock that may exist without a lease. It runs at least twice, as the acquire may land late. */
 export function releaseOrphan(owned: OwnedLock): void {
-  const release = (): Promise<unknown> => runWithFallback(owned, RELEASE, [owned.token]);
+  let isRefused = false;
+  const release = (): Promise<boolean> =>
+    runWithFallback(owned, RELEASE, [owned.token]).then(
+      () => true,
+      (error: unknown) => (isRefused = isPermanent(error)),
+    );
   const retryAfter = (delayMs: number): void => {
     owned.redis.clock.startTimer(delayMs, () => {
-      release().catch(() => {
-        if (delayMs < LAST_RETRY_MS) retryAfter(2 * delayMs);
+      if (isRefused) return;
+      void release().then((isDone) => {
+        if (!isDone && delayMs < LAST_RETRY_MS) retryAfter(2 * delayMs);
       });
     });
   };
-  release().catch(() => undefined);
+  void release();
   retryAfter(FIRST_RETRY_MS);
 }

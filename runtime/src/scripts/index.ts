@@ -4,6 +4,7 @@
  * and -1 if a lock is gone.
  */
 import { FENCE_TTL_MS, readFences, recordRelease, returnNextFence } from './fence.js';
+import { RELEASED_BEFORE_WAITERS } from './protocol.js';
 import { dequeue, enqueue, handOver, hasNoWaiters, isReservedFor } from './queue.js';
 import { defineScript, forEachLock, luaKeys, when, type KeyLayout, type LuaKeys } from './template.js';
 
@@ -51,10 +52,11 @@ export const ACQUIRE = defineScript('acquire', (layout) => {
 export const RELEASE = defineScript('release', (layout) => {
   const first = luaKeys(layout, 1);
   const freeIfOwned = (keys: LuaKeys): string => {
-    const remove = `redis.call('del', ${keys.lock})`;
+    // A full server refuses a script's other writes unless a DEL came first.
     return `
       if status == 1 ${when(layout.count > 1, `or redis.call('get', ${keys.lock}) == ARGV[1]`)} then
-        ${layout.hasQueues ? `if ${hasNoWaiters(keys)} then ${remove} else ${handOver(keys)} end` : remove}
+        redis.call('del', ${keys.lock})
+        ${when(layout.hasQueues, `if not ${hasNoWaiters(keys)} then ${handOver(keys)} end`)}
       end`;
   };
   const detectResend = `
@@ -67,6 +69,17 @@ export const RELEASE = defineScript('release', (layout) => {
     ${when(layout.hasFences, detectResend)}
     return status == 1 and reply or status`;
 });
+
+/**
+ * RELEASE for one lock with the application's own token, short enough to send as text. Current waiters poll behind such a holder,
+ * so the only queue is the legacy one, KEYS[2], whose waiters LEAVE wakes afterwards.
+ */
+export const RELEASE_FOREIGN = defineScript(
+  'release',
+  ({ hasQueues }) =>
+    "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or " +
+    (hasQueues ? `redis.pcall('exists',KEYS[2])==1 and ${RELEASED_BEFORE_WAITERS} or 1` : '1'),
+);
 
 /** Extends the TTL and never shortens it. With fence keys, returns a new fencing token. */
 export const RENEW = defineScript(
@@ -107,13 +120,16 @@ export const ROTATE = defineScript(
   ${returnNextFence(layout)}`,
 );
 
-/** Leaves the queues of one lock, and passes on a reservation. ARGV[1]: the client's channel. */
+/** Leaves the queues of one lock, and passes on a reservation. ARGV[1]: the client's channel, or empty to pass on a free lock. */
 export const LEAVE = defineScript('leave', (layout) => {
   const keys = luaKeys(layout, 1);
   return `
     ${dequeue(keys, 'ARGV[1]')}
     local holder, reply = redis.call('get', ${keys.lock}), 1
-    if ${isReservedFor('ARGV[1]')} then ${handOver(keys)} end
+    if ${isReservedFor('ARGV[1]')} or not holder and ARGV[1] == '' then
+      redis.call('del', ${keys.lock})
+      ${handOver(keys)}
+    end
     return reply`;
 });
 

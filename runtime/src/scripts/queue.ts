@@ -1,5 +1,5 @@
 /**
- * Lua for the waiting queue (docs/waiting.md). It affects fairness only, so commands that an ACL may refuse use `pcall`.
+ * Lua for the waiting queue (docs/guarantees.md). It affects fairness only, so commands that an ACL may refuse use `pcall`.
  *
  * The queue is normally a sorted set of channels, scored by arrival time. A direct handover would starve clients that cannot be
  * woken, so while one competes, the queue is a string and every client polls:
@@ -84,7 +84,7 @@ export const dequeue = (keys: LuaKeys, channel: string): string => `
   end`;
 
 /**
- * Frees a lock and wakes the next live waiter. The lock is reserved for it, or the releasing client would win every race.
+ * Wakes the next live waiter of a free lock. The lock is reserved for it, or the releasing client would win every race.
  * Sets `reply` if pollers should go first. With `open` in ARGV[2], no waiter of this version is woken.
  */
 export const handOver = (keys: LuaKeys): string => `
@@ -108,4 +108,4 @@ export const handOver = (keys: LuaKeys): string => `
       until successor
     end
   end
-  if successor then redis.call('set', ${keys.lock}, successor, 'PX', reservedMs) else redis.call('del', ${keys.lock}) end`;
+  if successor then redis.call('set', ${keys.lock}, successor, 'PX', reservedMs) end`;

@@ -1,8 +1,9 @@
 /** Sends scripts, and falls back to fewer keys where a server refuses the companion keys. */
 import type { ClientAdapter, RedisAdapter } from '../clients/adapter.js';
+import { kindOf } from '../clients/error-kinds.js';
 import type { LockTarget } from '../keys.js';
 import { voteOn } from '../quorum.js';
-import { NEXT_FENCE, RELEASE } from './index.js';
+import { ACQUIRE, NEXT_FENCE, RELEASE, ROTATE } from './index.js';
 import type { Script, ScriptTemplate } from './template.js';
 
 /** Nothing was sent. */
@@ -27,21 +28,23 @@ export function runScript(
 ): Promise<unknown> {
   if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
   if ('nodes' in redis) {
-    return voteOn(redis, (node) => runScript({ redis: node, locks, queues, fences }, template, args, sendAs));
+    // Nobody waits for a slow member, so a script that stores a token would land behind its release if it were resent.
+    const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
+    return voteOn(redis, (node) => runScript({ redis: node, locks, queues, fences }, template, args, how));
   }
   const script = template({
     count: locks.length,
     hasQueues: queues.length > 0,
     hasFences: fences.length > 0,
   });
-  const keys = [...locks, ...queues, ...fences];
+  const keys = queues.length + fences.length === 0 ? locks : locks.concat(queues, fences);
   const isFirstRelease = template === RELEASE && markFirstUse(redis, script);
   if (sendAs === 'text' || script.sha === null || !redis.evalSha || isFirstRelease) {
     return sendText(redis, script, keys, args);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
   return redis.evalSha(script.sha, keys, args).catch((error: unknown) => {
-    if (/NOSCRIPT|NoScriptError/.test(String(error))) return sendText(redis, script, keys, args);
+    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, args);
     throw redactCommand(error);
   });
 }
@@ -75,18 +78,14 @@ function markFirstUse(redis: ClientAdapter, script: Script): boolean {
 }
 
 /** ioredis attaches the command to its errors, which would put the token in logs. */
-function redactCommand(error: unknown): unknown {
+export function redactCommand(error: unknown): unknown {
   if (error instanceof Error && 'command' in error) delete error.command;
   return error;
 }
 
-/** How clients report that a Cluster refused a multi-key script during a slot migration. */
-const SLOT_MIGRATING = /TRYAGAIN|Cluster redirections|timed out/i;
+/** How long a client sends single keys after a Cluster refused several during a slot migration. */
 const MIGRATION_MS = 5_000;
 const migratingUntil = new WeakMap<RedisAdapter, number>();
-
-/** An ACL does not cover the queues, or a proxy rejects their slot or their commands. */
-const QUEUES_REFUSED = /NOPERM.*key|bad lua script|same slot/i;
 
 /** Like {@link runScript}, but the lock keeps working if its queues are refused or its slot is migrating. */
 export function runWithFallback(
@@ -100,12 +99,12 @@ export function runWithFallback(
   const until = migratingUntil.get(redis);
   if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args);
   return runScript(keys, template, args, sendAs).catch((error: unknown) => {
-    const text = String(error);
-    if (redis.isCluster && SLOT_MIGRATING.test(text)) {
+    const kind = kindOf(error);
+    if (redis.isCluster && (kind === 'migrating' || kind === 'slowOrMigrating')) {
       migratingUntil.set(redis, redis.clock.now() + MIGRATION_MS);
       return runSeparately(keys, template, args);
     }
-    if (queues.length === 0 || !QUEUES_REFUSED.test(text)) throw error;
+    if (queues.length === 0 || kind !== 'keysRefused') throw error;
     return runWithFallback({ ...keys, queues: NONE }, template, args, sendAs);
   });
 }

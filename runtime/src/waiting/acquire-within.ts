@@ -1,4 +1,4 @@
-/** The wait loop; docs/waiting.md describes the protocol. */
+/** The wait loop; docs/guarantees.md describes the protocol. */
 import type { CheckedOptions } from '../arguments.js';
 import { ATTEMPT_TIMEOUT_MS, attemptAcquire, isTransient } from '../attempt.js';
 import { LockUnavailableError } from '../errors.js';

@@ -1,0 +1,115 @@
+/** What the runtime sends, also to a server that is full, slow or refusing. */
+import { GlideClient, Logger } from '@valkey/valkey-glide';
+import { acquireLease, createLocks, releaseLease, tryAcquireLease, withLock } from 'lockproof';
+import { startFaultProxy } from 'lockproof/testing';
+import { Redis } from 'ioredis';
+import { createClient } from 'redis';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ownRedis } from '../support/redis.js';
+import { until } from '../support/until.js';
+
+const [{ server, redis, connect }, ...others] = await Promise.all([ownRedis(), ownRedis(), ownRedis()]);
+const TTL = { ttlMs: 600_000 };
+// It would log each refusal.
+Logger.setLoggerConfig('off');
+
+async function connectThroughProxy() {
+  const proxy = await startFaultProxy(server);
+  const client = new Redis(proxy.url).on('error', () => undefined);
+  onTestFinished(() => {
+    client.disconnect();
+    return proxy.stop();
+  });
+  await client.ping();
+  return { proxy, client };
+}
+
+test('a SET whose reply is lost still yields the lease', async () => {
+  const { proxy, client } = await connectThroughProxy();
+  await withLock(client, 'lost', TTL, () => undefined);
+  const call = vi.spyOn(client, 'call');
+  proxy.dropReply();
+  const lease = await acquireLease(client, 'lost', TTL);
+  expect(call.mock.calls.map(([name]) => name)).toEqual(['SET']);
+  expect(await redis.get('lost')).toBe(lease.token);
+});
+
+test("the release of an application's token is short, and runs before QUIT on a server without scripts", async () => {
+  const client = connect();
+  await releaseLease(client, 'warm', 'token');
+  await redis.script('FLUSH');
+  const before = client.stream.bytesWritten;
+  const token = crypto.randomUUID();
+  await client.set('order:lock:10086', token, 'PX', 30_000, 'NX');
+  const [outcome] = await Promise.all([releaseLease(client, 'order:lock:10086', token), client.quit()]);
+  expect(outcome).toEqual({ released: true });
+  expect(client.stream.bytesWritten - before).toBeLessThan(500);
+});
+
+test('a slow member of a quorum keeps no lock, although it only knows the release script', async () => {
+  const { proxy, client } = await connectThroughProxy();
+  const locks = createLocks([client, ...others.map((other) => other.redis)], TTL);
+  await locks.withLock('slow', () => undefined);
+  await client.script('FLUSH');
+  await releaseLease(redis, 'slow', 'caches-the-release~');
+  proxy.holdRequests();
+  await locks.withLock('slow', (lease) => lease.renew());
+  proxy.flow();
+  for (let trips = 0; trips < 3; trips++) await client.ping();
+  expect(await redis.exists('slow')).toBe(0);
+});
+
+test('a full server releases a lock for which another client has polled', async () => {
+  const lease = await acquireLease(redis, 'full', { ...TTL, fence: true });
+  const poller = connect();
+  for (let polls = 0; polls < 2; polls++) await tryAcquireLease(poller, 'full', TTL);
+  await redis.config('SET', 'maxmemory', 1);
+  const outcome = await lease.release();
+  await redis.config('SET', 'maxmemory', 0);
+  expect(outcome).toEqual({ released: true });
+});
+
+test('valkey-glide locks more keys than it allows commands, under an ACL without the queues', async () => {
+  await redis.call('ACL', 'SETUSER', 'glide', 'on', '>secret', '~*:lock', '+@all');
+  const client = await GlideClient.createClient({
+    addresses: [{ host: server.host, port: server.port }],
+    credentials: { username: 'glide', password: 'secret' },
+    requestTimeout: 20_000,
+    advancedConfiguration: { connectionTimeout: 20_000 },
+  });
+  onTestFinished(() => {
+    client.close();
+  });
+  const keys = Array.from({ length: 1_500 }, (_, i) => `${String(i)}:lock`);
+  const lease = await acquireLease(client, keys, TTL);
+  expect(await lease.release()).toEqual({ released: true });
+  await expect(acquireLease(client, 'other', { ...TTL, waitMs: 600_000 })).rejects.toThrow(/allow its key/);
+});
+
+test.each([
+  "ERR Error running script (call to f_1): @user_script:1: @user_script: 1: -READONLY You can't write",
+  'An error was signalled by the server: - ResponseError: Error running script: -OOM command not allowed',
+  'ERR max number of clients reached',
+])('a waiter retries after %s', async (message) => {
+  const client = { eval: vi.fn().mockRejectedValueOnce(new Error(message)).mockResolvedValue(1) };
+  expect(await withLock(client, 'job', { ...TTL, waitMs: 600_000 }, () => 'done')).toBe('done');
+});
+
+test("waiting leaves node-redis' client-side cache alone", async () => {
+  const client = await createClient({ url: server.url, RESP: 3, clientSideCache: {} }).connect();
+  onTestFinished(() => {
+    client.destroy();
+  });
+  await client.get('cached');
+  const holder = await acquireLease(redis, 'busy', TTL);
+  const locks = createLocks(client, { ...TTL, waitMs: 600_000 });
+  const waiting = locks.withLock('busy', () => undefined);
+  const subscribers = async (): Promise<number> => (await redis.pubsub('CHANNELS')).length;
+  await until('it can be woken', async () => (await subscribers()) === 1);
+  await holder.release();
+  await waiting;
+  await locks.close();
+  await until('its connection has ended', async () => (await subscribers()) === 0);
+  await client.get('cached');
+  expect(client.clientSideCache?.stats().hitCount).toBe(1);
+});
