@@ -28,6 +28,50 @@ async function minify(outdir: string, options?: BuildOptions): Promise<void> {
   await build({ ...SHARED, entryPoints: [`${outdir}/**/*.js`], outdir, allowOverwrite: true, ...options });
 }
 
+/** Lua in template literals is indented for the reader. The runtime strips that before it sends a script. */
+const unindentLua: Plugin = {
+  name: 'unindent-lua',
+  setup(bundler) {
+    bundler.onLoad({ filter: /src[\\/]scripts[\\/]/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(/\n +/g, '\n'),
+      loader: 'ts',
+    }));
+  },
+};
+
+/** Joins the modules of the main entry in `core.js`, which loads faster. They re-export it, so other entries share its state. */
+async function bundleCore(): Promise<void> {
+  const options = { ...SHARED, format: 'esm', target: 'node20', metafile: true, outdir: 'dist/esm' } as const;
+  const graph = await build({ ...options, entryPoints: ['src/index.ts'], bundle: true, write: false });
+  const entryPoints = Object.keys(graph.metafile.inputs).filter((input) => input !== 'src/index.ts');
+  const { metafile } = await build({ ...options, entryPoints, outbase: 'src', write: false });
+  const modules = Object.entries(metafile.outputs);
+  // A deprecated name is the same value as the current one.
+  const owners = new Map(
+    modules.flatMap(([, { exports, entryPoint }]) => exports.map((name) => [name, entryPoint])),
+  );
+  const contents = [...owners]
+    .map(([name, source]) => `export { ${name} } from './${String(source)}';`)
+    .join('\n');
+  const { outputFiles } = await build({
+    ...options,
+    stdin: { contents, resolveDir: root },
+    bundle: true,
+    minify: true,
+    plugins: [unindentLua],
+    write: false,
+  });
+  const core = join(root, 'dist/esm/core.js');
+  writeFileSync(core, outputFiles.map(({ text }) => text).join(''));
+  for (const [output, { exports }] of [...modules, ...Object.entries(graph.metafile.outputs)]) {
+    const path = relative(join(root, output, '..'), core).replaceAll(sep, '/');
+    writeFileSync(
+      join(root, output),
+      `export{${exports.join(',')}}from'./${path}';\n`.replace("'./..", "'.."),
+    );
+  }
+}
+
 function collectLicenses({ inputs }: Metafile): string {
   const folders = Object.keys(inputs).flatMap(
     (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
@@ -65,5 +109,9 @@ async function bundleCli(): Promise<void> {
 }
 
 // Node detects the exports of a CommonJS module only in the syntax that tsc emits, so that syntax stays.
-await Promise.all([minify('dist/esm', { minifySyntax: true }), minify('dist/cjs'), bundleCli()]);
+await Promise.all([
+  minify('dist/esm', { minifySyntax: true }).then(bundleCore),
+  minify('dist/cjs'),
+  bundleCli(),
+]);
 writeFileSync(join(root, 'dist/cjs/package.json'), `${JSON.stringify({ type: 'commonjs' })}\n`);
