@@ -10,21 +10,32 @@ import type * as lockproof from 'lockproof';
 export type Runtime = Pick<typeof lockproof, 'createLocks'>;
 
 /** The commits, by the version of their waiting queue. */
-export const RELEASES = { v1: 'a620183', v2: '7d99f4e' };
+export const RELEASES = { v1: 'a620183', v2: '7d99f4e', v3: '3e93ae7' };
 
-function archiveSource(commit: string): Buffer {
+function readHistory(command: string, commit: string, ...args: string[]): Buffer {
   try {
     const cwd = new URL('../..', import.meta.url);
-    return execFileSync('git', ['archive', `${commit}:runtime/src`], { cwd, maxBuffer: Infinity });
+    return execFileSync('git', [command, ...args], { cwd, maxBuffer: Infinity });
   } catch (cause) {
     throw new Error(`cannot read commit ${commit}: in a shallow clone, run git fetch --unshallow`, { cause });
   }
 }
 
+export const readReleasedFile = (commit: string, path: string): string =>
+  readHistory('show', commit, `${commit}:${path}`).toString();
+
+export const listReleasedFiles = (commit: string, ...paths: string[]): string[] =>
+  readHistory('ls-tree', commit, '-r', '--name-only', commit, ...paths)
+    .toString()
+    .trim()
+    .split('\n');
+
 export function loadReleasedRuntime(commit: string): Runtime {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-release-'));
   try {
-    execFileSync('tar', ['-xf', '-', '-C', folder], { input: archiveSource(commit) });
+    execFileSync('tar', ['-xf', '-', '-C', folder], {
+      input: readHistory('archive', commit, `${commit}:runtime/src`),
+    });
     const outfile = join(folder, 'runtime.cjs');
     buildSync({ entryPoints: [join(folder, 'index.ts')], outfile, bundle: true, platform: 'node' });
     return createRequire(import.meta.url)(outfile) as Runtime;

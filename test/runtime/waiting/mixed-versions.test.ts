@@ -7,7 +7,12 @@ import { loadReleasedRuntime, RELEASES } from '../../support/released-runtime.js
 import { until } from '../../support/until.js';
 
 const { redis, connect } = await ownRedis();
-const runtimes = { v1: loadReleasedRuntime(RELEASES.v1), v2: loadReleasedRuntime(RELEASES.v2), current };
+const runtimes = {
+  v1: loadReleasedRuntime(RELEASES.v1),
+  v2: loadReleasedRuntime(RELEASES.v2),
+  v3: loadReleasedRuntime(RELEASES.v3),
+  current,
+};
 type Version = keyof typeof runtimes;
 /** A waiter that sleeps for the TTL outlasts the test. */
 const OPTIONS = { ttlMs: 1_800_000, waitMs: 1_800_000, fence: true };
@@ -47,6 +52,7 @@ test.each<[string, Version[]]>([
   ['job', ['v1', 'v1', 'v1', 'current']],
   ['job:{1}', ['v1', 'current', 'current', 'current']],
   ['job:{2}', ['v2', 'v2', 'v2', 'current']],
+  ['job:{3}', ['v3', 'v3', 'v3', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
@@ -69,5 +75,13 @@ test('a v1 waiter gets the lock although the waiter before it has crashed', asyn
   const waiting = runtimes.v1.createLocks(connect(), OPTIONS).acquire('crash:{1}');
   await until('it waits', async () => (await redis.zcard(queue)) === 2);
   await holder.release();
+  expect(await (await waiting).release()).toEqual({ released: true });
+});
+
+test("a v1 waiter is woken by the release of an application's own token", async () => {
+  await redis.set('own:{1}', 'token', 'PX', OPTIONS.ttlMs);
+  const waiting = runtimes.v1.createLocks(connect(), OPTIONS).acquire('own:{1}');
+  await until('it waits', async () => (await redis.exists('own:{1}:queue')) === 1);
+  expect(await current.releaseLease(redis, 'own:{1}', 'token')).toEqual({ released: true });
   expect(await (await waiting).release()).toEqual({ released: true });
 });

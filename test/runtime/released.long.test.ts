@@ -1,0 +1,96 @@
+/** The documented examples and the client contract of each release, read from git history, hold for today's runtime. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
+import * as lockproof from 'lockproof';
+import * as events from 'lockproof/events';
+import ts from 'typescript';
+import { afterAll, describe, expect, test } from 'vitest';
+import { readMarkdown } from '../support/markdown.js';
+import { ownRedis } from '../support/redis.js';
+import { listReleasedFiles, readReleasedFile, RELEASES } from '../support/released-runtime.js';
+import { root, type Block } from './pages/page.js';
+import { typeErrors } from './pages/types.js';
+
+const { redis, connect } = await ownRedis();
+const commits = Object.values(RELEASES);
+
+function readExamples(commit: string): Block[] {
+  const pages = listReleasedFiles(commit, 'runtime/README.md', 'runtime/docs').filter(
+    (file) => !file.includes('zh-CN'),
+  );
+  return pages.flatMap((file) =>
+    readMarkdown(file, readReleasedFile(commit, file))
+      .fences.filter(({ language }) => language === 'ts')
+      .map(({ line, language, code }) => ({ name: `${commit}:${file}:${String(line)}`, language, code })),
+  );
+}
+
+describe('examples', () => {
+  const examples = [...new Map(commits.flatMap(readExamples).map((block) => [block.code, block])).values()];
+  const errors = typeErrors(examples);
+
+  test.each(examples)('$name compiles', (block) => {
+    expect(errors.get(block)).toEqual([]);
+  });
+
+  const MODULES: Record<string, unknown> = {
+    lockproof,
+    'lockproof/events': events,
+    'node:crypto': { randomUUID: () => crypto.randomUUID() },
+    // Whatever address an example names, it gets this file's server.
+    ioredis: { Redis: new Proxy(Object, { construct: () => connect() }) },
+  };
+  /** The others need a database, a server of their own or listeners of the whole process. */
+  const needsOnlyRedis = ({ code }: Block): boolean =>
+    !/\bpool\b/.test(code) &&
+    ts.preProcessFile(code).importedFiles.every(({ fileName }) => fileName in MODULES);
+
+  test.each(examples.filter(needsOnlyRedis))('$name runs', async ({ code }) => {
+    await redis.flushall();
+    const { outputText } = ts.transpileModule(code, {
+      compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },
+    });
+    const given = {
+      redis,
+      locks: lockproof.createLocks(redis, { ttlMs: 30_000, fence: true }),
+      id: 1,
+      work: () => Promise.resolve(),
+      console: { log: String, warn: String, error: String },
+      exports: {},
+      require: (name: string) => MODULES[name],
+    };
+    const source = `({ ${Object.keys(given).join()} }) => (async () => { ${outputText}\n})()`;
+    const run = runInThisContext(source) as (scope: typeof given) => Promise<void>;
+    await expect(run(given)).resolves.toBeUndefined();
+  });
+});
+
+/** Today's contract covers every topology. A released one runs on one server, with one client of each library. */
+function narrow(source: string): string {
+  const edits: [string, string][] = [
+    ["'../support/", `'${join(root, 'test/support/')}`],
+    ['Object.keys(startTopology)', "['one server']"],
+    [
+      'each.topology === name',
+      'each.topology === name && !each.with && !/ [46]$|iovalkey/.test(each.library)',
+    ],
+  ];
+  return edits.reduce((text, [from, to]) => {
+    if (!text.includes(from)) throw new Error(`the released contract has no ${from}`);
+    return text.replaceAll(from, to);
+  }, source);
+}
+
+// Below the workspace, so that packages resolve.
+mkdirSync(join(root, 'artifacts'), { recursive: true });
+const folder = mkdtempSync(join(root, 'artifacts/released-'));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+
+describe.each(commits)('the client contract of %s', async (commit) => {
+  const file = join(folder, `${commit}.ts`);
+  writeFileSync(file, narrow(readReleasedFile(commit, 'test/runtime/contract.test.ts')));
+  await import(file);
+});
