@@ -82,6 +82,29 @@ it('calls a lock with only warnings not wrong, and points its actions at the mos
   ]);
 });
 
+it('says what a pass rests on, in the view and in the status', async () => {
+  const { locks, open } = await scan({
+    'kv.js': GUARDED_KV,
+    'payout.js': KV_CALLER,
+    'refund.js': KV_CALLER.replace('payout:', 'refund:')
+      .replace(/ *const token.*\n/, '')
+      .replace('transfer) {', 'transfer, token) {'),
+  });
+  expect(
+    locks.map(({ label, verdict, basis }) => [
+      label,
+      verdict,
+      basis.some(({ isAssumption }) => isAssumption),
+    ]),
+  ).toEqual([
+    ['payout:lock:*', 'pass', false],
+    ['refund:lock:*', 'pass', true],
+  ]);
+  const document = await open('payout.js');
+  await document.diagnostics();
+  expect(server.statusOf(document)).toMatchObject({ state: 'clean', reason: locks[0]?.basis[0]?.message });
+});
+
 it('does not pass a lock whose findings are disabled', async () => {
   const { locks, open } = await scan({ 'mutex.js': `/* eslint-disable */\n${MUTEX}` });
   expect(locks.map(({ verdict }) => verdict)).toEqual(['suppressed']);

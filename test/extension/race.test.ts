@@ -197,3 +197,11 @@ it('escapes markup in code', () => {
   expect(page).toContain('<code>`&lt;script&gt;`</code>');
   expect(page).not.toMatch(/<script|<b>`/);
 });
+
+it('shows the refused release alone, with its reply, where the fix writes more code around it', async () => {
+  const document = await createWorkspace(server, { 'package.json': '{ "name": "shop" }' }).open('stock.ts');
+  const steps = (await raceAt(document, 'redis.del('))?.fixed?.race?.steps ?? [];
+  expect(steps.filter(({ code }) => code)).toMatchObject([
+    { who: 'A', code: 'redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)', redis: 'EVAL → 0', holder: 'B' },
+  ]);
+});

@@ -68,7 +68,7 @@ function labelOfDocument({ state, findings, ms, reason }: StatusParams, hidden: 
   const detail = hidden > 0 ? l10n.t('{0} shown by another extension, {1}', hidden, time) : time;
   switch (state) {
     case 'clean':
-      return { text: l10n.t('No wrong lock'), detail };
+      return { text: l10n.t('No wrong lock'), detail: reason ?? detail };
     case 'findings':
       return {
         text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings),

@@ -116,6 +116,8 @@ export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
   readonly otherFindings: readonly Problem[];
   /** The finding that Fix and Show the race refer to. */
   readonly mainFinding: (Location & { readonly hasRace: boolean }) | null;
+  /** What a pass rests on: runs of two requests, then assumptions. Empty for other verdicts. */
+  readonly basis: readonly (Note & { readonly isAssumption: boolean })[];
   readonly gaps: readonly Note[];
 }
 

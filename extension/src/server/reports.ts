@@ -108,7 +108,7 @@ export class Reports {
     return this.#toReport(document, target, analysis);
   }
 
-  #toReport(document: TextDocument, target: Target, { outcome, findings, doubt }: Analysis): Report {
+  #toReport(document: TextDocument, target: Target, { outcome, findings, doubt, basis }: Analysis): Report {
     if (outcome.status === 'failed' && outcome.reason === 'syntax')
       return { state: 'skipped', reason: outcome.message, findings: this.#carryOver(document) };
     const entry = this.#entryOf(document);
@@ -125,7 +125,7 @@ export class Reports {
       };
     return doubt
       ? { state: 'inconclusive', reason: doubt, findings, target }
-      : { state: 'clean', findings, target };
+      : { state: 'clean', findings, target, ...(basis && { reason: basis }) };
   }
 
   #carryOver(document: TextDocument): EditorFinding[] {

@@ -46,11 +46,12 @@ const ROLES: Record<LockUse['role'], [label: string, icon: string]> = {
 };
 
 export function createLockRow(lock: LockEntry): Row {
-  const { id, label, verdict, confidence, ttlMs, uses, otherFindings, mainFinding, gaps, evidence } = lock;
+  const { id, label, verdict, confidence, ttlMs, uses, otherFindings, mainFinding, basis, gaps, evidence } =
+    lock;
   const [verdictLabel, iconPath] = VERDICTS[verdict];
   const files = new Set(uses.map(({ uri }) => uri)).size;
   const facts = [
-    verdictLabel,
+    basis.some(({ isAssumption }) => isAssumption) ? l10n.t('passed on an assumption') : verdictLabel,
     ...(ttlMs === null ? [] : [durationIn(env.language, ttlMs)]),
     ...(files > 1 ? [l10n.t('{0} files', files)] : []),
   ];
@@ -60,7 +61,7 @@ export function createLockRow(lock: LockEntry): Row {
     label,
     iconPath,
     description: facts.join(', '),
-    tooltip: [`${label}: ${verdictLabel}`, ...evidence].join('\n'),
+    tooltip: [`${label}: ${verdictLabel}`, ...basis.map(({ message }) => message), ...evidence].join('\n'),
     // The menus of the manifest match these words.
     contextValue: [
       confidence === 'confirmed' && verdict !== 'undecided' ? 'lock' : 'possibleLock',
@@ -71,6 +72,7 @@ export function createLockRow(lock: LockEntry): Row {
     children: [
       ...uses.map(createUseRow),
       ...otherFindings.map((note) => createNoteRow(note, iconOf([note]))),
+      ...basis.map(createBasisRow),
       ...gaps.map((note) => createNoteRow(note, UNDECIDED)),
     ],
     lock,
@@ -107,6 +109,12 @@ function createUseRow(use: LockUse): Row {
 function createNoteRow(note: Note, iconPath: ThemeIcon): Row {
   const { place, tooltip, command } = linkTo(note, [note.message]);
   return { label: place, description: note.message, iconPath, tooltip, command };
+}
+
+function createBasisRow(basis: LockEntry['basis'][number]): Row {
+  const { place, tooltip, command } = linkTo(basis, [basis.message]);
+  const iconPath = new ThemeIcon(basis.isAssumption ? 'info' : 'check');
+  return { label: basis.message, description: place, iconPath, tooltip, command };
 }
 
 function linkTo({ uri, range: { start, end } }: Location, details: readonly string[]) {

@@ -183,6 +183,6 @@ async function describeFixed({ fixed, advice }: FixableRace): Promise<PageConten
     if (document?.getText().replaceAll('\r', '') !== text.replaceAll('\r', '')) return null;
   }
   const { steps = [], cost = advice } = fixed.race ?? {};
-  const heading = steps.at(-1)?.holder === 'B' ? l10n.t('Fixed: B keeps its lock') : l10n.t('Fixed');
+  const heading = fixed.race ? l10n.t('Fixed: B keeps its lock') : l10n.t('Fixed');
   return { heading, summary: cost, steps };
 }

@@ -35,6 +35,9 @@ export async function analyze(projects: Projects, target: Target & { isOpen: boo
     hasLocks: summary.locks.length > 0,
     dependencies: summary.dependencies,
     doubt: findDoubt(context, summary, locks),
+    basis: [...new Set(locks.flatMap(({ basis }) => basis.map(({ message }) => toPlainText(message))))].join(
+      ' ',
+    ),
   };
 }
 

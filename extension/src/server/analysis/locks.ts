@@ -46,10 +46,11 @@ function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry 
     message: formatMessage(finding, scope.language),
   });
   const main = findMostSevere(findings);
+  const verdict = chooseVerdict(lock, main);
   return {
     id,
     label: chooseLabel(lock),
-    verdict: chooseVerdict(lock, main),
+    verdict,
     confidence,
     ttlMs,
     evidence: lock.evidence.map(({ message }) => toPlainText(message)),
@@ -62,6 +63,11 @@ function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry 
       .filter((finding) => !lock.uses.some((use) => overlaps(use, finding)))
       .map(toProblem),
     mainFinding: main ? { ...sources.locate(main), hasRace: main.race !== null } : null,
+    basis: (verdict === 'pass' ? lock.basis : []).map(({ isAssumption, message, ...place }) => ({
+      ...sources.locate(place),
+      isAssumption,
+      message: toPlainText(message),
+    })),
     gaps: lock.gaps.map((gap) => ({ ...sources.locate(gap), message: toPlainText(gap.message) })),
   };
 }

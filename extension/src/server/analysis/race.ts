@@ -30,8 +30,8 @@ export function describeRace(
     const { who, deed, within, redis, holder, isHarm } = step;
     const site = step.range ? { path, range: step.range } : findRemoteSite(step, lock);
     const edits = fixed?.find((file) => file.path === site?.path)?.edits ?? [];
-    const span = site && { path: site.path, range: mapRange(site.range, edits) };
-    const isDecisive = fixed ? index === race.steps.length - 1 : isHarm;
+    const span = site && { path: site.path, range: step.fixedRange ?? mapRange(site.range, edits) };
+    const isDecisive = fixed ? deed === 'isTold' : isHarm;
     const followsCheck = deed === 'outlives' && !site && race.steps[index - 1]?.deed === 'reads';
     const standard = followsCheck ? expiresAfterCheck : deeds[deed](who, who === 'A' ? 'B' : 'A', ttl);
     return {

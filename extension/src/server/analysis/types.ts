@@ -62,6 +62,8 @@ export interface Analysis {
   readonly dependencies: readonly string[];
   /** Why an open file must not be called clean, even without findings. */
   readonly doubt: string | null;
+  /** What the passes of an open file's locks rest on; empty if it has no lock. */
+  readonly basis: string;
 }
 
 export interface EditOffer {
