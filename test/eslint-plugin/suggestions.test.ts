@@ -7,7 +7,6 @@ import type { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
-import { fixProject } from './fixes/fix-project.js';
 import { lint } from './lint.js';
 
 interface Locks {
@@ -46,14 +45,6 @@ async function suggestedAt(index: number, path: string): Promise<string> {
   const { range, text: added } = suggestion?.fix ?? { range: [0, 0], text: '' };
   return text.slice(0, range[0]) + added + text.slice(range[1]);
 }
-
-test('the suggestion passes the token, and keeps it in no state that requests share', async () => {
-  // In a project of its own, because other fixtures have callers of a `lock` and an `unlock`.
-  const { files } = await fixProject({ 'locks.ts': readFileSync(pathOf('before'), 'utf8') }, true);
-  const text = files['locks.ts'];
-  expect(text).toContain('unlock(sku: string, token: string)');
-  expect(text).not.toContain('Map');
-});
 
 test("before, the late release of A deletes B's lock", async () => {
   expect(await afterLateRelease('before')).toBeNull();

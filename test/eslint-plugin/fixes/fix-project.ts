@@ -2,15 +2,38 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { createProject, type Fix, type Rewrite } from 'eslint-plugin-lockproof/project';
+import {
+  createProject,
+  languageOfFile,
+  parse,
+  type Finding,
+  type Fix,
+  type Project,
+  type Rewrite,
+} from 'eslint-plugin-lockproof/project';
 
 export type Files = Readonly<Record<string, string>>;
 
+export interface FixOptions {
+  /** `unsafe` includes safe fixes. `alternative` also prefers another way to write the lock, such as `withLock`. */
+  readonly apply?: 'safe' | 'unsafe' | 'alternative' | undefined;
+  /** Names of rules and message ids. Other findings are ignored. */
+  readonly only?: readonly string[] | undefined;
+  /** Plans as for ESLint, which cannot edit other files. */
+  readonly singleFile?: boolean | undefined;
+}
+
+/** A finding whose path is relative to the project, with its best plan. */
+export interface Planned<Plan extends Fix = Fix> extends Finding {
+  readonly fix: Plan;
+}
+
 export interface Fixed {
   readonly files: Files;
-  readonly applied: readonly Rewrite[];
-  /** The findings that remain, each with its best plan. */
-  readonly left: readonly { readonly messageId: string; readonly fix: Fix }[];
+  /** The findings before any fix. */
+  readonly found: readonly Finding[];
+  readonly applied: readonly Planned<Rewrite>[];
+  readonly left: readonly Planned[];
 }
 
 export const manifest = (hasRuntime: boolean, more: object = {}): string =>
@@ -20,39 +43,66 @@ export const manifest = (hasRuntime: boolean, more: object = {}): string =>
     ...more,
   });
 
+export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
+
 const MAX_FIXES = 12;
 
-/** @param suggestions also applies unsafe fixes, and prefers an alternative such as `withLock` */
-export async function fixProject(given: Files, suggestions = false): Promise<Fixed> {
+/** Applies one fix at a time. @throws if a result does not parse, or the fixes do not converge */
+export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-fix-')));
   const files: Record<string, string> = { 'package.json': manifest(true), ...given };
+  const inProject = <T extends Finding>(finding: T): T => ({
+    ...finding,
+    path: relative(root, finding.path),
+  });
   try {
     for (const [name, text] of Object.entries(files)) {
       mkdirSync(dirname(join(root, name)), { recursive: true });
       writeFileSync(join(root, name), text);
     }
     const project = createProject({ root });
-    const applied: Rewrite[] = [];
+    const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
+    const applied: Planned<Rewrite>[] = [];
+    let found: Finding[] | undefined;
     while (applied.length <= MAX_FIXES) {
-      const left: Fixed['left'][number][] = [];
-      let next: Rewrite | undefined;
-      const summaries = await Promise.all(
-        Object.keys(files).map((name) => project.summarize(join(root, name))),
-      );
-      for (const finding of summaries.flatMap(({ findings }) => findings)) {
-        const fix =
-          (suggestions ? (await project.planFixes(finding)).at(-1) : null) ??
-          (await project.planFix(finding));
-        if (fix.kind === 'safe' || (suggestions && fix.kind === 'unsafe')) next = fix;
-        if (next) break;
-        left.push({ messageId: finding.messageId, fix });
+      const findings = await listFindings(project, paths, options);
+      found ??= findings.map(inProject);
+      const next = await findNextFix(project, findings, options);
+      if (Array.isArray(next)) return { files, found, applied, left: next.map(inProject) };
+      applied.push(inProject(next));
+      for (const { path, after } of next.fix.files) {
+        // The analysis parses only files that may contain a lock.
+        if (isScript(path)) parse(path, after);
+        project.setText(path, (files[relative(root, path)] = after));
       }
-      if (!next) return { files, applied, left };
-      applied.push(next);
-      for (const { path, after } of next.files) project.setText(path, (files[relative(root, path)] = after));
     }
     throw new Error('The fixes do not converge');
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
+}
+
+async function listFindings(project: Project, paths: string[], { only }: FixOptions): Promise<Finding[]> {
+  const summaries = await Promise.all(paths.map((path) => project.summarize(path)));
+  for (const { path, outcome } of summaries)
+    if (outcome.status === 'failed') throw new Error(`${path}: ${outcome.message}`);
+  return summaries
+    .flatMap(({ findings }) => findings)
+    .filter(({ rule, messageId }) => only?.some((id) => id === messageId || rule.endsWith(`/${id}`)) ?? true);
+}
+
+/** The first fix that may be applied; without one, the plans of all findings. */
+async function findNextFix(
+  project: Project,
+  findings: readonly Finding[],
+  { apply = 'safe', singleFile }: FixOptions,
+): Promise<Planned<Rewrite> | Planned[]> {
+  const left: Planned[] = [];
+  for (const finding of findings) {
+    const alternatives = apply === 'alternative' ? await project.planFixes(finding, { singleFile }) : [];
+    const fix = alternatives.at(-1) ?? (await project.planFix(finding, { singleFile }));
+    if (fix.kind === 'safe' || (fix.kind === 'unsafe' && apply !== 'safe')) return { ...finding, fix };
+    left.push({ ...finding, fix });
+  }
+  return left;
 }

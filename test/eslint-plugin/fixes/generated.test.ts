@@ -20,7 +20,7 @@ test('no fix or suggestion changes behaviour or hides the race', { timeout: numR
   let complete = 0;
   const property = fc.asyncProperty(traits, async (chosen) => {
     const before = writeProject(chosen);
-    const fixed = await fixProject(before, chosen.suggestions);
+    const fixed = await fixProject(before, { apply: chosen.suggestions ? 'alternative' : 'safe' });
     await checkFixes(chosen, before, fixed, { ioredis, nodeRedis });
     if (fixed.applied.length > 0 && fixed.left.length === 0) complete++;
   });

@@ -57,17 +57,3 @@ export function shown(text: string, messages: readonly Linter.LintMessage[]): st
     return ruleId ? `${code.split('(')[0] ?? ''}: ${ruleId.replace('lockproof/', '')}` : message;
   });
 }
-
-/**
- * The text after the first fix or suggestion, then the next one, until nothing is found.
- * @param before how much stands before the text where it is linted
- */
-export function repairAll(text: string, lint: (text: string) => Linter.LintMessage[], before = 0): string {
-  for (let found = lint(text); found.length > 0; found = lint(text)) {
-    const fix = found.map((message) => message.fix ?? message.suggestions?.[0]?.fix).find(Boolean);
-    if (!fix) throw new Error(`left as it is: ${found.map(({ message }) => message).join('\n')}`);
-    const [start, end] = fix.range.map((at) => at - before) as [number, number];
-    text = text.slice(0, start) + fix.text + text.slice(end);
-  }
-  return text;
-}

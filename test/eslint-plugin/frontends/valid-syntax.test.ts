@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { createProject, type FileSummary } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { applySafeFixes } from './fix-project.js';
 import { writeProject } from './lint-package.js';
 import { goAcquire, goJob } from './programs/go.js';
 import { javaAcquire, javaJob } from './programs/java.js';
@@ -47,14 +46,6 @@ test.each(
   const { outcome, findings } = await summarize(file);
   expect(outcome).toEqual({ status: 'analysed' });
   expect(findings.map(({ messageId }) => messageId)).toContain('blindDelete');
-});
-
-test('a fix copies the text of the file, not its respelling', async () => {
-  const [name, text] = go('');
-  const withNew = text
-    .replaceAll('(ctx, key', '(ctx, *new(key)')
-    .replace('work()\n', 'work()\n\t_ = new(1)\n');
-  expect((await applySafeFixes({ [name]: withNew })).text).not.toContain('NEW');
 });
 
 test('syntax that the parser does not know leaves the file partly analysed', async () => {

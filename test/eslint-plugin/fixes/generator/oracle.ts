@@ -131,10 +131,11 @@ export async function checkFixes(
     const seen = await fixed.observe();
     // Overwriting the value loses the lease, at which this suggestion is meant to stop the work.
     const isOverwritten = chosen.reader === 'progress';
-    if (!isOverwritten || !applied.some(({ id }) => id === 'stopWhenLost')) deepStrictEqual(seen, expected);
+    if (!isOverwritten || !applied.some(({ fix }) => fix.id === 'stopWhenLost'))
+      deepStrictEqual(seen, expected);
     ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
     // Checking a script's result changes no command, so that alone promises nothing about the race.
-    if (left.length === 0 && applied.some(({ id }) => id !== 'warnWhenLost')) await fixed.race();
+    if (left.length === 0 && applied.some(({ fix }) => fix.id !== 'warnWhenLost')) await fixed.race();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);
   }

@@ -1,0 +1,43 @@
+/** Runs every case below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { fixProject, isScript, type Fixed } from './fix-project.js';
+import { readCase, type Outcome } from './golden/case-file.js';
+import { printResult, printVerdict } from './golden/print-result.js';
+import { renameLocals } from './golden/rename-locals.js';
+
+const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
+
+const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((name) =>
+  name.endsWith('.txtar'),
+);
+
+function outcomeOf({ applied, left }: Fixed): Outcome {
+  if (applied.length > 0) return left.length > 0 ? 'partly fixed' : 'fixed';
+  return left.length > 0 ? 'unchanged' : 'no finding';
+}
+
+const listVerdicts = ({ applied, left }: Fixed): string[] =>
+  [...applied, ...left].map((each) => `${each.path}:${each.line} ${each.messageId}: ${printVerdict(each)}`);
+
+test.each(names.sort())('%s', async (name) => {
+  const path = join(FOLDER, name);
+  const { input, files, outcome, options, keepNames } = readCase(readFileSync(path, 'utf8'));
+  const fixed = await fixProject(files, options);
+  const result = printResult(files, fixed);
+  // An update cannot change the header, so it never turns a refusal into a fix unnoticed.
+  expect(outcomeOf(fixed), result).toBe(outcome);
+  await expect(input + result).toMatchFileSnapshot(path);
+
+  if (!fixed.found.some((finding) => isScript(finding.path))) return;
+  const renamed = Object.fromEntries(
+    Object.entries(files).map(([file, text]) => [
+      file,
+      isScript(file) ? renameLocals(file, text, keepNames) : text,
+    ]),
+  );
+  const again = await fixProject(renamed, options);
+  const context = `With other local names:\n${Object.values(renamed).join('\n')}`;
+  expect(listVerdicts(again), context).toEqual(listVerdicts(fixed));
+});

@@ -1,0 +1,47 @@
+/** Gives meaningless names to the variables, parameters and functions that no other file can see. */
+import { analyze, type Variable } from '@typescript-eslint/scope-manager';
+import type { TSESTree } from '@typescript-eslint/utils';
+import { parse } from 'eslint-plugin-lockproof/project';
+
+/** Lines stay where they are. */
+export function renameLocals(path: string, text: string, keep: readonly string[]): string {
+  const { scopes } = analyze(parse(path, text), { sourceType: 'module', lib: [] });
+  const newNames = new Map<string, string>();
+  const edits = new Map<number, [end: number, text: string]>();
+  for (const variable of scopes.flatMap(({ variables }) => variables)) {
+    const { name, identifiers, references } = variable;
+    if (!isLocal(variable) || keep.includes(name)) continue;
+    // Equal names stay equal, so that shadowing is kept.
+    const newName = newNames.get(name) ?? `v${newNames.size}`;
+    newNames.set(name, newName);
+    for (const node of [...identifiers, ...references.map(({ identifier }) => identifier)])
+      edits.set(node.range[0], [node.range[0] + name.length, respell(node, name, newName)]);
+  }
+  return [...edits]
+    .sort(([a], [b]) => b - a)
+    .reduce((result, [start, [end, added]]) => result.slice(0, start) + added + result.slice(end), text);
+}
+
+const isLocal = ({ defs }: Variable): boolean =>
+  defs.length > 0 &&
+  defs.every(({ type, node, name }) => {
+    const kind: string = type;
+    if (kind === 'Parameter') return !isWithin(withoutDefault(name), 'TSParameterProperty');
+    const declaration = kind === 'Variable' ? node.parent : node;
+    return (
+      (kind === 'Variable' || kind === 'FunctionName') && !isWithin(declaration, 'ExportNamedDeclaration')
+    );
+  });
+
+/** `{ key }` and `export { key }` keep the name that others see. */
+function respell(node: TSESTree.Node, name: string, newName: string): string {
+  const { parent } = withoutDefault(node);
+  if (parent?.type === 'Property' && parent.shorthand) return `${name}: ${newName}`;
+  const isBareExport = parent?.type === 'ExportSpecifier' && parent.exported.range[0] === node.range[0];
+  return isBareExport ? `${newName} as ${name}` : newName;
+}
+
+const withoutDefault = (node: TSESTree.Node): TSESTree.Node =>
+  node.parent?.type === 'AssignmentPattern' && node.parent.left === node ? node.parent : node;
+
+const isWithin = (node: TSESTree.Node | undefined, type: string): boolean => node?.parent?.type === type;
