@@ -32,21 +32,22 @@ await build({
   ...options,
   entryPoints: {
     plugin: 'dist/index.js',
-    gate: 'dist/prefilter-entry.js',
-    project: 'dist/project/api.js',
-    map: 'dist/deprecated.js',
-    go: 'dist/frontends/go/ready.js',
-    java: 'dist/frontends/java/ready.js',
-    python: 'dist/frontends/python/ready.js',
-    'over-files': 'dist/over-files/index.js',
-    'over-files-worker': 'dist/over-files/worker.js',
+    gate: 'dist/deprecated/gate.js',
+    project: 'dist/api/index.js',
+    text: 'dist/support/text.js',
+    map: 'dist/deprecated/map.js',
+    go: 'dist/languages/go/ready.js',
+    java: 'dist/languages/java/ready.js',
+    python: 'dist/languages/python/ready.js',
+    'over-files': 'dist/deprecated/over-files/index.js',
+    'over-files-worker': 'dist/deprecated/over-files/worker.js',
   },
 });
 
 // What reads other languages, with tree-sitter.
-await build({ ...options, entryPoints: { languages: 'dist/frontends/index.js' } });
+await build({ ...options, entryPoints: { languages: 'dist/languages/index.js' } });
 
-// The libraries that src/project/vendor.cts loads on first use, with their licences.
+// The libraries that src/support/vendor.cts loads on first use, with their licences.
 const { metafile } = await build({
   ...options,
   entryPoints: {

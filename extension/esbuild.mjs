@@ -32,7 +32,7 @@ const { metafile } = await build({
   define: { 'process.env.LOCKPROOF_VERSION': JSON.stringify(version) },
   // As they are before the plugin bundles them: tree-sitter has a file of its own for CommonJS.
   alias: {
-    'eslint-plugin-lockproof/languages': `${here}/../eslint-plugin/dist/frontends/index.js`,
+    'eslint-plugin-lockproof/languages': `${here}/../eslint-plugin/dist/languages/index.js`,
     'web-tree-sitter': createRequire(import.meta.url).resolve('web-tree-sitter'),
   },
   plugins: [slimTypescript],

@@ -1,15 +1,15 @@
 /** The plugin object: meta, rules, configs. */
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
-import type { FileLocks } from './deprecated.js';
+import type { FileLocks } from './deprecated/map.js';
 import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
 import { createRuleModule } from './eslint/rule-module.js';
 import { splitMessage } from './fixes/index.js';
-import { luaLanguage } from './lua-language/language.js';
-import type { LockOutline, LockParts, LockStep } from './outline.js';
-import { presetRules, presetSettings, RULE_PREFIX } from './presets.js';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race.js';
+import { luaLanguage } from './frontends/lua/language.js';
+import type { LockOutline, LockParts, LockStep } from './locks/outline-steps.js';
+import { presetRules, presetSettings, RULE_PREFIX } from './rules/presets.js';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './locks/race-diagram.js';
 import { RULE_DEFINITIONS } from './rules/index.js';
-import { NAME, VERSION } from './version.js';
+import { NAME, VERSION } from './support/version.js';
 
 type ConfigName = 'recommended' | 'strict' | 'all';
 

@@ -3,7 +3,7 @@ import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { mayContainLock } from '../../eslint-plugin/dist/prefilter.js';
+import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
 import { plugin } from './plugin.js';
 import { program } from './programs.js';
 

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Linter } from 'eslint';
 import { expect, test } from 'vitest';
-import { mayContainLock } from '../../eslint-plugin/dist/prefilter.js';
+import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
 import { root } from './lint.js';
 import { plugin } from './plugin.js';
 

@@ -1,20 +1,25 @@
 /** ESLint's view of the project model: the linted text is an open buffer, and ESLint's tree is reused. */
 import type { Rule } from 'eslint';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
-import { once } from '../once.js';
-import type { OpenFile } from '../open-file.js';
-import { presetSettings } from '../presets.js';
-import type { ProjectConfig } from '../project/config.js';
-import { attempt } from '../project/errors.js';
-import { isObject, REVALIDATE_MS } from '../project/json.js';
-import { languageOfFile, needsFrontend } from '../project/languages.js';
+import { once } from '../support/once.js';
+import type { OpenFile } from '../project/open-file.js';
+import { presetSettings } from '../rules/presets.js';
+import type { ProjectConfig } from '../workspace/config.js';
+import { attempt } from '../workspace/errors.js';
+import { isObject, REVALIDATE_MS } from '../workspace/json.js';
+import { languageOfFile, needsFrontend } from '../workspace/languages.js';
 import { ProjectModel } from '../project/model.js';
-import { adaptParser, javascriptFrontend, registerFile, type EslintParser } from '../project/parse/index.js';
-import { parseJavaScript } from '../project/parse/javascript.js';
-import { LineMap } from '../project/parse/lines.js';
-import { Workspace } from '../project/workspace.js';
-import { readSettings, type LockproofSettings } from '../settings.js';
-import type { Calls, SourceCode } from '../types.js';
+import {
+  adaptParser,
+  javascriptFrontend,
+  registerFile,
+  type EslintParser,
+} from '../frontends/parse/index.js';
+import { parseJavaScript } from '../frontends/parse/javascript.js';
+import { LineMap } from '../frontends/parse/lines.js';
+import { Workspace } from '../workspace/workspace.js';
+import { readSettings, type LockproofSettings } from '../workspace/settings.js';
+import type { Calls, SourceCode } from '../support/types.js';
 
 interface LintedFile {
   readonly config: ProjectConfig;

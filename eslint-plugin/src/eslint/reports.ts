@@ -1,16 +1,16 @@
 /** Maps an ESLint message back to its lock, because messages cannot carry extra data. */
 import type { Linter } from 'eslint';
-import type { Report } from '../define-rule.js';
+import type { Report } from '../rules/define-rule.js';
 import { describeParts, partsOf } from '../fixes/apart.js';
 import { groupCommands } from '../locks/groups.js';
 import type { Lock } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
-import { once } from '../once.js';
-import type { OpenFile } from '../open-file.js';
-import type { LockOutline, LockParts } from '../outline.js';
-import type { FileLocks } from '../deprecated.js';
-import type { LockRace } from '../race.js';
+import { once } from '../support/once.js';
+import type { OpenFile } from '../project/open-file.js';
+import type { LockOutline, LockParts } from '../locks/outline-steps.js';
+import type { FileLocks } from '../deprecated/map.js';
+import type { LockRace } from '../locks/race-diagram.js';
 import { findLintedFile } from './linted-file.js';
 
 type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;

@@ -8,18 +8,18 @@ import {
   type Message,
   type RuleDefinition,
   type RuleOptions,
-} from '../define-rule.js';
+} from '../rules/define-rule.js';
 import { byHand, offerFix, SUGGESTIONS } from '../fixes/index.js';
-import { once } from '../once.js';
-import type { OpenFile } from '../open-file.js';
-import { pageOf } from '../page.js';
-import { optionsSchema } from '../project/config-schema.js';
-import { resolveRule } from '../project/config.js';
-import { readDirectives, type Comment } from '../project/directives.js';
-import { editsDisabledCode } from '../project/disabled-code.js';
-import { attempt } from '../project/errors.js';
+import { once } from '../support/once.js';
+import type { OpenFile } from '../project/open-file.js';
+import { pageOf } from '../support/page.js';
+import { optionsSchema } from '../rules/config-schema.js';
+import { resolveRule } from '../workspace/config.js';
+import { readDirectives, type Comment } from '../rules/directives.js';
+import { editsDisabledCode } from '../rules/disabled-code.js';
+import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
-import { fill, inLanguage, localize, type Text } from '../text.js';
+import { fill, inLanguage, localize, type Text } from '../support/text.js';
 import { openLintedFile } from './linted-file.js';
 import { rememberReport } from './reports.js';
 

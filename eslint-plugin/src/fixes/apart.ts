@@ -1,14 +1,14 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
 import type { LockCall, Lock } from '../locks/index.js';
-import type { OpenFile } from '../open-file.js';
-import type { LockParts } from '../outline.js';
-import { attempt } from '../project/errors.js';
-import { functionOf } from '../syntax/ast.js';
-import { isDropped } from './emit/javascript/flow/replies.js';
-import { isScript, isTypeScript, openWorkspace, textOf } from './emit/javascript/flow/workspace.js';
-import { ensureImport } from './emit/javascript/import/index.js';
-import { ttlOf } from './emit/javascript/lock/atomic-call.js';
-import { identifyClient } from './emit/javascript/lock/client.js';
+import type { OpenFile } from '../project/open-file.js';
+import type { LockParts } from '../locks/outline-steps.js';
+import { attempt } from '../workspace/errors.js';
+import { functionOf } from '../semantic/ast.js';
+import { isDropped } from '../semantic/reply-uses.js';
+import { isScript, isTypeScript, openWorkspace, textOf } from '../semantic/sources.js';
+import { ensureImport } from './javascript/import/index.js';
+import { ttlOf } from './javascript/lock/atomic-call.js';
+import { identifyClient } from './javascript/lock/client.js';
 import { RUNTIME } from './manifest.js';
 
 /** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */

@@ -1,6 +1,6 @@
 /** The last sentence of an ESLint message whose finding has no fix. */
-import { pageOf } from '../page.js';
-import { fill, type Text } from '../text.js';
+import { pageOf } from '../support/page.js';
+import { fill, type Text } from '../support/text.js';
 import type { Declined } from './result.js';
 import { REASONS, type Reason } from './texts.js';
 

@@ -1,7 +1,7 @@
 /** What the package around a file allows a fix to do. */
-import type { OpenFile } from '../open-file.js';
-import { foldersAbove, join, realPath } from '../project/files.js';
-import { jsonAt, type JsonFile } from '../project/json.js';
+import type { OpenFile } from '../project/open-file.js';
+import { foldersAbove, join, realPath } from '../workspace/files.js';
+import { jsonAt, type JsonFile } from '../workspace/json.js';
 
 export const RUNTIME = 'lockproof';
 /** The oldest major version in the runtime's `engines`. */

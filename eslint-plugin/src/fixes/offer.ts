@@ -1,6 +1,6 @@
 /** Presents fixes to ESLint: a safe one for `--fix`, the others as suggestions. */
 import type { Rule } from 'eslint';
-import type { Text } from '../text.js';
+import type { Text } from '../support/text.js';
 import { planFixes } from './plan/index.js';
 import type { FixRequest } from './request.js';
 import type { Declined, Rewrite } from './result.js';

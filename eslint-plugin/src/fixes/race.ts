@@ -1,7 +1,7 @@
 /** The race of a finding, replayed on the fixed code. */
 import { stepsOfTrace } from '../locks/race-steps.js';
 import { raceOf } from '../locks/race.js';
-import type { RaceStep } from '../race.js';
+import type { RaceStep } from '../locks/race-diagram.js';
 import { verifiersFor } from './plan/assess.js';
 import { chooseFix } from './plan/index.js';
 import { rangeInFixedText } from './plan/verify.js';

@@ -1,7 +1,7 @@
 import type { Finding } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
-import type { OpenFile } from '../open-file.js';
-import type { Node } from '../types.js';
+import type { OpenFile } from '../project/open-file.js';
+import type { Node } from '../support/types.js';
 
 /** A rule's report, as far as a fix depends on it. */
 export interface FixRequest {

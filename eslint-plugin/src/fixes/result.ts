@@ -1,6 +1,6 @@
 /** The result of planning a fix. It is plain data, so it can be sent between threads. */
-import type { Text } from '../text.js';
-import type { Range } from '../types.js';
+import type { Text } from '../support/text.js';
+import type { Range } from '../support/types.js';
 import type { Reason, Title } from './texts.js';
 
 export interface Edit {

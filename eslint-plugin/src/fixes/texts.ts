@@ -1,5 +1,5 @@
 /** Titles of fixes, reasons for declining one, and what an unsafe one changes. */
-import type { Texts } from '../text.js';
+import type { Texts } from '../support/text.js';
 
 /** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {

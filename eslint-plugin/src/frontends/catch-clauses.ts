@@ -1,5 +1,5 @@
 /** Lowers typed catch clauses to the single `catch` of ESTree. */
-import type { Node } from '../types.js';
+import type { Node } from '../support/types.js';
 import type { Span, Tree } from './tree.js';
 
 export interface CatchClause {

@@ -1,5 +1,5 @@
 /** Lowers declarative database transactions to the manual form that the engine models. */
-import type { Node } from '../types.js';
+import type { Node } from '../support/types.js';
 import type { Span, Tree } from './tree.js';
 
 interface TransactionOptions {

@@ -1,5 +1,5 @@
 /** Access to the other source files of a project. */
-import { basename, changedAt, foldersAbove, join, namesIn, readText } from '../project/files.js';
+import { basename, changedAt, foldersAbove, join, namesIn, readText } from '../workspace/files.js';
 
 /** The project model supplies an implementation that caches and prefers unsaved editor buffers. */
 export interface Files {

@@ -1,6 +1,6 @@
 /** Helpers for tree-sitter syntax trees. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../types.js';
+import type { Node } from '../support/types.js';
 import type { Tree } from './tree.js';
 
 export const field = (node: Syntax, name: string): Syntax | null => node.childForFieldName(name);

@@ -2,7 +2,7 @@
 import type { Finding } from 'lockproof-engine';
 import type { Candidate } from '../fixes/plan/draft.js';
 import type { Lock } from '../locks/index.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../project/open-file.js';
 
 export interface FixContext {
   readonly file: OpenFile;

@@ -1,5 +1,5 @@
 /** Builds the ESTree that the engine executes. Each node keeps its position in the original source. */
-import type { Node } from '../types.js';
+import type { Node } from '../support/types.js';
 
 /** A source range in UTF-16 code units. */
 export interface Span {

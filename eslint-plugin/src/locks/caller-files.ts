@@ -1,8 +1,8 @@
 /** Finds the files that may call a lock helper. */
-import type { OpenFile } from '../open-file.js';
-import { basename } from '../project/files.js';
-import { classOf } from '../syntax/ast.js';
-import { placeOf } from '../syntax/place.js';
+import type { OpenFile } from '../project/open-file.js';
+import { basename } from '../workspace/files.js';
+import { classOf } from '../semantic/ast.js';
+import { placeOf } from '../semantic/place.js';
 import type { Lock } from './index.js';
 
 /** The application files that name the function around the acquire and, for a method, its class or module. */

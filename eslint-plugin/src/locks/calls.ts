@@ -10,15 +10,15 @@ import {
   type KeyNames,
 } from 'lockproof-engine';
 import { isClientName } from 'lockproof-engine/vocabulary';
-import { once } from '../once.js';
-import { clientOfType, libraryBehind, moduleOf, onlyLibrary } from '../project/client-modules.js';
-import { importedType, isTyped } from '../syntax/annotations.js';
-import { calledOn, contains, objectProperty, propertyName, unwrap } from '../syntax/ast.js';
-import type { Client } from '../syntax/clients.js';
-import type { RedisCommand } from '../syntax/commands.js';
-import type { FileFacts } from '../syntax/file.js';
-import type { Library } from '../syntax/libraries.js';
-import type { CallExpression, Node } from '../types.js';
+import { once } from '../support/once.js';
+import { clientOfType, libraryBehind, moduleOf, onlyLibrary } from '../semantic/client-modules.js';
+import { importedType, isTyped } from '../semantic/type-annotations.js';
+import { calledOn, contains, objectProperty, propertyName, unwrap } from '../semantic/ast.js';
+import type { Client } from '../semantic/clients.js';
+import type { RedisCommand } from '../semantic/commands.js';
+import type { FileFacts } from '../semantic/file.js';
+import type { Library } from '../semantic/libraries.js';
+import type { CallExpression, Node } from '../support/types.js';
 
 /** One call that acts on a lock. */
 export interface LockCall extends KeyNames {

@@ -1,7 +1,7 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
 import { isDeliberateRelease } from 'lockproof-engine';
-import type { CommandGroup, GroupedCommand } from '../project/pairing.js';
-import type { Range } from '../types.js';
+import type { CommandGroup, GroupedCommand } from './pairing.js';
+import type { Range } from '../support/types.js';
 import type { LockCall, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */

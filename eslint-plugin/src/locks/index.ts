@@ -17,10 +17,10 @@ import {
   type LockOnPath,
   type TimeToLive,
 } from 'lockproof-engine';
-import { addTo, groupBy } from '../groups.js';
-import { contains } from '../syntax/ast.js';
-import type { FileFacts } from '../syntax/file.js';
-import type { Node } from '../types.js';
+import { addTo, groupBy } from '../support/groups.js';
+import { contains } from '../semantic/ast.js';
+import type { FileFacts } from '../semantic/file.js';
+import type { Node } from '../support/types.js';
 import { CallDescriber, type LockCall } from './calls.js';
 import { describeToken, type LockToken } from './token.js';
 

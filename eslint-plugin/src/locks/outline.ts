@@ -1,7 +1,7 @@
 /** From a lock to plain data that others can draw. */
-import { contains } from '../syntax/ast.js';
-import type { LockOutline, LockStep } from '../outline.js';
-import type { Node } from '../types.js';
+import { contains } from '../semantic/ast.js';
+import type { LockOutline, LockStep } from './outline-steps.js';
+import type { Node } from '../support/types.js';
 import type { LockCall, Lock } from './index.js';
 
 export function outlineOf(lock: Lock): LockOutline {

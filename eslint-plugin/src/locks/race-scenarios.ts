@@ -1,9 +1,9 @@
 /** The races of ordering defects. Each is a fixed interleaving of two requests, placed on the finding's own lines. */
 import type { DefectDetails } from 'lockproof-engine';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
-import { placeOf } from '../syntax/place.js';
-import type { Text } from '../text.js';
-import type { Node } from '../types.js';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
+import { placeOf } from '../semantic/place.js';
+import type { Text } from '../support/text.js';
+import type { Node } from '../support/types.js';
 
 export interface RaceSites extends Partial<Pick<DefectDetails, 'counterpart'>> {
   /** The reported node. */

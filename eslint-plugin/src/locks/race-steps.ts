@@ -1,7 +1,7 @@
 /** Reads the steps of a race from a trace in which A's lock expires and B acquires it. */
 import { localSite, type Command, type KeyState, type Trace } from 'lockproof-engine';
-import type { RaceDeed, RaceStep } from '../race.js';
-import type { Node } from '../types.js';
+import type { RaceDeed, RaceStep } from './race-diagram.js';
+import type { Node } from '../support/types.js';
 import { locateStep } from './race-scenarios.js';
 
 const stepAt = (site: Node | null, step: Pick<RaceStep, 'who' | 'deed' | 'holder'>): RaceStep => ({

@@ -7,10 +7,10 @@ import {
   type Defect,
   type Finding,
 } from 'lockproof-engine';
-import { fileOf } from '../project/parse/index.js';
-import type { LockRace, RaceCost, RaceDeed, RaceStep } from '../race.js';
+import { fileOf } from '../frontends/parse/index.js';
+import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 
-import type { Node } from '../types.js';
+import type { Node } from '../support/types.js';
 import type { Lock } from './index.js';
 import { outlineOf } from './outline.js';
 import { hasScenario, locateStep, scenarioRace } from './race-scenarios.js';

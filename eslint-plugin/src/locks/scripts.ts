@@ -2,13 +2,13 @@
 import { localSite } from 'lockproof-engine';
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { analyzeScript, findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
-import { distinct } from '../groups.js';
-import type { RedisCommand } from '../syntax/commands.js';
-import type { FileFacts } from '../syntax/file.js';
-import { placeOf } from '../syntax/place.js';
-import type { ScriptSource } from '../syntax/scripts.js';
-import { resolve } from '../syntax/values.js';
-import type { Node, SourceCode } from '../types.js';
+import { distinct } from '../support/groups.js';
+import type { RedisCommand } from '../semantic/commands.js';
+import type { FileFacts } from '../semantic/file.js';
+import { placeOf } from '../semantic/place.js';
+import type { ScriptSource } from '../semantic/scripts.js';
+import { resolve } from '../semantic/values.js';
+import type { Node, SourceCode } from '../support/types.js';
 import type { Lock, Locks } from './index.js';
 
 interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {

@@ -1,11 +1,11 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
 import { localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
 import type { Lock, TracedCommand } from '../locks/index.js';
-import type { OpenFile } from '../open-file.js';
-import { namesIn } from '../prefilter.js';
-import { calleeName } from '../syntax/ast.js';
-import { findAnnotation } from './annotations.js';
-import { locate } from './parse/index.js';
+import type { OpenFile } from './open-file.js';
+import { namesIn } from '../workspace/prefilter.js';
+import { calleeName } from '../semantic/ast.js';
+import { findAnnotation } from '../semantic/annotations.js';
+import { locate } from '../frontends/parse/index.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
 

@@ -1,10 +1,10 @@
 /** What a lock's verdict rests on, as plain data. */
 import { BASES, type BasisName } from 'lockproof-engine';
-import { distinct } from '../groups.js';
+import { distinct } from '../support/groups.js';
 import type { Lock } from '../locks/index.js';
-import type { Text } from '../text.js';
-import { findAnnotation } from './annotations.js';
-import { locate } from './parse/index.js';
+import type { Text } from '../support/text.js';
+import { findAnnotation } from '../semantic/annotations.js';
+import { locate } from '../frontends/parse/index.js';
 import type { Basis, Gap, Location, Use } from './records.js';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */

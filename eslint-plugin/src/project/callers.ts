@@ -1,11 +1,11 @@
 /** A helper's own file may not show that its key is a lock. A caller that acquires, works and releases through it does. */
 import { blameSite } from 'lockproof-engine';
-import type { OpenFile } from '../open-file.js';
-import type { Node } from '../types.js';
-import { attempt } from './errors.js';
+import type { OpenFile } from './open-file.js';
+import type { Node } from '../support/types.js';
+import { attempt } from '../workspace/errors.js';
 import { idOfLocation } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import { locate } from './parse/index.js';
+import { locate } from '../frontends/parse/index.js';
 
 /** Maximum files analysed per helper. */
 const MAX_CALLERS = 4;

@@ -4,19 +4,19 @@
  */
 import { commandSpec } from 'lockproof-engine/commands';
 import { isForcedName } from 'lockproof-engine/vocabulary';
-import { addTo, groupBy } from '../groups.js';
-import type { OpenFile } from '../open-file.js';
-import { calleeName, unwrap } from '../syntax/ast.js';
-import { commandName, type RedisCommand } from '../syntax/commands.js';
-import { placeOf } from '../syntax/place.js';
-import type { CallExpression, Node } from '../types.js';
-import { attempt } from './errors.js';
+import { addTo, groupBy } from '../support/groups.js';
+import type { OpenFile } from './open-file.js';
+import { calleeName, unwrap } from '../semantic/ast.js';
+import { commandName, type RedisCommand } from '../semantic/commands.js';
+import { placeOf } from '../semantic/place.js';
+import type { CallExpression, Node } from '../support/types.js';
+import { attempt } from '../workspace/errors.js';
 import { isHarmlessCall } from './escapes.js';
 import { createUse, describeUses, mergeFragments, patternOfKey } from './fragments.js';
-import { createKeyEvaluator } from './key-patterns.js';
+import { createKeyEvaluator } from '../semantic/key-patterns.js';
 import { findKeyFiles, importedKeysOf, listKeyImports, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
-import { LineMap } from './parse/lines.js';
+import { LineMap } from '../frontends/parse/lines.js';
 import type { Gap, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 

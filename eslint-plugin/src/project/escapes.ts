@@ -1,11 +1,11 @@
 /** Finds references to a lock's key and value that no traced command explains. */
 import { argumentsOf } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
-import type { OpenFile } from '../open-file.js';
-import { calleeName, unwrap, wrapped } from '../syntax/ast.js';
-import { variableOf } from '../syntax/values.js';
-import type { Node } from '../types.js';
-import { locate } from './parse/index.js';
+import type { OpenFile } from './open-file.js';
+import { calleeName, unwrap, wrapped } from '../semantic/ast.js';
+import { variableOf } from '../semantic/values.js';
+import type { Node } from '../support/types.js';
+import { locate } from '../frontends/parse/index.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
 

@@ -8,16 +8,16 @@ import {
   localSite,
   roleOf,
 } from 'lockproof-engine';
-import { distinct } from '../groups.js';
+import { distinct } from '../support/groups.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
-import { once } from '../once.js';
-import type { OpenFile } from '../open-file.js';
-import { placeOf } from '../syntax/place.js';
-import type { Node } from '../types.js';
-import { listUnusedAnnotations } from './annotations.js';
+import { once } from '../support/once.js';
+import type { OpenFile } from './open-file.js';
+import { placeOf } from '../semantic/place.js';
+import type { Node } from '../support/types.js';
+import { listUnusedAnnotations } from '../semantic/annotations.js';
 import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from './escapes.js';
-import { fileOf, locate } from './parse/index.js';
+import { fileOf, locate } from '../frontends/parse/index.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 

@@ -1,6 +1,6 @@
 /** Joins the fragments of file summaries into one record per lock. */
-import { distinct, groupBy } from '../groups.js';
-import { once } from '../once.js';
+import { distinct, groupBy } from '../support/groups.js';
+import { once } from '../support/once.js';
 import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';

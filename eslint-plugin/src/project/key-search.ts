@@ -1,11 +1,11 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
-import { calleeName, stringValue } from '../syntax/ast.js';
-import { attempt } from './errors.js';
-import { listReExports } from './imports.js';
-import { listKeyDefinitions, type ImportedKeys } from './key-patterns.js';
+import { calleeName, stringValue } from '../semantic/ast.js';
+import { attempt } from '../workspace/errors.js';
+import { listReExports } from '../workspace/imports.js';
+import { listKeyDefinitions, type ImportedKeys } from '../semantic/key-patterns.js';
 import type { ProjectModel } from './model.js';
-import type { ParsedFile } from './parse/index.js';
-import type { TextFilter } from './text-index.js';
+import type { ParsedFile } from '../frontends/parse/index.js';
+import type { TextFilter } from '../workspace/text-index.js';
 
 export const literalPartsOf = (pattern: string): string[] =>
   pattern.split('*').filter((part) => /\w/.test(part));

@@ -1,15 +1,15 @@
 /** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
-import { createOpenFile, type OpenFile } from '../open-file.js';
-import type { LockproofSettings } from '../settings.js';
-import type { Program } from '../types.js';
-import { Cache } from './cache.js';
-import { attempt } from './errors.js';
-import { isGenerated } from './generated.js';
-import { languageOfFile, type LanguageId } from './languages.js';
-import { extractScripts, isComponent } from './parse/components.js';
-import { parseFile, type Frontend, type ParsedFile } from './parse/index.js';
-import { LAYOUT } from './store.js';
-import type { Workspace } from './workspace.js';
+import { createOpenFile, type OpenFile } from './open-file.js';
+import type { LockproofSettings } from '../workspace/settings.js';
+import type { Program } from '../support/types.js';
+import { Cache } from '../workspace/cache.js';
+import { attempt } from '../workspace/errors.js';
+import { isGenerated } from '../workspace/generated.js';
+import { languageOfFile, type LanguageId } from '../workspace/languages.js';
+import { extractScripts, isComponent } from '../frontends/parse/components.js';
+import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
+import { LAYOUT } from '../workspace/store.js';
+import type { Workspace } from '../workspace/workspace.js';
 
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;

@@ -3,14 +3,14 @@ import { sep } from 'node:path';
 import type { CrossFileFacts } from 'lockproof-engine';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../locks/groups.js';
-import type { OpenFile } from '../open-file.js';
-import { maySendAcquire } from '../prefilter.js';
-import { attempt } from './errors.js';
-import { foldersAbove } from './files.js';
+import type { OpenFile } from './open-file.js';
+import { maySendAcquire } from '../workspace/prefilter.js';
+import { attempt } from '../workspace/errors.js';
+import { foldersAbove } from '../workspace/files.js';
 import { findKeyFiles, findLiteralFiles, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
-import { pairGroups, type FileGroup, type Partners } from './pairing.js';
-import type { TextFilter } from './text-index.js';
+import { pairGroups, type FileGroup, type Partners } from '../locks/pairing.js';
+import type { TextFilter } from '../workspace/text-index.js';
 
 /** Maximum files with a key's literal text that are analysed for its other half. */
 const MAX_CANDIDATES = 12;

@@ -1,6 +1,6 @@
 /** The results of the project model. All of them are plain data, so they can be cached and sent between threads. */
-import type { LockOutline } from '../outline.js';
-import type { LockRace } from '../race.js';
+import type { LockOutline } from '../locks/outline-steps.js';
+import type { LockRace } from '../locks/race-diagram.js';
 
 /** Lines and columns start at 1. `range` holds UTF-16 offsets into the decoded text, without its byte order mark. */
 export interface Location {

@@ -1,5 +1,5 @@
 /** Messages for file outcomes and gaps. */
-import { fill, type Text, type Texts } from '../text.js';
+import { fill, type Text, type Texts } from '../support/text.js';
 import type { FailureReason, Gap, Location, SkipReason } from './records.js';
 
 export const OUTCOMES: Texts<FailureReason | SkipReason> = {

@@ -1,4 +1,4 @@
-import type { RuleDefinition } from '../define-rule.js';
+import type { RuleDefinition } from './define-rule.js';
 import noBlindRelease from './no-blind-release.js';
 import noBlindRenew from './no-blind-renew.js';
 import noDeleteAfterLost from './no-delete-after-lost.js';

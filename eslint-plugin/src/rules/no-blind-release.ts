@@ -1,5 +1,5 @@
-import { defineRule } from '../define-rule.js';
-import { describeRelease } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { describeRelease } from './messages.js';
 
 export default defineRule<'blindDelete'>({
   name: 'no-blind-release',

@@ -1,5 +1,5 @@
-import { defineRule } from '../define-rule.js';
-import { lineOf, quote } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { lineOf, quote } from './messages.js';
 
 export default defineRule<'blindRenew' | 'compareThenRenew'>({
   name: 'no-blind-renew',

@@ -1,6 +1,6 @@
 import { replacementMethod } from 'lockproof-engine';
-import { defineRule } from '../define-rule.js';
-import { lineOf, quote } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { lineOf, quote } from './messages.js';
 import {
   clientWithoutScripts,
   findMixedDialects,
@@ -8,7 +8,7 @@ import {
   forgottenKeys,
   mismatchOf,
   SCRIPT_CALLS,
-} from '../syntax/dialects.js';
+} from '../locks/dialects.js';
 
 export default defineRule<
   | 'foreignClient'

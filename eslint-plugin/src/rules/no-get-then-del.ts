@@ -1,5 +1,5 @@
-import { defineRule } from '../define-rule.js';
-import { describeRelease, lineOf } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { describeRelease, lineOf } from './messages.js';
 
 export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
   name: 'no-get-then-del',

@@ -1,10 +1,10 @@
 import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
-import { defineRule } from '../define-rule.js';
-import { distinct } from '../groups.js';
+import { defineRule } from './define-rule.js';
+import { distinct } from '../support/groups.js';
 import type { Locks } from '../locks/index.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
-import { quote } from '../messages.js';
-import type { Text } from '../text.js';
+import { quote } from './messages.js';
+import type { Text } from '../support/text.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl'>({

@@ -1,9 +1,9 @@
-import { defineRule } from '../define-rule.js';
+import { defineRule } from './define-rule.js';
 import { outlineOf } from '../locks/outline.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
-import { lineOf, quote } from '../messages.js';
-import { workLeftBehind } from '../syntax/unawaited.js';
-import type { Node } from '../types.js';
+import { lineOf, quote } from './messages.js';
+import { workLeftBehind } from '../semantic/unawaited.js';
+import type { Node } from '../support/types.js';
 import { orderingProblems } from './ordering.js';
 
 type MessageId =

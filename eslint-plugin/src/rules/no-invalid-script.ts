@@ -1,14 +1,14 @@
 import { localSite, type Command } from 'lockproof-engine';
 import { analyzeScript } from 'lockproof-engine/lua';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import { defineRule } from '../define-rule.js';
-import { distinct } from '../groups.js';
+import { defineRule } from './define-rule.js';
+import { distinct } from '../support/groups.js';
 import type { Locks } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
 import { placeInText } from '../locks/scripts.js';
-import { quote } from '../messages.js';
-import { placeOf } from '../syntax/place.js';
+import { quote } from './messages.js';
+import { placeOf } from '../semantic/place.js';
 
 export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
   name: 'no-invalid-script',

@@ -1,4 +1,4 @@
-import { defineRule } from '../define-rule.js';
+import { defineRule } from './define-rule.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<'nestedAcquire' | 'lockOrder'>({

@@ -1,5 +1,5 @@
-import { defineRule } from '../define-rule.js';
-import { quote } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { quote } from './messages.js';
 
 export default defineRule<'loggedToken'>({
   name: 'no-token-in-logs',

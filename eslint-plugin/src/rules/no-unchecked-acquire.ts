@@ -1,8 +1,8 @@
 import type { ReplyComparison } from 'lockproof-engine';
-import { defineRule } from '../define-rule.js';
-import { lineOf, quote } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { lineOf, quote } from './messages.js';
 import type { LockCall } from '../locks/index.js';
-import type { Text } from '../text.js';
+import type { Text } from '../support/text.js';
 
 const DEFECTS = ['uncheckedAcquire', 'cannotFail', 'checkThenSet', 'invertedReply', 'setWithoutNx'] as const;
 

@@ -1,6 +1,6 @@
-import { defineRule } from '../define-rule.js';
-import { describeRelease } from '../messages.js';
-import { isReplyTested } from '../syntax/replies.js';
+import { defineRule } from './define-rule.js';
+import { describeRelease } from './messages.js';
+import { isReplyTested } from '../semantic/replies.js';
 
 export default defineRule<'uncheckedRelease'>({
   name: 'no-unchecked-release',

@@ -1,9 +1,9 @@
-import { defineRule } from '../define-rule.js';
-import { findingsInFile } from '../lua-language/findings.js';
+import { defineRule } from './define-rule.js';
+import { findingsInFile } from '../locks/lua-findings.js';
 import { effectName, isBuilt, keyName, type ScriptEffect } from 'lockproof-engine/lua';
-import { quote } from '../messages.js';
+import { quote } from './messages.js';
 import { unguardedEffects } from '../locks/scripts.js';
-import type { TextData, Texts } from '../text.js';
+import type { TextData, Texts } from '../support/text.js';
 
 type MessageId = 'unguardedScript' | 'builtKey';
 

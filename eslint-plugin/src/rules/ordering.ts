@@ -2,8 +2,8 @@
 import type { Defect, Finding } from 'lockproof-engine';
 import type { Lock, Locks } from '../locks/index.js';
 import { keyOf } from '../locks/race.js';
-import { lineOf, quote } from '../messages.js';
-import type { Node } from '../types.js';
+import { lineOf, quote } from './messages.js';
+import type { Node } from '../support/types.js';
 
 interface OrderingProblem<D extends Defect> {
   readonly node: Node;

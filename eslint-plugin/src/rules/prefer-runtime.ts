@@ -1,5 +1,5 @@
-import { defineRule } from '../define-rule.js';
-import { describeAcquire } from '../messages.js';
+import { defineRule } from './define-rule.js';
+import { describeAcquire } from './messages.js';
 
 export default defineRule<'handWritten'>({
   name: 'prefer-runtime',

@@ -1,6 +1,6 @@
 import { isInErrorHandler, type Finding } from 'lockproof-engine';
-import { defineRule } from '../define-rule.js';
-import type { Text } from '../text.js';
+import { defineRule } from './define-rule.js';
+import type { Text } from '../support/text.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<

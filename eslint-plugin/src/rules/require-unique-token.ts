@@ -1,11 +1,11 @@
-import { defineRule } from '../define-rule.js';
+import { defineRule } from './define-rule.js';
 import type { Locks } from '../locks/index.js';
 import { releaseIn } from '../locks/race.js';
-import { describeAcquire, describeSite, quote } from '../messages.js';
-import { fileOf } from '../project/parse/index.js';
-import { unwrap } from '../syntax/ast.js';
+import { describeAcquire, describeSite, quote } from './messages.js';
+import { fileOf } from '../frontends/parse/index.js';
+import { unwrap } from '../semantic/ast.js';
 import { TOKEN_DEFECTS, tokenOf, type Finding, type KeyState, type Token } from 'lockproof-engine';
-import type { Text, Texts } from '../text.js';
+import type { Text, Texts } from '../support/text.js';
 
 type MessageId = (typeof TOKEN_DEFECTS)[number];
 

@@ -1,5 +1,5 @@
 /** The plugin's languages, by the names that editors use. The module is imported directly to keep the engine out of the client. */
-import { languageOfFile, LANGUAGES, needsFrontend } from '../../../eslint-plugin/dist/project/languages.js';
+import { languageOfFile, LANGUAGES, needsFrontend } from '../../../eslint-plugin/dist/workspace/languages.js';
 
 export { languageOfFile, needsFrontend };
 

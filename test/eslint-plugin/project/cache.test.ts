@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
 import { CancelledError } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
-import { Cache, Inputs } from '../../../eslint-plugin/dist/project/cache.js';
+import { Cache, Inputs } from '../../../eslint-plugin/dist/workspace/cache.js';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
 
 const owner = (value: string): string => `export function ownerId() { return ${value}; }`;

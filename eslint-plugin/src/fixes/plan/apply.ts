@@ -1,5 +1,5 @@
 /** Applies edits to a text, and maps offsets of the new text back to the old one. */
-import type { Range } from '../../types.js';
+import type { Range } from '../../support/types.js';
 import type { Edit } from '../result.js';
 
 /** Sorts edits and joins those that touch. Null if edits overlap. */

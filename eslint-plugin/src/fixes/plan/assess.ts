@@ -1,10 +1,10 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
-import { groupBy } from '../../groups.js';
+import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../locks/caller-files.js';
-import { once } from '../../once.js';
-import type { OpenFile } from '../../open-file.js';
-import { basename } from '../../project/files.js';
-import type { Text } from '../../text.js';
+import { once } from '../../support/once.js';
+import type { OpenFile } from '../../project/open-file.js';
+import { basename } from '../../workspace/files.js';
+import type { Text } from '../../support/text.js';
 import { isRuntimeInProduction } from '../manifest.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';

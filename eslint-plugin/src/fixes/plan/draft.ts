@@ -1,5 +1,5 @@
 /** What emitters hand to the planner: unverified edits, or the reason why there are none. */
-import type { Range } from '../../types.js';
+import type { Range } from '../../support/types.js';
 import type { Edit } from '../result.js';
 import type { Change, Reason, Title } from '../texts.js';
 

@@ -1,5 +1,5 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
-import { listAlternatives, listCandidates } from '../emit/javascript/index.js';
+import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixRequest } from '../request.js';
 import type { Fix, Rewrite } from '../result.js';
 import { assessDraft, declineFix } from './assess.js';

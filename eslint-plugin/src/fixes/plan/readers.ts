@@ -1,6 +1,6 @@
 /** Text searches for code that depends on a lock's value and that no analysis follows. They serve every language. */
-import type { OpenFile } from '../../open-file.js';
-import { escapeRegExp, matchesGlob } from '../../regexp.js';
+import type { OpenFile } from '../../project/open-file.js';
+import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
 import type { Span } from './draft.js';
 
 /** False for a bare id or word, which a program may also use for other things than the key. */

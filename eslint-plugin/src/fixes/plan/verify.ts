@@ -1,10 +1,10 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
 import { childrenOf, FixVerifier, type Host } from 'lockproof-engine';
-import { once } from '../../once.js';
-import type { OpenFile } from '../../open-file.js';
-import { fileOf } from '../../project/parse/index.js';
-import { functionOf } from '../../syntax/ast.js';
-import type { Node, Program, Range, SourceCode } from '../../types.js';
+import { once } from '../../support/once.js';
+import type { OpenFile } from '../../project/open-file.js';
+import { fileOf } from '../../frontends/parse/index.js';
+import { functionOf } from '../../semantic/ast.js';
+import type { Node, Program, Range, SourceCode } from '../../support/types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
 import { Obstacle, type Span } from './draft.js';

@@ -1,7 +1,7 @@
 /** Lowers Go calls: Redis commands first, then modelled functions, then ordinary calls. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { lowerReply, lowerErrorAccessor } from './replies.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';

@@ -1,7 +1,7 @@
 /** Models context cancellation. A command on a cancelled context never reaches Redis. */
 import { isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import type { Tree } from '../tree.js';
 import { definitionOf, resolveValue } from './definitions.js';
 import { isAnyContext, type GoFile } from './file.js';

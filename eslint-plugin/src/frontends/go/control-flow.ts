@@ -1,6 +1,6 @@
 /** Lowers `defer`, `goto` and labels to structured control flow. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest, childrenOf } from '../syntax.js';
 import { withCallerContext } from './contexts.js';
 import { lowerExpression } from './expressions.js';

@@ -1,6 +1,6 @@
 /** Transactions and reads of GORM, sqlx and `database/sql`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { callInTransaction } from '../database.js';
 import { methodOf } from './commands.js';
 import { lowerExpression } from './expressions.js';

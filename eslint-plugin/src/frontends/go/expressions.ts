@@ -1,7 +1,7 @@
 /** Lowers Go expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { isRadixNilTest } from './radix.js';
 import { resolveValue, definitionOf } from './definitions.js';
 import { lowerCall } from './calls.js';

@@ -1,7 +1,7 @@
 /** Lowers Go functions. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import type { Span } from '../tree.js';
 import { isCommand } from './commands.js';
 import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';

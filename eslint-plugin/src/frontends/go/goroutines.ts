@@ -1,6 +1,6 @@
 /** Lowers `go` statements, and the `WaitGroup.Wait` calls that join them. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';

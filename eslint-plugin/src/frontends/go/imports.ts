@@ -1,7 +1,7 @@
 /** Lowers Go imports, including the implicit ones between files of a package. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { ImportSpec } from './aliases.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { type GoFile } from './file.js';
 import { packageOf } from './package.js';
 

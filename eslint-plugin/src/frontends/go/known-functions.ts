@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
 import { isErrorName } from './replies.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { resolveValue } from './definitions.js';
 import { asTarget } from '../tree.js';
 import { NIL } from './clients.js';

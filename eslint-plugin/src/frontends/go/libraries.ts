@@ -1,7 +1,7 @@
 /** Maps redsync and redislock calls to the engine's lock library table. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName, defaultPackageName } from './aliases.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
 import { signalArgument } from './contexts.js';

@@ -1,6 +1,6 @@
 /** Resolves imports within the enclosing Go module through `go.mod`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { foldersAbove, join } from '../../project/files.js';
+import { foldersAbove, join } from '../../workspace/files.js';
 import { readFolder, type Neighbours, type SourceLocation } from '../files.js';
 import { field } from '../syntax.js';
 import { packageOf, type Package } from './package.js';

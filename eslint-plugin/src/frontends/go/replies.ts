@@ -4,7 +4,7 @@
  */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerRadixCall } from './radix.js';
 import { resolveValue, definitionOf } from './definitions.js';
 import { ACCESSORS, CONVERSION, NIL, type Accessor } from './clients.js';

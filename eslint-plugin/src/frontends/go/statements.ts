@@ -1,6 +1,6 @@
 /** Lowers Go statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerSwitch } from './switches.js';
 import { signalExit, assignResults, lowerGoto, lowerSequence, lowerLabelled } from './control-flow.js';
 import { asTarget } from '../tree.js';

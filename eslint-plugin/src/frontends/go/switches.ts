@@ -1,6 +1,6 @@
 /** Lowers `switch` and `select`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { field, childrenOf } from '../syntax.js';
 import type { Tree } from '../tree.js';
 import { lowerExpression } from './expressions.js';

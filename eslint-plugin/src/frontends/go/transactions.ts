@@ -1,6 +1,6 @@
 /** Lowers WATCH, MULTI and EXEC for go-redis and redigo. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest } from '../syntax.js';
 import { methodOf, type LoweredCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';

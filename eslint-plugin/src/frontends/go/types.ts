@@ -1,6 +1,6 @@
 /** Lowers Go types with their methods to classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import type { Span } from '../tree.js';
 import { isAcquireCall } from './contexts.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';

@@ -1,6 +1,6 @@
 /** Go durations, zero values, struct literals and channels. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest, field, childrenOf } from '../syntax.js';
 import { isProjectType } from './function.js';
 import type { Tree } from '../tree.js';

@@ -1,6 +1,6 @@
 /** Lowers assertion helpers (Spring, Guava, Commons, Hutool and look-alikes) to `throw`. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import type { JavaFile } from './file.js';

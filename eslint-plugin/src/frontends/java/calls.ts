@@ -1,6 +1,6 @@
 /** Lowers Java calls: Redis commands first, then modelled methods, then ordinary calls. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { lowerOptions, lowerCommand } from './commands.js';

@@ -1,6 +1,6 @@
 /** Lowers Java classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import type { Span } from '../tree.js';
 import { applyTransactional } from './database.js';
 import { lowerExpression } from './expressions.js';

@@ -1,6 +1,6 @@
 /** Spring's declarative and programmatic database transactions. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { callInTransaction, inTransaction } from '../database.js';
 import { argumentsOf, childrenOf, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';

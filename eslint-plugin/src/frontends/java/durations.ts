@@ -1,6 +1,6 @@
 /** Converts Java durations to milliseconds. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerExpression } from './expressions.js';
 import type { JavaFile } from './file.js';
 

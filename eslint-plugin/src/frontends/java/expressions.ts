@@ -1,6 +1,6 @@
 /** Lowers Java expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';
 import { SCRIPT_CONSTRUCTOR, OPTION_WORDS, OPTIONS } from './clients.js';

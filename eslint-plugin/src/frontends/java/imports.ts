@@ -1,6 +1,6 @@
 /** Resolves the project classes that a Java file references. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { foldersAbove, join } from '../../project/files.js';
+import { foldersAbove, join } from '../../workspace/files.js';
 import { listNeighbours, type SourceLocation } from '../files.js';
 import { CLASSES } from './file.js';
 import { field, childrenOf } from '../syntax.js';

@@ -1,6 +1,6 @@
 /** Models of Java's standard library and of common utilities. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerContainerCall } from './containers.js';
 import { lowerExpression } from './expressions.js';
 import { type JavaFile } from './file.js';

@@ -1,6 +1,6 @@
 /** Maps Redisson locks to the engine's lock library table. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';

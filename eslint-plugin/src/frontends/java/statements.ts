@@ -1,6 +1,6 @@
 /** Lowers Java statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerCatchClauses } from '../catch-clauses.js';
 import { lowerAssertion } from './assertions.js';
 import { lowerExpression } from './expressions.js';

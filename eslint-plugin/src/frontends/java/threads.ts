@@ -1,6 +1,6 @@
 /** Lowers the start of a lambda, or of a project's `Thread` or `Runnable` class, to a call that is not awaited. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';

@@ -1,6 +1,6 @@
 /** Lowers Python calls: Redis commands first, then modelled functions, then ordinary calls. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';

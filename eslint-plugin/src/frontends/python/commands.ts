@@ -1,6 +1,6 @@
 /** Lowers client calls to the Redis commands that they send. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest, field, childrenOf } from '../syntax.js';
 import {
   AWAITED,

@@ -1,6 +1,6 @@
 /** Lowers `with` statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { field, childrenOf } from '../syntax.js';
 import { applyAtomic, startsTransaction } from './database.js';
 import { lowerExpression, lowerTarget } from './expressions.js';

@@ -1,6 +1,6 @@
 /** Database transactions of Django and SQLAlchemy. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { inTransaction } from '../database.js';
 import type { Tree } from '../tree.js';
 

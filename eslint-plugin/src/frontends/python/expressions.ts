@@ -1,6 +1,6 @@
 /** Lowers Python expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { field, childrenOf } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';

@@ -1,7 +1,7 @@
 /** Resolves and lowers Python imports. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
-import { foldersAbove } from '../../project/files.js';
+import type { Node } from '../../support/types.js';
+import { foldersAbove } from '../../workspace/files.js';
 import { cacheByText, type SourceLocation } from '../files.js';
 import type { Tree } from '../tree.js';
 import { field } from '../syntax.js';

@@ -1,6 +1,6 @@
 /** Models of Python's standard library and of common packages. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 import { isQuery } from './database.js';
 import { lowerExpression } from './expressions.js';

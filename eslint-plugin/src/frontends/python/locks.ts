@@ -1,6 +1,6 @@
 /** Maps redis-py's `client.lock(name, timeout=8)` to the engine's lock library table. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { OTHER_LOCKS, REDIS_NAME } from './clients.js';

@@ -1,6 +1,6 @@
 /** Lowers Python statements. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { lowerCatchClauses, type CatchClause } from '../catch-clauses.js';
 import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
 import { syntaxErrorAt } from '../syntax-errors.js';

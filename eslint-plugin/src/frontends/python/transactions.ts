@@ -1,6 +1,6 @@
 /** Lowers redis-py pipelines, which are transactions by default and can watch keys. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { field } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';

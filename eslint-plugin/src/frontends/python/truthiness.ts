@@ -1,6 +1,6 @@
 /** Python truthiness, where it differs from JavaScript's. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { Node } from '../../types.js';
+import type { Node } from '../../support/types.js';
 import { closest, field, childrenOf } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { lastName, lastValueOf, type PythonFile } from './file.js';

@@ -1,0 +1,55 @@
+/** Applies fixes in memory, one at a time, so that each is planned and verified on the result of those before it. */
+import type { Rewrite } from '../fixes/result.js';
+import type { FileSummary, Finding } from '../project/records.js';
+
+/** A fix may uncover another finding. The bound ends two fixes that undo each other. */
+const MAX_FIXES_PER_FINDING = 4;
+
+export interface FileToFix {
+  readonly path: string;
+  /** Also fixes a generated file. */
+  readonly explicit: boolean;
+}
+
+/** Plans the fix to apply to a finding; null leaves it. */
+export type ChooseFix = (finding: Finding, summary: FileSummary) => Promise<Rewrite | null>;
+
+export interface AppliedRewrite {
+  readonly finding: Finding;
+  readonly fix: Rewrite;
+}
+
+/** Repeats while fixes apply, because a fix in one file can unblock one in an earlier file. */
+export async function* applyFixes(
+  project: {
+    summarize: (file: FileToFix) => Promise<FileSummary>;
+    setText: (path: string, text: string) => void;
+  },
+  files: readonly FileToFix[],
+  choose: ChooseFix,
+): AsyncGenerator<AppliedRewrite> {
+  const budgets = new Map<FileToFix, number>();
+  const findNext = async (file: FileToFix): Promise<AppliedRewrite | null> => {
+    const summary = await project.summarize(file);
+    const budget = budgets.get(file) ?? summary.findings.length * MAX_FIXES_PER_FINDING;
+    for (const finding of budget > 0 ? summary.findings : []) {
+      const fix = await choose(finding, summary);
+      if (!fix) continue;
+      budgets.set(file, budget - 1);
+      return { finding, fix };
+    }
+    return null;
+  };
+  // The files that have had nothing to fix since the last change.
+  const settled = new Set<FileToFix>();
+  while (settled.size < files.length)
+    for (const file of files) {
+      if (settled.has(file)) continue;
+      for (let next = await findNext(file); next; next = await findNext(file)) {
+        for (const { path, after } of next.fix.files) project.setText(path, after);
+        settled.clear();
+        yield next;
+      }
+      settled.add(file);
+    }
+}

@@ -1,0 +1,43 @@
+/** `eslint-plugin-lockproof/project`: the project model for command lines and editors. It needs neither ESLint nor TypeScript. */
+import { pageOf } from '../support/page.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import type { Program } from '../support/types.js';
+import { javascriptFrontend, parseFile } from '../frontends/parse/index.js';
+import { parseJavaScript } from '../frontends/parse/javascript.js';
+import { Project, type ProjectOptions } from './project.js';
+
+export type { Preset } from '../rules/define-rule.js';
+export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
+export { annotationFor, type Annotation } from '../semantic/annotations.js';
+export { CONFIG_FILE } from '../workspace/config.js';
+export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
+export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.js';
+export { CancelledError, ConfigError, ParseError } from '../workspace/errors.js';
+export { foldersAbove } from '../workspace/files.js';
+export {
+  languageOfFile,
+  LANGUAGES,
+  needsFrontend,
+  type FrontendId,
+  type LanguageId,
+} from '../workspace/languages.js';
+export { MAX_FILE_BYTES } from '../project/model.js';
+export type { HostConfig, Project, ProjectOptions, RequestOptions } from './project.js';
+export type * from '../project/records.js';
+export { isAdvisory, isAssumption } from '../project/texts.js';
+export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
+export { pageOf };
+
+export const createProject = (options: ProjectOptions): Project => new Project(options);
+
+/** Parses JavaScript or TypeScript to ESTree with parents, comments and tokens. @throws ParseError */
+export const parse = (path: string, text: string): Program =>
+  parseFile(javascriptFrontend(parseJavaScript), path, text).sourceCode.ast;
+
+/** By name, without the prefix. */
+export const RULES = Object.fromEntries(
+  RULE_DEFINITIONS.map(({ name, description, preset, level, fix }) => [
+    name,
+    { description, preset, level: level ?? ('error' as const), fix, url: pageOf(name, 'en') },
+  ]),
+);

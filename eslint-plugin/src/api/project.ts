@@ -1,0 +1,260 @@
+/** The project model for hosts other than ESLint. Requests are asynchronous only because frontends load on demand. */
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Preset } from '../rules/define-rule.js';
+import { fixedRace, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
+import type { Declined, Fix } from '../fixes/result.js';
+import { REASONS } from '../fixes/texts.js';
+import { groupBy } from '../support/groups.js';
+import installFolder from '../install-folder.cjs';
+import { once } from '../support/once.js';
+import { presetRules, presetSettings } from '../rules/presets.js';
+import type { LockRace } from '../locks/race-diagram.js';
+import { readSettings, type LockproofSettings } from '../workspace/settings.js';
+import type { Text } from '../support/text.js';
+import type { RuleEntries } from '../workspace/config.js';
+import { respectDisableComments } from '../rules/disabled-code.js';
+import type { FileContent } from '../workspace/encoding.js';
+import { attempt, CancelledError, Interruption } from '../workspace/errors.js';
+import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
+import { joinLock, omitHelpers } from '../project/join.js';
+import { languageOfFile, needsFrontend, type FrontendId, type LanguageId } from '../workspace/languages.js';
+import { ProjectModel } from '../project/model.js';
+import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from '../frontends/parse/index.js';
+import { parseJavaScript } from '../frontends/parse/javascript.js';
+import type { FileSummary, Finding, Lock } from '../project/records.js';
+import { listReports, summarizeFile, type SummaryRequest } from './summarize.js';
+import { Workspace } from '../workspace/workspace.js';
+
+/** The part of a host's own configuration that applies to one file. */
+export interface HostConfig {
+  /** In the format of `settings.lockproof`. Each key overrides that of `lockproof.config.json`. */
+  readonly settings?: Readonly<Record<string, unknown>> | undefined;
+  readonly rules?: RuleEntries | undefined;
+}
+
+export interface ProjectOptions {
+  readonly root: string;
+  /** An editor's workspace folders. They count as one project: every search covers all of them, and their repositories. */
+  readonly folders?: readonly string[] | undefined;
+  /** Overrides the preset of `lockproof.config.json`. */
+  readonly preset?: Preset | undefined;
+  readonly language?: keyof Text | undefined;
+  /** Asked for every file, because settings widen the prefilter. Create a new project when its answers change. */
+  readonly configFor?: ((path: string) => HostConfig | undefined) | undefined;
+  /** Replaces oxc for JavaScript and TypeScript. */
+  readonly parser?: Parse;
+  /** Returns the result of `loadGo`, `loadJava` or `loadPython`, for hosts that bundle the grammars. */
+  readonly loadFrontend?: (language: FrontendId) => Promise<object>;
+  /** Polls the disk for changes at this interval. Without it, the host reports them by `invalidate`. */
+  readonly revalidateMs?: number;
+}
+
+export interface RequestOptions {
+  /** Polled during the analysis; true rejects the request with a `CancelledError`. */
+  readonly isCancelled?: (() => boolean) | undefined;
+}
+
+type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
+
+const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
+  groupBy(reports, ({ report }) => report.range[0]),
+);
+
+function declineFix({ path }: FindingId, error?: Error): Declined {
+  const reason = languageOfFile(path) === 'lua' ? 'callersToken' : 'largerEdit';
+  const message = error
+    ? { en: `planning the fix failed (${error.message})`, zh: `生成修复时出错（${error.message}）` }
+    : REASONS[reason];
+  return { kind: 'declined', reason, message, blockedAt: null };
+}
+
+class FrontendNeeded extends Interruption {
+  readonly language: FrontendId;
+
+  constructor(language: FrontendId) {
+    super(language);
+    this.language = language;
+  }
+}
+
+async function loadPackagedFrontend(language: FrontendId): Promise<object> {
+  const { href } = pathToFileURL(join(installFolder.path, `${language}.js`));
+  return ((await import(href)) as { default: object }).default;
+}
+
+/** Paths are absolute. Every request may reject with a `ConfigError`. */
+export class Project {
+  private readonly options: ProjectOptions;
+  private readonly workspace: Workspace;
+  private readonly model: ProjectModel;
+  private readonly frontends = new Map<FrontendId, Frontend>();
+  private lastPath: string | undefined;
+  private request: RequestOptions = {};
+
+  constructor(options: ProjectOptions) {
+    this.options = options;
+    this.workspace = new Workspace(resolve(options.root), options.folders);
+    this.model = new ProjectModel(this.workspace, {
+      frontendFor: (language) => this.frontendFor(language),
+      settingsFor: (path) => this.settingsFor(path),
+      checkCancelled: () => {
+        if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');
+      },
+    });
+  }
+
+  /** Returns the same object until the file or a dependency changes. `explicit` also analyses a generated file. */
+  summarize(
+    path: string,
+    options: RequestOptions & { readonly explicit?: boolean } = {},
+  ): Promise<FileSummary> {
+    return this.run(path, options, () => summarizeFile(this.requestFor(path, options.explicit)));
+  }
+
+  /** The locks that the summarized files take part in, with their uses and findings in all other files. */
+  async locks(summaries: Iterable<FileSummary>, options: RequestOptions = {}): Promise<Lock[]> {
+    const byPath = new Map(Array.from(summaries, (summary) => [summary.path, summary]));
+    const summaryOf = (path: string): FileSummary => byPath.get(path) ?? summarizeFile(this.requestFor(path));
+    const fragments = [...byPath.keys()].sort().flatMap((path) => summaryOf(path).locks);
+    const locks: Lock[] = [];
+    for (const group of groupBy(fragments, ({ id }) => id).values()) {
+      const lock = await this.run(group[0].uses[0]?.path, options, () =>
+        joinLock(this.model, group, summaryOf),
+      );
+      if (lock) locks.push(lock);
+    }
+    return omitHelpers(locks);
+  }
+
+  /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
+  async planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
+    const fix = await this.plan(finding, options, (request) =>
+      respectDisableComments(request.file, planFix(request, options)),
+    );
+    return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
+  }
+
+  /** The best fix, then its alternatives. */
+  async planFixes(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<readonly Fix[]> {
+    const fixes = await this.plan(finding, options, (request) =>
+      planFixes(request, options).map((fix) => respectDisableComments(request.file, fix)),
+    );
+    return !fixes || fixes instanceof Error ? [declineFix(finding, fixes)] : fixes;
+  }
+
+  /** Yields each chosen fix after it has been laid over its files, as by `setText`. */
+  applyFixes(
+    files: readonly FileToFix[],
+    { choose, ...options }: RequestOptions & { readonly choose: ChooseFix },
+  ): AsyncGenerator<AppliedRewrite> {
+    const summarize = ({ path, explicit }: FileToFix) => this.summarize(path, { ...options, explicit });
+    return applyFixes({ summarize, setText: this.setText.bind(this) }, files, choose);
+  }
+
+  /** The steps of the finding's race after its best fix. */
+  async fixedRace(finding: FindingId, options: RequestOptions = {}): Promise<LockRace['steps'] | null> {
+    const steps = await this.plan(finding, options, fixedRace);
+    return !steps || steps instanceof Error ? null : steps;
+  }
+
+  /** Overlays a file with unsaved text; null returns to the text on disk. */
+  setText(path: string, text: string | null): void {
+    this.workspace.store.setText(path, text);
+  }
+
+  /** Reports that a file was created, changed or deleted on disk. Without a path, everything is compared again. */
+  invalidate(path?: string): void {
+    this.workspace.invalidate(path);
+  }
+
+  read(path: string): FileContent | null {
+    const content = this.workspace.store.read(path);
+    return 'text' in content ? content : null;
+  }
+
+  /** The language of the messages for a file. */
+  languageFor(path: string): keyof Text {
+    return this.settingsFor(path).language;
+  }
+
+  isExcluded(path: string): boolean {
+    return this.workspace.configOf(path).excludes(path);
+  }
+
+  private plan<T>(
+    { path, messageId, range }: FindingId,
+    options: RequestOptions,
+    compute: (request: FixRequest) => T,
+  ): Promise<T | Error | undefined> {
+    return this.run(path, options, () =>
+      attempt(() => {
+        const file = this.model.open(path);
+        if (!file) return undefined;
+        const found = indexByOffset(listReports(this.requestFor(path), file))
+          .get(range[0])
+          ?.find(({ report, isDisabled }) => !isDisabled && report.messageId === messageId);
+        return found && compute({ ...found.report, file });
+      }),
+    );
+  }
+
+  /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */
+  private async run<T>(path: string | undefined, options: RequestOptions, compute: () => T): Promise<T> {
+    for (;;) {
+      try {
+        this.request = options;
+        this.workspace.poll(this.options.revalidateMs ?? Infinity);
+        // Consecutive requests on one file share its analysis, even if that alone fills the caches.
+        if (path !== this.lastPath) this.model.trim();
+        this.lastPath = path;
+        this.model.checkCancelled();
+        return compute();
+      } catch (error) {
+        if (!(error instanceof FrontendNeeded)) throw error;
+        this.frontends.set(error.language, await this.loadFrontend(error.language));
+      }
+    }
+  }
+
+  /** A frontend that cannot be loaded fails the files of its language, and no others. */
+  private async loadFrontend(language: FrontendId): Promise<Frontend> {
+    const { loadFrontend = loadPackagedFrontend } = this.options;
+    try {
+      return languageFrontend(await loadFrontend(language), this.workspace.store);
+    } catch (error) {
+      return javascriptFrontend(() => {
+        throw error;
+      });
+    }
+  }
+
+  private frontendFor(language: LanguageId | null): Frontend {
+    if (!needsFrontend(language)) return javascriptFrontend(this.options.parser ?? parseJavaScript);
+    const frontend = this.frontends.get(language);
+    if (!frontend) throw new FrontendNeeded(language);
+    return frontend;
+  }
+
+  private settingsFor(path: string): LockproofSettings {
+    const config = this.workspace.configOf(path);
+    const { preset = config.preset, language, configFor } = this.options;
+    const settings = readSettings({
+      ...presetSettings(preset),
+      ...config.settings,
+      ...configFor?.(path)?.settings,
+    });
+    return language ? { ...settings, language } : settings;
+  }
+
+  private requestFor(path: string, explicit = false): SummaryRequest {
+    const rules = (): RuleEntries[] => {
+      const config = this.workspace.configOf(path);
+      const { preset = config.preset, configFor } = this.options;
+      const hosted = configFor?.(path)?.rules ?? {};
+      // The host's entry is complete, so a preset's options must not show through it.
+      return [{ ...presetRules(preset), ...hosted }, config.rules, hosted];
+    };
+    return { model: this.model, path, explicit, rules };
+  }
+}

@@ -1,0 +1,231 @@
+/** Runs the rules on one file without ESLint, and gives the file its outcome. */
+import {
+  meetsConfidence,
+  runLuaRule,
+  runRule,
+  type Message,
+  type Report,
+  type RuleDefinition,
+  type RuleOptions,
+} from '../rules/define-rule.js';
+import { groupBy } from '../support/groups.js';
+import { outlineOf } from '../locks/outline.js';
+import { raceOf } from '../locks/race.js';
+import { luaLanguage } from '../frontends/lua/language.js';
+import type { OpenFile } from '../project/open-file.js';
+import { RULE_PREFIX } from '../rules/presets.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { fill, inLanguage, type Text } from '../support/text.js';
+import { listAssumptions } from '../project/assumptions.js';
+import { resolveRule, type RuleEntries } from '../workspace/config.js';
+import { findReferences } from '../project/cross-check.js';
+import { readDirectives, type Comment } from '../rules/directives.js';
+import { attempt } from '../workspace/errors.js';
+import {
+  compareLocations,
+  describeLock,
+  idOfLock,
+  listAnnotationGaps,
+  listEngineGaps,
+} from '../project/fragments.js';
+import { isGenerated } from '../workspace/generated.js';
+import { languageOfFile } from '../workspace/languages.js';
+import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
+import { LineMap } from '../frontends/parse/lines.js';
+import type { FailureReason, FileSummary, Finding, SkipReason } from '../project/records.js';
+import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/texts.js';
+
+export interface SummaryRequest {
+  readonly model: ProjectModel;
+  readonly path: string;
+  /** The layers of rule configuration, weakest first. */
+  readonly rules: () => readonly RuleEntries[];
+  readonly explicit: boolean;
+}
+
+type Result = Omit<FileSummary, 'dependencies' | 'path'>;
+
+const CLEAN: Result = {
+  outcome: { status: 'analysed' },
+  findings: [],
+  suppressed: [],
+  locks: [],
+  gaps: [],
+  references: [],
+};
+const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
+
+export function summarizeFile(request: SummaryRequest): FileSummary {
+  const { model, path, explicit } = request;
+  return model.derive(explicit ? 'explicitSummary' : 'summary', path, (reads) => {
+    const result = attempt(() => analyzeFile(request));
+    return {
+      path,
+      ...(result instanceof Error ? fail(request, 'internal', result.message) : result),
+      dependencies: [...reads].filter(
+        (input) => input !== path && !input.startsWith('<') && languageOfFile(input),
+      ),
+    };
+  });
+}
+
+function analyzeFile(request: SummaryRequest): Result {
+  const { model, path, explicit } = request;
+  const { workspace } = model;
+  if (workspace.configOf(path).excludes(path)) return skip(request, 'excluded');
+  const content = workspace.store.read(path);
+  const isSkippedTest = (): boolean => workspace.isTest(path) && !model.settingsFor(path).tests;
+  if ('failure' in content) {
+    if (isSkippedTest()) return skip(request, 'test');
+    return fail(request, content.failure, content.failure === 'tooLarge' ? MAX_MEGABYTES : content.detail);
+  }
+  const { text } = content;
+  const language = languageOfFile(path, text);
+  if (language === null) return skip(request, 'unsupported');
+  if (language !== 'lua' && isSkippedTest()) return skip(request, 'test');
+  if (!model.mayContainLock(path)) return CLEAN;
+  if (!explicit && isGenerated(path, text)) return skip(request, 'generated');
+  if (text.length > MAX_FILE_BYTES) return fail(request, 'tooLarge', MAX_MEGABYTES);
+  if (language === 'lua') return analyzeLua(request, text);
+  const file = model.open(path);
+  if (file) return analyzeCode(request, file);
+  const { message, lineNumber, mayBeValid } = model.parse(path) as Error & {
+    lineNumber?: number | null;
+    mayBeValid?: true;
+  };
+  if (mayBeValid) {
+    const message = UNKNOWN_SYNTAX[languageFor(request)];
+    return {
+      ...CLEAN,
+      outcome: { status: 'partial', reason: 'unknownSyntax', message, line: lineNumber ?? null },
+    };
+  }
+  return fail(request, lineNumber === undefined ? 'internal' : 'syntax', message, lineNumber);
+}
+
+const languageFor = ({ model, path }: SummaryRequest): keyof Text => model.settingsFor(path).language;
+
+const skip = (request: SummaryRequest, reason: SkipReason): Result => ({
+  ...CLEAN,
+  outcome: { status: 'skipped', reason, message: OUTCOMES[reason][languageFor(request)], line: null },
+});
+
+const fail = (
+  request: SummaryRequest,
+  reason: FailureReason,
+  detail: string,
+  line: number | null = null,
+): Result => ({
+  ...CLEAN,
+  outcome: {
+    status: 'failed',
+    reason,
+    message: fill(OUTCOMES[reason][languageFor(request)], { detail }),
+    line,
+  },
+});
+
+function analyzeLua(request: SummaryRequest, text: string): Result {
+  const parsed = luaLanguage.parse({ body: text });
+  if (!parsed.ok) return fail(request, 'syntax', parsed.errors[0]?.message ?? '', parsed.errors[0]?.line);
+  const reported = runRules(request, text, parsed.ast.comments, (rule) =>
+    runLuaRule(rule, text, request.path),
+  );
+  return { ...CLEAN, findings: reported.flatMap(({ finding, isDisabled }) => (isDisabled ? [] : finding)) };
+}
+
+function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
+  const reported = listReports(request, file);
+  const withheld = groupBy(
+    reported.filter(({ report, isDisabled }) => !isDisabled && !meetsConfidence(report, file)),
+    ({ report }) => report.lock,
+  );
+  const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
+    const fragment = describeLock(file, lock);
+    const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
+      createGap('unconfirmed', finding, file.settings.language),
+    );
+    return { ...fragment, gaps: [...fragment.gaps, ...doubts, ...listAssumptions(file, lock)] };
+  });
+  const select = (isDisabled: boolean): Finding[] =>
+    reported
+      .filter((each) => each.isDisabled === isDisabled && meetsConfidence(each.report, file))
+      .map((each) => attachLock(file, each));
+  const unfinished = [
+    ...listEngineGaps(file),
+    ...listAnnotationGaps(file).map((gap) => ({ lock: null, gap })),
+  ];
+  const first = unfinished[0]?.gap;
+  return {
+    outcome: first
+      ? { status: 'partial', reason: first.kind, message: first.message, line: first.line }
+      : CLEAN.outcome,
+    findings: select(false),
+    suppressed: select(true),
+    locks,
+    references: [...new Set(locks.flatMap(({ keyPattern }) => keyPattern ?? []))].map((pattern) => [
+      pattern,
+      findReferences(request.model, file.path, pattern),
+    ]),
+    gaps: unfinished.flatMap(({ lock, gap }) => (lock ? [] : gap)),
+  };
+}
+
+function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
+  const lock = report.lock ?? file.locks().at(report.node);
+  if (!lock) return { ...finding, race: report.race ?? null };
+  const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
+  return { ...finding, lockId: idOfLock(file, lock), outline: outlineOf(lock), race };
+}
+
+interface Reported<Kind extends Message> {
+  readonly report: Kind;
+  readonly finding: Finding;
+  /** True if a comment disables the finding. */
+  readonly isDisabled: boolean;
+}
+
+const reportsByFile = new WeakMap<OpenFile, Reported<Report>[]>();
+
+/** The findings of a file, each with the live report that a fix is planned from. */
+export function listReports(request: SummaryRequest, file: OpenFile): Reported<Report>[] {
+  const { text, ast } = file.facts().sourceCode;
+  const reported =
+    reportsByFile.get(file) ??
+    runRules(request, text, ast.comments, (rule, options) => runRule(rule, file, options));
+  reportsByFile.set(file, reported);
+  return reported;
+}
+
+function runRules<Kind extends Message>(
+  request: SummaryRequest,
+  text: string,
+  comments: readonly Comment[],
+  run: (rule: RuleDefinition, options: RuleOptions) => Kind[],
+): Reported<Kind>[] {
+  const { model, path } = request;
+  const language = languageFor(request);
+  const lines = new LineMap(text);
+  const directives = readDirectives(text, comments);
+  const layers = [...request.rules(), directives.rules];
+  return RULE_DEFINITIONS.flatMap((rule) => {
+    const { severity = 'off', options } = resolveRule(rule, layers);
+    // The configuration file has the last word on what a rule can also obey under ESLint.
+    const configured = resolveRule(rule, [model.workspace.configOf(path).rules]);
+    if (severity === 'off' || configured.severity === 'off') return [];
+    return run(rule, { ...options, ...configured.options }).map((report) => ({
+      report,
+      finding: {
+        ...lines.locate(path, report.range),
+        rule: RULE_PREFIX + rule.name,
+        messageId: report.messageId,
+        severity,
+        message: fill(rule.messages[report.messageId]?.[language] ?? '', inLanguage(report.data, language)),
+        lockId: null,
+        outline: null,
+        race: null,
+      },
+      isDisabled: directives.isDisabled(rule.name, report.range),
+    }));
+  }).sort((a, b) => compareLocations(a.finding, b.finding));
+}

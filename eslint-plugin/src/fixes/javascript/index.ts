@@ -1,0 +1,165 @@
+/** Which fixes JavaScript and TypeScript have for each message. */
+import type { Finding } from 'lockproof-engine';
+import type { LockCall, Lock } from '../../locks/index.js';
+import { unguardedEffects } from '../../locks/scripts.js';
+import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
+import { attempt, Obstacle, type Candidate } from '../plan/draft.js';
+import type { FixRequest } from '../request.js';
+import { fileOf, openWorkspace } from '../../semantic/sources.js';
+import { mergeCheckIntoSet } from './local/check-then-set.js';
+import { acquireBeforeTry, awaitWork, removeDelete, throwWhenBusy } from './local/control-flow.js';
+import { addExpiry, mergeExpiry } from './local/expiry.js';
+import {
+  checkLeaseInLoop,
+  rethrowLoss,
+  stopRenewal,
+  throwWhenLost,
+  warnWhenLost,
+} from './local/lease-loss.js';
+import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
+import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
+import { fixOwnership, swapInRuntime } from './lock/index.js';
+import { ORDERING_FIXERS } from './ordering/index.js';
+
+/** Messages whose fix rewrites the whole lock. */
+const OWNERSHIP = new Set([
+  'blindDelete',
+  'blindRenew',
+  'businessValue',
+  'compareInClient',
+  'compareThenRenew',
+  'fixedValue',
+  'releaseWithoutAcquire',
+  'sharedToken',
+  'unguardedScript',
+  'weakToken',
+]);
+
+/** An engine finding with the calls that it is about. */
+interface Located {
+  readonly act: LockCall;
+  readonly other: LockCall | null;
+  readonly lock: Lock;
+  readonly finding: Finding;
+}
+
+type Fixers<Input> = Readonly<Record<string, (input: Input) => Candidate>>;
+
+const askAboutBusy = (): Obstacle => new Obstacle('whenBusy');
+const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
+const moveAcquire = ({ lock, act }: Located): Candidate =>
+  (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
+
+const isEverReleased = (lock: Lock, { call }: LockCall): boolean =>
+  fileOf(call)
+    .recordOf(lock)
+    .uses.some(({ role }) => role === 'release');
+
+const fixExpiry = ({ act, other }: Located): Candidate =>
+  other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
+
+const FROM_TRACE: Fixers<Located> = {
+  cannotFail: askAboutBusy,
+  checkThenSet: ({ act, other }) => other && mergeCheckIntoSet(act, other),
+  deafLoop: ({ act, finding }) => checkLeaseInLoop(act.call, finding.keyState.acquire.library),
+  deleteAfterLost: ({ act }) => removeDelete(act),
+  droppedRenewal: ({ act }) => throwWhenLost(act.call),
+  endlessRenewal: ({ act, lock }) => stopRenewal(act.call, lock.releases),
+  handWritten: ({ lock }) => swapInRuntime(lock, 'useLease'),
+  invertedReply: askAboutBusy,
+  missingExpiry: fixExpiry,
+  missingMethod: ({ act, finding }) => renameMethod(act.call, finding.keyState.acquire.library ?? ''),
+  nonAtomicExpiry: fixExpiry,
+  outdatedLock: ({ act, other }) => keepExtendedLock((other ?? act).call),
+  releaseOfNothing: moveAcquire,
+  releaseWithoutAcquire: moveAcquire,
+  setWithoutNx: ({ act }) => addNx(act) ?? askAboutBusy(),
+  swallowedLoss: ({ act }) => rethrowLoss(act.call),
+  // A lock that only expires is still held by the same worker's previous call.
+  uncheckedAcquire: ({ act, lock }) =>
+    (isEverReleased(lock, act) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
+  uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
+};
+
+const FROM_SYNTAX: Fixers<FixRequest> = {
+  ...ORDERING_FIXERS,
+  earlyRelease: ({ node }) => awaitWork(node),
+  loggedToken: ({ node }) => hashLoggedToken(node),
+  onlyFirstKey({ file, node }) {
+    const command = file.facts().commandOf.get(node);
+    return command ? passKeysAsArray(command) : null;
+  },
+  otherDialect({ file, node }) {
+    const command = file.facts().commandOf.get(node);
+    const mismatch = command && mismatchOf(file.facts().sourceCode, file.path, command, file.locks());
+    return mismatch ? respellOptions(command, mismatch) : null;
+  },
+  otherScriptKeys({ file, node }) {
+    const command = file.facts().commandOf.get(node);
+    const library = command && foreignScriptCall(file.facts().sourceCode, file.path, command, file.locks());
+    return library ? respellScriptKeys(command, library) : null;
+  },
+  tooLong: askAboutTtl,
+  tooShort: askAboutTtl,
+  unguardedWrite: () => new Obstacle('yourData'),
+};
+
+/** Lazily, best first. */
+export function* listCandidates(request: FixRequest): Generator<Candidate> {
+  const { file, messageId, node, lock } = request;
+  openWorkspace(file);
+  const located = locate(request);
+  if (lock && OWNERSHIP.has(messageId)) {
+    const script =
+      messageId === 'unguardedScript'
+        ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
+        : null;
+    const read = messageId.startsWith('compare') ? located?.other?.call : undefined;
+    for (const candidate of fixOwnership(lock, script?.command.call ?? node, read))
+      yield keepComments(request, candidate);
+  }
+  yield keepComments(
+    request,
+    attempt(() => FROM_SYNTAX[messageId]?.(request) ?? (located && FROM_TRACE[messageId]?.(located)) ?? null),
+  );
+}
+
+/** Offered beside the fix. Call it after `listCandidates`, whose workspace it uses. */
+export function listAlternatives(request: FixRequest): Candidate[] {
+  const { lock, messageId } = request;
+  return lock && (OWNERSHIP.has(messageId) || messageId === 'handWritten')
+    ? [
+        keepComments(
+          request,
+          attempt(() => swapInRuntime(lock, 'useWithLock')),
+        ),
+      ]
+    : [];
+}
+
+const locate = ({ file, messageId, node, finding }: FixRequest): Located | undefined =>
+  file
+    .locks()
+    .findingsOf(messageId as Finding['defect'])
+    .find((one) => (finding ? one.finding === finding : one.act.call === node));
+
+/** Rejects a draft that would drop a comment, other than the doc comment of a declaration that it removes. */
+function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
+  if (!candidate || candidate instanceof Obstacle) return candidate;
+  for (const {
+    path = file.path,
+    range: [start, end],
+  } of candidate.edits) {
+    const comments =
+      (path === file.path ? file : file.project.open(path))?.facts().sourceCode.getAllComments() ?? [];
+    const dropped = comments.find(
+      ({ range, value }) =>
+        start <= range[0] &&
+        range[1] <= end &&
+        !value.startsWith('*') &&
+        !candidate.edits.some(({ text }) => text.includes(value.trim())),
+    );
+    if (dropped) return new Obstacle('dropsComment', { path, range: dropped.range });
+  }
+  return candidate;
+}

@@ -1,0 +1,100 @@
+/** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
+import type { LockCall } from '../../../locks/index.js';
+import { calleeName, leaves } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { Draft } from '../../plan/draft.js';
+import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
+import { textOf } from '../../../semantic/sources.js';
+import { identifyClient } from '../lock/client.js';
+import { isPure } from '../text/dead-code.js';
+import {
+  formatCall,
+  lines,
+  operandText,
+  prepend,
+  removeStatement,
+  replace,
+  statementStartingWith,
+  statementsIn,
+} from '../text/edits.js';
+import { Names } from '../text/names.js';
+import { SPELLINGS, writeLockOptions } from './options.js';
+
+export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall): Draft | null {
+  const [read, another] = readsOfReply(check.call);
+  if (
+    !command?.receiver ||
+    !command.value ||
+    !read ||
+    another ||
+    !(check.command?.op === 'exists' || (check.command?.op === 'get' && testsPresence(read)))
+  )
+    return null;
+  const { node: test, isPositive: isBusy } = widenTest(read);
+  const [first, branch, statement] = [
+    statementStartingWith(replyNode(check.call)),
+    test.parent,
+    replyNode(call).parent,
+  ];
+  if (
+    !first ||
+    branch?.type !== 'IfStatement' ||
+    statement?.type !== 'ExpressionStatement' ||
+    statement.expression.type !== 'AwaitExpression'
+  )
+    return null;
+  const siblings = statementsIn(first.parent) ?? [];
+  const isAdjacent =
+    first === branch ||
+    (first.type === 'VariableDeclaration' &&
+      first.declarations.length === 1 &&
+      siblings[siblings.indexOf(first) + 1] === branch);
+  const free = isBusy
+    ? leaves(branch.consequent) && !branch.alternate
+      ? siblings.slice(siblings.indexOf(branch) + 1)
+      : []
+    : (statementsIn(branch.consequent) ?? []);
+  const moved = free.slice(0, free.indexOf(statement));
+  if (
+    !isAdjacent ||
+    !free.includes(statement) ||
+    !moved.every((node) => isBusy && node.type === 'VariableDeclaration' && isPure(node))
+  )
+    return null;
+  const { library, certainty } = identifyClient(command);
+  const spelling = library && certainty === 'traced' ? SPELLINGS[library] : undefined;
+  const { options, op, keys } = command;
+  const ttl =
+    op === 'setex'
+      ? { node: call.arguments[1], unit: calleeName(call)?.startsWith('p') ? 'ms' : 's' }
+      : options.ttl;
+  if (
+    !spelling ||
+    !ttl?.node ||
+    ttl.unit === 'unix' ||
+    options.hidden ||
+    options.xx ||
+    options.get ||
+    textOf(call.callee).includes('?.')
+  )
+    return null;
+  const name = new Names().declare(branch.parent, 'acquired');
+  const head = `const ${name} = await `;
+  const args = [
+    ...keys.map(textOf),
+    textOf(command.value),
+    writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
+  ];
+  const code = lines(
+    ...moved.map(textOf),
+    `${head}${formatCall(first, head, `${operandText(command.receiver)}.set`, args)};`,
+  );
+  return {
+    title: 'addNx',
+    edits: [
+      first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
+      replace(test, isBusy ? `!${name}` : name),
+      ...[...moved, statement].map((node) => removeStatement(node)),
+    ],
+  };
+}

@@ -1,0 +1,80 @@
+/** Fixes for when the work and the release run. */
+import type { LockCall } from '../../../locks/index.js';
+import { variableNamed } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { Node } from '../../../support/types.js';
+import type { Draft } from '../../plan/draft.js';
+import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { ancestorsOf, isWithin, sourceOf, textOf } from '../../../semantic/sources.js';
+import {
+  ifStatement,
+  indentOf,
+  lines,
+  prepend,
+  quote,
+  replace,
+  replaceRange,
+  replaceStatement,
+  statementsIn,
+} from '../text/edits.js';
+
+export function removeDelete({ call, command }: LockCall): Draft | null {
+  const statement = replyNode(call).parent;
+  if (statement?.type !== 'ExpressionStatement' || command?.keys.length !== 1) return null;
+  const note = '/* a 0 means that the lock was lost: it is left to its next holder */';
+  return {
+    title: 'keepLostLock',
+    edits: [replace(statement, statementsIn(statement.parent) ? note : `{ ${note} }`)],
+  };
+}
+
+export function throwWhenBusy({ call, command }: LockCall): Draft | null {
+  const reply = replyNode(call);
+  if (reply.type !== 'AwaitExpression' || reply.parent.type !== 'ExpressionStatement' || command?.options.get)
+    return null;
+  const code = ifStatement(
+    reply,
+    `!(${textOf(reply)})`,
+    `throw new Error(${quote(call, 'the lock is busy')});`,
+  );
+  return {
+    title: 'throwWhenBusy',
+    edits: [replaceStatement(reply.parent, code)],
+    caveats: [{ change: 'stopsWhenBusy' }],
+  };
+}
+
+export const awaitWork = (work: Node): Draft => ({
+  title: 'awaitWork',
+  edits: [prepend(work, 'await ')],
+  caveats: [{ change: 'holdsLonger' }],
+});
+
+/** Only where the acquire and its test are the first statements of the block. */
+export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | null {
+  const source = sourceOf(release.call);
+  const region = ancestorsOf(release.call)
+    .filter((node) => node.type === 'TryStatement')
+    .find(({ finalizer }) => finalizer && isWithin(release.call, finalizer));
+  const [first, second] = region?.block.body ?? [];
+  const last = first?.type === 'IfStatement' ? first : second;
+  if (
+    !region ||
+    !first ||
+    !isWithin(acquire.call, first) ||
+    last?.type !== 'IfStatement' ||
+    last.alternate ||
+    outcomeAt(last.consequent, acquire.call) === true
+  )
+    return null;
+  if (source.getDeclaredVariables(first).some(({ name }) => variableNamed(source, region, name))) return null;
+  const moved = source.text
+    .slice(first.range[0], last.range[1])
+    .replaceAll(`\n${indentOf(first)}`, `\n${indentOf(region)}`);
+  const next = source.getTokenAfter(last, { includeComments: true })?.range[0] ?? last.range[1];
+  return {
+    title: 'acquireFirst',
+    edits: [prepend(region, lines(moved, '')), replaceRange(first, [first.range[0], next], '')],
+    caveats: [{ change: 'leavesTry' }],
+  };
+}

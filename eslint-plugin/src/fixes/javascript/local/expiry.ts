@@ -1,0 +1,170 @@
+/** Sets the key and its TTL in one command. */
+import type { LockCall } from '../../../locks/index.js';
+import { calleeName, functionOf, unwrap } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { Node } from '../../../support/types.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import {
+  conditionsOf,
+  holderOf,
+  isCondition,
+  isEquality,
+  otherOperand,
+  readsOfReply,
+  testsOf,
+} from '../../../semantic/reply-uses.js';
+import {
+  ancestorsOf,
+  bindingOf,
+  decline,
+  isReassigned,
+  isWithin,
+  nodesIn,
+  textOf,
+} from '../../../semantic/sources.js';
+import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
+import { liftOperand } from '../lock/generic-wrappers.js';
+import { isPure } from '../text/dead-code.js';
+import {
+  operandText,
+  prepend,
+  quote,
+  removeStatement,
+  replace,
+  replaceOperand,
+  replaceRange,
+  statementsIn,
+  withParentheses,
+} from '../text/edits.js';
+import { SPELLINGS, writeLockOptions } from './options.js';
+
+export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
+  if (!command || isSentElsewhere) decline('sentElsewhere', call);
+  identifyClient(command);
+  const [fn, helper] = [functionOf(acquire.call), functionOf(call)];
+  // A helper sets the TTL of other keys too, so its call goes instead.
+  const wrappers =
+    fn && helper && fn !== helper && onlyForwards(helper, command)
+      ? nodesIn(fn)
+          .filter((node) => node.type === 'CallExpression')
+          .filter(({ callee }) => targetOf(callee) === helper)
+      : [];
+  const statement = replyNode(wrappers[0] ?? call).parent;
+  const ttl =
+    wrappers.length <= 1 && command.args.length === 1 ? liftOperand(command.args[0], wrappers) : null;
+  const method = /^(p?)expire$/i.exec(calleeName(call) ?? '');
+  if (
+    !ttl ||
+    !method ||
+    !isPure(ttl) ||
+    statement?.type !== 'ExpressionStatement' ||
+    functionOf(statement) !== fn
+  )
+    return null;
+  const isSetLater = (node: Node): boolean =>
+    !!bindingOf(node)?.references.some(
+      (use) => use.isWrite() && use.identifier.range[0] > acquire.call.range[0] && functionOf(use.identifier),
+    );
+  if (nodesIn(ttl).some(isSetLater)) decline('outOfScope', ttl);
+  // An EXPIRE under another condition than success may be skipped on purpose.
+  const tests = testsOf(acquire.call).map(({ node }) => node);
+  if (
+    [statement, ...ancestorsOf(statement)]
+      .flatMap(conditionsOf)
+      .some(([condition]) => condition.range[1] >= acquire.call.range[1] && !tests.includes(condition))
+  )
+    return null;
+  const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', textOf(ttl));
+  return draft && { ...draft, edits: [...draft.edits, removeExpire(statement, acquire.call)] };
+}
+
+/** Also removes the `if`, `else`, `try` or `finally` that held nothing else. */
+function removeExpire(statement: Node, acquire: Node): DraftEdit {
+  const siblings = statementsIn(statement.parent);
+  const branch = siblings?.length === 1 ? statement.parent : statement;
+  const owner = branch?.parent;
+  if (owner?.type === 'TryStatement' && owner.finalizer === branch && owner.handler)
+    return replaceRange(owner, [owner.handler.range[1], owner.range[1]], '');
+  if (owner?.type === 'TryStatement' && owner.block === branch)
+    return owner.finalizer ? decline('largerEdit', owner) : removeExpire(owner, acquire);
+  if (owner?.type === 'IfStatement' && owner.alternate === branch)
+    return replaceRange(owner, [owner.consequent.range[1], owner.range[1]], '');
+  if (
+    owner?.type === 'IfStatement' &&
+    !owner.alternate &&
+    !isWithin(acquire, owner) &&
+    statementsIn(owner.parent)
+  )
+    return removeStatement(owner);
+  return siblings ? removeStatement(statement) : decline('largerEdit', statement);
+}
+
+const DEFAULT_TTL_SECONDS = 600;
+
+export function addExpiry(acquire: LockCall): Draft | null {
+  const draft =
+    acquire.command?.op === 'script' ? null : setWithTtl(acquire, 'EX', String(DEFAULT_TTL_SECONDS));
+  return (
+    draft && { ...draft, title: 'setWithLimit', caveats: [...(draft.caveats ?? []), { change: 'addsTtl' }] }
+  );
+}
+
+function setWithTtl(
+  { command, call, isSentElsewhere }: LockCall,
+  unit: 'EX' | 'PX',
+  ttl: string,
+): Draft | null {
+  if (!command || isSentElsewhere) decline('sentElsewhere', call);
+  const {
+    receiver,
+    keys: [key],
+    value,
+    options,
+    op,
+  } = command;
+  const { library, certainty } = identifyClient(command);
+  // Other clients silently ignore options in a foreign spelling, which would drop NX.
+  const spelling = SPELLINGS[library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis')];
+  if (!receiver || !key || !value || !spelling || textOf(call.callee).includes('?.')) return null;
+  const written = writeLockOptions(call, spelling, unit, ttl);
+  const draft = {
+    title: 'setWithExpiry',
+    caveats: certainty === 'guessed' ? [{ change: 'unknownClient' } as const] : [],
+  } as const;
+  const [, , only, another] = call.arguments;
+  if (op === 'set')
+    return options.spelling === spelling && options.nx && !options.get && !options.hidden && only && !another
+      ? { ...draft, edits: [replace(only, written)] }
+      : null;
+  const reply = replyNode(call);
+  if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
+  const set = `${operandText(receiver)}.set(${textOf(key)}, ${textOf(value)}, ${written})`;
+  const variable = holderOf(reply);
+  const tests =
+    variable && (isReassigned(variable) || variable.identifiers[0]?.typeAnnotation)
+      ? [null]
+      : readsOfReply(call).map(adaptTest);
+  if (tests.every((edits) => edits !== null))
+    return { ...draft, edits: [replace(call, set), ...tests.flat()] };
+  return {
+    ...draft,
+    edits: [
+      replaceOperand(
+        reply,
+        repliesWithBooleans(command) ? `(await ${set}) !== null` : `(await ${set}) ? 1 : 0`,
+      ),
+    ],
+  };
+}
+
+/** SET replies `'OK'` or null where SETNX replied 1 or 0. Null if the reply is more than tested. */
+function adaptTest(read: Node): DraftEdit[] | null {
+  if (isCondition(read)) return [];
+  const other = isEquality(read.parent) ? unwrap(otherOperand(read.parent, read)) : null;
+  if (other?.type !== 'Literal' || !/^(?:[01]|true|false)$/.test(other.raw)) return null;
+  const { parent } = read;
+  if (other.value || !isEquality(parent) || parent.left !== read || !parent.operator.startsWith('='))
+    return [replace(other, other.value ? quote(read, 'OK') : 'null')];
+  return [prepend(parent, '!'), replaceRange(read, [withParentheses(read)[1], parent.range[1]], '')];
+}

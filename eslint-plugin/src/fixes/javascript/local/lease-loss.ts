@@ -1,0 +1,157 @@
+/** Fixes that make code notice a lost lease, and stop a renewal with its work. */
+import type { LockCall } from '../../../locks/index.js';
+import { functionOf, isFunction } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { CallExpression } from '../../../support/types.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { isLoop } from '../../../semantic/functions.js';
+import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
+import {
+  ancestorsOf,
+  decline,
+  isTypeScript,
+  isWithin,
+  nodesIn,
+  sourceOf,
+  textOf,
+} from '../../../semantic/sources.js';
+import { trackHeld } from '../lock/held.js';
+import { failWorkOnLoss, isOnTimer, writeLossWarning } from '../lock/loss.js';
+import { existingRef, TokenPlan } from '../lock/token.js';
+import {
+  append,
+  block,
+  ifStatement,
+  insertAfter,
+  insertAt,
+  insertBefore,
+  lines,
+  operandText,
+  prepend,
+  replaceStatement,
+  statementOf,
+  statementsIn,
+} from '../text/edits.js';
+import { Names } from '../text/names.js';
+
+/** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
+function checkReply(
+  names: Names,
+  call: CallExpression,
+  flag: string,
+  onLoss: string,
+  condition = '',
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.parent;
+  if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
+    if (!isDropped(call)) decline('largerEdit', call);
+    return [
+      append(
+        call,
+        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, `${condition}!${flag}`, onLoss))})`,
+      ),
+    ];
+  }
+  const name = names.declare(statement.parent, flag);
+  const check = ifStatement(
+    statement,
+    condition + (textOf(call.callee).includes('?.') ? `${name} === 0` : `!${name}`),
+    onLoss,
+  );
+  const hasOwnLine =
+    statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
+  return hasOwnLine
+    ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
+    : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
+}
+
+export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
+  if (command?.queued) decline('inPipeline', call);
+  if (command?.callback) decline('answersCallback', call);
+  const plan = new TokenPlan();
+  const [token] = command?.args ?? [];
+  const held =
+    (acquire && trackHeld(plan, acquire.call, call)) ??
+    (token && existingRef(token, call).isNullable ? operandText(token) : null);
+  const check = checkReply(
+    plan.names,
+    call,
+    'released',
+    writeLossWarning(call, keyNode),
+    held ? `${held} && ` : '',
+  );
+  return { title: 'warnWhenLost', edits: [...plan.edits, ...check] };
+}
+
+const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
+  title: 'stopWhenLost',
+  edits,
+  caveats: [{ change: 'stopsWhenLost' }],
+});
+
+export function throwWhenLost(renewal: CallExpression): Draft | null {
+  const names = new Names();
+  const { statement, edits, throws } = failWorkOnLoss(names, renewal) ?? decline('onTimer', renewal);
+  if (throws && replyNode(renewal).type !== 'AwaitExpression') return null;
+  if (isDropped(renewal))
+    return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', statement)]);
+  const branch = testsOf(renewal).find(({ isPositive }) => !isPositive)?.node.parent;
+  const body = branch?.type === 'IfStatement' ? statementsIn(branch.consequent) : null;
+  const [first, last] = [body?.[0], body?.at(-1)];
+  return first && last
+    ? stopWhenLost([...edits, throws ? insertAfter(last, statement) : insertBefore(first, statement)])
+    : null;
+}
+
+export function rethrowLoss(renewal: CallExpression): Draft | null {
+  if (isOnTimer(renewal)) decline('onTimer', renewal);
+  const handler = ancestorsOf(renewal)
+    .filter((node) => node.type === 'TryStatement')
+    .find((node) => node.handler && isWithin(renewal, node.block))?.handler;
+  const last = handler?.body.body.at(-1);
+  return handler?.param?.type === 'Identifier' && last && functionOf(last) === functionOf(renewal)
+    ? stopWhenLost([insertAfter(last, `throw ${handler.param.name};`)])
+    : null;
+}
+
+export function stopRenewal(
+  { parent: statement }: CallExpression,
+  releases: readonly LockCall[],
+): Draft | null {
+  const ends = releases.flatMap(({ call }) => statementOf(call) ?? []);
+  if (
+    statement.type !== 'ExpressionStatement' ||
+    ends.length < releases.length ||
+    !ends.every((end) => isWithin(end, statement.parent))
+  )
+    return null;
+  const name = new Names().declare(statement.parent, 'renewal');
+  return {
+    title: 'stopRenewal',
+    edits: [
+      prepend(statement, `const ${name} = `),
+      ...ends.map((end) => prepend(end, lines(`clearInterval(${name});`, ''))),
+    ],
+    caveats: [{ change: 'stopsRenewal' }],
+  };
+}
+
+/** Starts each round of the work's loop with a check of lockproof's lease, or of redlock's signal. */
+export function checkLeaseInLoop(call: CallExpression, library: string | null): Draft | null {
+  const work = call.arguments.at(-1);
+  if (!work || !isFunction(work)) return null;
+  const [parameter] = work.params;
+  const loop = nodesIn(work).find(
+    (node) => isLoop(node) && nodesIn(node).some(({ type }) => type === 'AwaitExpression'),
+  );
+  const body =
+    loop && nodesIn(loop).findLast((node) => node.parent === loop && node.type.endsWith('Statement'));
+  if (!body || functionOf(body) !== work || (parameter && parameter.type !== 'Identifier')) return null;
+  const name = parameter?.name ?? new Names().declare(work, library === 'lockproof' ? 'lease' : 'signal');
+  const check =
+    library === 'lockproof' ? `${name}.throwIfLost();` : `if (${name}.aborted) throw ${name}.error;`;
+  const first = statementsIn(body)?.[0] ?? body;
+  const named = parameter ? [] : [insertAt(work, sourceOf(work).text.indexOf('(', work.range[0]) + 1, name)];
+  return stopWhenLost([...named, replaceStatement(first, lines(check, textOf(first)))]);
+}

@@ -1,0 +1,50 @@
+/** Fixes for calls of lock libraries and loggers. */
+import { replacementMethod } from 'lockproof-engine';
+import { calledOn } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { mayImportRuntime, RUNTIME } from '../../manifest.js';
+import type { Draft } from '../../plan/draft.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { bindingOf, fileOf, textOf } from '../../../semantic/sources.js';
+import { prepend, replace, replaceRange } from '../text/edits.js';
+import { Names } from '../text/names.js';
+
+export function renameMethod({ callee }: CallExpression, library: string): Draft | null {
+  const method = callee.type === 'MemberExpression' ? callee.property : callee;
+  const name = replacementMethod(library, textOf(method));
+  return name ? { title: 'presentMethod', edits: [replace(method, name)], isCorrection: true } : null;
+}
+
+/** `await lock.extend(8000)` becomes `lock = await lock.extend(8000)`. */
+export function keepExtendedLock(call: CallExpression): Draft | null {
+  const lock = calledOn(call);
+  const reply = replyNode(call);
+  const [definition, another] = (lock && bindingOf(lock))?.defs ?? [];
+  if (!lock || !definition || another || reply.type !== 'AwaitExpression' || !isDropped(call)) return null;
+  const declaration: Node | null | undefined = definition.parent;
+  const isConstant = declaration?.type === 'VariableDeclaration' && declaration.kind === 'const';
+  if (isConstant && declaration.declarations.length > 1) return null;
+  const mutable = isConstant
+    ? [replaceRange(declaration, [declaration.range[0], declaration.range[0] + 'const'.length], 'let')]
+    : [];
+  return {
+    title: 'keepNewLock',
+    edits: [...mutable, prepend(reply, `${textOf(lock)} = `)],
+    caveats: [{ change: 'holdsLonger' }],
+  };
+}
+
+export function hashLoggedToken(token: Node): Draft | null {
+  if (token.type !== 'Identifier' && token.type !== 'MemberExpression') return null;
+  const names = new Names();
+  const edit = replace(token, `${names.import(token, 'hashToken', `${RUNTIME}/events`)}(${textOf(token)})`);
+  const { edits, importsRuntime } = names.finish();
+  return {
+    title: 'hashToken',
+    edits: [...edits, edit],
+    importsRuntime,
+    isCorrection: true,
+    caveats: mayImportRuntime(fileOf(token)) ? [] : [{ change: 'addsDependency' }],
+  };
+}

@@ -1,0 +1,89 @@
+/** Fixes for the options and arguments of one command. */
+import type { LockCall } from '../../../locks/index.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
+import type { Library } from '../../../semantic/libraries.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { decline, textOf } from '../../../semantic/sources.js';
+import { append, quote, replace, replaceRange } from '../text/edits.js';
+
+type Spelling = NonNullable<Mismatch['right']>;
+
+/** valkey-glide is missing, because its unit needs an import. */
+export const SPELLINGS: Readonly<Partial<Record<Library, Spelling>>> = {
+  ioredis: 'positional',
+  bun: 'positional',
+  'node-redis': 'upper',
+  upstash: 'lower',
+};
+
+export function writeLockOptions(at: Node, spelling: Spelling, unit: 'EX' | 'PX', ttl: string): string {
+  if (spelling === 'positional') return `${quote(at, unit)}, ${ttl}, ${quote(at, 'NX')}`;
+  return spelling === 'upper'
+    ? `{ NX: true, ${unit}: ${ttl} }`
+    : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`;
+}
+
+function replaceArguments(call: CallExpression, from: number, code: string): DraftEdit {
+  const [first, last] = [call.arguments[from], call.arguments.at(-1)];
+  return first && last
+    ? replaceRange(call, [first.range[0], last.range[1]], code)
+    : decline('otherCommand', call);
+}
+
+export function respellOptions(
+  { call, options: { ttl, get, xx } }: RedisCommand,
+  { right }: Mismatch,
+): Draft | null {
+  if (!right || !ttl || ttl.unit === 'unix' || get || xx) return null;
+  const [, , object] = call.arguments;
+  const keys =
+    object?.type === 'ObjectExpression' && right !== 'positional'
+      ? object.properties.map((one) => (one.type === 'Property' && !one.shorthand ? one.key : one))
+      : [];
+  // Renaming in place keeps the layout and the comments.
+  if (keys.length > 0 && keys.every((key) => /^[nep]x$/i.test(textOf(key))))
+    return {
+      title: 'otherSpelling',
+      edits: keys.map((key) =>
+        replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
+      ),
+    };
+  return {
+    title: 'otherSpelling',
+    edits: [
+      replaceArguments(
+        call,
+        2,
+        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
+      ),
+    ],
+  };
+}
+
+export function respellScriptKeys({ call, keys, args }: RedisCommand, library: Library): Draft | null {
+  const code = keys.length > 0 && SCRIPT_CALLS[library]?.(keys.map(textOf), args.map(textOf));
+  return code ? { title: 'otherSpelling', edits: [replaceArguments(call, 1, code)] } : null;
+}
+
+export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({
+  title: 'keysInArray',
+  edits: [replaceArguments(call, 0, `[${call.arguments.map(textOf).join(', ')}]`)],
+  caveats: [{ change: 'deletesAllKeys' }],
+});
+
+export function addNx({ command, library, call }: LockCall): Draft | null {
+  const spelling = library && SPELLINGS[library];
+  const last = call.arguments.at(-1);
+  if (command?.op !== 'set' || command.callback || !spelling || !last) return null;
+  const option = spelling === 'upper' ? 'NX: true' : 'nx: true';
+  const property = last.type === 'ObjectExpression' ? last.properties.at(-1) : undefined;
+  if (spelling !== 'positional' && !property && call.arguments.length > 2) return null;
+  const code = spelling === 'positional' ? quote(call, 'NX') : property ? option : `{ ${option} }`;
+  return {
+    title: 'addNx',
+    edits: [append(property ?? last, `, ${code}`)],
+    caveats: [{ change: 'stopsWhenBusy' }],
+  };
+}

@@ -1,0 +1,156 @@
+/** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
+import { calleeName, unwrap } from '../../../semantic/ast.js';
+import type { Node } from '../../../support/types.js';
+import { mayImportRuntime } from '../../manifest.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { decline, fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { formatCall, operandText, quote } from '../text/edits.js';
+import { clientText, identifyClient } from './client.js';
+import { type TokenPlan, type TokenRef } from './token.js';
+import type { Use } from './uses.js';
+import { liftOperand } from './generic-wrappers.js';
+
+export interface AtomicCall {
+  /** @param before the code in front of the call on its line */
+  readonly write: (at: Node, before: string) => string;
+  /** The property of the result that says whether it succeeded; empty if the result itself does. */
+  readonly outcome: '.released' | '';
+  /** The runtime records a lost lease by itself. */
+  readonly recordsLoss: boolean;
+  /** A condition without which there is nothing to release, or no client. */
+  readonly precondition: string | null;
+}
+
+export interface CallOptions {
+  /** True if the code depends on an error from Redis. */
+  readonly throws: boolean;
+  /** True if a renewal sets the TTL that the lock was acquired with. */
+  readonly keepsTtl: boolean;
+}
+
+const ifOwner = (command: string): string[] => [
+  "\tif redis.call('get', KEYS[1]) == ARGV[1] then",
+  `\t\treturn redis.call(${command})`,
+  '\tend',
+  '\treturn 0',
+];
+
+export function writeAtomicCall(
+  plan: TokenPlan,
+  use: Use,
+  token: TokenRef,
+  { throws, keepsTtl }: CallOptions,
+): AtomicCall {
+  const { call, command } = use;
+  const { library, certainty } = identifyClient(command);
+  if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
+  if (
+    valuesOf(use.key).some(
+      ({ node }) =>
+        node?.type === 'ArrayExpression' ||
+        (node?.type === 'CallExpression' && /^(?:map|keys|filter)$/.test(calleeName(node) ?? '')),
+    )
+  )
+    decline('severalKeys', call);
+  const [client, key] = [clientText(use), textOf(use.key)];
+  const ttl = use.role === 'renew' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
+  const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
+  const conditions = isOptional ? [client] : [];
+  // Only the runtime can tell how an unidentified client spells `eval`.
+  if (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key)) || !library) {
+    const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
+    const rest = ttl
+      ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
+      : throws
+        ? [['throws: true']]
+        : [];
+    const args = [
+      ...(token.isLease ? [] : [client.replace(/^\(([^()]*)\)$/, '$1'), key]),
+      token.text,
+      ...rest,
+    ];
+    return {
+      write: (at, before) => formatCall(at, before, callee, args),
+      outcome: ttl ? '' : '.released',
+      recordsLoss: true,
+      precondition: conditions[0] ?? null,
+    };
+  }
+  const script = ttl
+    ? plan.names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
+    : plan.names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
+  // These two clients convert arguments themselves; the others accept only strings.
+  const converts = library === 'upstash' || library === 'ioredis';
+  const values = [
+    token.isString || library === 'upstash' || (converts && !isTypeScript(call))
+      ? token.text
+      : `String(${token.text})`,
+    ...(ttl
+      ? [converts ? ttl.text : /^\d+$/.test(ttl.text) ? quote(call, ttl.text) : `String(${ttl.text})`]
+      : []),
+  ];
+  const raw = [script, quote(call, '1'), key, ...values].join(', ');
+  const forms = {
+    ioredis: ['eval', script, '1', key, ...values],
+    'node-redis': ['eval', script, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
+    upstash: ['eval', script, `[${key}]`, `[${values.join(', ')}]`],
+    glide: ['customCommand', `[${quote(call, 'EVAL')}, ${raw}]`],
+    bun: ['send', quote(call, 'EVAL'), `[${raw}]`],
+  } as const;
+  if (library === 'lockproof' || library === 'redis-mock') decline('otherClient', call);
+  const [method, ...args] = forms[library];
+  return {
+    write: (at, before) => formatCall(at, before, `${client}.${method}`, args),
+    outcome: '',
+    recordsLoss: false,
+    precondition: [...conditions, ...(token.isNullable ? [token.text] : [])].join(' && ') || null,
+  };
+}
+
+/** Clients take other keys than strings too. */
+export const suitsRuntime = (key: Node): boolean => !mayHaveType(key, 'bytes', 'number', 'object');
+
+/** The runtime refuses shorter leases. */
+const MIN_LEASE_MS = 100;
+
+interface Ttl {
+  /** An expression in milliseconds. */
+  readonly text: string;
+  readonly identity: string;
+  readonly suitsLease: boolean;
+}
+
+/** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
+export function ttlOf({
+  command: { op, options, args, call },
+  wrappers,
+}: Pick<Use, 'command' | 'wrappers'>): Ttl | null {
+  const method = /^(p?)(?:setex|expire)$/i.exec(calleeName(call) ?? '');
+  const unit = op === 'set' ? options.ttl?.unit : method && (method[1] ? 'ms' : 's');
+  const node = liftOperand(op === 'set' ? options.ttl?.node : call.arguments[1], wrappers);
+  if (!node || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
+  const identity = identityOf(evaluateString(node));
+  const ms = Number(identity) * (unit === 's' ? 1000 : 1);
+  if (ms <= 0) return null;
+  const text =
+    unit === 'ms'
+      ? (writeNumber(node) ?? textOf(node))
+      : unwrap(node).type === 'Literal'
+        ? String(ms)
+        : `${writeFactor(node)} * 1000`;
+  return {
+    text,
+    identity: Number.isNaN(ms) ? identity + unit : String(ms),
+    suitsLease: Number.isNaN(ms) ? unit === 's' && hasType(node, 'number', 'string') : ms >= MIN_LEASE_MS,
+  };
+}
+
+/** Clients take a TTL as a string too, or do without one, but TypeScript multiplies only numbers. */
+const writeNumber = (node: Node): string | null =>
+  isTypeScript(node) && !hasType(node, 'number') ? `Number(${textOf(node)})` : null;
+
+const writeFactor = (seconds: Node): string =>
+  writeNumber(seconds) ??
+  (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds));

@@ -1,0 +1,113 @@
+/** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
+import { functionOf, leaves, unwrap } from '../../../semantic/ast.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import { isLoop, resultsOf } from '../../../semantic/functions.js';
+import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
+import { ancestorsOf, isWithin, nodesIn, textOf } from '../../../semantic/sources.js';
+import { chainOf, type Site } from './pairing.js';
+
+type Condition = readonly [node: Node, isTrue: boolean];
+
+/** The condition under which a request reaches this paired release without having acquired. */
+export function findBypass(release: Site): Node | null {
+  const skips = release.partners.map(
+    (acquire) =>
+      findSkippingBranch(acquire, release) ??
+      findForcedSuccess(acquire, release) ??
+      findOverriddenRefusal(acquire, release),
+  );
+  return skips.includes(null) ? null : (skips[0] ?? null);
+}
+
+const BRANCHES = new Set(['ConditionalExpression', 'IfStatement', 'LogicalExpression']);
+
+/** As in `force || (await acquire())`. */
+function findSkippingBranch(acquire: Site, release: Site): Node | null {
+  const { call } = acquire;
+  if (outcomeAt(release.call, call) === true) return null;
+  const branches = [call, ...ancestorsOf(call)].filter(
+    (node) => BRANCHES.has(node.parent?.type ?? '') && !isWithin(release.call, node),
+  );
+  return branches.flatMap(conditionsOf).find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null;
+}
+
+/** As in a helper that has `if (force) return true` before its SET, or after a refusal. */
+function findForcedSuccess(acquire: Site, release: Site): Node | null {
+  const successes = chainOf(acquire)
+    .slice(1)
+    .flatMap(({ call }) => {
+      const fn = functionOf(call);
+      return (fn ? resultsOf(fn) : [])
+        .filter((result) => result.type === 'Literal' && result.value === true)
+        .filter((result) => result.range[1] < call.range[0] || outcomeAt(result, call) === false);
+    });
+  const conditions = successes
+    .flatMap((result) => ancestorsOf(result).filter(({ parent }) => parent?.type === 'IfStatement'))
+    .flatMap(conditionsOf);
+  return conditions.find(([node, isTrue]) => mayBeForced([node, !isTrue], acquire, release))?.[0] ?? null;
+}
+
+/** As in `if (!locked && !force) return`, `if (!locked) { if (!force) return; }` and `return locked || force`. */
+function findOverriddenRefusal(acquire: Site, release: Site): Node | null {
+  const isEnforced =
+    outcomeAt(release.call, acquire.call) === true || testsOf(acquire.call).some(endsRequest);
+  const tests = chainOf(acquire)
+    .slice(isEnforced ? 1 : 0)
+    .flatMap(({ call }) => testsOf(call));
+  const isRetry = (node: Node): boolean =>
+    release.partners.flatMap(chainOf).some(({ call }) => isWithin(call, node));
+  return (
+    tests.flatMap(listOverrides).find((node) => !isRetry(node) && !readsOnlyClient(node, acquire)) ?? null
+  );
+}
+
+function refusalBranchOf({ node: { parent }, isPositive }: Test): TSESTree.Statement | null {
+  if (parent?.type !== 'IfStatement') return null;
+  return isPositive ? parent.alternate : parent.consequent;
+}
+
+const endsRequest = (test: Test): boolean => leaves(refusalBranchOf(test));
+
+/** The conditions that decide whether a refused request goes on. Those of a loop only decide whether it tries again. */
+function listOverrides(test: Test): Node[] {
+  const { node, isPositive } = test;
+  const { parent } = node;
+  if (parent?.type === 'LogicalExpression' && parent.operator === (isPositive ? '||' : '&&')) {
+    const consumer = ancestorsOf(node).find(({ type }) => type !== 'LogicalExpression');
+    return consumer && isLoop(consumer) ? [] : [parent.left === node ? parent.right : parent.left];
+  }
+  const branch = endsRequest(test) ? null : refusalBranchOf(test);
+  return (branch ? nodesIn(branch) : []).flatMap((one) =>
+    one.type === 'IfStatement' && (leaves(one.consequent) || leaves(one.alternate)) ? one.test : [],
+  );
+}
+
+/** @param needed a condition of the acquire. A request that fails it is harmless if it has no client, or skips the release too. */
+function mayBeForced(needed: Condition, acquire: Site, release: Site): boolean {
+  const atRelease = chainOf(release).flatMap(({ call }) =>
+    [call, ...ancestorsOf(call)].flatMap(conditionsOf),
+  );
+  const known = atRelease.flatMap(listTerms);
+  return !readsOnlyClient(needed[0], acquire) && !listTerms(needed).every((term) => known.includes(term));
+}
+
+/** What a condition implies, as text: `!(a || !b)` gives `false a` and `true b`. */
+function listTerms([node, isTrue]: Condition): string[] {
+  if (node.type === 'UnaryExpression' && node.operator === '!') return listTerms([node.argument, !isTrue]);
+  return node.type === 'LogicalExpression' && node.operator === (isTrue ? '&&' : '||')
+    ? [node.left, node.right].flatMap((side) => listTerms([side, isTrue]))
+    : [`${String(isTrue)} ${textOf(node)}`];
+}
+
+/** True for `!redis` and `this.redis.status !== 'ready'`, where `redis` is the client that acquires. */
+function readsOnlyClient(condition: Node, acquire: Site): boolean {
+  const node = unwrap(condition);
+  const { receiver } = acquire.use.command;
+  if (node.type === 'Literal' || (receiver && textOf(node) === textOf(unwrap(receiver)))) return true;
+  if (node.type === 'UnaryExpression') return readsOnlyClient(node.argument, acquire);
+  if (node.type === 'MemberExpression') return readsOnlyClient(node.object, acquire);
+  return (
+    (node.type === 'LogicalExpression' || node.type === 'BinaryExpression') &&
+    [node.left, node.right].every((side) => readsOnlyClient(side, acquire))
+  );
+}

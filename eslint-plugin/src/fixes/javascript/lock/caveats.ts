@@ -1,0 +1,58 @@
+/** What a rewritten lock would still get wrong, and what else it would change. */
+import type { Caveat } from '../../plan/draft.js';
+import { findTestsOfValue } from '../../plan/readers.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
+import { decline, fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { findBypass } from './bypass.js';
+import type { Mock } from './mocks.js';
+import { needsToken, pairedSitesOf, type Site } from './pairing.js';
+import { isKeptPerProcess } from './shared-state.js';
+import type { TokenPlan } from './token.js';
+import type { Use } from './uses.js';
+import { constantValueOf } from './value-readers.js';
+
+/** Declines a plan that would silence the findings and keep a race. */
+export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: readonly Site[]): void {
+  const plain = changesValue && sites.find(({ use }) => overwritesHolder(use));
+  if (plain) decline('withoutNx', plain.call);
+  for (const [use, { text }] of refs)
+    if (use.value && textOf(use.value) === text && needsToken(use) && isKeptPerProcess(use.value, use.key))
+      decline('sharedState', use.value);
+}
+
+/** @param mocks those that the new commands would not satisfy */
+export function listCaveats(plan: TokenPlan, sites: readonly Site[], mocks: readonly Mock[]): Caveat[] {
+  const caveats = [
+    ...plan.caveats,
+    ...mocks.filter(({ isDirect }) => isDirect).map(describeMock),
+    ...(plan.changesValue ? sites.flatMap(({ use }) => listTestsOfValue(use)) : []),
+    ...sites.filter(({ use }) => isBlindRelease(use)).flatMap(listBypasses),
+  ];
+  if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
+  if (plan.changesValue && sites.some(({ call }) => !projectOf(call).isIndexComplete()))
+    caveats.push({ change: 'partialSearch' });
+  return caveats;
+}
+
+const describeMock = ({ path, hasEval }: Mock): Caveat => ({
+  change: hasEval ? 'testExpectsDelete' : 'mockNeedsEval',
+  at: { path, range: [0, 0] },
+});
+
+const isBlindRelease = ({ role, guard, isAtomic }: Use): boolean =>
+  role === 'release' && !guard?.owner && !isAtomic;
+
+const listBypasses = (release: Site): Caveat[] =>
+  pairedSitesOf(release)
+    .flatMap((site) => findBypass(site) ?? [])
+    .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));
+
+/** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
+const overwritesHolder = ({ role, command: { op, options } }: Use): boolean =>
+  role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
+
+function listTestsOfValue({ role, call, key, value }: Use): Caveat[] {
+  const text = role === 'acquire' && value && constantValueOf(value);
+  const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(key)), text) : [];
+  return tests.map((at) => ({ change: 'testExpectsValue', at }));
+}

@@ -1,0 +1,177 @@
+/** Identifies the Redis client behind a command, and how generated code can name it. */
+import { commandSpec } from 'lockproof-engine/commands';
+import { installedMajor } from '../../../workspace/packages.js';
+import { hasOwnShape } from '../../../semantic/type-annotations.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  stringValue,
+  unwrap,
+  variableNamed,
+} from '../../../semantic/ast.js';
+import { clientOf } from '../../../semantic/clients.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { libraryOfPackage, STORES, type Library } from '../../../semantic/libraries.js';
+import { originOf, resolve } from '../../../semantic/values.js';
+import type { Node } from '../../../support/types.js';
+import { instantiate, valuesOf, type Definition } from '../../../semantic/definitions.js';
+import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import {
+  bindingOf,
+  decline,
+  fileOf,
+  isWithin,
+  nodesIn,
+  sourceOf,
+  textOf,
+} from '../../../semantic/sources.js';
+import { operandText } from '../text/edits.js';
+import type { Use } from './uses.js';
+import { liftOperand } from './generic-wrappers.js';
+
+export interface Client {
+  readonly library: Library | null;
+  /** `traced` to its package; `inferred` from the project's dependencies and the spelling of SET; or `guessed` from the spelling alone. */
+  readonly certainty: 'guessed' | 'inferred' | 'traced';
+}
+
+const BY_SPELLING: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
+  positional: 'ioredis',
+  upper: 'node-redis',
+  condition: 'node-redis',
+  lower: 'upstash',
+  glide: 'glide',
+};
+
+const PACKAGES: Partial<Record<Library, readonly string[]>> = {
+  ioredis: ['ioredis', 'iovalkey', 'egg-redis', '@fastify/redis'],
+  'node-redis': ['redis', '@redis/client'],
+  upstash: ['@upstash/redis', '@vercel/kv'],
+};
+
+/** Declines unless the command is a plain promise call on a real client. */
+export function identifyClient({ call, receiver, queued, callback, keys }: RedisCommand): Client {
+  if (queued) decline('inPipeline', call);
+  if (callback) decline('answersCallback', call);
+  if (!receiver || !calledOn(call) || calleeName(call)?.endsWith('Async')) decline('sentElsewhere', call);
+  if (keys.length !== 1 || nodesIn(call).some(({ type }) => type === 'SpreadElement'))
+    decline('severalKeys', call);
+  const { path } = fileOf(call);
+  const definitions = valuesOf(receiver);
+  const libraries = new Set([...definitions.flatMap(librariesOf), clientOf(sourceOf(call), receiver)]);
+  libraries.delete(null);
+  const [traced] = libraries;
+  if (
+    traced === false ||
+    traced === 'redis-mock' ||
+    libraries.size > 1 ||
+    hasOwnShape(sourceOf(call), receiver)
+  )
+    decline('otherClient', call);
+  const spelled = fileOf(call)
+    .facts()
+    .commands.find(
+      (other) =>
+        other.options.nx &&
+        other.op === 'set' &&
+        other.receiver &&
+        textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
+    );
+  const library = traced ?? BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
+  // Before version 4, node-redis returns no promises.
+  if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
+  if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
+  if (traced) return { library, certainty: 'traced' };
+  const isInstalled = library && PACKAGES[library]?.some((name) => installedMajor(path, name) !== null);
+  return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
+}
+
+/** A proxy may forward only some commands. One that indexes an object by the requested name, and singles out none, forwards them all. */
+const isProxy = ({ node }: Definition): boolean =>
+  node?.type === 'NewExpression' &&
+  textOf(node.callee) === 'Proxy' &&
+  (!/Reflect\.get\(|[\w)]\[\w+(?: as [^\]]+)?\]/.test(textOf(node)) ||
+    nodesIn(node).some((one) => commandSpec(stringValue(one)?.toLowerCase() ?? '')));
+
+/** A module that cannot be read, or a foreign package, may export a wrapper. */
+function isUnresolvedImport(receiver: Node): boolean {
+  return (
+    originOf(sourceOf(receiver), resolve(sourceOf(receiver), receiver)).kind === 'import' &&
+    valuesOf(receiver).every(({ kind, node }) => kind === 'package' || !node)
+  );
+}
+
+/** False stands for an object that is surely no client. */
+function librariesOf(definition: Definition): (Library | false | null)[] {
+  switch (definition.kind) {
+    case 'package':
+      return [
+        STORES.has(definition.name) ||
+        (definition.node && /legacyMode:\s*true|\.legacy\(/.test(textOf(definition.node)))
+          ? false
+          : libraryOfPackage(definition.name),
+      ];
+    case 'instance':
+      return definition.node.superClass
+        ? instantiate(valuesOf(definition.node.superClass)).flatMap(librariesOf)
+        : [false];
+    case 'shape':
+      return [
+        definition.node.parent.type === 'TSInterfaceDeclaration' && definition.node.parent.extends.length > 0
+          ? null
+          : false,
+      ];
+    case 'unknown':
+      return [null];
+    default:
+      return [false];
+  }
+}
+
+/** An expression for the client at the place of a use; null behind a wrapper that cannot be bypassed. */
+export function findClientText({ call, command, wrappers }: Use): string | null {
+  const { receiver } = command;
+  if (receiver && wrappers.length === 0) return operandText(receiver);
+  const fn = functionOf(command.call);
+  if (
+    !receiver ||
+    !fn ||
+    wrappers.length > 1 ||
+    !liftOperand(command.keys[0], wrappers) ||
+    !onlyForwards(fn, command) ||
+    !isDropped(call)
+  )
+    return null;
+  const passed = liftOperand(receiver, wrappers);
+  if (passed) return operandText(passed);
+  const variable = bindingOf(receiver);
+  const isInScope = variable
+    ? variableNamed(sourceOf(call), call, variable.name) === variable
+    : textOf(receiver).startsWith('this.') &&
+      calledOn(call)?.type === 'ThisExpression' &&
+      classOf(call) === classOf(fn);
+  return isInScope ? textOf(receiver) : null;
+}
+
+export const clientText = (use: Use): string => findClientText(use) ?? decline('sentElsewhere', use.call);
+
+/** True if bypassing the wrapper loses nothing: it has no branch, no other call, and swallows no error. */
+export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
+  nodesIn(fn).every((node) => {
+    if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
+    if (!isInvocation(node)) return node.type !== 'IfStatement';
+    return isWithin(node, call) || (isInCleanup(node) && isLogCall(node));
+  });
+
+/** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */
+export function repliesWithBooleans(command: RedisCommand): boolean {
+  const { library } = identifyClient(command);
+  return (
+    library === 'glide' ||
+    (library === 'node-redis' && installedMajor(fileOf(command.call).path, 'redis') === 4)
+  );
+}

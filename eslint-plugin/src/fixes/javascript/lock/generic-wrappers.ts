@@ -1,0 +1,63 @@
+/** Recognises functions such as `cache.del(key)`, which forward a command for any key. */
+import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
+import { functionName, functionOf } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
+import { isEmptyValue } from '../../../semantic/definitions.js';
+import { asParameter, resultsOf } from '../../../semantic/functions.js';
+import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
+import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
+import type { Use } from './uses.js';
+
+/** Ends the name of a wrapper method's atomic copy. */
+export const OWNER_SUFFIX = 'IfOwner';
+
+/** True for a function such as `cache.del(key)`, which serves any key. */
+export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
+  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
+  const isGeneric =
+    isGenericName(name) ||
+    /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
+      name,
+    );
+  const parts = evaluateString(key);
+  return (
+    isGeneric &&
+    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
+    parts.some(({ node }) => asParameter(node)?.fn === fn)
+  );
+}
+
+/** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
+export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {
+  return wrappers.reduce<Node | null>(
+    (node, call) => call.arguments[(node && asParameter(node))?.index ?? -1] ?? null,
+    operand ?? null,
+  );
+}
+
+/** A wrapper that parses the value compares something else than Redis would. */
+export function returnsRawValue({ wrappers, command }: Use): boolean {
+  const fn = functionOf(command.call);
+  return (
+    wrappers.length === 0 ||
+    (wrappers.length === 1 &&
+      !!fn &&
+      resultsOf(fn).every((result) => isEmptyValue(result) || result === replyNode(command.call)))
+  );
+}
+
+/** A GET behind a wrapper that parses it may throw on a token, even if its caller only tests for presence. */
+export const parsesValue = (use: Use): boolean =>
+  use.command.op === 'get' &&
+  !returnsRawValue(use) &&
+  [use.command.call, ...use.wrappers.slice(0, -1)]
+    .flatMap((call) => (call.type === 'CallExpression' ? readsOfReply(call) : []))
+    .some((read) => !testsPresence(read) && !PASSES_ON.has(read.parent?.type ?? ''));
+
+const PASSES_ON = new Set([
+  'ArrowFunctionExpression',
+  'ConditionalExpression',
+  'LogicalExpression',
+  'ReturnStatement',
+]);

@@ -1,0 +1,126 @@
+/** Recognises the client-side check in front of a DEL or EXPIRE: `if ((await redis.get(key)) === token)` in its many forms. */
+import { functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import {
+  conditionsOf,
+  isEquality,
+  otherOperand,
+  readsOfReply,
+  testsPresence,
+  widenTest,
+  holderOf,
+  type Test,
+} from '../../../semantic/reply-uses.js';
+import { ancestorsOf, isReassigned, isWithin, readsOf } from '../../../semantic/sources.js';
+import { statementStartingWith, statementsIn } from '../text/edits.js';
+import type { Use } from './uses.js';
+
+export interface Guard {
+  readonly read: Use;
+  /** What the value is compared with; null if the check is only for existence. */
+  readonly owner: Node | null;
+  readonly test: Test;
+  /** The `if`, `?:` or `&&` that branches on the test. */
+  readonly branch: Node;
+  /** The declarations that only feed the test; null if the check has to stay, because more depends on it. */
+  readonly removable: readonly Node[] | null;
+}
+
+export function findGuard(read: Use, command: CallExpression): Guard | null {
+  if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
+  const reads = readsOfReply(read.call);
+  const isExistence = read.role === 'testExists';
+  const [subject, another] = isExistence
+    ? reads
+    : reads.filter((node) => isEquality(node.parent) && !testsPresence(node));
+  if (!subject || another) return null;
+  const comparison = !isExistence && isEquality(subject.parent) ? subject.parent : null;
+  const direct = absorbPresence(
+    comparison ? widenTest(comparison, comparison.operator.startsWith('=')) : widenTest(subject),
+    reads,
+  );
+  const test = throughVariable(direct);
+  const conditions = [command, ...ancestorsOf(command)].flatMap(conditionsOf);
+  const [condition] =
+    conditions.find(([node, isTrue]) => isTrue === test.isPositive && isTermOf(test, node)) ?? [];
+  const branch = condition && parentOf(condition);
+  if (!branch) return null;
+  const declarations = [replyNode(read.call), direct.node].flatMap((node) =>
+    holderOf(node) ? (node.parent?.parent ?? []) : [],
+  );
+  const isRemovable =
+    condition === conditions[0]?.[0] &&
+    reads.every((node) => isWithin(node, direct.node)) &&
+    isLastTerm(test.node, condition) &&
+    standDirectlyBefore(declarations, branch) &&
+    followsDirectly(command, branch);
+  return {
+    read,
+    owner: comparison && otherOperand(comparison, subject),
+    test,
+    branch,
+    removable: isRemovable ? declarations : null,
+  };
+}
+
+/** `value && value === token` says no more than its second half. */
+function absorbPresence(test: Test, reads: readonly Node[]): Test {
+  const { parent } = test.node;
+  if (
+    parent?.type !== 'LogicalExpression' ||
+    parent.right !== test.node ||
+    parent.operator !== (test.isPositive ? '&&' : '||')
+  )
+    return test;
+  const isPresence = reads
+    .map((read) => widenTest(read))
+    .some(({ node, isPositive }) => node === parent.left && isPositive === test.isPositive);
+  return isPresence ? { ...test, node: parent } : test;
+}
+
+function throughVariable(test: Test): Test {
+  const variable = holderOf(test.node);
+  const [read, another] = variable && !isReassigned(variable) ? readsOf(variable) : [];
+  return read && !another ? widenTest(read, test.isPositive) : test;
+}
+
+const isTermOf = (test: Test, condition: Node): boolean =>
+  condition === test.node ||
+  (condition.type === 'LogicalExpression' &&
+    condition.operator === (test.isPositive ? '&&' : '||') &&
+    (isTermOf(test, condition.left) || isTermOf(test, condition.right)));
+
+const isLastTerm = (term: Node, condition: Node): boolean =>
+  condition === term || (condition.type === 'LogicalExpression' && condition.right === term);
+
+function standDirectlyBefore(declarations: readonly Node[], branch: Node): boolean {
+  const statement = statementStartingWith(branch);
+  const siblings = statementsIn(statement?.parent) ?? [];
+  const first = statement ? siblings.indexOf(statement) - declarations.length : -1;
+  return declarations.every(
+    (node, index) =>
+      node === siblings[first + index] &&
+      node.type === 'VariableDeclaration' &&
+      node.declarations.length === 1,
+  );
+}
+
+/** True if at most logging happens between the check and the command. */
+function followsDirectly(command: CallExpression, branch: Node): boolean {
+  const reply = wrapped(replyNode(command));
+  if (branch.type !== 'IfStatement') return reply.parent === branch;
+  const statement = statementStartingWith(reply) ?? reply.parent;
+  if (
+    !statement ||
+    (reply.type !== 'AwaitExpression' && !/^(?:Return|Expression)Statement$/.test(reply.parent?.type ?? ''))
+  )
+    return false;
+  if (statement.parent === branch) return true;
+  const siblings = statementsIn(statement.parent);
+  if (!siblings || (statement.parent?.parent !== branch && !siblings.includes(branch))) return false;
+  return siblings
+    .slice(siblings.indexOf(branch) + 1, siblings.indexOf(statement))
+    .every((one) => one.type === 'ExpressionStatement' && isLogCall(one.expression));
+}

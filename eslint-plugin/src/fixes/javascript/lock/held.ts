@@ -1,0 +1,91 @@
+/** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
+import { calleeName, functionOf, leaves, parentOf, stringValue } from '../../../semantic/ast.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { referencesTo } from '../../../semantic/references.js';
+import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { ancestorsOf, bindingOf, decline, isWithin, nodesIn } from '../../../semantic/sources.js';
+import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
+import { hasSameKey, type Site } from './pairing.js';
+import type { TokenPlan } from './token.js';
+
+/** Adds a flag that says whether the lock was acquired, and returns its name; null if the release needs none. */
+export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Node): string | null {
+  const around = ancestorsOf(release);
+  const region = around.find(
+    (node) => node.type === 'TryStatement' && isWithin(acquire, node.block) && !isWithin(release, node.block),
+  );
+  if (!region?.parent || outcomeAt(release, acquire) === true) return null;
+  const conditions = around
+    .slice(0, around.indexOf(region))
+    .flatMap(conditionsOf)
+    .flatMap(([condition]) => nodesIn(condition));
+  if (conditions.some((node) => isAssignedAfter(node, statementOf(acquire) ?? acquire))) return null;
+  const known = plan.heldFlags.get(acquire);
+  if (known) return known;
+  for (const {
+    node: { parent: branch },
+    isPositive,
+  } of testsOf(acquire)) {
+    if (branch?.type !== 'IfStatement' || !statementsIn(branch.parent)) continue;
+    const first = statementsIn(isPositive ? branch.consequent : (branch.alternate ?? undefined))?.[0];
+    if (!first && (isPositive || !leaves(branch.consequent))) continue;
+    const flag = plan.names.declare(region.parent, 'isLocked', 'holdsLock');
+    plan.heldFlags.set(acquire, flag);
+    plan.edits.push(
+      insertBefore(region, `let ${flag} = false;`),
+      first ? insertBefore(first, `${flag} = true;`) : insertAfter(branch, `${flag} = true;`),
+    );
+    return flag;
+  }
+  // A check followed by a plain SET has no reply to track until the two are merged.
+  if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
+    decline('takenUnknown', release);
+  return null;
+}
+
+const isAssignedAfter = (name: Node, { range: [start] }: Node): boolean =>
+  !!bindingOf(name)?.references.some(
+    (reference) => reference.isWrite() && !reference.init && reference.identifier.range[0] >= start,
+  );
+
+/** True if a request sends this release twice, so that the second would report a lost lease. */
+export function isReleasedAgain(site: Site): boolean {
+  const releases = site.partners
+    .flatMap(({ partners }) => partners)
+    .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+  const events = new Set(releases.flatMap(({ call }) => listUnguardedEvents(call)));
+  // A stream emits `close` after its `finish`, `end` or `error`.
+  return (events.has('close') && events.size > 1) || isRepeatedInFinally(site, releases);
+}
+
+/** The events whose listeners run the release, unless a condition may skip it. */
+function listUnguardedEvents(release: Node): string[] {
+  const fn = functionOf(release);
+  const isGuarded = [release, ...ancestorsOf(release)].some(
+    (node) => fn && isWithin(node, fn.body) && conditionsOf(node).length > 0,
+  );
+  if (!fn || isGuarded) return [];
+  return [fn, ...referencesTo(fn)].flatMap((listener) => {
+    const call = parentOf(listener);
+    return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
+      ? (stringValue(call.arguments[0]) ?? [])
+      : [];
+  });
+}
+
+/** True if a `finally` around this release repeats it, under no condition that the release changes. */
+function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
+  return ancestorsOf(site.call).some((region) => {
+    const finalizer = region.type === 'TryStatement' && region.finalizer;
+    if (!finalizer || isWithin(site.call, finalizer)) return false;
+    return releases.some(
+      ({ call }) =>
+        isWithin(call, finalizer) &&
+        !ancestorsOf(call)
+          .filter((node) => isWithin(node, finalizer))
+          .flatMap(conditionsOf)
+          .flatMap(([condition]) => nodesIn(condition))
+          .some((name) => isAssignedAfter(name, statementOf(site.call)?.parent ?? site.call)),
+    );
+  });
+}

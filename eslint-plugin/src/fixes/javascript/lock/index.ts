@@ -1,0 +1,113 @@
+/** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
+import type { Lock } from '../../../locks/index.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { mayImportRuntime } from '../../manifest.js';
+import { attempt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { planLock, rewriteLock } from '../../plan/lock.js';
+import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { decline, fileOf, isReassigned, openWorkspace } from '../../../semantic/sources.js';
+import { identifyClient } from './client.js';
+import { JavaScriptEmitter } from './emitter.js';
+import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
+import { makeAtomic } from './make-atomic.js';
+import { existingRef, TokenPlan, type TokenRef } from './token.js';
+import { findUses, type Use } from './uses.js';
+
+const hasValueFinding = (lock: Lock, reported: Node): boolean =>
+  fileOf(reported)
+    .locks()
+    .findingsOf('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
+    .some((one) => one.lock === lock);
+
+function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
+  return new JavaScriptEmitter(
+    findUses(lock, reported),
+    reported,
+    !hasValueFinding(lock, reported) && (!lock.acquire || (lock.token.isOwn && !lock.token.followsFromKey)),
+  );
+}
+
+/** @param read the GET of a client-side check, which can be made atomic whatever the lock stores */
+export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
+  let breaksTests = false;
+  for (const candidate of planOwnership(lock, reported, read)) {
+    breaksTests ||=
+      !(candidate instanceof Obstacle) &&
+      !!candidate?.caveats?.some(({ change }) => change === 'testsSignature');
+    yield candidate;
+  }
+  if (!breaksTests) return;
+  openWorkspace(fileOf(reported), true);
+  yield* planOwnership(lock, reported);
+}
+
+function* planOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
+  const emitter = attempt(() => createEmitter(lock, reported));
+  if (emitter instanceof Obstacle) {
+    yield emitter;
+    return;
+  }
+  // Comparing a value that every holder stores keeps the race, and no finding would remain to say so.
+  const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(lock, reported);
+  const plans = [
+    () => planLock(emitter),
+    () => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
+  ];
+  // A check that parses the value has to stay, and then the value that it read is the token at hand.
+  if (emitter.uses.some((use) => use.role === 'readValue' && 'call' in use && use.call === read))
+    plans.reverse();
+  for (const plan of plans)
+    for (const alwaysThrows of [false, true]) {
+      emitter.alwaysThrows = alwaysThrows;
+      yield* plan();
+    }
+}
+
+function makeCheckAtomic(emitter: JavaScriptEmitter, reported: Node, read: CallExpression): Draft | null {
+  const use = emitter.sites.find(({ call }) => call === reported)?.use;
+  if (!use) return null;
+  if (use.wrappers.length > 0 && emitter.all.some((site) => site.use.role === 'acquire' && !site.use.value))
+    return null;
+  const plan = new TokenPlan();
+  const token = use.guard?.owner ? existingRef(use.guard.owner, use.call) : referToValueRead(use, read);
+  plan.refs.set(use, token);
+  plan.comparesReply = !use.guard?.owner;
+  return emitter.finish(
+    makeAtomic(plan, use.guard?.owner ? use : { ...use, guard: null }, token, emitter),
+    plan,
+  );
+}
+
+/** Whatever the code concluded from the value holds as long as that value is still there. */
+function referToValueRead({ command, call, wrappers }: Use, read: CallExpression): TokenRef {
+  const variable = holderOf(replyNode(read));
+  const [name] = variable?.identifiers ?? [];
+  if (command.value) decline('newValue', call);
+  // Upstash and wrappers return what they have parsed.
+  if (
+    !variable ||
+    !name ||
+    isReassigned(variable) ||
+    wrappers.length > 0 ||
+    identifyClient(command).library === 'upstash'
+  )
+    decline('ownerRead', read);
+  return { text: name.name, isString: true, isNullable: outcomeAt(call, read) !== true };
+}
+
+/** Replaces a lock by the runtime's own: a lease, or `withLock`. */
+export function swapInRuntime(lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
+  if (form === 'useWithLock' && lock.acquire && !mayImportRuntime(fileOf(lock.acquire.call))) return null;
+  const emitter = lock.acquire && createEmitter(lock, lock.acquire.call);
+  const section = emitter && findSection(emitter.sites);
+  if (!section || !isValuePrivate(section) || !onlyDeletes(section)) return null;
+  if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;
+  const plan = form === 'useLease' ? carryInLease(section) : wrapInWithLock(section);
+  const draft = plan && rewriteLock(emitter, plan);
+  return draft && { ...draft, title: form, caveats: [...(draft.caveats ?? []), { change: 'runtimeErrors' }] };
+}
+
+/** A script that does more than GET and DEL has to stay. */
+const onlyDeletes = ({ release: { command } }: Section): boolean =>
+  command.op !== 'script' || command.script?.text.match(/\.p?call\b/g)?.length === 2;

@@ -1,0 +1,70 @@
+/** The strings that a key expression may evaluate to. */
+import { unwrap } from '../../../semantic/ast.js';
+import type { Node } from '../../../support/types.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { asParameter, resultsOf } from '../../../semantic/functions.js';
+import { callersOf } from '../../../semantic/references.js';
+import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../../semantic/strings.js';
+import { bindingOf, isReassigned, writesOf } from '../../../semantic/sources.js';
+
+const MAX_CALLER_DEPTH = 2;
+const MAX_CHOICE_DEPTH = 3;
+
+/** The key as written, with each of its alternatives, and as each caller of a lock helper completes it. */
+export function listSpellings(key: Node, stack: CallStack = []): Part[][] {
+  const parts = evaluateString(key, stack);
+  const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
+  if (isSpecific) return [parts];
+  const fn = stack.length < MAX_CALLER_DEPTH && parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
+  return [
+    parts,
+    ...expandChoices(parts, stack),
+    ...(fn ? callersOf(fn).calls.flatMap((call) => listSpellings(key, [...stack, call])) : []),
+  ];
+}
+
+/** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
+export function listPatterns(key: Node): string[] {
+  const [written = '*', ...completed] = listSpellings(key).map(keyPatternOf);
+  return completed.length > 0 ? completed : [written];
+}
+
+/** Replaces the first hole that chooses between values, such as `name ?? 'job:lock'`, by each of them. */
+function expandChoices(parts: readonly Part[], stack: CallStack, depth = 0): Part[][] {
+  const index = parts.findIndex((part) => 'hole' in part && listChoices(part.node).length > 0);
+  const hole = depth < MAX_CHOICE_DEPTH ? parts[index] : undefined;
+  return (hole ? listChoices(hole.node) : []).flatMap((choice) => {
+    const chosen = parts.toSpliced(index, 1, ...evaluateString(choice, stack));
+    return [chosen, ...expandChoices(chosen, stack, depth + 1)];
+  });
+}
+
+function listChoices(node: Node): readonly Node[] {
+  switch (node.type) {
+    case 'ConditionalExpression':
+      return [node.consequent, node.alternate];
+    case 'LogicalExpression':
+      return [node.left, node.right];
+    case 'Identifier': {
+      const variable = bindingOf(node);
+      return variable && isReassigned(variable)
+        ? writesOf(variable).flatMap(({ writeExpr }) => writeExpr ?? [])
+        : [];
+    }
+    case 'MemberExpression':
+      return node.computed ? valuesOf(node.object).flatMap((table) => listEntries(table.node)) : [];
+    case 'CallExpression': {
+      const fn = targetOf(node.callee);
+      return fn ? resultsOf(fn) : [];
+    }
+    default:
+      return [];
+  }
+}
+
+function listEntries(table: Node | null): Node[] {
+  if (table?.type === 'ArrayExpression') return table.elements.flatMap((element) => element ?? []);
+  return table?.type === 'ObjectExpression'
+    ? table.properties.flatMap((property) => (property.type === 'Property' ? unwrap(property.value) : []))
+    : [];
+}

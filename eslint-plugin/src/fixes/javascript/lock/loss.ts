@@ -1,0 +1,153 @@
+/** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
+import { once } from '../../../support/once.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionName,
+  functionOf,
+  functionsAround,
+  leaves,
+  variableNamed,
+} from '../../../semantic/ast.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { isOptional, parametersOf } from '../../../semantic/functions.js';
+import { hasType } from '../../../semantic/types.js';
+import { ancestorsOf, isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import {
+  firstCommonStatement,
+  insertAfter,
+  insertBefore,
+  lines,
+  quote,
+  replaceRange,
+} from '../text/edits.js';
+import type { Names } from '../text/names.js';
+
+export function writeLossWarning(
+  at: Node,
+  key: Node | null,
+  action: 'release' | 'renewal' = 'release',
+): string {
+  const isPlain = key && /^[\w$.]*key$/i.test(textOf(key));
+  const name = isPlain
+    ? `\${${textOf(key)}}`
+    : key && /^['"`][\w:${}. -]+['"`]$/.test(textOf(key)) && key.type === 'TemplateLiteral'
+      ? textOf(key).slice(1, -1)
+      : null;
+  return `${findLogger(at)}.warn(${name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`)});`;
+}
+
+/** A logger in scope that the file already warns through, if a message alone is enough for it; otherwise `console`. */
+function findLogger(at: Node): string {
+  const source = sourceOf(at);
+  const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
+  const isInScope = (logger: Node): boolean =>
+    logger.type === 'Identifier'
+      ? variableNamed(source, at, logger.name) === variableNamed(source, logger, logger.name)
+      : classOf(logger) === classOf(at) && method?.type === 'MethodDefinition' && !method.static;
+  const call = listWarnCalls(source.ast).find(
+    (one) => isInScope(calledOn(one) ?? one) && takesPlainMessage(one),
+  );
+  return call ? textOf(calledOn(call) ?? call) : 'console';
+}
+
+const listWarnCalls = once((program: Node) =>
+  nodesIn(program).filter(
+    (node): node is CallExpression =>
+      node.type === 'CallExpression' &&
+      calleeName(node) === 'warn' &&
+      /^(?:this\.)?_?log(?:ger)?\.warn$/.test(textOf(node.callee)),
+  ),
+);
+
+const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
+
+/** Some loggers require a tag or a context before the message. */
+function takesPlainMessage({ callee, arguments: [first, second] }: CallExpression): boolean {
+  const isMessage = !!first && hasType(first, 'string');
+  if (!second) return isMessage;
+  const own = targetOf(callee);
+  if (own) return isMessage && parametersOf(own).filter((one) => !isOptional(one)).length <= 1;
+  return valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
+}
+
+export interface LossHandler {
+  /** The statement to run when a renewal fails. */
+  readonly statement: string;
+  readonly edits: readonly DraftEdit[];
+  /** True if it throws, so that the renewal has to be awaited. */
+  readonly throws: boolean;
+}
+
+/** Fails the work at once or, where an error would not reach it, at its end. Null if the end of the work is not in sight. */
+export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null {
+  const fail = `throw new Error(${quote(renewal, 'the lock was lost')});`;
+  const isTimed = isOnTimer(renewal);
+  const swallowing = isTimed ? null : findSwallowingTry(renewal);
+  if (!isTimed && !swallowing) return { statement: fail, edits: [], throws: true };
+  const work = swallowing ?? findWorkBesideTimer(renewal);
+  const start = work && firstCommonStatement([work, renewal]);
+  // A handler would take the error for a failure of the work, which has succeeded by then.
+  if (!work || !start?.parent || (!swallowing && work.handler)) return null;
+  const flag = names.declare(start.parent, 'isLost');
+  const check = `if (${flag}) ${fail}`;
+  const edits = swallowing ? [insertAfter(swallowing, check)] : checkAtEnd(names, work.block, check);
+  return (
+    edits && {
+      statement: `${flag} = true;`,
+      throws: false,
+      edits: [insertBefore(start, `let ${flag} = false;`), ...edits],
+    }
+  );
+}
+
+const isTimer = (node: Node): boolean =>
+  node.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calleeName(node) ?? '');
+
+/** True if a timer runs the node, directly or by the name of a function around it. */
+export function isOnTimer(node: Node): boolean {
+  const names = functionsAround(node).map(functionName);
+  return nodesIn(sourceOf(node).ast).some(
+    (timer) =>
+      isTimer(timer) &&
+      (isWithin(node, timer) ||
+        nodesIn(timer).some((inner) => inner.type === 'Identifier' && names.includes(inner.name))),
+  );
+}
+
+const findSwallowingTry = (node: Node): TSESTree.TryStatement | undefined =>
+  ancestorsOf(node)
+    .filter((one) => one.type === 'TryStatement')
+    .findLast(
+      (one) =>
+        functionOf(one) === functionOf(node) &&
+        isWithin(node, one.block) &&
+        one.handler &&
+        !leaves(one.handler.body),
+    );
+
+const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =>
+  functionsAround(renewal)
+    .slice(1)
+    .flatMap((fn) =>
+      nodesIn(fn)
+        .filter((node) => node.type === 'TryStatement')
+        .filter((node) => node.finalizer && functionOf(node) === fn && node.range[1] > renewal.range[1]),
+    )[0];
+
+/** Null if the block ends in a promise that is not awaited. */
+function checkAtEnd(names: Names, work: TSESTree.BlockStatement, check: string): DraftEdit[] | null {
+  const last = work.body.at(-1);
+  if (!last || last.type === 'ThrowStatement') return null;
+  if (last.type !== 'ReturnStatement') return [insertAfter(last, check)];
+  if (last.argument?.type === 'CallExpression') return null;
+  if (last.argument?.type !== 'AwaitExpression') return [insertBefore(last, check)];
+  const result = names.declare(work, 'result');
+  return [
+    replaceRange(last, [last.range[0], last.range[0] + 'return'.length], `const ${result} =`),
+    insertAfter(last, lines(check, `return ${result};`)),
+  ];
+}

@@ -1,0 +1,176 @@
+/** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
+import { functionOf, leaves } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { ancestorsOf, decline, spanOf, textOf } from '../../../semantic/sources.js';
+import {
+  ifStatement,
+  insertAfter,
+  prepend,
+  quote,
+  replace,
+  replaceOperand,
+  statementsIn,
+} from '../text/edits.js';
+import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
+import { findClientText, repliesWithBooleans } from './client.js';
+import { isReleasedAgain, trackHeld } from './held.js';
+import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
+import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
+import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
+import type { TokenPlan, TokenRef } from './token.js';
+import type { Use } from './uses.js';
+import { returnsRawValue } from './generic-wrappers.js';
+import { callAtomicTwin } from './wrapper.js';
+
+export interface LockContext {
+  /** Every acquire, release and renewal of the key. */
+  readonly all: readonly Site[];
+  /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
+  readonly alwaysThrows: boolean;
+}
+
+export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: LockContext): DraftEdit[] {
+  const { call, guard, command } = use;
+  const site = context.all.find((one) => one.call === call);
+  const isRenewal = use.role === 'renew';
+  if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);
+  if (command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
+    decline('newValue', call);
+  const isPlain = !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
+  const hasTwin = findClientText(use) === null;
+  const throws = context.alwaysThrows || !isPlain || !isDropped(call) || (!!site && hasErrorHandler(site));
+  const atomic = requireHeld(
+    plan,
+    site,
+    hasTwin
+      ? callAtomicTwin(plan, use, token, (inner, ref) =>
+          makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true }),
+        )
+      : writeAtomicCall(plan, use, token, { throws, keepsTtl: hasOneTtl(context.all) }),
+  );
+  if (site && !token.isNullable) skipRefusedCallers(plan, site);
+  const repeated = site && !isRenewal ? pairedSitesOf(site).find(isReleasedAgain) : undefined;
+  if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
+  const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
+  const handler =
+    site && isRenewal && !guard && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
+  const rewriting: Rewriting = {
+    names: plan.names,
+    call,
+    atomic,
+    flag: isRenewal ? 'renewed' : 'released',
+    onLoss: handler?.statement ?? (atomic.recordsLoss ? null : warning),
+    replies: repliesOf(use),
+  };
+  plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
+  plan.edits.push(...(handler?.edits ?? []));
+  // A twin returns whatever its original did, which need not say whether it succeeded.
+  const merged = guard && (isPlain || !hasTwin) ? mergeGuard(rewriting, guard) : null;
+  if (merged) return merged;
+  if (hasTwin && !isDropped(call) && atomic.precondition) decline('sentElsewhere', call);
+  const edits =
+    hasTwin && !isDropped(call) ? [replace(call, atomic.write(call, ''))] : rewriteCommand(rewriting);
+  return guard
+    ? [...(guard.owner ? replaceValue(plan, use, token) : []), ...edits, ...recordLossInGuard(guard, warning)]
+    : edits;
+}
+
+/** Puts the token where a command stores or expects the old value. */
+export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable }: TokenRef): DraftEdit[] {
+  if (!value || textOf(value) === text) return [];
+  plan.replaced.push(value);
+  return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
+}
+
+const RETURNS_COUNT = /return\s+redis\.call\(\s*['"](?:del|unlink)['"][^]*return\s+0\b/i;
+
+/** Records a lost lease after the user's own release script, if its reply is dropped. */
+export function checkScriptReply(
+  { names }: TokenPlan,
+  { call, command, key }: Use,
+  token: TokenRef,
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
+  if (
+    statement?.type !== 'ExpressionStatement' ||
+    !statementsIn(statement.parent) ||
+    !RETURNS_COUNT.test(command.script?.text ?? '')
+  )
+    return [];
+  const name = names.declare(statement.parent, 'released');
+  const test = `${token.isNullable ? `${token.text} && ` : ''}${name} === 0`;
+  return [
+    prepend(statement, `const ${name} = `),
+    insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
+  ];
+}
+
+const hasErrorHandler = (site: Site): boolean =>
+  connect([site], ({ helper, partners }) => (partners.length > 0 ? [] : (helper?.callers ?? []))).some(
+    ({ call }) => isErrorHandled(call),
+  );
+
+const hasOneTtl = (sites: readonly Site[]): boolean =>
+  sites.some(isAcquire) &&
+  new Set(
+    sites.flatMap(({ use }) =>
+      use.role === 'acquire' || use.role === 'renew' ? [ttlOf(use)?.identity] : [],
+    ),
+  ).size === 1;
+
+function requireHeld(plan: TokenPlan, site: Site | undefined, atomic: AtomicCall): AtomicCall {
+  const [acquire, another] = site?.partners ?? [];
+  const flag =
+    site && acquire && !another && !acquire.inner && hasSameKey(acquire, site)
+      ? trackHeld(plan, acquire.call, site.call)
+      : null;
+  return flag
+    ? { ...atomic, precondition: atomic.precondition ? `${flag} && ${atomic.precondition}` : flag }
+    : atomic;
+}
+
+/** A helper cannot tell whether its caller acquired the lock, so the caller checks. */
+function skipRefusedCallers(plan: TokenPlan, site: Site): void {
+  for (const caller of pairedSitesOf(site)) {
+    const [acquire, another] = caller.partners;
+    const statement = replyNode(caller.call).parent;
+    if (
+      !caller.inner ||
+      !acquire ||
+      another ||
+      !hasSameKey(acquire, caller) ||
+      statement?.type !== 'ExpressionStatement' ||
+      statement.parent.type !== 'BlockStatement'
+    )
+      continue;
+    const flag = trackHeld(plan, acquire.call, caller.call);
+    if (flag) plan.edits.push(prepend(statement, `if (${flag}) `));
+  }
+}
+
+/** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
+function mayFailWork({ call, partners }: Site): boolean {
+  if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
+  if (isOnTimer(call)) return true;
+  const reply = replyNode(call);
+  const statement = reply.parent;
+  const next =
+    statement?.parent?.type === 'BlockStatement'
+      ? statement.parent.body.find(({ range }) => range[0] > call.range[0])
+      : undefined;
+  const hasMoreWork = next ? !leaves(next) || /\bawait\b/.test(textOf(next)) : ancestorsOf(call).some(isLoop);
+  return (
+    hasMoreWork &&
+    reply.type === 'AwaitExpression' &&
+    partners.some((acquire) => functionOf(call) === activationOf(acquire.call))
+  );
+}
+
+function repliesOf({ call, command }: Use): Rewriting['replies'] {
+  if (command.value) return [quote(call, 'OK'), 'null'];
+  return command.op === 'expire' && repliesWithBooleans(command) ? ['true', 'false'] : ['1', '0'];
+}

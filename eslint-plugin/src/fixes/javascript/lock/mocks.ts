@@ -1,0 +1,46 @@
+/** Finds the tests that replace the Redis client of a file by a hand-written mock. */
+import type { Node } from '../../../support/types.js';
+import { moduleNameOf } from '../../../semantic/references.js';
+import { fileOf, projectOf, sourceOf } from '../../../semantic/sources.js';
+
+export interface Mock {
+  readonly path: string;
+  readonly hasEval: boolean;
+  readonly expectsDelete: boolean;
+  /** True if the test imports the file itself, or the mock stands in for one of the file's imports. */
+  readonly isDirect: boolean;
+}
+
+const mockedMethod = (name: string): RegExp =>
+  new RegExp(
+    `(?<![.\\w])(?:${name})\\s*[:(,]|\\.(?:${name})(?:\\s*=[^=]|\\.mock|\\))|(?:spyOn|stub|method)\\([^)]*['"](?:${name})['"]`,
+  );
+
+const [MOCKED_DELETE, MOCKED_SET] = [mockedMethod('del|unlink'), mockedMethod('set|set[nN][xX]|setIf\\w+')];
+const EXPECTS_DELETE = /(?:del|unlink)\w*(?:\)\s*\.to(?:HaveBeen|BeCalled)|\.called|\.mock\.call)/i;
+const MOCKS_CLIENT = {
+  id: 'mock',
+  test: (text: string) => MOCKED_DELETE.test(text) && MOCKED_SET.test(text),
+};
+
+export function findMocks(node: Node): Mock[] {
+  const project = projectOf(node);
+  const { path: own } = fileOf(node);
+  const tests = new Set(['del', 'unlink'].flatMap((name) => project.filesContaining(name, MOCKS_CLIENT)));
+  return [...tests].flatMap((path) => {
+    if (path === own || !project.isTest(path)) return [];
+    const text = project.textOf(path) ?? '';
+    const specifiers = [...text.matchAll(/(?:from |import |(?:require|import)\()['"]([^'"]+)/g)].map(
+      ([, specifier = '']) => specifier,
+    );
+    const isDirect =
+      (path.includes('__mocks__') &&
+        new RegExp(`[/'"]${moduleNameOf(path).replaceAll(/\W/g, '.')}['".]`).test(sourceOf(node).text)) ||
+      specifiers.some(
+        (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
+      );
+    return [
+      { path, isDirect, hasEval: mockedMethod('eval').test(text), expectsDelete: EXPECTS_DELETE.test(text) },
+    ];
+  });
+}

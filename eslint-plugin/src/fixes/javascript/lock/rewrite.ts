@@ -1,0 +1,276 @@
+/** Puts an atomic call in the place of a DEL or EXPIRE and its client-side check, keeping what the code does with the reply. */
+import { functionOf, leaves, parentOf } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { isErrorHandled } from '../../../semantic/functions.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { holderOf, isCondition, isDropped, widenTest } from '../../../semantic/reply-uses.js';
+import {
+  decline,
+  isReassigned,
+  isTypeScript,
+  isWithin,
+  nodesIn,
+  readsOf,
+  sourceOf,
+  textOf,
+} from '../../../semantic/sources.js';
+import {
+  append,
+  block,
+  ifStatement,
+  insertBefore,
+  lines,
+  prepend,
+  removeStatement,
+  replace,
+  replaceOperand,
+  replaceRange,
+  replaceStatement,
+  statementOf,
+  statementStartingWith,
+  statementsIn,
+  withParentheses,
+} from '../text/edits.js';
+import type { Names } from '../text/names.js';
+import type { AtomicCall } from './atomic-call.js';
+import type { Guard } from './guard.js';
+
+export interface Rewriting {
+  readonly names: Names;
+  readonly call: CallExpression;
+  readonly atomic: AtomicCall;
+  /** The name for the outcome. */
+  readonly flag: 'released' | 'renewed';
+  /** The statement to run for a lost lease, if the call does not record that itself. */
+  readonly onLoss: string | null;
+  /** What the old command replied for success and for failure. */
+  readonly replies: readonly [success: string, failure: string];
+}
+
+/** `const released = await …;`, as a statement in front of `at`. */
+function declareOutcome(
+  { names, atomic, flag }: Rewriting,
+  at: Node,
+  isGuarded = true,
+): { name: string; code: string } {
+  const name = names.declare(
+    statementsIn(at.parent) ? (at.parent ?? at) : at,
+    flag,
+    `lock${flag.replace('r', 'R')}`,
+  );
+  if (atomic.precondition && isGuarded) return { name, code: `const ${name} = ${writeOutcome(atomic, at)};` };
+  const head = `const ${atomic.outcome ? (name === flag ? `{ ${name} }` : `{ ${flag}: ${name} }`) : name} = await `;
+  return { name, code: `${head}${atomic.write(at, head)};` };
+}
+
+const writeOutcome = ({ precondition, write, outcome }: AtomicCall, at: Node): string =>
+  `${precondition ? `${precondition} && ` : ''}(await ${write(at, 'const released = (await ')})${outcome}`;
+
+/** A request without a token or a client has lost nothing. */
+const writeLossCheck = ({ atomic, onLoss }: Rewriting, at: Node, name: string): string[] =>
+  onLoss
+    ? [ifStatement(at, `${atomic.precondition ? `${atomic.precondition} && ` : ''}!${name}`, onLoss)]
+    : [];
+
+/** The call as statements of their own. */
+function writeStatements(rewriting: Rewriting, at: Node): string {
+  const { atomic, onLoss } = rewriting;
+  let code = `await ${atomic.write(at, 'await ')};`;
+  if (onLoss) {
+    const outcome = declareOutcome(rewriting, at, false);
+    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss));
+  }
+  return atomic.precondition ? ifStatement(at, atomic.precondition, code) : code;
+}
+
+export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
+  const { call, atomic, onLoss, replies } = rewriting;
+  const reply = replyNode(call);
+  const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && isWithin(call, node));
+  if (isAwaited && reply.parent?.type === 'ExpressionStatement')
+    return [replaceStatement(reply.parent, writeStatements(rewriting, reply.parent))];
+  const mayAwait =
+    isAwaited ||
+    (reply.parent?.type === 'ReturnStatement' && functionOf(call)?.async && !isErrorHandled(call));
+  if (!mayAwait || (!onLoss && isDropped(call))) return rewritePromise(rewriting);
+  const statement = statementStartingWith(reply);
+  if (!statement)
+    return onLoss
+      ? rewritePromise(rewriting)
+      : [replaceOperand(reply, `${writeOutcome(atomic, call)} ? ${replies.join(' : ')}`)];
+  const { name, code } = declareOutcome(rewriting, statement);
+  const declared = lines(code, ...writeLossCheck(rewriting, statement, name));
+  const isBoolean = atomic.recordsLoss && !atomic.precondition;
+  const substitute = (node: Node): DraftEdit => {
+    const test = widenTest(node);
+    if (test.node === node && !isCondition(node))
+      return replaceOperand(node, `${name} ? ${replies.join(' : ')}`);
+    return replaceRange(
+      node,
+      withParentheses(test.node),
+      !test.isPositive ? `!${name}` : isBoolean || isCondition(test.node) ? name : `Boolean(${name})`,
+    );
+  };
+  const read = onlyReadOf(reply);
+  return read
+    ? [replace(statement, declared), substitute(read)]
+    : [prepend(statement, lines(declared, '')), substitute(reply)];
+}
+
+/** The one read of the constant that holds a reply. */
+function onlyReadOf(reply: Node): Node | null {
+  const variable = holderOf(reply);
+  const declaration = reply.parent?.parent;
+  const [read, another] =
+    variable &&
+    !isReassigned(variable) &&
+    declaration?.type === 'VariableDeclaration' &&
+    declaration.declarations.length === 1 &&
+    declaration.kind !== 'var'
+      ? readsOf(variable)
+      : [];
+  return read && !another ? read : null;
+}
+
+/** For a command whose promise is passed on, chained or not awaited. */
+function rewritePromise({ call, atomic, onLoss, flag, replies }: Rewriting): DraftEdit[] {
+  const result = isDropped(call) ? null : `${flag} ? ${replies.join(' : ')}`;
+  const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
+  const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
+  const callback = onLoss
+    ? block(parameter, ifStatement(call, `!${flag}`, onLoss), ...(result ? [`return ${result};`] : []))
+    : result && `${parameter} (${result})`;
+  const before =
+    sourceOf(call).lines[call.loc.start.line - 1]?.slice(0, call.loc.start.column).trimStart() ?? '';
+  const code = atomic.write(call, before) + (callback ? `.then(${callback})` : '');
+  // A chain that was broken over lines continues directly after the new call.
+  const gap = /^\s*(?=\.)/.exec(sourceOf(call).text.slice(call.range[1]))?.[0].length ?? 0;
+  const edit = replaceRange(call, [call.range[0], call.range[1] + gap], code);
+  if (!atomic.precondition) return [edit];
+  const statement = statementOf(call);
+  if (
+    statement?.type !== 'ExpressionStatement' ||
+    !/^(?:await |void )?$/.test(sourceOf(call).text.slice(statement.range[0], call.range[0]))
+  )
+    decline('largerEdit', call);
+  return [prepend(statement, `if (${atomic.precondition}) `), edit];
+}
+
+/** Replaces the check by the outcome of the atomic call; null if the check has to stay. */
+export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | null {
+  const { removable, branch, test } = guard;
+  if (!removable) return null;
+  const reply = replyNode(rewriting.call);
+  const removed = removable.map((declaration) => removeStatement(declaration));
+  const whole = findPlainCheck(branch, reply);
+  if (whole && test.node.parent === branch)
+    return [...removed, ...replaceKeepingComments(whole, writeStatements(rewriting, whole[0]))];
+  const condition = test.node.parent;
+  if (whole?.length === 1 && condition?.type === 'LogicalExpression')
+    return [
+      ...removed,
+      ...replaceKeepingComments(
+        whole,
+        block(`if (${textOf(condition.left)})`, writeStatements(rewriting, whole[0])),
+      ),
+    ];
+  const statement = statementStartingWith(test.node);
+  if (!statement || branch.type === 'WhileStatement') return null;
+  const { name, code } = declareOutcome(rewriting, statement);
+  const inBranch =
+    rewriting.onLoss && !test.isPositive && !rewriting.atomic.precondition
+      ? recordLossInGuard(guard, rewriting.onLoss)
+      : [];
+  const loss =
+    inBranch.length > 0 || handlesLoss(branch, test.isPositive)
+      ? []
+      : writeLossCheck(rewriting, statement, name);
+  const head = [...removed, prepend(statement, lines(code, ...loss, '')), ...inBranch];
+  const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
+  if (
+    own &&
+    branch.type === 'IfStatement' &&
+    branch.alternate &&
+    onlyStatementOf(test.isPositive ? branch.consequent : branch.alternate) === own
+  ) {
+    const emptied = test.isPositive
+      ? replaceRange(branch, [branch.consequent.range[0], branch.alternate.range[0]], '')
+      : replaceRange(branch, [branch.consequent.range[1], branch.range[1]], '');
+    return [...head, replace(test.node, `!${name}`), emptied];
+  }
+  const tested = replaceRange(test.node, withParentheses(test.node), test.isPositive ? name : `!${name}`);
+  return [...head, tested, ...(own ? [removeStatement(own)] : assumeSuccess(reply, rewriting.replies[0]))];
+}
+
+const onlyStatementOf = (node: Node): Node | undefined =>
+  node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;
+
+/** The statements of a check that does nothing but send the command. */
+export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
+  if (branch.type === 'LogicalExpression')
+    return branch.parent.type === 'ExpressionStatement' ? [branch.parent] : null;
+  const statement = parentOf(reply);
+  if (branch.type !== 'IfStatement' || branch.alternate || statement?.type !== 'ExpressionStatement')
+    return null;
+  const only = onlyStatementOf(branch.consequent);
+  if (only === statement) return [branch];
+  const body = statementsIn(functionOf(branch)?.body);
+  return only?.type === 'ReturnStatement' &&
+    !only.argument &&
+    body?.at(-1) === statement &&
+    body.at(-2) === branch
+    ? [branch, statement]
+    : null;
+}
+
+function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: string): DraftEdit[] {
+  const source = sourceOf(first);
+  const comments = source.getCommentsInside(first).map(({ range }) => source.text.slice(...range));
+  return [
+    ...(second ? [removeStatement(first)] : []),
+    replaceStatement(second ?? first, lines(...comments, code)),
+  ];
+}
+
+/** True if the branch for a failed check already logs, throws or changes state. */
+function handlesLoss(branch: Node, isPositive: boolean): boolean {
+  if (branch.type !== 'IfStatement') return false;
+  const following = leaves(branch.consequent)
+    ? (statementsIn(branch.parent)?.filter(({ range }) => range[0] > branch.range[0]) ?? [])
+    : [];
+  const lost = !isPositive ? [branch.consequent] : branch.alternate ? [branch.alternate] : following;
+  return lost
+    .flatMap(nodesIn)
+    .some(
+      (node) => isLogCall(node) || node.type === 'ThrowStatement' || node.type === 'AssignmentExpression',
+    );
+}
+
+/** Behind the merged check, the old command's reply is a constant. */
+function assumeSuccess(reply: Node, success: string): DraftEdit[] {
+  const read = onlyReadOf(reply);
+  const { node, isPositive } = widenTest(read ?? reply);
+  const declaration = read && reply.parent?.parent;
+  return [
+    ...(declaration ? [removeStatement(declaration)] : []),
+    replace(node, node === (read ?? reply) ? success : String(isPositive)),
+  ];
+}
+
+/** A check that stays would hide the loss from the atomic call behind it, so its other branch records it. */
+export function recordLossInGuard({ branch, test }: Guard, warning: string): DraftEdit[] {
+  if (branch.type !== 'IfStatement' || branch.test !== test.node || handlesLoss(branch, test.isPositive))
+    return [];
+  const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
+  if (!lost)
+    return [
+      append(
+        branch,
+        branch.consequent.type === 'BlockStatement' ? block(' else', warning) : lines('', `else ${warning}`),
+      ),
+    ];
+  if (lost.type !== 'BlockStatement') return [replaceStatement(lost, lines(warning, textOf(lost)))];
+  return lost.body[0] ? [insertBefore(lost.body[0], warning)] : [];
+}

@@ -1,0 +1,99 @@
+/** Finds values that overlapping acquisitions would share. Such a value cannot be their token. */
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  isFunction,
+  propertyName,
+  unwrap,
+} from '../../../semantic/ast.js';
+import type { Node } from '../../../support/types.js';
+import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
+import { writesToField } from '../../../semantic/members.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { ancestorsOf, bindingOf, isReassigned, isWithin } from '../../../semantic/sources.js';
+import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './pairing.js';
+
+/** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
+export function isSharedState(expression: Node): boolean {
+  const node = unwrap(expression);
+  const variable = bindingOf(node);
+  if (variable)
+    return (
+      isReassigned(variable) &&
+      variable.references.some(
+        (reference) =>
+          reference.isWrite() && activationOf(reference.identifier) !== variable.scope.variableScope.block,
+      )
+    );
+  const owner =
+    node.type === 'MemberExpression' && node.object.type === 'ThisExpression' ? classOf(node) : null;
+  return (
+    !!owner &&
+    writesToField(owner, propertyName(node) ?? '').some(
+      (write) => functionOf(write) && propertyName(functionOf(write)?.parent ?? write) !== 'constructor',
+    )
+  );
+}
+
+/** True if a release looks its token up in the process, by the key or in a field of a service for many keys. */
+export function isKeptPerProcess(token: Node, key: Node): boolean {
+  const node = followConstants(token);
+  if (isSharedState(node)) return evaluateString(key).some((part) => asParameter(part.node));
+  const table =
+    node.type === 'CallExpression' && calleeName(node) === 'get' && node.parent.type !== 'AwaitExpression'
+      ? calledOn(node)
+      : node.type === 'MemberExpression' && node.computed && node.object;
+  if (!table) return false;
+  const declared = bindingOf(table)?.identifiers[0];
+  return declared
+    ? !isWithin(declared, activationOf(node))
+    : table.type === 'MemberExpression' && table.object.type === 'ThisExpression';
+}
+
+function followConstants(expression: Node): Node {
+  const node = unwrap(expression);
+  const variable = bindingOf(node);
+  const declarator: Node | undefined =
+    variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
+  const init =
+    declarator?.type === 'VariableDeclarator' && declarator.id.type === 'Identifier' && declarator.init;
+  return init && init.range[1] <= node.range[0] ? followConstants(init) : node;
+}
+
+const RUNS_CALLBACK_ONCE = /^(?:then|catch|finally)$/;
+
+/** True if `expression` is a variable that outlives an iteration, and the next iteration can acquire before this one releases. */
+export function isSharedByIterations(expression: Node, site: Site): boolean {
+  const declared = bindingOf(unwrap(expression))?.identifiers[0];
+  if (!declared || !isAcquire(site)) return false;
+  return ancestorsOf(site.call)
+    .filter((region) => !isWithin(declared, region))
+    .some((region) =>
+      site.partners.some(
+        ({ call, use }) => use.role === 'release' && isWithin(call, region) && mayOverlap(region, call),
+      ),
+    );
+}
+
+/** The same for the value that an acquire stores, or that its callers pass to it. */
+export const sharesValue = (site: Site): boolean =>
+  pairedSitesOf(site).some((paired) =>
+    (paired.inner ? paired.call.arguments.filter((one) => isStored(one, paired)) : [paired.use.value]).some(
+      (value) => value && isSharedByIterations(value, paired),
+    ),
+  );
+
+const isStored = (argument: Node, site: Site): boolean =>
+  !!site.use.value && identityOf(evaluateString(argument)) === identityOf(evaluateAt(site, site.use.value));
+
+function mayOverlap(region: Node, release: Node): boolean {
+  if (isLoop(region)) return functionOf(release) !== functionOf(region);
+  return (
+    isFunction(region) &&
+    region.parent.type === 'CallExpression' &&
+    region.parent.callee !== region &&
+    !RUNS_CALLBACK_ONCE.test(calleeName(region.parent) ?? '')
+  );
+}

@@ -1,0 +1,49 @@
+/**
+ * Checks the type of a lock's value. Each client turns buffers, dates and objects into text in its own way, so only a string or a
+ * number is known to equal what Redis holds.
+ */
+import type { Node } from '../../../support/types.js';
+import { asParameter } from '../../../semantic/functions.js';
+import { isEquality } from '../../../semantic/reply-uses.js';
+import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
+import { decline, isTypeScript } from '../../../semantic/sources.js';
+import { liftOperand } from './generic-wrappers.js';
+import type { TokenPlan } from './token.js';
+import type { Use } from './uses.js';
+
+/** True if the uses store and expect only values that a generated comparison can take as they are. */
+export function hasTextValue(uses: readonly Use[]): boolean {
+  const values = uses.flatMap(({ value }) => value ?? []);
+  if (values.some((value) => mayHaveType(value, 'bytes', 'object'))) return false;
+  const stored = uses.flatMap(({ role, value }) => (role === 'acquire' ? (value ?? []) : []));
+  return (
+    values.some(isStrictlyCompared) ||
+    (stored.length > 0 ? stored : values).every((value) => hasType(value, 'string', 'number', 'empty'))
+  );
+}
+
+/** A value that equals a reply of GET under `===` is a primitive. */
+const isStrictlyCompared = ({ parent }: Node): boolean => isEquality(parent) && parent.operator.length === 3;
+
+/** Declines if the kept value cannot be compared, or a new token would not compile in its place. */
+export function assertValueFits({ changesValue, comparesReply }: TokenPlan, uses: readonly Use[]): void {
+  const [first] = uses;
+  if (changesValue) uses.forEach(assertTakesToken);
+  else if (first && !hasTextValue(uses) && (!comparesReply || uses.some(storesBytes)))
+    decline('valueType', first.value ?? first.call);
+}
+
+/** GET decodes its reply, which then differs from the bytes. */
+const storesBytes = ({ value }: Use): boolean => !!value && mayHaveType(value, 'bytes');
+
+function assertTakesToken({ call, command, wrappers, guard }: Use): void {
+  for (const { typeArguments } of [call, guard?.read.call ?? call]) {
+    const [type] = typeArguments?.params ?? [];
+    if (type && !includesString(type)) decline('valueType', type);
+  }
+  for (const depth of wrappers.keys()) {
+    const operand = liftOperand(command.value, wrappers.slice(0, depth));
+    const declared = operand && asParameter(operand)?.variable.identifiers[0];
+    if (declared && isTypeScript(declared) && !acceptsString(declared)) decline('valueType', declared);
+  }
+}

@@ -1,0 +1,108 @@
+/** The state of one attempt to give a lock a token. */
+import { calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
+import { resolve } from '../../../semantic/values.js';
+import type { Node } from '../../../support/types.js';
+import type { Caveat, DraftEdit, Span } from '../../plan/draft.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { ancestorsOf, decline, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isPure } from '../text/dead-code.js';
+import { Names } from '../text/names.js';
+import type { Use } from './uses.js';
+
+/** How one place names the token. */
+export interface TokenRef {
+  readonly text: string;
+  readonly isNullable: boolean;
+  readonly isString: boolean;
+  /** True if it is a lease of the runtime, which also knows the client and the key. */
+  readonly isLease?: boolean;
+}
+
+export class TokenPlan {
+  readonly names = new Names();
+  readonly refs = new Map<Use, TokenRef>();
+  readonly edits: DraftEdit[] = [];
+  readonly caveats: Caveat[] = [];
+  /** Expressions that the edits drop, whose declarations may become dead code. */
+  readonly replaced: Node[] = [];
+  /** Functions whose parameters or result change. */
+  readonly signatures: Span[] = [];
+  /** By acquire call, the flag that says whether it succeeded. */
+  readonly heldFlags = new Map<object, string>();
+  /** Wrapper methods that have got an atomic copy. */
+  readonly twins = new Set<object>();
+  changesValue = false;
+  /** True if the token is the text that a GET has just returned. */
+  comparesReply = false;
+}
+
+export const stringRef = (text: string, isNullable = false): TokenRef => ({
+  text,
+  isNullable,
+  isString: true,
+});
+
+/** A reference to a token that the code already has. */
+export function existingRef(
+  node: Node,
+  at: Node,
+  text = node.type === 'Identifier' ? node.name : textOf(node),
+): TokenRef {
+  const isChecked = [at, ...ancestorsOf(at)]
+    .flatMap(conditionsOf)
+    .some(([condition, isTrue]) =>
+      nodesIn(condition).some(
+        (one) =>
+          textOf(one) === text && widenTest(one).node === condition && widenTest(one).isPositive === isTrue,
+      ),
+    );
+  return {
+    text,
+    isNullable: !isChecked && mayHaveType(node, 'empty'),
+    isString: hasType(node, 'string', 'empty'),
+  };
+}
+
+/** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
+export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): boolean {
+  const inKey = identityOf(evaluateString(key));
+  return !!value && evaluateString(value).every((part) => 'text' in part || inKey.includes(`‹${part.hole}›`));
+}
+
+/** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
+export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
+  if (!isPure(value)) decline('largerEdit', value);
+  const random = names.randomToken(at);
+  if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
+  const node = unwrap(value);
+  const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
+  if (record) {
+    const last =
+      record.type === 'ObjectExpression' && !objectProperty(record, 'token')
+        ? record.properties.at(-1)
+        : null;
+    if (!last) decline('ownerRead', value);
+    const { text } = sourceOf(node);
+    const gap = /^\s*/.exec(text.slice(record.range[0] + 1))?.[0] ?? '';
+    return `${text.slice(node.range[0], last.range[1])},${gap || ' '}token: ${random}${text.slice(last.range[1], node.range[1])}`;
+  }
+  if (isRecord(node)) decline('ownerRead', value);
+  if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
+  const inKey = identityOf(evaluateString(key));
+  const namesHolder = evaluateString(value).some(
+    (part) =>
+      'hole' in part &&
+      !inKey.includes(part.hole) &&
+      !/\bDate\b|random|uuid|nanoid|hrtime|\bnow\b|ttl|timeout|expir/i.test(textOf(part.node)),
+  );
+  if (!namesHolder || mayHaveType(value, 'bytes')) return random;
+  return `${node.type === 'TemplateLiteral' ? textOf(node).slice(0, -1) : `\`\${${textOf(node).replace(/\.toString\(\)$/, '')}}`}:\${${random}}\``;
+}
+
+export function isRecord(value: Node): boolean {
+  const node = resolve(sourceOf(value), value);
+  return node.type === 'CallExpression' && calleeName(node) === 'stringify';
+}

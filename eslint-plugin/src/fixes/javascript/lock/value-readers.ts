@@ -1,0 +1,76 @@
+/**
+ * Finds the readers of a lock by its value rather than its key. Code that compares a reply with the stored constant depends on
+ * the lock unless its key is visibly another one, however that key is built.
+ */
+import { groupBy } from '../../../support/groups.js';
+import { once } from '../../../support/once.js';
+import { escapeRegExp, matchesGlob } from '../../../support/regexp.js';
+import { calleeName, unwrap } from '../../../semantic/ast.js';
+import { resolve } from '../../../semantic/values.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { isEquality, otherOperand } from '../../../semantic/reply-uses.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { traceValue } from '../../../semantic/trace.js';
+import { fileOf, nodesIn, searchPrograms, sourceOf, textOf } from '../../../semantic/sources.js';
+import { listPatterns } from './key-spellings.js';
+
+/** The text that an acquire stores; null unless it is a constant. */
+export function constantValueOf(value: Node): string | null {
+  const parts = evaluateString(value);
+  return parts.every((part) => 'text' in part) ? identityOf(parts) : null;
+}
+
+/** The calls whose reply is compared with the constant `value`, and that may read `key`. */
+export function findValueReaders(key: Node, value: Node): CallExpression[] {
+  const text = constantValueOf(value);
+  if (!text || !/\w/.test(text)) return [];
+  const constants = [...evaluateString(value).map(({ node }) => node), ...findComparedLiterals(value, text)];
+  const reads = traceValue(constants, () => false).flatMap(({ node }) => findComparedRead(node) ?? []);
+  const own = reads.length > 0 ? listPatterns(key) : [];
+  return reads.filter(({ arguments: [other] }) =>
+    (other ? listPatterns(other) : []).some((pattern) =>
+      own.some((one) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),
+    ),
+  );
+}
+
+function findComparedLiterals(from: Node, text: string): Node[] {
+  const quoted = `['"\`]${escapeRegExp(text)}['"\`]`;
+  // A member such as `process.env.DEBUG` is no reply, which spares parsing most files that compare with '1'.
+  const comparison = new RegExp(
+    `(?:\\)|(?<![.\\w$])[\\w$]+)\\s*[=!]==?\\s*${quoted}|${quoted}\\s*[=!]=|case ${quoted}`,
+  );
+  const test = (code: string): boolean => comparison.test(code) && /\bawait\b/.test(code);
+  return searchPrograms(from, text, { id: `compares ${text}`, test }).flatMap(
+    (program) => literalsIn(program).get(text) ?? [],
+  );
+}
+
+/** A file's literals by value. The arguments of Redis commands are left out, because they reach no comparison. */
+const literalsIn = once((program: Node) => {
+  const { commandOf } = fileOf(program).facts();
+  const isSent = ({ parent }: Node): boolean => parent?.type === 'CallExpression' && commandOf.has(parent);
+  return groupBy(
+    nodesIn(program)
+      .filter((node) => node.type === 'Literal')
+      .filter((node) => !isSent(node)),
+    ({ value }) => value,
+  );
+});
+
+/** Heuristic for stores that cannot be identified. */
+export const READS_STORE = /^(?:get|read|fetch|load|peek)(?:Async|Value|Key|Cache|String)?$/;
+
+function findComparedRead(constant: Node): CallExpression | null {
+  const { parent } = constant;
+  const operand =
+    parent?.type === 'SwitchCase'
+      ? parent.parent.discriminant
+      : isEquality(parent) && otherOperand(parent, constant);
+  const call = operand && unwrap(resolve(sourceOf(operand), operand));
+  if (!call || call.type !== 'CallExpression') return null;
+  const isAwaited = call.parent.type === 'AwaitExpression' || textOf(call.parent).startsWith('await');
+  const isRead =
+    fileOf(call).facts().commandOf.get(call)?.op === 'get' || READS_STORE.test(calleeName(call) ?? '');
+  return isAwaited && isRead ? call : null;
+}

@@ -1,0 +1,86 @@
+/** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that method which compares the token. */
+import { calledOn, functionOf, propertyName } from '../../../semantic/ast.js';
+import { applyEdits, normalizeEdits } from '../../plan/apply.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { decline, fileOf, isTypeScript, isWithin, nodesIn, textOf } from '../../../semantic/sources.js';
+import { append, formatCall, insertAfter, lines, replace } from '../text/edits.js';
+import type { AtomicCall } from './atomic-call.js';
+import { stringRef, type TokenPlan, type TokenRef } from './token.js';
+import type { Use } from './uses.js';
+import { OWNER_SUFFIX } from './generic-wrappers.js';
+
+/** @param rewrite writes the edits that make the wrapper's own command atomic */
+export function callAtomicTwin(
+  plan: TokenPlan,
+  use: Use,
+  token: TokenRef,
+  rewrite: (inner: Use, token: TokenRef) => DraftEdit[],
+): AtomicCall {
+  const { call, command, wrappers } = use;
+  const fn = functionOf(command.call);
+  const method = fn?.parent;
+  const [receiver, last, [key]] = [calledOn(call), fn?.params.at(-1), command.keys];
+  if (
+    !fn ||
+    method?.type !== 'MethodDefinition' ||
+    !receiver ||
+    !key ||
+    last?.type !== 'Identifier' ||
+    last.optional
+  )
+    decline('sentElsewhere', call);
+  const sendsMore = fileOf(fn)
+    .facts()
+    .commands.some((other) => other !== command && isWithin(other.call, fn));
+  // A second store, such as an in-memory fallback, would still delete unconditionally.
+  const hasFallback = nodesIn(fn).some(
+    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
+  );
+  if (
+    wrappers.length > 1 ||
+    command.value ||
+    sendsMore ||
+    hasFallback ||
+    method.override ||
+    call.arguments.length !== fn.params.length ||
+    valuesOf(receiver).some(({ kind }) => kind === 'shape')
+  )
+    decline('sentElsewhere', call);
+  const name = textOf(method.key) + OWNER_SUFFIX;
+  if (!plan.twins.has(method) && !method.parent.body.some((member) => propertyName(member) === name)) {
+    plan.twins.add(method);
+    const parameter = plan.names.declare(fn, 'token');
+    const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
+    const edits = [
+      replace(method.key, name),
+      append(last, `, ${parameter}${isTypeScript(fn) ? ': string' : ''}`),
+      ...rewrite(inner, stringRef(parameter)),
+    ];
+    const [start] = method.range;
+    const relative =
+      normalizeEdits(
+        edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
+      ) ?? decline('sentElsewhere', call);
+    plan.edits.push(
+      insertAfter(
+        method,
+        lines(
+          '',
+          `/** Like \`${textOf(method.key)}\`, but only while the key still holds this token. */`,
+          applyEdits(textOf(method), relative),
+        ),
+      ),
+    );
+  }
+  const args = [
+    ...call.arguments.map(textOf),
+    token.isString || !isTypeScript(call) ? token.text : `String(${token.text})`,
+  ];
+  return {
+    write: (at, before) => formatCall(at, before, textOf(call.callee) + OWNER_SUFFIX, args),
+    outcome: '',
+    recordsLoss: true,
+    precondition: token.isNullable ? token.text : null,
+  };
+}

@@ -1,0 +1,66 @@
+/** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
+import { functionOf, isFunction, propertyName, unwrap } from '../../../semantic/ast.js';
+import { resolve } from '../../../semantic/values.js';
+import type { Node } from '../../../support/types.js';
+import { Obstacle, type Candidate } from '../../plan/draft.js';
+import type { FixRequest } from '../../request.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { awaitWork } from '../local/control-flow.js';
+import { swapInRuntime } from '../lock/index.js';
+import { append, operandText, prepend, replace } from '../text/edits.js';
+import { releaseAfterCommit } from './release-after-commit.js';
+import { releaseInFinally } from './release-in-finally.js';
+
+export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => Candidate>> = {
+  floatingRelease: awaitRelease,
+  leavesLocked: releaseInFinally,
+  privateKey: () => new Obstacle('whichKey'),
+  releaseBeforeCommit: releaseAfterCommit,
+  staleRead: () => new Obstacle('yourData'),
+  throwsLocked: releaseInFinally,
+  unawaitedWork: (request) => (canAwait(request) ? awaitWork(request.node) : null),
+  waitExceedsTtl: ({ lock }) =>
+    (lock && swapInRuntime(lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
+  wrongUnit: correctUnit,
+};
+
+/** Iterations, timers and Node-style calls return no promise of their callbacks, so awaiting them waits for nothing. */
+function mayDropCallback(node: Node): boolean {
+  if (node.type !== 'CallExpression') return false;
+  const method = propertyName(node.callee) ?? '';
+  if (/^(?:then|catch|finally|\$?transaction)$/.test(method)) return false;
+  return (
+    /^(?:forEach|map)$/.test(method) ||
+    node.arguments.some((argument) => isFunction(resolve(sourceOf(node), argument)))
+  );
+}
+
+const canAwait = ({ node }: FixRequest): boolean =>
+  functionOf(node)?.async === true &&
+  !mayDropCallback(node) &&
+  /^(?:Expression|Return)Statement$/.test(node.parent?.type ?? '');
+
+/** A bare `await` would let a failed release replace the result of finished work. */
+function awaitRelease(request: FixRequest): Candidate {
+  const { node } = request;
+  if (!canAwait(request)) return null;
+  return {
+    title: 'awaitRelease',
+    edits: [prepend(node, 'await '), append(node, '.catch(console.warn)')],
+    caveats: [{ change: 'behaviour' }],
+  };
+}
+
+function correctUnit({ node, finding }: FixRequest): Candidate {
+  const ttl = unwrap(node);
+  if (ttl.type === 'CallExpression') return null;
+  const wantsMs = finding?.details?.msPerUnit === 1;
+  const amount = ttl.type === 'Literal' ? ttl.value : null;
+  if (typeof amount === 'string') return null;
+  const isScaled =
+    ttl.type === 'BinaryExpression' && ttl.operator === '*' && /^1_?000$/.test(textOf(ttl.right));
+  const inSeconds = isScaled ? textOf(ttl.left) : `Math.ceil(${operandText(node)} / 1000)`;
+  const converted = wantsMs ? `${operandText(node)} * 1000` : inSeconds;
+  const code = typeof amount === 'number' ? String(wantsMs ? amount * 1000 : amount / 1000) : converted;
+  return { title: 'rightUnit', edits: [replace(node, code)], caveats: [{ change: 'newTtl' }] };
+}

@@ -1,0 +1,73 @@
+/** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
+import type { Node, Range, TSESTree } from '../../../support/types.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
+import type { FixRequest } from '../../request.js';
+import { isWithin, sourceOf } from '../../../semantic/sources.js';
+import { statementOf, statementsIn } from '../text/edits.js';
+
+export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
+  const commit = finding?.details?.counterpart;
+  const edits = commit && (isWithin(node, commit) ? swapCalls(commit, node) : swapStatements(node, commit));
+  return edits ? { title: 'releaseAfterCommit', edits, caveats: [{ change: 'holdsLonger' }] } : null;
+}
+
+function swap(at: Node, first: Range, second: Range): DraftEdit[] {
+  const { text } = sourceOf(at);
+  return [
+    { range: first, text: text.slice(...second) },
+    { range: second, text: text.slice(...first) },
+  ];
+}
+
+function swapStatements(release: Node, commit: Node): DraftEdit[] | null {
+  const [first, second] = [statementOf(release), statementOf(commit)];
+  const body = statementsIn(first?.parent);
+  if (
+    first?.type !== 'ExpressionStatement' ||
+    second?.type !== 'ExpressionStatement' ||
+    body?.[body.indexOf(first) + 1] !== second
+  )
+    return null;
+  // A `withLock` call contains the work too.
+  return callbackOf(release) ? null : swap(first, first.range, second.range);
+}
+
+function callbackOf(call: Node): TSESTree.ArrowFunctionExpression | null {
+  const last = call.type === 'CallExpression' ? call.arguments.at(-1) : null;
+  return last?.type === 'ArrowFunctionExpression' && !last.returnType && !last.typeParameters ? last : null;
+}
+
+function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
+  const [outer, inner] = [callbackOf(transaction), callbackOf(lock)];
+  if (!outer || !inner || onlyCallOf(outer.body) !== lock || inner.params.length > 0) return null;
+  const source = sourceOf(lock);
+  const handles = source.getDeclaredVariables(outer).flatMap(({ references }) => references);
+  const head = (call: Node, callback: Node): Range => [call.range[0], callback.range[0]];
+  if (
+    handles.some(({ identifier }) => !isWithin(identifier, inner.body)) ||
+    /\bawait\b/.test(source.text.slice(...head(lock, inner)) + source.text.slice(...head(transaction, outer)))
+  )
+    return null;
+  return [
+    ...swap(lock, head(transaction, outer), head(lock, inner)),
+    ...swap(lock, parametersOf(outer), parametersOf(inner)),
+  ];
+}
+
+/** The range between `async` and the arrow. */
+function parametersOf(fn: TSESTree.ArrowFunctionExpression): Range {
+  const head = sourceOf(fn).text.slice(fn.range[0], fn.body.range[0]);
+  return [
+    fn.range[0] + (fn.async ? head.length - head.slice('async'.length).trimStart().length : 0),
+    fn.range[0] + head.lastIndexOf('=>'),
+  ];
+}
+
+function onlyCallOf(node: Node | null | undefined): Node | null | undefined {
+  if (node?.type === 'BlockStatement') return node.body.length === 1 ? onlyCallOf(node.body[0]) : null;
+  if (node?.type === 'ExpressionStatement')
+    return node.expression.type === 'AwaitExpression' ? node.expression.argument : null;
+  return node?.type === 'ReturnStatement' || node?.type === 'AwaitExpression'
+    ? onlyCallOf(node.argument)
+    : node;
+}

@@ -1,0 +1,124 @@
+/** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
+import { leaves } from '../../../semantic/ast.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import type { Draft } from '../../plan/draft.js';
+import type { FixRequest } from '../../request.js';
+import { isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { indentRange, lines, prepend, replaceRange, statementOf, statementsIn } from '../text/edits.js';
+
+export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
+  const release = finding?.details?.release && statementOf(finding.details.release);
+  if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
+  const existing = tryThatOnlyRuns(release);
+  const end = existing ?? release;
+  const body = statementsIn(end.parent) ?? [];
+  const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
+  const [first] = work;
+  if (!first || first.loc.start.line === end.loc.start.line) return null;
+  const releases = lock.commands.flatMap(({ command, effect }) =>
+    effect.kind === 'delete' ? command.callStack : [],
+  );
+  if (work.some((statement) => releases.some((call) => isWithin(call, statement)))) return null;
+  if (existing) return moveIntoTry(first, work, existing);
+  const last = body.at(-1);
+  // `return result` after the release moves into the block that declares `result`.
+  const moved =
+    last &&
+    body.at(-2) === release &&
+    returnsVariable(last) &&
+    sourceOf(last).getCommentsBefore(last).length === 0
+      ? last
+      : null;
+  const escaping = referencesTo(work).filter(
+    ({ range }) => range[0] >= release.range[0] || range[0] < first.range[0],
+  );
+  if (escaping.some((name) => !moved || !isWithin(name, moved))) return null;
+  const movesReturn = moved && escaping.length > 0;
+  return {
+    title: 'releaseInFinally',
+    edits: [
+      prepend(first, lines('try {', '\t')),
+      ...indentRange(release.parent, [first.range[0], release.range[0]]),
+      prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
+      ...indentRange(release, release.range),
+      replaceRange(release, [release.range[1], (movesReturn ? moved : release).range[1]], lines('', '}')),
+    ],
+    caveats: [{ change: 'releasesOnError' }],
+  };
+}
+
+/** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
+function tryThatOnlyRuns({ parent: block }: Node): TSESTree.TryStatement | null {
+  const statement = block?.parent;
+  return statement?.type === 'TryStatement' &&
+    !statement.handler &&
+    statement.finalizer === block &&
+    statement.finalizer.body.length === 1
+    ? statement
+    : null;
+}
+
+function moveIntoTry(
+  first: Node,
+  work: readonly Node[],
+  { block, range, parent }: TSESTree.TryStatement,
+): Draft | null {
+  const source = sourceOf(block);
+  const [next] = block.body;
+  if (!next || source.getCommentsBefore(next).length + source.getCommentsBefore(block).length > 0)
+    return null;
+  const declared = new Set(
+    block.body.flatMap((node) => source.getDeclaredVariables(node)).map(({ name }) => name),
+  );
+  const isShadowed = work
+    .flatMap((node) => nodesIn(node))
+    .some((node) => node.type === 'Identifier' && declared.has(node.name));
+  const escapes = referencesTo(work).some(({ range: [at] }) => at < first.range[0] || at >= block.range[1]);
+  if (isShadowed || escapes) return null;
+  return {
+    title: 'releaseInFinally',
+    edits: [
+      prepend(first, lines('try {', '\t')),
+      ...indentRange(parent, [first.range[0], range[0]]),
+      replaceRange(block, [range[0], next.range[0]], lines('\t')),
+    ],
+    caveats: [{ change: 'releasesOnError' }],
+  };
+}
+
+const returnsVariable = (statement: Node): boolean =>
+  statement.type === 'ReturnStatement' && statement.argument?.type === 'Identifier';
+
+/** A jump out of `finally` would discard the work's result or error. */
+const canRunInFinally = (statement: Node): boolean =>
+  /^(?:Expression|If)Statement$/.test(statement.type) &&
+  !nodesIn(statement).some(({ type }) => /^(?:Return|Throw|Break|Continue)Statement$/.test(type));
+
+const referencesTo = (statements: readonly Node[]): Node[] =>
+  statements
+    .flatMap((node) => sourceOf(node).getDeclaredVariables(node))
+    .flatMap(({ references }) => references.map(({ identifier }) => identifier));
+
+/** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
+function findStartOfWork(body: readonly Node[], acquires: readonly Node[]): number {
+  const start = body.findIndex((statement) => acquires.some((call) => isWithin(call, statement)));
+  const acquire = body[start];
+  if (!acquire) return body.length;
+  const results = referencesTo([acquire]);
+  const isTest = (node: Node): boolean =>
+    node.type === 'IfStatement' &&
+    [...acquires, ...results].some((part) => isWithin(part, node.test)) &&
+    leaves(node.consequent);
+  const test = body.findLastIndex(isTest);
+  if (test >= 0) return test + 1;
+  // Without a test, the acquire has to throw when it is refused.
+  const isPlain =
+    acquire.type === 'VariableDeclaration' ||
+    (acquire.type === 'ExpressionStatement' && acquire.expression.type === 'AwaitExpression');
+  return isPlain &&
+    results.every(({ parent }) =>
+      /^(?:VariableDeclarator|MemberExpression|CallExpression)$/.test(parent?.type ?? ''),
+    )
+    ? start + 1
+    : body.length;
+}

@@ -1,0 +1,215 @@
+/** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
+import { once } from '../../../support/once.js';
+import { isFunction, parentOf } from '../../../semantic/ast.js';
+import type { Node, Range, SourceCode } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { chainedCall } from '../../../semantic/functions.js';
+import { ancestorsOf, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { styleOf } from '../import/declaration.js';
+import { startWithComments } from '../import/header.js';
+import { endOfLine, newlineOf } from '../import/text.js';
+
+/** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
+const BREAK = '\0';
+
+export const lines = (...code: readonly string[]): string => code.join(BREAK);
+export const indent = (code: string): string => `\t${code.replaceAll(BREAK, `${BREAK}\t`)}`;
+export const block = (head: string, ...body: readonly string[]): string =>
+  lines(`${head} {`, ...body.map(indent), '}');
+
+export const indentOf = (node: Node): string =>
+  /^\s*/.exec(sourceOf(node).lines[node.loc.start.line - 1] ?? '')?.[0] ?? '';
+
+const indentStepOf = once(({ text }: SourceCode) => /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ');
+
+/** Heuristic: the usual formatter width that nearly all lines of a longer file fit. */
+const widthOf = once(({ lines: all }: SourceCode): number => {
+  const code = all.filter((line) => !/^\s*(?:[/*'"`]|import )/.test(line));
+  const widths = code.length > 40 ? [80, 100] : [100];
+  return (
+    widths.find((width) => code.filter(({ length }) => length > width).length <= code.length / 100) ?? 120
+  );
+});
+
+function render(at: Node, code: string): string {
+  const source = sourceOf(at);
+  const styled = code.split(BREAK).map((line, index, { length }) => {
+    const text = line.replace(/^\t+/, (tabs) => indentStepOf(source).repeat(tabs.length));
+    const margin = index === 0 || (line === '' && index < length - 1) ? '' : indentOf(at);
+    return margin + (styleOf(source).semicolon ? text : text.replace(/;$/, ''));
+  });
+  return styled.join(newlineOf(source));
+}
+
+export const quote = (at: Node, text: string): string =>
+  styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
+
+const fitsLine = (at: Node, code: string): boolean =>
+  !code.includes(BREAK) && indentOf(at).length + code.length <= widthOf(sourceOf(at));
+
+export function ifStatement(at: Node, test: string, then: string): string {
+  const line = `if (${test}) ${then}`;
+  return fitsLine(at, line) ? line : block(`if (${test})`, then);
+}
+
+/** A call, broken over lines as formatters do if it is too long. @param before the code in front of it on its line */
+export function formatCall(
+  at: Node,
+  before: string,
+  callee: string,
+  args: readonly (string | readonly string[])[],
+): string {
+  const flat = args.map((one) => (typeof one === 'string' ? one : `{ ${one.join(', ')} }`));
+  const call = `${callee}(${flat.join(', ')})`;
+  if (fitsLine(at, `${before}${call};`)) return call;
+  const options = args.at(-1) ?? '';
+  const head = `${callee}(${flat.slice(0, -1).join(', ')},`;
+  if (typeof options !== 'string' && fitsLine(at, `${before}${head} {`))
+    return `${block(head, ...options.map((option) => `${option},`))})`;
+  return lines(`${callee}(`, ...flat.map((one) => indent(`${one},`)), ')');
+}
+
+/** The node's text, in parentheses unless it can stand before a dot or beside any operator. */
+export const operandText = (node: Node): string =>
+  /^(?:Identifier|Literal|TemplateLiteral|(?:This|Member|Call|Chain|TSNonNull)Expression)$/.test(node.type)
+    ? textOf(node)
+    : `(${textOf(node)})`;
+
+/** @param at gives the file and the indentation */
+export const replaceRange = (at: Node, range: Range, code: string): DraftEdit => ({
+  path: fileOf(at).path,
+  range,
+  text: render(at, code),
+});
+export const insertAt = (at: Node, offset: number, code: string): DraftEdit =>
+  replaceRange(at, [offset, offset], code);
+export const prepend = (node: Node, code: string): DraftEdit => insertAt(node, node.range[0], code);
+export const append = (node: Node, code: string): DraftEdit => insertAt(node, node.range[1], code);
+
+/** In code without semicolons, the one in `;[a, b].forEach(…)` ends the previous statement but belongs to the next line. */
+function ownRange(node: Node): Range {
+  const source = sourceOf(node);
+  const last = source.text[node.range[1] - 1] === ';' ? source.getLastToken(node) : null;
+  const previous = last && source.getTokenBefore(last);
+  return previous && last.loc.start.line > previous.loc.end.line
+    ? [node.range[0], previous.range[1]]
+    : node.range;
+}
+
+export function replace(node: Node, code: string): DraftEdit {
+  const isShorthand = node.parent?.type === 'Property' && node.parent.shorthand && code !== textOf(node);
+  return replaceRange(node, ownRange(node), isShorthand ? `${textOf(node)}: ${code}` : code);
+}
+
+/** Replaces an expression by one of lower precedence. */
+export function replaceOperand(node: Node, code: string): DraftEdit {
+  const isOperand = /^(?:Binary|Logical|Unary|Member|Conditional|TSAs)Expression$/.test(
+    node.parent?.type ?? '',
+  );
+  return replace(node, isOperand && withParentheses(node) === node.range ? `(${code})` : code);
+}
+
+/** The range of an operand with the parentheses around it. */
+export function withParentheses(node: Node): Range {
+  const { text } = sourceOf(node);
+  const [start, end] = node.range;
+  const isOperand = /^(?:Binary|Logical|Unary|Conditional)Expression$/.test(node.parent?.type ?? '');
+  return isOperand && text[start - 1] === '(' && text[end] === ')' ? [start - 1, end + 1] : node.range;
+}
+
+export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
+  node?.type === 'BlockStatement' || node?.type === 'Program'
+    ? node.body
+    : node?.type === 'SwitchCase'
+      ? node.consequent
+      : null;
+
+/** Inserts above the statement and its comments. */
+export const insertBefore = (statement: Node, code: string): DraftEdit =>
+  insertAt(statement, startWithComments(sourceOf(statement), statement), lines(code, ''));
+
+export const insertAfter = (statement: Node, code: string): DraftEdit =>
+  insertAt(
+    statement,
+    endOfLine(sourceOf(statement), ownRange(statement)[1]) ?? ownRange(statement)[1],
+    lines('', code),
+  );
+
+/** Adds braces to a branch without them, and spreads a one-line block over lines. */
+export function replaceStatement(statement: Node, code: string): DraftEdit {
+  const parent = parentOf(statement) ?? statement;
+  const siblings = statementsIn(parent);
+  const braced = block('', code);
+  if (
+    siblings?.length === 1 &&
+    code.includes(BREAK) &&
+    /^\{ *$/.test(sourceOf(parent).text.slice(parent.range[0], statement.range[0]))
+  )
+    return replace(parent, braced.trimStart());
+  if (siblings || !(code.includes(BREAK) || code.startsWith('if '))) return replace(statement, code);
+  const start = sourceOf(statement).getTokenBefore(statement)?.range[1] ?? statement.range[0];
+  return replaceRange(parent, [start, ownRange(statement)[1]], braced);
+}
+
+/** Removes a statement with its line, and a blank line that would be left over. */
+export function removeStatement(statement: Node, from = statement.range[0]): DraftEdit {
+  const { text } = sourceOf(statement);
+  const [, to] = ownRange(statement);
+  const [above, below] = [text.slice(0, from), text.slice(to)];
+  const start = above.lastIndexOf('\n') + 1;
+  const [rest = '', lineEnd, blank = ''] = /^[ \t]*(\r?\n)?([ \t]*\r?\n)?/.exec(below) ?? [];
+  const end = to + rest.length - blank.length;
+  if (above.slice(start).trim() !== '')
+    return replaceRange(statement, [from, end - (lineEnd?.length ?? 0)], '');
+  if (!lineEnd) return replaceRange(statement, [from, end], '');
+  const opensParagraph =
+    start === 0 || /(?:[\n{][ \t]*|\n[ \t]*\/\/.*)\r?\n$/.test(above.slice(-400 - from + start, start));
+  return replaceRange(statement, [start, opensParagraph ? end + blank.length : end], '');
+}
+
+/** Indents the lines that start within a range by one level, except those inside template literals. */
+export function indentRange(container: Node, [start, end]: Range): DraftEdit[] {
+  const templates = nodesIn(container).filter(({ type }) => type === 'TemplateElement');
+  return [
+    ...sourceOf(container)
+      .text.slice(start, end)
+      .matchAll(/\n(?=[ \t]*\S)/g),
+  ]
+    .map(({ index }) => start + index + 1)
+    .filter((offset) => !templates.some(({ range }) => range[0] < offset && offset < range[1]))
+    .map((offset) => insertAt(container, offset, '\t'));
+}
+
+/** The statement in a list that contains the node, within the node's own function. */
+export function statementOf(node: Node): Node | null {
+  const found = [node, ...ancestorsOf(node)].find((one) => statementsIn(one.parent) ?? isFunction(one));
+  return found && statementsIn(found.parent) ? found : null;
+}
+
+/** The statement whose first action is to evaluate the node, so that the node may move in front of it. */
+export function statementStartingWith(node: Node): Node | null {
+  const parent = parentOf(node);
+  if (!parent || statementsIn(parent)) return node;
+  if (parent.type === 'CallExpression' && textOf(parent.callee) === 'expect')
+    return statementStartingWith(chainedCall(parent) ?? parent);
+  const isFirst =
+    'left' in parent
+      ? parent.left === node
+      : 'test' in parent
+        ? parent.test === node
+        : parent.type !== 'VariableDeclaration' || parent.declarations[0] === node;
+  return isFirst &&
+    /^(?:(?:Binary|Logical|Unary|Conditional|TSAs)Expression|(?:If|Return|Expression)Statement|VariableDeclarat(?:or|ion))$/.test(
+      parent.type,
+    )
+    ? statementStartingWith(parent)
+    : null;
+}
+
+/** The first statement with one of the nodes, in the smallest list that has them all. */
+export function firstCommonStatement(nodes: readonly Node[]): Node | null {
+  const list =
+    nodes[0] &&
+    ancestorsOf(nodes[0]).find((one) => statementsIn(one) && nodes.every((node) => isWithin(node, one)));
+  return statementsIn(list)?.find((statement) => nodes.some((node) => isWithin(node, statement))) ?? null;
+}

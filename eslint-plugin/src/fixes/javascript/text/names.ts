@@ -1,0 +1,165 @@
+/** The names that one draft introduces: local variables, imports and module constants. */
+import { once } from '../../../support/once.js';
+import { stringValue, variableNamed } from '../../../semantic/ast.js';
+import type { Node } from '../../../support/types.js';
+import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { ancestorsOf, decline, fileOf, isWithin, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
+import { insertBefore, lines, quote } from './edits.js';
+
+const UUID_FUNCTIONS = [
+  ['node:crypto', 'randomUUID'],
+  ['crypto', 'randomUUID'],
+  ['uuid', 'v4'],
+] as const;
+
+/** Every release from this major version on has `randomUUID` and the `node:` prefix. */
+const NODE_WITH_RANDOM_UUID = 16;
+
+interface Import {
+  readonly at: [Node, ...Node[]];
+  readonly source: string;
+  readonly names: Set<string>;
+}
+
+const namesUsedIn = once(
+  (scope: Node) =>
+    new Set(
+      nodesIn(scope).flatMap((node) =>
+        node.type === 'Identifier' && !isPropertyName(node) ? node.name : [],
+      ),
+    ),
+);
+
+export class Names {
+  private readonly locals: { name: string; scope: Node }[] = [];
+  private readonly imports = new Map<string, Import>();
+  private readonly constants = new Map<string, { name: string; value: string; firstUse: Node }>();
+
+  /** The first of the wanted names that neither shadows nor is shadowed within `scope`. */
+  declare(scope: Node, ...wanted: [string, ...string[]]): string {
+    const used = namesUsedIn(scope);
+    const isFree = (name: string): boolean =>
+      !used.has(name) &&
+      !variableNamed(sourceOf(scope), scope, name) &&
+      !this.locals.some(
+        (local) => local.name === name && (isWithin(local.scope, scope) || isWithin(scope, local.scope)),
+      );
+    let name = wanted.find(isFree);
+    for (let count = 2; !name; count++) name = [`${wanted[0]}${count}`].find(isFree);
+    this.locals.push({ name, scope });
+    return name;
+  }
+
+  import(at: Node, name: string, source = RUNTIME): string {
+    const id = `${source} ${fileOf(at).path}`;
+    const request = this.imports.get(id) ?? { at: [at], source, names: new Set() };
+    this.imports.set(id, request);
+    request.at.push(at);
+    request.names.add(name);
+    return resolveImport(request).local[name] ?? name;
+  }
+
+  /** A call that makes a random token, by the function that the file already uses if there is one. */
+  randomToken(at: Node): string {
+    const source = sourceOf(at);
+    const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
+    if (known) return `${known}()`;
+    const usesGlobal =
+      /\bcrypto\.randomUUID\(|\bruntime\s*[:=]\s*['"]edge/.test(source.text) || targetsEdge(fileOf(at).path);
+    if (usesGlobal && !variableNamed(source, at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
+    if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
+      return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
+    return `${this.import(at, 'randomUUID', /['"]crypto['"]/.test(source.text) ? 'crypto' : 'node:crypto')}()`;
+  }
+
+  /** A module constant with this Lua script. One that an earlier fix declared is used again. */
+  script(at: Node, wanted: string, script: readonly string[]): string {
+    const program = ancestorsOf(at).at(-1) ?? at;
+    const declared: Node | undefined = variableNamed(sourceOf(at), at, wanted)?.defs[0]?.node;
+    const compact = (text: string): string => text.replaceAll(/\s/g, '');
+    if (
+      declared?.type === 'VariableDeclarator' &&
+      compact(stringValue(declared.init) ?? '') === compact(script.join(''))
+    )
+      return wanted;
+    const id = `${wanted} ${fileOf(at).path}`;
+    const constant = this.constants.get(id) ?? {
+      name: this.declare(program, wanted),
+      value: `${lines('`', ...script)}\``,
+      firstUse: at,
+    };
+    this.constants.set(id, constant);
+    return constant.name;
+  }
+
+  /** False if a file imports the runtime although its package does not allow that. */
+  mayImport(): boolean {
+    return [...this.imports.values()].every(
+      ({ source, at }) => !source.startsWith(RUNTIME) || mayImportRuntime(fileOf(at[0])),
+    );
+  }
+
+  /** The imports and constants, and the files that import the runtime. */
+  finish(): { edits: DraftEdit[]; importsRuntime: string[] } {
+    const imports = [...this.imports.values()].sort(
+      (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
+    );
+    const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
+    const constants = [...this.constants.values()].map(({ name, value, firstUse }) =>
+      insertBefore(firstStatementWithCode(firstUse), lines(`const ${name} = ${value};`, '')),
+    );
+    const importEdits = imports.flatMap((request) =>
+      resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),
+    );
+    const separate = (edit: DraftEdit): DraftEdit =>
+      constants.some(({ path, range }) => path === edit.path && range[0] === edit.range[0])
+        ? { ...edit, text: edit.text.replace(/(\r?\n)+$/, '$1$1') }
+        : edit;
+    return {
+      edits: [...importEdits.map(separate), ...constants],
+      importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
+    };
+  }
+}
+
+/** Constants go above the module's first function or class, so that they are initialised before any use. */
+function firstStatementWithCode(use: Node): Node {
+  const statement =
+    sourceOf(use).ast.body.find(
+      (one) =>
+        isWithin(use, one) ||
+        nodesIn(one).some(
+          (node) =>
+            node.type === 'ClassBody' ||
+            (node.type === 'AwaitExpression' && node.parent.parent?.type !== 'Program') ||
+            node.type === 'FunctionDeclaration',
+        ),
+    ) ?? use;
+  // Decorators may stand before `export`, outside the statement's range.
+  return nodesIn(statement).find(({ range }) => range[0] < statement.range[0]) ?? statement;
+}
+
+function resolveImport({ at, source, names }: Import): ImportedNames {
+  const sourceCode = sourceOf(at[0]);
+  // Every scope that declares one of the names counts, so that an alias does not depend on the order of requests.
+  const written = [...names].filter((name) => namesUsedIn(sourceCode.ast).has(name));
+  const shadowing =
+    (written.length > 0 ? sourceCode.scopeManager : null)?.scopes.filter(
+      ({ set, block }) => block.type !== 'Program' && written.some((name) => set.has(name)),
+    ) ?? [];
+  const request = {
+    source,
+    names: [...names].sort(),
+    at: [...at, ...shadowing.map(({ block }) => block)],
+    filename: fileOf(at[0]).path,
+  };
+  return ensureImport(sourceCode, request) ?? decline('largerEdit', at[0]);
+}
+
+function isPropertyName(node: Node): boolean {
+  const { parent } = node;
+  if (parent?.type === 'MemberExpression') return parent.property === node && !parent.computed;
+  return parent?.type === 'Property' && parent.key === node && !parent.shorthand && !parent.computed;
+}

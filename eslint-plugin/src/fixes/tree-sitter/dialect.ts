@@ -1,0 +1,79 @@
+/** What the shared emitter for Go, Java and Python needs from each language. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import type { SourceLocation } from '../../frontends/files.js';
+import type { FixContext } from '../../frontends/traits.js';
+import { Obstacle, type Caveat, type Draft, type Span } from '../plan/draft.js';
+import type { Edit } from '../result.js';
+import type { Reason } from '../texts.js';
+import { rangeOf } from './edits.js';
+
+export interface Source extends FixContext, SourceLocation {
+  readonly root: Syntax;
+  readonly text: string;
+  /** Parses another file of the same language. The tree lives until planning ends. */
+  readonly parse: (text: string) => Syntax;
+}
+
+type CommandName = 'del' | 'expire' | 'get' | 'set';
+
+/** The commands of the frontends' client tables that a fix can rewrite. */
+export const REWRITABLE: ReadonlyMap<string | undefined, CommandName> = new Map(
+  Object.entries({
+    set: 'set',
+    setnx: 'set',
+    get: 'get',
+    del: 'del',
+    delete: 'del',
+    unlink: 'del',
+    expire: 'expire',
+    pexpire: 'expire',
+  } as const),
+);
+
+/** A client call on a single key, as written. */
+export interface Command {
+  readonly call: Syntax;
+  readonly name: CommandName;
+  readonly client: Syntax;
+  readonly key: Syntax;
+  /** The arguments after the key. For SET, the first is the value. */
+  readonly args: readonly Syntax[];
+}
+
+/** Writes one draft, and collects the imports and helper functions that it needs. */
+export interface Writer {
+  /** An expression that yields a fresh token at this place. */
+  readonly newToken: (at: Syntax) => string;
+  /** Replaces DEL or EXPIRE by a call of the same type that compares the token and logs a lost lock. */
+  readonly guard: (command: Command, token: string) => string;
+  /** Returns the edits together with the imports and helpers. */
+  readonly finish: (edits: readonly Edit[]) => Edit[];
+}
+
+export interface Dialect {
+  readonly source: Source;
+  readonly commandOf: (call: Syntax) => Command | null;
+  /** Throws an `Obstacle` if the receiver may be a wrapper, which could lack EVAL or transform keys and values. */
+  readonly checkClient: (command: Command) => readonly Caveat[];
+  /** For clients that serialise values: equal for two clients only if they store a string as the same bytes. */
+  readonly encodingOf?: (client: Syntax) => string;
+  readonly tokenNames: readonly string[];
+  readonly declareToken: (name: string, value: string, before: Syntax) => string;
+  readonly tokenParameter: (name: string) => string;
+  /** True if a variable or field with this value can also hold a string token. */
+  readonly acceptsString: (value: Syntax) => boolean;
+  /** True if the expression can be passed to the guarding helper. */
+  readonly isToken: (value: Syntax) => boolean;
+  /** The condition that a guarded command succeeded or failed; null if the language needs a statement for that. */
+  readonly testReply: (command: Command, call: string, expected: boolean) => string | null;
+  /** Who can refer to the declaration with this name node. */
+  readonly visibility: (name: Syntax) => 'file' | 'project' | 'public';
+  readonly createWriter: () => Writer;
+  /** Fixes that change a single call instead of the token. */
+  readonly fixCall: (call: Syntax) => Draft | null;
+}
+
+export const spanOf = ({ path }: Source, node: Syntax): Span => ({ path, range: rangeOf(node) });
+
+export const obstacleAt = (source: Source, reason: Reason, node: Syntax): Obstacle =>
+  new Obstacle(reason, spanOf(source, node));

@@ -1,0 +1,42 @@
+/** A release function that takes a context serves all its callers, so detaching the context inside it changes each of them. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import { isNeverCancelled, usesRequestContext } from '../../../frontends/go/contexts.js';
+import { resolveValue } from '../../../frontends/go/definitions.js';
+import type { GoFile } from '../../../frontends/go/file.js';
+import { argumentsOf, CALLS, closest, contains, field } from '../../../frontends/syntax.js';
+import type { Span } from '../../plan/draft.js';
+import { pointAt } from '../../plan/readers.js';
+import { findDefinitions } from '../bindings.js';
+import { spanOf, type Source } from '../dialect.js';
+import { scopeOf } from '../nodes.js';
+
+/** A use of the function around a release that may pass a context made for that release. Null if the context is no parameter. */
+export function findCallerWithDeadline(release: Syntax, source: Source, file: GoFile): Span | null {
+  const [context] = argumentsOf(release);
+  if (!context || usesRequestContext(release, file)) return null;
+  const scope = scopeOf(release);
+  const [definition] = findDefinitions(resolveValue(context, file).text, scope);
+  if (definition?.parent?.type !== 'parameter_declaration') return null;
+  const name = field(scope, 'name');
+  // The callers of a function literal cannot be listed by name.
+  if (!name || !contains(field(scope, 'parameters') ?? name, definition)) return spanOf(source, definition);
+  const hasNoOwnDeadline = (mention: Syntax): boolean => {
+    const call = closest(mention, CALLS);
+    if (!call || field(call, 'arguments')?.startIndex !== mention.endIndex) return false;
+    return usesRequestContext(call, file) || isNeverCancelled(call, file);
+  };
+  const mention = source.root
+    .descendantsOfType(['identifier', 'field_identifier'])
+    .find((each) => each.text === name.text && each.id !== name.id && !hasNoOwnDeadline(each));
+  return mention ? spanOf(source, mention) : findCallElsewhere(name.text, source);
+}
+
+function findCallElsewhere(name: string, { file: { project }, path: own }: Source): Span | null {
+  const call = new RegExp(`\\b${name}\\(`);
+  return (
+    project
+      .filesContaining(name)
+      .filter((path) => path !== own && path.endsWith('.go') && !project.isTest(path))
+      .flatMap((path) => pointAt(path, project.textOf(path)?.search(call) ?? -1))[0] ?? null
+  );
+}

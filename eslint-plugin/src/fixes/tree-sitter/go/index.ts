@@ -1,0 +1,75 @@
+/** Fixes in Go, for go-redis and redigo. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import { COMMANDS } from '../../../frontends/go/clients.js';
+import { readNeighbours } from '../../../frontends/files.js';
+import { methodOf } from '../../../frontends/go/commands.js';
+import { indexFile, type GoFile } from '../../../frontends/go/file.js';
+import { packagesFor } from '../../../frontends/go/module.js';
+import { packageOf } from '../../../frontends/go/package.js';
+import { closest } from '../../../frontends/syntax.js';
+import { createTree } from '../../../frontends/tree.js';
+import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from '../dialect.js';
+import { hasWord } from '../edits.js';
+import { methodName, scopeOf } from '../nodes.js';
+import { fixGoCall } from './calls.js';
+import { identifyClient } from './client.js';
+import { createGoWriter } from './writer.js';
+
+function readCommand(call: Syntax, file: GoFile): Command | null {
+  const method = methodOf(call, file);
+  if (!method) return null;
+  const isRaw = method.name === 'Do';
+  const name = REWRITABLE.get(
+    COMMANDS[(isRaw ? (method.args[0]?.text.slice(1, -1) ?? '') : method.name).toLowerCase()]?.name,
+  );
+  const [key, ...args] = method.args.slice(isRaw ? 1 : 0);
+  const returnsOldValue = args.some(({ text }) => /\bGet:|"GET"/i.test(text));
+  return name && key && !returnsOldValue ? { call, name, client: method.on, key, args } : null;
+}
+
+export function createGoDialect(source: Source): Dialect {
+  const { root, text } = source;
+  const file = indexFile(
+    root,
+    createTree(text),
+    packageOf(readNeighbours(source, '.go')),
+    packagesFor(root, source),
+  );
+  const dialect: Dialect = {
+    source,
+    commandOf: (call) => readCommand(call, file),
+    checkClient({ client }) {
+      if (!identifyClient(client, source, file)) throw obstacleAt(source, 'otherClient', client);
+      return [];
+    },
+    tokenNames: ['token', 'lockToken', 'ownerToken'],
+    declareToken(name, value, before) {
+      // A `goto` may not jump over a declaration.
+      const jump = scopeOf(before)
+        .descendantsOfType('goto_statement')
+        .find(({ startIndex }) => startIndex < before.startIndex);
+      if (jump) throw obstacleAt(source, 'largerEdit', jump);
+      return `${name} := ${value}`;
+    },
+    tokenParameter: (name) => `${name} string`,
+    acceptsString: (value) =>
+      /^(?:"|strconv\.(?:Itoa|Format)|fmt\.Sprint)|\.String\(\)$/.test(value.text) &&
+      !closest(value, ['var_spec']),
+    isToken: () => true,
+    testReply({ call, name }, reply, expected) {
+      if (methodName(call) === 'Do') return null;
+      return name === 'del'
+        ? `${reply}.Val() == ${Number(expected)}`
+        : `${expected ? '' : '!'}${reply}.Val()`;
+    },
+    visibility({ text: name }) {
+      if (/^[A-Z]/.test(name)) return 'public';
+      return [...readNeighbours(source, '.go').values()].some((other) => hasWord(other, name))
+        ? 'project'
+        : 'file';
+    },
+    createWriter: () => createGoWriter(source, file),
+    fixCall: (call) => fixGoCall(call, dialect, file),
+  };
+  return dialect;
+}

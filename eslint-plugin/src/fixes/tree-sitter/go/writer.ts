@@ -1,0 +1,109 @@
+/** Writes one Go draft. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import { readNeighbours } from '../../../frontends/files.js';
+import { mayBeCancelled } from '../../../frontends/go/contexts.js';
+import { isAnyContext, type GoFile } from '../../../frontends/go/file.js';
+import { findModule } from '../../../frontends/go/module.js';
+import { argumentsOf } from '../../../frontends/syntax.js';
+import { mayContainLock } from '../../../workspace/prefilter.js';
+import { basename } from '../../../workspace/files.js';
+import { obstacleAt, type Source, type Writer } from '../dialect.js';
+import { insertAt } from '../edits.js';
+import { containsCode, Helpers, type HelperTemplate } from '../helpers.js';
+import { methodName } from '../nodes.js';
+import { identifyClient } from './client.js';
+import { findCallerWithDeadline } from './deadlines.js';
+import { GoImports } from './imports.js';
+import { guardTemplate, tokenTemplate } from './templates.js';
+
+const UUID = 'github.com/google/uuid';
+
+export interface GoWriter extends Writer {
+  readonly imports: GoImports;
+  /** A context that outlives the cancellation of the given one. */
+  readonly detach: (context: Syntax) => string;
+}
+
+export function contextOf(call: Syntax, file: GoFile): Syntax | null {
+  const [first] = argumentsOf(call);
+  return first && isAnyContext(first, file) ? first : null;
+}
+
+export function createGoWriter(source: Source, file: GoFile): GoWriter {
+  const module = findModule(source);
+  const imports = new GoImports(source, file);
+  const neighbours = readNeighbours(source, '.go');
+  const helpers = new Helpers(
+    [
+      source.text,
+      ...[...neighbours].map(([name, text]) => (isAlwaysBuilt(name, text) ? text : listWords(text))),
+    ].join('\n'),
+  );
+  const useHelper = (verb: string, noun: string, template: HelperTemplate): string => {
+    // ESLint fixes the files of a package independently, so each file with a lock needs a name of its own.
+    const isAlone = ![...neighbours].some(
+      ([name, text]) =>
+        !name.endsWith('_test.go') &&
+        /\.(?:Del|Unlink|Do|P?Expire|SetNX)\(/.test(text) &&
+        mayContainLock(text),
+    );
+    const nameIn = (path: string): string =>
+      `${verb}${pascalCase(basename(path).replace(/\.go$/, ''))}${noun}`;
+    const shared = [...neighbours]
+      .filter(([name, text]) => isAlwaysBuilt(name, text))
+      .flatMap(([path, text]) =>
+        [verb + noun, nameIn(path)].filter(
+          (name) => text.includes(name) && containsCode(text, template(name)),
+        ),
+      );
+    return (
+      shared[0] ??
+      helpers.use(isAlone ? [verb + noun, `${verb}Owned${noun}`] : [nameIn(source.path)], template)
+    );
+  };
+  const detach = (context: Syntax): string =>
+    `${imports.use('context', context)}.${module.hasWithoutCancel ? `WithoutCancel(${context.text})` : 'Background()'}`;
+  return {
+    imports,
+    detach,
+    newToken(at) {
+      if (!module.hasUuid && !imports.find(UUID))
+        return `${useHelper('new', 'LockToken', tokenTemplate(imports))}()`;
+      const uuid = imports.use(UUID, at);
+      // `NewString` needs version 1.2.
+      return source.text.includes(`${uuid}.New()`) ? `${uuid}.New().String()` : `${uuid}.NewString()`;
+    },
+    guard({ call, name, client, key, args }, token) {
+      const known = identifyClient(client, source, file);
+      const isRenewal = name === 'expire';
+      const isRaw = methodName(call) === 'Do';
+      if (!known || isRaw !== (known.library === 'redigo') || (isRaw && isRenewal))
+        throw obstacleAt(source, 'otherCommand', call);
+      const context = contextOf(call, file);
+      const helper = useHelper(
+        isRenewal ? 'renew' : 'release',
+        'Lock',
+        guardTemplate(known, { hasContext: !!context, isRenewal }, imports),
+      );
+      const detaches =
+        !isRenewal && mayBeCancelled(call, file) && !findCallerWithDeadline(call, source, file);
+      const first = context ? [detaches ? detach(context) : context.text] : [];
+      return `${helper}(${[...first, client.text, key.text, token, ...args.map(({ text }) => text)].join(', ')})`;
+    },
+    finish(edits) {
+      const separator = source.text.endsWith('\n') ? '\n' : '\n\n';
+      const all = [...edits, ...helpers.list().map((code) => insertAt(source.text.length, separator + code))];
+      return [...imports.update(all), ...all];
+    },
+  };
+}
+
+const isAlwaysBuilt = (name: string, text: string): boolean =>
+  !/_(?:test|linux|darwin|windows|freebsd|amd64|arm64|wasm)\.go$/.test(name) &&
+  !/^\/\/(?:go:| \+)build /m.test(text);
+
+/** A file that is not always built reserves its names, but its helpers cannot be reused. */
+const listWords = (text: string): string => text.replace(/\W+/g, ' ');
+
+const pascalCase = (name: string): string =>
+  name.replace(/(?:^|[\W_]+)(\w?)/g, (_, letter: string) => letter.toUpperCase());

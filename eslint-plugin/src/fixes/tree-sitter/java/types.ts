@@ -1,0 +1,79 @@
+/** Declared types in a Java file. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import { initializerOf } from '../../../frontends/java/file.js';
+import { childrenOf, field } from '../../../frontends/syntax.js';
+import { binderOf, findDefinitions } from '../bindings.js';
+import { calleeText, scopeOf } from '../nodes.js';
+
+/** The type of a variable, field or own method call, without spaces; empty if it is unknown or ambiguous. */
+export function typeOfExpression(node: Syntax): string {
+  const types = new Set(
+    findTypedDeclarations(node).map((each) => field(each, 'type')?.text.replace(/\s/g, '') ?? ''),
+  );
+  return types.size === 1 ? [...types].join() : '';
+}
+
+function findTypedDeclarations(node: Syntax): Syntax[] {
+  const root = node.tree.rootNode;
+  if (node.type === 'method_invocation')
+    return root
+      .descendantsOfType('method_declaration')
+      .filter((method) => field(method, 'name')?.text === calleeText(node).replace(/^this\./, ''));
+  const declarationsIn = (scope: Syntax, name: string): Syntax[] =>
+    findDefinitions(name, scope)
+      .flatMap((each) => binderOf(each) ?? [])
+      .filter(({ type }) => type !== 'assignment_expression')
+      .map((binder) => (binder.type === 'variable_declarator' ? (binder.parent ?? binder) : binder));
+  const local = declarationsIn(scopeOf(node), node.text);
+  return local.length > 0
+    ? local
+    : declarationsIn(root, node.text.replace(/^this\./, '')).filter(
+        ({ type }) => type === 'field_declaration',
+      );
+}
+
+export function isString(node: Syntax): boolean {
+  if (node.type === 'binary_expression')
+    return field(node, 'operator')?.text === '+' && childrenOf(node).some(isString);
+  if (
+    node.type === 'method_invocation' &&
+    /^String\.(?:valueOf|format|join)$|\.toString$/.test(calleeText(node))
+  )
+    return true;
+  if (node.type === 'string_literal') return true;
+  const type = typeOfExpression(node);
+  const initial = type === 'var' ? initializerOf(node) : null;
+  return initial ? isString(initial) : type === 'String';
+}
+
+export type JavaLibrary = 'jedis' | 'lettuce' | 'spring';
+
+/** Client types whose keys and values can be strings. */
+const CLIENT_TYPES: readonly (readonly [JavaLibrary, packageName: string, type: RegExp])[] = [
+  [
+    'spring',
+    'org.springframework.data.redis.core',
+    /^(?:StringRedisTemplate|Redis(?:Template|Operations)(?:<(?:String|Object),(?:String|Object|Serializable)>)?)$/,
+  ],
+  ['jedis', 'redis.clients.jedis', /^(?:Jedis(?:Cluster|Pooled)?|UnifiedJedis)$/],
+  ['lettuce', 'io.lettuce.core', /^Redis(?:Cluster|AdvancedCluster)?Commands<String,String>$/],
+];
+
+/** Null also for a project class that has the name of a client. */
+export function libraryOf(client: Syntax): JavaLibrary | null {
+  const type = typeOfExpression(client);
+  const [library, packageName] = CLIENT_TYPES.find(([, , pattern]) => pattern.test(type)) ?? [];
+  if (!library) return null;
+  const isImported = new RegExp(
+    `^import ${packageName ?? ''}[a-z.]+(?:\\*|${type.replace(/<.*/, '')});`,
+    'm',
+  ).test(client.tree.rootNode.text);
+  return isImported ? library : null;
+}
+
+/** Each `RedisTemplate` bean has serializers of its own, whatever its type arguments are. The other clients store UTF-8. */
+export function encodingOf(client: Syntax): string {
+  const type = typeOfExpression(client);
+  const isText = libraryOf(client) !== 'spring' || type === 'StringRedisTemplate';
+  return isText ? 'text' : `${type} ${client.text.replace(/^this\./, '')}`;
+}

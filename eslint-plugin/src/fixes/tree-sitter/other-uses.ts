@@ -1,0 +1,45 @@
+/** The uses in a lock's record that lie outside the commands being fixed. */
+import { callAt, contains } from '../../frontends/syntax.js';
+import type { Lock } from '../../locks/index.js';
+import type { Span } from '../plan/draft.js';
+import type { LockUse } from '../plan/lock.js';
+import type { Source } from './dialect.js';
+import { scopeOf } from './nodes.js';
+import { findOwnerCheck, isGuardedBy } from './owner-check.js';
+
+export const overlaps = (a: Span, b: Span): boolean =>
+  a.path === b.path && a.range[0] < b.range[1] && b.range[0] < a.range[1];
+
+/** The uses and gaps that the fix does not rewrite. */
+export function listOtherUses(lock: Lock, known: readonly LockUse[], source: Source): LockUse[] {
+  const { uses, gaps } = source.file.recordOf(lock);
+  const others = uses.filter((use) => !known.some((each) => overlaps(each, use.callStack[0] ?? use)));
+  // Another critical section on the same key releases its own acquisition, whatever this one stores.
+  const hasOwnAcquire = ({ path }: Span): boolean =>
+    others.some((use) => use.role === 'acquire' && use.path === path);
+  return [
+    ...others.flatMap(({ role, path, range }): LockUse[] => {
+      const span = { path, range };
+      if (role === 'compareOwner')
+        return hasOwnAcquire(span) && guardsOwnRelease(span, source) ? [] : [{ ...span, role: 'readValue' }];
+      if (role === 'acquire' || role === 'release' || role === 'renew')
+        return hasOwnAcquire(span) ? [] : [{ ...span, role: 'unknown' }];
+      return [{ ...span, role }];
+    }),
+    ...gaps
+      .filter((gap) => gap.kind !== 'commandNotReached' || !known.some((use) => overlaps(use, gap)))
+      .map(({ path, range }): LockUse => ({ path, range, role: 'unknown' })),
+  ];
+}
+
+/** True for a GET that guards a release in the function that also acquires. */
+function guardsOwnRelease(span: Span, { root, path, file }: Source): boolean {
+  const get = span.path === path ? callAt(root, { range: [...span.range] }) : null;
+  const check = get && findOwnerCheck(get);
+  if (!check?.isExclusive) return false;
+  return file.locks().locks.some(({ acquire, releases }) => {
+    const set = acquire && callAt(root, acquire.call);
+    const deletes = releases.flatMap(({ call }) => callAt(root, call) ?? []);
+    return !!set && contains(scopeOf(set), check.branch) && deletes.some((call) => isGuardedBy(check, call));
+  });
+}

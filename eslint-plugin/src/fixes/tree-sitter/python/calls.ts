@@ -1,0 +1,111 @@
+/** Python fixes that change a single call. */
+import type { Node as Syntax } from 'web-tree-sitter';
+import { valuesOf } from '../../../frontends/python/replies.js';
+import { argumentsOf, field } from '../../../frontends/syntax.js';
+import { Obstacle, type Draft } from '../../plan/draft.js';
+import type { Edit } from '../../result.js';
+import type { Dialect } from '../dialect.js';
+import { appendItem, indentUnit, insertAt, replace } from '../edits.js';
+import { methodName, withAwait } from '../nodes.js';
+import {
+  insertReplyTest,
+  releaseWhenHeld,
+  removeLateExpire,
+  throwWhenBusy,
+  type WriteIf,
+} from '../statements.js';
+import { useDjangoRedisLock } from './django.js';
+import { awaitPrefix, createPythonWriter } from './writer.js';
+
+const TTL_LIMIT_SECONDS = 600;
+
+export function fixPythonCall(call: Syntax, dialect: Dialect): Draft | null {
+  const { source } = dialect;
+  const writeIf: WriteIf = (condition, statement) => [
+    `if ${condition}:`,
+    indentUnit(source.text) + statement,
+  ];
+  switch (source.finding.defect) {
+    case 'blindDelete':
+    case 'fixedValue':
+      return useDjangoRedisLock(dialect);
+    case 'releaseOfNothing': {
+      const lock = findLockFactory(call) && field(field(call, 'function') ?? call, 'object');
+      return lock ? releaseWhenHeld(call, `${awaitPrefix(call)}${lock.text}.owned()`, writeIf) : null;
+    }
+    case 'uncheckedAcquire':
+      return throwWhenBusy(
+        call,
+        'raise RuntimeError("The lock is held by another request")',
+        (reply) => `not ${reply}`,
+        writeIf,
+      );
+    case 'uncheckedRelease': {
+      // The `release()` of a library lock returns None on success.
+      if (source.finding.keyState.acquire.library !== null) return null;
+      const writer = createPythonWriter(source);
+      const warning = writer.warn('"The lock was lost before its release"');
+      return {
+        title: 'reportLoss',
+        edits: writer.finish([insertReplyTest(call, (reply) => writeIf(`not ${reply}`, warning))]),
+      };
+    }
+    case 'missingExpiry':
+    case 'nonAtomicExpiry':
+      return limitLibraryLock(call) ?? addExpiry(call, dialect);
+    default:
+      return null;
+  }
+}
+
+/** The `client.lock(…)` call behind `lock.acquire()`, or the call itself. */
+function findLockFactory(call: Syntax): Syntax | null {
+  const receiver = field(field(call, 'function') ?? call, 'object');
+  const [factory, other] = methodName(call) === 'lock' || !receiver ? [call] : valuesOf(receiver);
+  return factory && !other && methodName(factory) === 'lock' ? factory : null;
+}
+
+/** Throws if an argument may hold a TTL already, even if that is `None`. */
+function appendTtl(call: Syntax, positional: number, options: string): Edit {
+  const isUnrelated = ({ text }: Syntax): boolean => /^(?:nx|blocking\w*|sleep|thread_local)\s*=/.test(text);
+  if (!argumentsOf(call).slice(positional).every(isUnrelated)) throw new Obstacle('unknownDuration');
+  return appendItem(field(call, 'arguments') ?? call, options);
+}
+
+function limitLibraryLock(call: Syntax): Draft | null {
+  const factory = findLockFactory(call);
+  return (
+    factory && {
+      title: 'setWithLimit',
+      edits: [appendTtl(factory, 1, `timeout=${TTL_LIMIT_SECONDS}`)],
+      caveats: [{ change: 'addsTtl' }],
+    }
+  );
+}
+
+function addExpiry(call: Syntax, dialect: Dialect): Draft | null {
+  const command = dialect.commandOf(call);
+  if (command?.name !== 'set') return null;
+  const caveats = dialect.checkClient(command);
+  if (!dialect.source.finding.related)
+    return {
+      title: 'setWithLimit',
+      edits: setWithOption(call, `ex=${TTL_LIMIT_SECONDS}`),
+      caveats: [...caveats, { change: 'addsTtl' }],
+    };
+  const { expire, edit } = removeLateExpire(call, dialect);
+  const option = `${methodName(expire.call) === 'pexpire' ? 'px' : 'ex'}=${expire.args[0]?.text ?? ''}`;
+  return { title: 'setWithExpiry', edits: [...setWithOption(call, option), edit], caveats };
+}
+
+function setWithOption(call: Syntax, option: string): Edit[] {
+  const method = field(field(call, 'function') ?? call, 'attribute');
+  if (method?.text !== 'setnx') return [appendTtl(call, 2, option)];
+  const edits = [replace(method, 'set'), appendTtl(call, 2, `nx=True, ${option}`)];
+  // When the key is held, `setnx` returns False and `set` returns None.
+  const reply = withAwait(call);
+  const isCondition = /^(?:not_operator|elif_clause|(?:if|while|expression)_statement)$/.test(
+    reply.parent?.type ?? '',
+  );
+  return isCondition ? edits : [insertAt(reply.startIndex, 'bool('), ...edits, insertAt(reply.endIndex, ')')];
+}

@@ -1,0 +1,56 @@
+/** Django's cache cannot compare and delete, but the django-redis backend has a lock. */
+import { argumentsOf, closest } from '../../../frontends/syntax.js';
+import type { Draft } from '../../plan/draft.js';
+import { freeName } from '../bindings.js';
+import { findDeclarationPoint } from '../carriers.js';
+import type { Dialect, Source } from '../dialect.js';
+import { insertBefore, replace } from '../edits.js';
+import { discardingStatement, inSameFunction, isNull, methodName, scopeOf, statementOf } from '../nodes.js';
+import { assertNoCleanUpAfter } from '../statements.js';
+import { readLock } from '../uses.js';
+import { classifyReceiver } from './client.js';
+
+/** True if django-redis is the only cache backend that the project names. */
+function usesDjangoRedis({ file: { project } }: Source): boolean {
+  const isNamed = (backend: string): boolean =>
+    project.filesContaining(backend).some((path) => path.endsWith('.py'));
+  return isNamed('django_redis.cache.RedisCache') && !isNamed('django.core.cache.backends');
+}
+
+export function useDjangoRedisLock(dialect: Dialect): Draft | null {
+  const { source } = dialect;
+  const {
+    acquires: [acquire, other],
+    actions,
+    uses,
+  } = readLock(dialect);
+  if (!acquire || other || methodName(acquire.call) !== 'add') return null;
+  if (classifyReceiver(acquire.client, source) !== 'djangoCache' || !usesDjangoRedis(source)) return null;
+  // The lock keeps its token per thread, and stores a value that `cache.get` cannot decode.
+  const releases = actions.map(({ call }) => call);
+  if (
+    !uses.every(({ role }) => role === 'acquire' || role === 'release') ||
+    !releases.every((call) => inSameFunction(call, acquire.call) && discardingStatement(call))
+  )
+    return null;
+  const start = findDeclarationPoint([acquire.call], releases);
+  const ttl = acquire.args[1];
+  if (
+    start?.id !== statementOf(acquire.call).id ||
+    !ttl ||
+    isNull(ttl) ||
+    argumentsOf(acquire.call).length !== 3
+  )
+    return null;
+  for (const call of releases) assertNoCleanUpAfter(call, closest(call, ['finally_clause']), source);
+  const lock = freeName(['lock', 'cache_lock'], [scopeOf(start)]);
+  return {
+    title: 'cacheLock',
+    edits: [
+      insertBefore(start, `${lock} = ${acquire.client.text}.lock(${acquire.key.text}, timeout=${ttl.text})`),
+      replace(acquire.call, `${lock}.acquire(blocking=False)`),
+      ...releases.map((call) => replace(call, `${lock}.release()`)),
+    ],
+    caveats: [{ change: 'stopsWhenLost' }],
+  };
+}

@@ -1,0 +1,51 @@
+/** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
+import type { Caveat } from '../plan/draft.js';
+import { findTestsOfValue, pointAt } from '../plan/readers.js';
+import type { Source } from './dialect.js';
+import { isLiteral } from './nodes.js';
+import type { Acquire } from './uses.js';
+
+/** The spellings of unittest.mock, redismock and Mockito. */
+const EXPECTS_DELETE =
+  /\.(?:delete|unlink)\.assert_(?:called|awaited|any)|\.Expect(?:Del|Unlink)\(|\bverify\([^;]*\)\s*\.(?:del|delete|unlink)\(/;
+
+/** fakeredis runs Lua only with its `lua` extra. */
+const lacksEval = (text: string): boolean =>
+  /\bFake(?:Strict|Async)?Redis\b/.test(text) ||
+  (/def (?:set|setnx)\(/.test(text) && text.includes('def delete(') && !text.includes('def eval('));
+
+const MOCKS_CLIENT = {
+  id: 'mocked client',
+  test: (text: string) => EXPECTS_DELETE.test(text) || lacksEval(text),
+};
+
+export function listTestCaveats(source: Source, replaced: readonly Acquire[]): Caveat[] {
+  const { file, lock } = source;
+  const pattern = lock.acquire?.pattern ?? '';
+  const values = replaced.flatMap(({ value }) =>
+    isLiteral(value) ? value.text.replaceAll(/^b?["']|["']$/g, '') : [],
+  );
+  return [
+    ...listMocks(source),
+    ...values
+      .flatMap((value) => findTestsOfValue(file, pattern, value))
+      .map((at): Caveat => ({ change: 'testExpectsValue', at })),
+  ];
+}
+
+/** Heuristic: a test belongs to the file if it names the file's module or class, or is in its Go package. */
+function listMocks({ file: { project }, path: own }: Source): Caveat[] {
+  const [, folder = '', name = '', extension = ''] = /^(.*[\\/])?(.*)\.(\w+)$/.exec(own) ?? [];
+  const candidates =
+    extension === 'go'
+      ? project.filesContaining('package', MOCKS_CLIENT).filter((path) => path.startsWith(folder))
+      : project.filesContaining(name, MOCKS_CLIENT);
+  return candidates
+    .filter((path) => path !== own && project.isTest(path))
+    .map((path): Caveat => {
+      const [at] = pointAt(path, project.textOf(path)?.search(EXPECTS_DELETE) ?? -1);
+      return at
+        ? { change: 'testExpectsDelete', at }
+        : { change: 'mockNeedsEval', at: { path, range: [0, 0] } };
+    });
+}

@@ -1,0 +1,59 @@
+/** Parses JavaScript and TypeScript with oxc, accepting the dialects that projects really contain. */
+import type { ParseResult, ParserOptions } from 'oxc-parser';
+import { lazy } from '../../support/once.js';
+import type { Program } from '../../support/types.js';
+import { ParseError } from '../../workspace/errors.js';
+import vendor from '../../support/vendor.cjs';
+import { exceedsHeap, isTooDeep } from './limits.js';
+import { LineMap } from './lines.js';
+
+const loadOxc = lazy(() => {
+  try {
+    return vendor.oxc();
+  } catch (error) {
+    return error as Error;
+  }
+});
+
+/** The TypeScript grammar also reads typed component scripts, and most Flow annotations in a `.js` file. */
+const dialectsOf = (path: string): NonNullable<ParserOptions['lang']>[] =>
+  /\.d\.[cm]?ts$/i.test(path)
+    ? ['dts']
+    : /\.[cm]?ts$/i.test(path)
+      ? ['ts', 'tsx']
+      : /\.tsx$/i.test(path)
+        ? ['tsx', 'ts']
+        : ['jsx', 'tsx', 'ts'];
+
+export function parseJavaScript(text: string, path: string): Program {
+  const oxc = loadOxc();
+  if (oxc instanceof Error) throw oxc;
+  if (isTooDeep(text)) throw new ParseError('The code is nested too deeply', null);
+  if (exceedsHeap(text))
+    throw new RangeError('not enough memory; raise --max-old-space-size in NODE_OPTIONS');
+  const failures: ParseResult[] = [];
+  const toProgram = ({ program, comments }: ParseResult, sourceType: string): Program =>
+    Object.assign(program, {
+      comments,
+      sourceType: /\.c[jt]s$/i.test(path) ? 'commonjs' : sourceType,
+      range: [0, text.length],
+    }) as unknown as Program;
+  for (const lang of dialectsOf(path))
+    for (const sourceType of ['module', 'commonjs'] as const) {
+      const result = oxc.parseSync(path, text, { lang, sourceType, astType: 'ts', preserveParens: false });
+      if (result.errors.length === 0) return toProgram(result, sourceType);
+      failures.push(result);
+    }
+  const [first] = failures;
+  // Transpilers accept grammar errors such as a required parameter after an optional one.
+  if (first && /\.[cm]?tsx?$/i.test(path) && isComplete(first))
+    return Object.assign(toProgram(first, 'module'), { hasGrammarErrors: true });
+  const error = first?.errors[0];
+  throw new ParseError(error?.message ?? '', new LineMap(text).positionAt(error?.labels[0]?.start ?? 0).line);
+}
+
+/** A fatal error empties the tree, and a lexical one ends it early, so a complete tree continues beyond every error. */
+function isComplete({ program, errors }: ParseResult): boolean {
+  const end = program.body.at(-1)?.end ?? 0;
+  return errors.every(({ labels }) => labels.length > 0 && labels.every((label) => label.end < end));
+}

@@ -1,0 +1,18 @@
+/** The Go frontend. */
+import type { Linter } from 'eslint';
+import { createGoDialect } from '../../fixes/tree-sitter/go/index.js';
+import { loadParser, type Frontend } from '../parser.js';
+import { lowerGo } from '../../frontends/go/declarations.js';
+import { RESPELLINGS } from '../../frontends/go/respellings.js';
+
+const go: Frontend = {
+  name: 'go',
+  comment: '//',
+  throws: false,
+  respellings: RESPELLINGS,
+  lower: lowerGo,
+  createDialect: createGoDialect,
+};
+
+/** @param folder the directory of the tree-sitter grammars */
+export const loadGo = (folder: URL): Promise<Linter.Parser> => loadParser(go, folder);

@@ -1,0 +1,18 @@
+/** The Java frontend. */
+import type { Linter } from 'eslint';
+import { createJavaDialect } from '../../fixes/tree-sitter/java/index.js';
+import { loadParser, type Frontend } from '../parser.js';
+import { lowerJava } from '../../frontends/java/declarations.js';
+import { RESPELLINGS } from '../../frontends/java/respellings.js';
+
+const java: Frontend = {
+  name: 'java',
+  comment: '//',
+  throws: true,
+  respellings: RESPELLINGS,
+  lower: lowerJava,
+  createDialect: createJavaDialect,
+};
+
+/** @param folder the directory of the tree-sitter grammars */
+export const loadJava = (folder: URL): Promise<Linter.Parser> => loadParser(java, folder);

@@ -1,0 +1,237 @@
+/** Options that a client silently ignores or refuses, since they are spelled for another library. */
+import type { Text } from '../support/text.js';
+import { moduleOf } from '../semantic/client-modules.js';
+import type { NewExpression, Node, SourceCode, Variable } from '../support/types.js';
+import { installedMajor } from '../workspace/packages.js';
+import { annotationOf } from '../semantic/type-annotations.js';
+import { calleeName, isFunction, unwrap } from '../semantic/ast.js';
+import { clientOf } from '../semantic/clients.js';
+import type { RedisCommand } from '../semantic/commands.js';
+import type { FileFacts } from '../semantic/file.js';
+import type { Library } from '../semantic/libraries.js';
+import { originOf, resolve } from '../semantic/values.js';
+import type { Locks } from './index.js';
+
+/** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
+export function forgottenKeys(
+  sourceCode: SourceCode,
+  filename: string,
+  command: RedisCommand,
+): { library: string; first: Node } | null {
+  const { receiver, call, callback } = command;
+  const [first, second] = call.arguments;
+  if (command.op !== 'del' || !receiver || callback || !first || !second) return null;
+  if (call.arguments.some((a) => a.type === 'SpreadElement' || a.type === 'ArrayExpression' || isFunction(a)))
+    return null;
+  if (clientOf(sourceCode, receiver) !== 'node-redis') return null;
+  const major = nodeRedisMajor(filename);
+  return major !== null && major >= 4 ? { library: `node-redis ${String(major)}`, first } : null;
+}
+
+const nodeRedisMajor = (filename: string): number | null =>
+  installedMajor(filename, 'redis') ?? installedMajor(filename, '@redis/client');
+
+export interface Mismatch {
+  library: string;
+  spelling: string;
+  effect: Text;
+  /** How to write NX and the TTL for this library; null where that can't be said in one way. */
+  right: 'positional' | 'upper' | 'lower' | null;
+}
+
+const PLAIN_SET = {
+  en: 'a plain SET with no NX and no TTL, which always returns OK and never expires',
+  zh: '一条普通的 SET：没有 NX，没有 TTL，对谁都返回 OK，而且永不过期',
+};
+
+/** Null when the library or its version is not known, or when the spelling fits. */
+export function mismatchOf(
+  sourceCode: SourceCode,
+  filename: string,
+  command: RedisCommand,
+  locks: Pick<Locks, 'libraryAt'>,
+): Mismatch | null {
+  const { receiver, options, call } = command;
+  if (command.op !== 'set' || !receiver || !options.nx || command.callback) return null;
+  const { spelling } = options;
+  // A raw command has the same form in every client.
+  const callee = unwrap(call.callee);
+  const method =
+    callee.type === 'MemberExpression' && callee.property.type === 'Identifier' ? callee.property.name : '';
+  if (!/^set$/i.test(method)) return null;
+  switch (
+    clientOf(sourceCode, receiver) ??
+    locks.libraryAt(call) ??
+    (spelling === 'positional' ? onlyInstalledLibrary(sourceCode, filename, receiver) : null)
+  ) {
+    case 'node-redis':
+      return nodeRedisMismatch(filename, spelling);
+    case 'ioredis':
+      return spelling === 'positional' || spelling === 'none'
+        ? null
+        : {
+            library: 'ioredis',
+            spelling: exampleOf(spelling),
+            effect: { en: 'a syntax error at run time', zh: '运行时的语法错误' },
+            right: 'positional',
+          };
+    case 'upstash':
+      return spelling === 'upper'
+        ? { library: '@upstash/redis', spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'lower' }
+        : null;
+    case 'redis-mock':
+      return {
+        library: 'redis-mock',
+        spelling: 'NX',
+        effect: {
+          en: 'always OK, so a test of this lock proves nothing',
+          zh: '永远返回 OK 的假命令，所以对这把锁的测试通过了也说明不了什么',
+        },
+        right: null,
+      };
+    case 'glide':
+      return spelling === 'glide'
+        ? null
+        : { library: '@valkey/valkey-glide', spelling: exampleOf(spelling), effect: PLAIN_SET, right: null };
+    default:
+      return null;
+  }
+}
+
+/** How each library receives the keys and the arguments of a script. */
+export const SCRIPT_CALLS: Readonly<
+  Partial<Record<Library, (keys: readonly string[], args: readonly string[]) => string>>
+> = {
+  ioredis: (keys, args) => [keys.length, ...keys, ...args].join(', '),
+  'node-redis': (keys, args) => `{ keys: [${keys.join(', ')}], arguments: [${args.join(', ')}] }`,
+  upstash: (keys, args) => `[${keys.join(', ')}], [${args.join(', ')}]`,
+};
+
+/** The library that each type of second argument of `eval` indicates. */
+const SHAPES: Readonly<Record<string, Library>> = {
+  Literal: 'ioredis',
+  ObjectExpression: 'node-redis',
+  ArrayExpression: 'upstash',
+};
+
+/** The library whose form an `eval` or `evalSha` call has. */
+function scriptDialectOf({ op, call, queued }: RedisCommand): Library | null {
+  const [, second] = call.arguments;
+  if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
+  // `eval(script, 0)` has no keys in any form.
+  if (call.arguments.length === 2 && second.type === 'Literal') return null;
+  return SHAPES[unwrap(second).type] ?? null;
+}
+
+/** The client's library, if a script call passes its keys in another library's form. */
+export function foreignScriptCall(
+  sourceCode: SourceCode,
+  filename: string,
+  command: RedisCommand,
+  locks: Pick<Locks, 'libraryAt'>,
+): Library | null {
+  const written = scriptDialectOf(command);
+  if (!written || !command.receiver) return null;
+  const library = clientOf(sourceCode, command.receiver) ?? locks.libraryAt(command.call);
+  if (!library || !SCRIPT_CALLS[library]) return null;
+  if (library === 'node-redis' && (nodeRedisMajor(filename) ?? 0) < 4) return null;
+  return written === library ? null : library;
+}
+
+const SET_DIALECTS: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
+  condition: 'node-redis',
+  lower: 'upstash',
+  positional: 'ioredis',
+  upper: 'node-redis',
+};
+
+const dialectOf = (command: RedisCommand): Library | null =>
+  calleeName(command.call) === 'set'
+    ? (SET_DIALECTS[command.options.spelling] ?? null)
+    : scriptDialectOf(command);
+
+/**
+ * Finds a script call in another library's form than the SET on the same client. One of them fails, whichever library that is.
+ * Only for an untyped parameter: any other client may be an adapter with forms of its own.
+ */
+export function findMixedDialects(
+  { sourceCode, commands }: FileFacts,
+  acquire: RedisCommand,
+  script: RedisCommand,
+): { setLibrary: Library; scriptLibrary: Library } | null {
+  const [setLibrary, scriptLibrary] = [dialectOf(acquire), scriptDialectOf(script)];
+  if (!setLibrary || !scriptLibrary || setLibrary === scriptLibrary) return null;
+  const [client, other] = [acquire, script].map(
+    ({ receiver }) => receiver && untypedParameter(sourceCode, receiver),
+  );
+  // Code that has one command in two forms chooses between them at run time.
+  const adapts = [acquire, script].some(
+    ({ op }) => new Set(commands.flatMap((each) => (each.op === op ? (dialectOf(each) ?? []) : []))).size > 1,
+  );
+  return client && client === other && !adapts ? { setLibrary, scriptLibrary } : null;
+}
+
+function untypedParameter(sourceCode: SourceCode, receiver: Node): Variable | null {
+  const client = resolve(sourceCode, receiver);
+  const origin = originOf(sourceCode, client);
+  const type = annotationOf(sourceCode, client)?.type ?? 'TSAnyKeyword';
+  return origin.kind === 'parameter' && !origin.fallback && type === 'TSAnyKeyword' ? origin.variable : null;
+}
+
+/**
+ * `new Redlock([client])` of node-redis 4 or later: that has no `evalsha()`, which redlock calls, so every acquire fails.
+ * Null for other clients, and where that is not sure.
+ */
+export function clientWithoutScripts(
+  sourceCode: SourceCode,
+  filename: string,
+  made: NewExpression,
+  locks: Pick<Locks, 'libraryOf'>,
+): { library: string; client: Node } | null {
+  const major = nodeRedisMajor(filename);
+  const [clients] = made.arguments;
+  if (major === null || major < 4 || clients?.type !== 'ArrayExpression') return null;
+  if (moduleOf(sourceCode, made.callee) !== 'redlock' || sourceCode.text.includes('legacyMode')) return null;
+  const client = clients.elements.find(
+    (each) => each && (clientOf(sourceCode, each) ?? locks.libraryOf(each)) === 'node-redis',
+  );
+  return client ? { library: `node-redis ${String(major)}`, client } : null;
+}
+
+/** Where a project has one client library, a client that is passed without a type comes from it. */
+function onlyInstalledLibrary(sourceCode: SourceCode, filename: string, receiver: Node): Library | null {
+  const client = resolve(sourceCode, receiver);
+  if (client.type !== 'Identifier' || !/redis/i.test(client.name)) return null;
+  const isPlain = untypedParameter(sourceCode, client) !== null && !annotationOf(sourceCode, client);
+  const isOnly = OTHER_CLIENTS.every((name) => installedMajor(filename, name) === null);
+  return isPlain && isOnly && nodeRedisMajor(filename) !== null ? 'node-redis' : null;
+}
+
+const OTHER_CLIENTS = ['ioredis', 'iovalkey', '@upstash/redis', '@valkey/valkey-glide'];
+
+function nodeRedisMismatch(filename: string, spelling: string): Mismatch | null {
+  const major = nodeRedisMajor(filename);
+  if (major === null || major < 4) return null;
+  const library = `node-redis ${String(major)}`;
+  if (spelling === 'positional' || spelling === 'lower') {
+    return { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' };
+  }
+  return spelling === 'condition' && major === 4
+    ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' }
+    : null;
+}
+
+function exampleOf(spelling: string): string {
+  switch (spelling) {
+    case 'positional':
+      return "'NX', 'PX', ms";
+    case 'upper':
+      return '{ NX: true, PX: ms }';
+    case 'lower':
+      return '{ nx: true, px: ms }';
+    case 'condition':
+      return "{ condition: 'NX', expiration: … }";
+    default:
+      return 'these options';
+  }
+}

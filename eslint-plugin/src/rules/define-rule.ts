@@ -1,0 +1,117 @@
+/** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
+import type { Finding } from 'lockproof-engine';
+import type { Lock, Locks } from '../locks/index.js';
+import type { OpenFile } from '../project/open-file.js';
+import type { LockRace } from '../locks/race-diagram.js';
+import type { FileFacts } from '../semantic/file.js';
+import type { Text, TextData, Texts } from '../support/text.js';
+import type { Node, Range, SourceCode } from '../support/types.js';
+
+/** Each preset includes the rules of those before it. */
+export const PRESETS = ['recommended', 'strict', 'all'] as const;
+export type Preset = (typeof PRESETS)[number];
+
+export type RuleOptions = Readonly<Record<string, number | boolean>>;
+
+export interface RuleDefinition<MessageId extends string = string> {
+  name: string;
+  description: Text;
+  /** The first preset that includes the rule. */
+  preset: Preset;
+  /** `error` if absent. */
+  level?: 'warn';
+  /** The level in `strict` and `all`, where it differs. */
+  strictLevel?: 'error';
+  /** The strongest edit that its reports can carry. */
+  fix: 'fix' | 'suggestion' | 'none';
+  messages: Texts<MessageId>;
+  options?: Readonly<Record<string, RuleOption>>;
+  check: (context: RuleContext<MessageId>) => void;
+  /** For rules that also apply to `.lua` files. */
+  checkLua?: (context: LuaContext<MessageId>) => void;
+}
+
+interface RuleOption {
+  schema: { type: 'integer' | 'boolean'; minimum?: number; description: string };
+  default: number | boolean;
+  /** The value in `recommended`, where it differs. */
+  recommended?: number | boolean;
+  /** The value in `strict` and `all`, where it differs. */
+  strict?: number | boolean;
+}
+
+export interface Message<MessageId extends string = string> {
+  range: Range;
+  messageId: MessageId;
+  data: TextData;
+}
+
+interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'range'> {
+  node: Node;
+  /** The reported text, where it is not exactly the node. */
+  range?: Range;
+  lock?: Lock | undefined;
+  /** The engine's finding, against which fixes are verified. */
+  finding?: Finding;
+  /** For a report without a finding of the engine. */
+  race?: LockRace;
+}
+
+export type Report = Problem<string> & Message;
+
+interface RuleContext<MessageId extends string> {
+  sourceCode: SourceCode;
+  filename: string;
+  options: RuleOptions;
+  file: FileFacts;
+  language: OpenFile['language'];
+  locks: Locks;
+  /** The locks of another file; null if it cannot be analysed. */
+  locksIn: (path: string) => Locks | null;
+  report: (problem: Problem<MessageId>) => void;
+}
+
+interface LuaContext<MessageId extends string> {
+  text: string;
+  filename: string;
+  report: (message: Message<MessageId>) => void;
+}
+
+export const defineRule = <MessageId extends string>(rule: RuleDefinition<MessageId>): RuleDefinition => rule;
+
+/** Picks one field of each option, leaving out the options that lack it. */
+export const collectOptions = <Field extends keyof RuleOption>(
+  { options = {} }: RuleDefinition,
+  field: Field,
+): Record<string, NonNullable<RuleOption[Field]>> =>
+  Object.fromEntries(
+    Object.entries(options).flatMap(([name, { [field]: value }]) =>
+      value === undefined ? [] : [[name, value]],
+    ),
+  );
+
+export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
+  const reports: Report[] = [];
+  const facts = file.facts();
+  rule.check({
+    sourceCode: facts.sourceCode,
+    filename: file.path,
+    options: { ...collectOptions(rule, 'default'), ...options },
+    file: facts,
+    language: file.language,
+    locks: file.locks(),
+    locksIn: (path) => file.project.open(path)?.locks() ?? null,
+    report: (problem) => reports.push({ range: problem.node.range, ...problem }),
+  });
+  return reports;
+}
+
+export function runLuaRule(rule: RuleDefinition, text: string, filename: string): Message[] {
+  const messages: Message[] = [];
+  rule.checkLua?.({ text, filename, report: (message) => messages.push(message) });
+  return messages;
+}
+
+/** False for a report on a likely lock while the settings ask for confirmed ones. */
+export const meetsConfidence = ({ finding, lock }: Report, { settings }: OpenFile): boolean =>
+  settings.minConfidence === 'likely' || (finding ?? lock)?.confidence !== 'likely';

@@ -1,0 +1,85 @@
+/** Comments that disable or configure rules: Lockproof's own, and ESLint's for the views that run without ESLint. */
+import pluginKit from '../frontends/lua/plugin-kit.cjs';
+import { RULE_PREFIX } from './presets.js';
+import type { Range } from '../support/types.js';
+import type { RuleEntries } from '../workspace/config.js';
+import { LineMap } from '../frontends/parse/lines.js';
+
+export interface Comment {
+  readonly type: string;
+  readonly value: string;
+  readonly range: Range;
+}
+
+interface Directives {
+  /** Levels and options that comments set for the whole file. */
+  readonly rules: RuleEntries;
+  readonly mayDisable: boolean;
+  /** @param rule without its prefix */
+  readonly isDisabled: (rule: string, range: Range) => boolean;
+}
+
+const OWN = /^\s*lockproof-(?:dis|en)able/;
+/** ESLint's directives that name one of our rules, or no rule. The others need not load the comment parser. */
+const OF_ESLINT = /^\s*eslint[a-z-]*(?:\s*$|\s+--|\s.*lockproof\/)/s;
+
+/** @param underEslint leaves ESLint's directives to ESLint, which reports unused ones and can be told to ignore them */
+export function readDirectives(text: string, comments: readonly Comment[], underEslint = false): Directives {
+  const lines = new LineMap(text);
+  const lineAt = (offset: number): number => lines.positionAt(offset).line;
+  const rules = {};
+  const switches: { offset: number; disables: boolean; isOwn: boolean; names: string[] }[] = [];
+  const singleLines: { line: number; names: string[] }[] = [];
+  for (const { type, value: content, range } of comments) {
+    const isOwn = OWN.test(content);
+    if (!isOwn && (underEslint || !OF_ESLINT.test(content))) continue;
+    const parser = new (pluginKit.load().ConfigCommentParser)();
+    const { label = '', value = '' } = parser.parseDirective(content.trim()) ?? {};
+    const action = label.replace(/^(?:lockproof|eslint)-/, '');
+    const names = Object.keys(parser.parseListConfig(value)).map((name) =>
+      isOwn && !name.includes('/') ? RULE_PREFIX + name : name,
+    );
+    if (action === 'disable-line') singleLines.push({ line: lineAt(range[1]), names });
+    else if (action === 'disable-next-line') {
+      const end = isOwn ? skipCommentLines(text, comments, range[1]) : range[1];
+      singleLines.push({ line: lineAt(end) + 1, names });
+    }
+    // ESLint reads its other directives only in block comments.
+    else if (type === 'Line' && !isOwn) continue;
+    else if (action === 'disable' || action === 'enable')
+      switches.push({ offset: range[0], disables: action === 'disable', isOwn, names });
+    else if (label === 'eslint') {
+      const parsed = parser.parseJSONLikeConfig(value);
+      if (parsed.ok) Object.assign(rules, parsed.config);
+    }
+  }
+  return {
+    rules,
+    mayDisable: switches.length + singleLines.length > 0,
+    isDisabled(rule, [start]) {
+      const applies = ({ names }: { names: string[] }): boolean =>
+        names.length === 0 || names.includes(RULE_PREFIX + rule);
+      // `eslint-enable` does not end a `lockproof-disable`, nor the reverse.
+      const isSwitchedOff = (isOwn: boolean): boolean =>
+        switches.findLast((each) => each.isOwn === isOwn && each.offset <= start && applies(each))
+          ?.disables === true;
+      return (
+        isSwitchedOff(true) ||
+        isSwitchedOff(false) ||
+        singleLines.some((each) => each.line === lineAt(start) && applies(each))
+      );
+    },
+  };
+}
+
+/** The end of the last comment line that directly follows `offset`. Other tools' directives also have to stand next to the code. */
+function skipCommentLines(text: string, comments: readonly Comment[], offset: number): number {
+  let end = offset;
+  for (const { range } of comments) {
+    if (range[0] < end) continue;
+    const isNext = /^[ \t\r]*\n[ \t]*$/.test(text.slice(end, range[0]));
+    if (!isNext || !/^[ \t\r]*\n/.test(text.slice(range[1]))) break;
+    end = range[1];
+  }
+  return end;
+}

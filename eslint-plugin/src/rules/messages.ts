@@ -1,0 +1,60 @@
+/** The data that messages are filled with: names and lines of the user's own code. */
+import type { LockCall, Lock } from '../locks/index.js';
+import { fileOf } from '../frontends/parse/index.js';
+import { unwrap } from '../semantic/ast.js';
+import type { Text, TextData } from '../support/text.js';
+import type { Node, SourceCode } from '../support/types.js';
+
+const MAX_QUOTE_LENGTH = 60;
+
+/** The source text of an expression in backticks, on one line and cut to a readable length. */
+export function quote(text: string): string {
+  const line = text.replaceAll(/\s+/g, ' ').trim();
+  // Code that contains a template literal already has backticks.
+  const code = /^`[^`]*`$/.test(line) ? line.slice(1, -1) : line;
+  const shown = code.length > MAX_QUOTE_LENGTH ? `${code.slice(0, MAX_QUOTE_LENGTH - 1)}…` : code;
+  return code.includes('`') ? shown : `\`${shown}\``;
+}
+
+export const lineOf = (node: Node): string => String(node.loc.start.line);
+
+const basenameOf = (path: string): string => path.replace(/.*[\\/]/, '');
+
+/** The line of a node, with its file's name unless that is the reported file. */
+export function describeSite(node: Node, reported: SourceCode): Text {
+  const file = fileOf(node);
+  if (!file || file.sourceCode.ast === reported.ast)
+    return { en: `on line ${lineOf(node)}`, zh: `第 ${lineOf(node)} 行` };
+  const place = quote(`${basenameOf(file.path)}:${lineOf(node)}`);
+  return { en: `in ${place}`, zh: ` ${place} 处` };
+}
+
+/** Where a lock is released or acquired. */
+const describePlace = (act: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
+  if (act) return { en: `on line ${lineOf(act.call)}`, zh: `第 ${lineOf(act.call)} 行` };
+  const name = elsewhere === null ? undefined : basenameOf(elsewhere);
+  return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
+};
+
+/** @param release the one that the message names, if there are several */
+export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lock.releases[0]): TextData {
+  const { acquire } = lock;
+  const value = acquire?.command?.value;
+  return {
+    key: quote(acquire?.key ?? ''),
+    value: value ? quote(sourceCode.getText(unwrap(value))) : '',
+    release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
+  };
+}
+
+export const describeRelease = (lock: Lock, release: LockCall): TextData => {
+  const { acquire } = lock;
+  const place = describePlace(acquire, lock);
+  return {
+    key: quote(release.key),
+    line: acquire ? lineOf(acquire.call) : '',
+    lock: place
+      ? { en: `the lock acquired ${place.en}`, zh: `${place.zh}那把锁` }
+      : { en: 'the lock', zh: '这把锁' },
+  };
+};

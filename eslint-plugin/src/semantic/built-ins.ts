@@ -1,0 +1,52 @@
+/** The functions of the platform and of id packages that have no side effect, with the types of their results. */
+import { calledOn, calleeName, propertyName, stringValue, unwrap } from './ast.js';
+import { originOf } from './values.js';
+import type { CallExpression, Node } from '../support/types.js';
+import { targetOf } from './definitions.js';
+import { bindingOf, sourceOf } from './sources.js';
+
+type Result = 'bytes' | 'number' | 'string';
+
+const tabulate = (names: Partial<Record<Result, string>>): ReadonlyMap<string, Result> =>
+  new Map(
+    Object.entries(names).flatMap(([type, list]) => list.split(/\s+/).map((name) => [name, type as Result])),
+  );
+
+const FUNCTIONS = tabulate({
+  string: `String JSON.stringify encodeURIComponent btoa os.hostname crypto.randomUUID crypto.webcrypto.randomUUID
+    uuid uuid.v1 uuid.v4 uuid.v6 uuid.v7 uuid/v1 uuid/v4 nanoid.nanoid ulid.ulid cuid @paralleldrive/cuid2.createId shortid.generate`,
+  number: `Number parseInt parseFloat Number.parseInt Number.parseFloat Date.now performance.now process.hrtime.bigint
+    Math.abs Math.ceil Math.floor Math.max Math.min Math.pow Math.random Math.round Math.trunc crypto.randomInt`,
+  bytes: 'Buffer.from crypto.randomBytes',
+});
+
+const METHODS = tabulate({
+  string: `toString toISOString toUTCString toLocaleString toDateString toHexString toFixed
+    toLowerCase toUpperCase trim padStart substr substring join`,
+  number: 'getTime',
+});
+
+/** Such as `crypto.randomUUID`, under whatever name the file imports it. Null for what the file itself declares. */
+export function qualifiedNameOf(expression: Node): string | null {
+  const node = unwrap(expression);
+  if (node.type === 'MemberExpression') {
+    const object = qualifiedNameOf(node.object);
+    return object && `${object}.${propertyName(node) ?? '*'}`.replace(/^global(?:This)?\./, '');
+  }
+  if (node.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'require')
+    return stringValue(node.arguments[0])?.replace(/^node:/, '') ?? null;
+  if (node.type !== 'Identifier') return null;
+  if (!bindingOf(node)?.defs.length) return node.name;
+  const origin = originOf(sourceOf(node), node);
+  if (origin.kind !== 'import') return null;
+  const module = origin.source.replace(/^node:/, '');
+  return origin.name === 'default' || origin.name === '*' ? module : `${module}.${origin.name}`;
+}
+
+/** Null for any other call. A method counts unless the project defines it. */
+export function resultOfBuiltIn(call: CallExpression): Result | null {
+  const method = calledOn(call) && METHODS.get(calleeName(call) ?? '');
+  return method && !targetOf(call.callee)
+    ? method
+    : (FUNCTIONS.get(qualifiedNameOf(call.callee) ?? '') ?? null);
+}

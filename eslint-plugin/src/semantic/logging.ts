@@ -1,0 +1,47 @@
+/** Recognises calls that only report their arguments: loggers and error constructors. */
+import { isClass, parentOf } from './ast.js';
+import { replyNode } from './commands.js';
+import type { Node } from '../support/types.js';
+import { targetOf, valuesOf } from './definitions.js';
+import { isInvocation } from './functions.js';
+import { fileOf, memoizePerPlan, nodesIn, textOf } from './sources.js';
+
+/** Heuristic, for loggers that are injected or come from a package. */
+const LOG_METHOD = /(?:^|\.)(?:log|debug|info|warn(?:ing)?|error|trace|verbose|fatal)$|^log[A-Z]\w+$/;
+const ERROR_NAME = /(?:Error|Exception)$/;
+
+/** The name alone does not decide: a call whose result is used, or whose code sends a command, is no logging. */
+export function isLogCall(node: Node): boolean {
+  if (!isInvocation(node)) return false;
+  if (node.type === 'NewExpression') return isErrorClass(node.callee);
+  const name = textOf(node.callee);
+  const consumer = parentOf(replyNode(node))?.type ?? '';
+  const isReport = ERROR_NAME.test(name) || (LOG_METHOD.test(name) && DROPS_RESULT.has(consumer));
+  const fn = isReport && targetOf(node.callee);
+  return isReport && !(fn && sendsCommand(fn));
+}
+
+const DROPS_RESULT = new Set([
+  'ArrowFunctionExpression',
+  'ExpressionStatement',
+  'LogicalExpression',
+  'ReturnStatement',
+  'UnaryExpression',
+]);
+
+const isErrorClass: (name: Node) => boolean = memoizePerPlan<Node, boolean>((name) => {
+  const declared = valuesOf(name)[0]?.node;
+  if (!declared || !isClass(declared)) return ERROR_NAME.test(textOf(name));
+  return !!declared.superClass && isErrorClass(declared.superClass) && !sendsCommand(declared);
+}, false);
+
+const sendsCommand: (code: Node) => boolean = memoizePerPlan<Node, boolean>(
+  (code) =>
+    nodesIn(code)
+      .filter(isInvocation)
+      .some((call) => {
+        const fn = targetOf(call.callee);
+        return fn ? sendsCommand(fn) : fileOf(call).facts().commandOf.has(call);
+      }),
+  false,
+);

@@ -1,0 +1,286 @@
+/** Finds the references to a function or constant in the whole project: the text index proposes, points-to analysis decides. */
+import { groupBy } from '../support/groups.js';
+import { once } from '../support/once.js';
+import { escapeRegExp } from '../support/regexp.js';
+import { calleeName, classOf, isClass, parentOf, propertyName, wrapped } from './ast.js';
+import { resolve } from './values.js';
+import type { ClassNode, FunctionNode, Node } from '../support/types.js';
+import type { Span } from '../fixes/plan/draft.js';
+import { signaturesOf } from './contracts.js';
+import { targetOf, valuesOf } from './definitions.js';
+import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
+import {
+  bindingOf,
+  fileOf,
+  isScript,
+  memoizePerPlan,
+  nodesIn,
+  openProgram,
+  projectOf,
+  readsOf,
+  searchFiles,
+  sourceOf,
+  spanOf,
+  textOf,
+} from './sources.js';
+
+/** Follows a value through every name that it is bound, exported or imported under. */
+class ReferenceSearch {
+  /** Expressions that use the value, other than to give it another name. */
+  readonly references = new Set<Node>();
+  /** Expressions and type members with one of its names that could not be resolved. */
+  readonly unresolved = new Set<Node>();
+  readonly unreadable: string[] = [];
+  isExported = false;
+  private readonly isExhaustive: boolean;
+  private readonly targets: ReadonlySet<Node>;
+  private readonly visited = new Set<Node | string>();
+
+  constructor(value: Node, isExhaustive = false) {
+    this.isExhaustive = isExhaustive;
+    this.targets = new Set([value, ...valuesOf(value).flatMap(({ node }) => node ?? [])]);
+    if (
+      (value.type === 'FunctionDeclaration' || value.type === 'FunctionExpression' || isClass(value)) &&
+      value.id
+    )
+      this.followVariable(value.id, value);
+    if (!value.type.endsWith('Declaration') || value.parent?.type === 'ExportDefaultDeclaration')
+      this.follow(value);
+  }
+
+  private follow(expression: Node): void {
+    const node = wrapped(expression);
+    const parent = parentOf(node);
+    if (this.visited.has(node)) return;
+    this.visited.add(node);
+    // An object that is passed to a call takes its members where no search by name can follow.
+    if (parent?.type === 'Property' && isForeignCall(parent.parent.parent)) this.references.add(node);
+    if (parent?.type === 'VariableDeclarator' && parent.id.type === 'Identifier')
+      this.followVariable(parent.id, parent.parent);
+    else if (parent?.type === 'ExportSpecifier') this.search(node, propertyName(parent.exported));
+    else if (parent?.type === 'ExportDefaultDeclaration') this.search(node, 'default');
+    else if (parent?.type === 'TSEnumMember') this.search(node, propertyName(parent.id));
+    else if (
+      parent?.type === 'Property' ||
+      parent?.type === 'MethodDefinition' ||
+      parent?.type === 'PropertyDefinition'
+    )
+      this.search(node, propertyName(parent), isFileLocal(parent));
+    else if (parent?.type !== 'AssignmentExpression') this.references.add(node);
+    else if (parent.right === node)
+      this.search(node, textOf(parent.left) === 'module.exports' ? 'default' : propertyName(parent.left));
+  }
+
+  private followVariable(id: Node, declaration: Node): void {
+    for (const variable of sourceOf(id).getDeclaredVariables(declaration))
+      if (variable.identifiers.some((one) => one === id))
+        for (const read of readsOf(variable)) this.follow(read);
+    if (declaration.parent?.type === 'ExportNamedDeclaration') this.search(id, propertyName(id));
+  }
+
+  private search(from: Node, name: string | null, isLocal = false): void {
+    const { path: home } = fileOf(from);
+    if (name === null) return void this.references.add(from);
+    this.isExported ||= !isLocal;
+    for (const path of isLocal ? [home] : listCandidates(from, name, this.isExhaustive)) {
+      if (this.visited.has(`${name} ${path}`)) continue;
+      this.visited.add(`${name} ${path}`);
+      const program = openProgram(from, path);
+      if (!program) this.unreadable.push(path);
+      else for (const node of nodesByName(program).get(name) ?? []) this.examine(node, name);
+    }
+  }
+
+  private examine(node: Node, name: string): void {
+    if (
+      node.type === 'ExportSpecifier' &&
+      propertyName(node.local) === name &&
+      propertyName(node.exported) !== name
+    )
+      this.search(node, propertyName(node.exported));
+    if (
+      /^TS(?:Method|Property)Signature$|^TSAbstractMethod/.test(node.type) &&
+      'key' in node &&
+      propertyName(node.key) === name
+    )
+      this.unresolved.add(node);
+    const candidate = accessOf(node, name);
+    if (!candidate) return;
+    const variable = bindingOf(candidate);
+    const expressions = variable ? readsOf(variable) : [candidate];
+    const definitions = valuesOf(candidate);
+    if (definitions.some((one) => one.kind !== 'instance' && one.node && this.targets.has(one.node))) {
+      for (const expression of expressions) this.follow(expression);
+      // A call that may also reach another implementation cannot change its arguments.
+      if (definitions.every((one) => one.node && this.targets.has(one.node))) return;
+    } else if (
+      name === 'default' ||
+      (definitions.length > 0 && definitions.every(({ kind }) => kind === 'value'))
+    )
+      return;
+    for (const expression of expressions) this.unresolved.add(expression);
+  }
+}
+
+/** By the export or member that a node may refer to, so that a search does not walk the whole file. */
+const nodesByName = once((program: Node) =>
+  groupBy(nodesIn(program), (node) => {
+    if (node.type === 'MemberExpression' || node.type === 'Property') return propertyName(node);
+    if (node.type === 'ExportSpecifier') return propertyName(node.local);
+    if (node.type === 'ImportSpecifier') return propertyName(node.imported);
+    return 'key' in node ? propertyName(node.key) : accessOf(node, 'default') && 'default';
+  }),
+);
+
+/** True for a call whose target is not in the project. The functions of `Object` do not count. */
+export const isForeignCall = (node: Node | undefined): node is Invocation =>
+  isInvocation(node) && !textOf(node.callee).startsWith('Object.') && !targetOf(node.callee);
+
+/** The member expression or local name through which a node reads an export or a property. */
+function accessOf(node: Node, name: string): Node | null {
+  switch (node.type) {
+    case 'MemberExpression':
+      return propertyName(node) === name ? node : null;
+    case 'ImportSpecifier':
+      return propertyName(node.imported) === name ? node.local : null;
+    case 'ImportDefaultSpecifier':
+      return name === 'default' ? node.local : null;
+    case 'CallExpression':
+      return name === 'default' && propertyName(node.callee) === 'require' ? node : null;
+    case 'Property':
+      return node.parent.type === 'ObjectPattern' && propertyName(node) === name ? node.value : null;
+    default:
+      return null;
+  }
+}
+
+const MAX_FILES_PER_NAME = 20;
+
+/** For a name as common as `run`, a quick search reads only files that also name its module, its class or a lock. */
+function listCandidates(from: Node, name: string, isExhaustive: boolean): string[] {
+  const { path: home } = fileOf(from);
+  const project = projectOf(from);
+  const codeOf = (path: string): string => project.textOf(path) ?? '';
+  const paths = searchFiles(from, name === 'default' ? moduleNameOf(home) : name).filter(
+    (path) => path === home || (isScript(path) && mayReference(codeOf(path), name)),
+  );
+  if (isExhaustive || paths.length <= MAX_FILES_PER_NAME) return paths;
+  const owner = classOf(from)?.id?.name;
+  const word = escapeRegExp(name);
+  const hint = new RegExp(
+    `/${escapeRegExp(moduleNameOf(home))}(?:/index)?(?:\\.\\w+)?['"]|(?:lock|mutex|keys?)\\w*\\??\\.${word}\\b|import \\{[^}]*\\b${word}\\b`,
+    'i',
+  );
+  return paths.filter(
+    (path) => path === home || hint.test(codeOf(path)) || (owner && codeOf(path).includes(owner)),
+  );
+}
+
+/** Rules out files that have the name only in prose. */
+const mayReference = (text: string, name: string): boolean =>
+  name === 'default' ||
+  /\W/.test(name) ||
+  new RegExp(`(?:^|[.{,;/]|\\[['"]|abstract)[ \\t]*${name}\\b`, 'm').test(text);
+
+/** The word by which import specifiers name a file. */
+export const moduleNameOf = (path: string): string =>
+  path.replace(/(?:[\\/]index)?\.\w+$/, '').replace(/^.*[\\/]/, '');
+
+const isFileLocal = (member: Node & { key: Node }): boolean =>
+  member.key.type === 'PrivateIdentifier' ||
+  ('accessibility' in member && member.accessibility === 'private') ||
+  !/\bexports?\b/.test(sourceOf(member).text) ||
+  isConfined(member.type === 'Property' ? member.parent : classOf(member));
+
+/** True for a class or object that is only instantiated, named and accessed by member, so that no other file can get it. */
+function isConfined(node: Node | null): boolean {
+  const parent = node && parentOf(node);
+  if (!parent) return false;
+  if (parent.type === 'MemberExpression' || parent.type === 'TSTypeReference') return true;
+  if (parent.type === 'NewExpression') return parent.callee === node && isConfined(parent);
+  if (
+    isClass(node) &&
+    nodesIn(node).some((one) => one.type === 'ThisExpression' && one.parent.type !== 'MemberExpression')
+  )
+    return false;
+  const declaration =
+    node.type === 'ClassDeclaration'
+      ? node
+      : parent.type === 'VariableDeclarator' && node.type !== 'Identifier'
+        ? parent.parent
+        : null;
+  if (!declaration || declaration.parent.type.startsWith('Export')) return false;
+  return sourceOf(node).getDeclaredVariables(declaration).flatMap(readsOf).every(isConfined);
+}
+
+export const referencesTo = (value: Node): Node[] =>
+  [...new ReferenceSearch(value).references].filter((node) => node !== wrapped(value));
+
+interface Callers {
+  readonly calls: readonly Invocation[];
+  /** A place where the function is passed on, declared in a type, or possibly called. With one, `calls` is incomplete. */
+  readonly escape: Span | null;
+  readonly isExported: boolean;
+}
+
+export const callersOf: (fn: FunctionNode) => Callers = memoizePerPlan<FunctionNode, Callers>(
+  (fn) => findCallers(fn, false),
+  { calls: [], escape: null, isExported: false },
+);
+
+/** A signature may change only after an exhaustive search. */
+export function findCallers(fn: FunctionNode, isExhaustive: boolean): Callers {
+  const owner =
+    fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'constructor' ? classOf(fn) : null;
+  const {
+    references,
+    unresolved,
+    unreadable: [path],
+    isExported,
+  } = new ReferenceSearch(owner ?? fn, isExhaustive);
+  const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
+  const escape =
+    [...references].find((node) => !invocationOf(node) && !isStaticAccess(node, owner)) ??
+    [...unresolved].find((node) => mayStandFor(node, fn));
+  return { calls, isExported, escape: escape ? spanOf(escape) : path ? { path, range: [0, 0] } : null };
+}
+
+const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
+  !!owner && (parent?.type === 'MemberExpression' || parent?.type === 'TSTypeReference');
+
+/** Packages with an `acquire` or `release` of their own. Any other one may be a container that returns the project's service. */
+const HAS_OWN_LOCKS =
+  /(?:^|\/)(?:redlock|redis-semaphore|async-(?:lock|mutex|sema)|proper-lockfile|lockproof|generic-pool|pg|mysql2?|typeorm)(?:\/|$)/;
+
+/** True for what a database pool hands out. */
+function isPooledConnection(object: Node): boolean {
+  const made = resolve(sourceOf(object), object);
+  return (
+    made.type === 'CallExpression' &&
+    /^(?:connect|getConnection|createQueryRunner)$/.test(calleeName(made) ?? '')
+  );
+}
+
+/** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
+function mayStandFor(node: Node, fn: FunctionNode): boolean {
+  if (
+    node.type === 'MemberExpression' &&
+    valuesOf(node.object).every((one) => one.kind === 'package' && HAS_OWN_LOCKS.test(one.name))
+  )
+    return false;
+  if (node.type === 'MemberExpression' && isPooledConnection(node.object)) return false;
+  const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
+  const signature =
+    node.type === 'TSPropertySignature'
+      ? node.typeAnnotation?.typeAnnotation
+      : node.type === 'TSAbstractMethodDefinition'
+        ? node.value
+        : node;
+  if (signature && 'params' in signature)
+    return signature.params.length >= required && !signaturesOf(fn).some((own) => own === signature);
+  const call = invocationOf(node);
+  if (call) return call.arguments.length >= Math.min(required, 1);
+  return (
+    node.parent?.type === 'MemberExpression' && /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '')
+  );
+}

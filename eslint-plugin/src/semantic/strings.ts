@@ -1,0 +1,190 @@
+/** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  isFunction,
+  objectProperty,
+  propertyName,
+  stringValue,
+  unwrap,
+} from './ast.js';
+import { originOf } from './values.js';
+import type { CallExpression, Node } from '../support/types.js';
+import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
+import { parametersOf, resultsOf, type Invocation } from './functions.js';
+import { writesToField } from './members.js';
+import { bindingOf, fileOf, isReassigned, sourceOf, textOf } from './sources.js';
+
+/** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
+export type Part =
+  { readonly text: string; readonly node: Node } | { readonly hole: string; readonly node: Node };
+
+/** The calls through which an expression is reached, innermost first. They bind its parameters. */
+export type CallStack = readonly Invocation[];
+
+const MAX_DEPTH = 14;
+
+export function evaluateString(expression: Node, stack: CallStack = [], depth = 0): Part[] {
+  const node = unwrap(expression);
+  const next = (inner: Node, calls = stack): Part[] => evaluateString(inner, calls, depth + 1);
+  if (depth > MAX_DEPTH) return [holeFor(node)];
+  if (node.type === 'Literal') return [{ text: String(node.value), node }];
+  if (node.type === 'BinaryExpression' && node.operator === '+')
+    return [...next(node.left), ...next(node.right)];
+  if (node.type === 'TemplateLiteral')
+    return node.quasis.flatMap(({ value }, index) => [
+      { text: value.cooked ?? value.raw, node },
+      ...(node.expressions[index] ? next(node.expressions[index]) : []),
+    ]);
+  const source = stepBack(node, stack, depth);
+  if (source) return next(source.node, source.stack);
+  if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next);
+  if (node.type !== 'MemberExpression') return [holeFor(node)];
+  return [
+    {
+      hole: `${identityOf(next(node.object))}.${propertyName(node) ?? identityOf(next(node.property))}`,
+      node,
+    },
+  ];
+}
+
+function evaluateBuiltIn(
+  call: CallExpression,
+  stack: CallStack,
+  next: (node: Node, calls?: CallStack) => Part[],
+): Part[] {
+  const [name, receiver, [first]] = [calleeName(call), calledOn(call), call.arguments];
+  if (name === 'String' && first) return next(first);
+  if (name === 'toString' && receiver && !first) return next(receiver);
+  const separator = stringValue(first);
+  const joined = name === 'join' && receiver && listElements(receiver, stack);
+  if (joined && separator !== null)
+    return joined.flatMap((element, index) => [
+      { text: index > 0 ? separator : '', node: call },
+      ...next(element.node, element.stack),
+    ]);
+  if ((name === 'toLowerCase' || name === 'toUpperCase') && receiver)
+    return next(receiver).map((part) =>
+      'text' in part ? { ...part, text: part.text[name]() } : { ...part, hole: `${name}(${part.hole})` },
+    );
+  // A call without inputs, such as `Date.now()`, returns something new each time.
+  if (!first && !/^(?:to|trim|get)/.test(name ?? '')) return [holeFor(call)];
+  return [
+    {
+      hole: `${name ?? ''}(${[...(receiver ? [receiver] : []), ...call.arguments].map((input) => identityOf(next(input))).join()})`,
+      node: call,
+    },
+  ];
+}
+
+/** The elements of an array literal, or the arguments that a rest parameter collects. Null for any other list. */
+function listElements(list: Node, stack: CallStack): Source[] | null {
+  if (list.type === 'ArrayExpression')
+    return list.elements.flatMap((node) => {
+      if (!node) return [];
+      return (node.type === 'SpreadElement' ? listElements(node.argument, stack) : null) ?? { node, stack };
+    });
+  const rest = bindingOf(list)?.identifiers[0]?.parent;
+  const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
+  const level = fn ? stack.findIndex((call) => targetOf(call.callee) === fn) : -1;
+  const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
+  return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
+}
+
+function holeFor(node: Node): Part {
+  const declared =
+    node.type === 'Identifier'
+      ? bindingOf(node)?.defs[0]?.name
+      : node.type === 'ThisExpression'
+        ? classOf(node)
+        : node;
+  return { hole: declared ? `${fileOf(node).path}:${declared.range.join()}` : textOf(node), node };
+}
+
+interface Source {
+  readonly node: Node;
+  readonly stack: CallStack;
+}
+
+/** The one expression that a name, member or call gets its value from. */
+function stepBack(node: Node, stack: CallStack, depth: number): Source | null {
+  if (node.type === 'CallExpression') {
+    const fn = targetOf(node.callee);
+    return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
+  }
+  if (node.type === 'ConditionalExpression') return onlyValue([node.consequent, node.alternate], stack);
+  if (node.type === 'MemberExpression')
+    return (
+      stepBackToProperty({ node: node.object, stack }, propertyName(node), depth) ?? constantOf(node, stack)
+    );
+  if (node.type !== 'Identifier') return null;
+  const variable = bindingOf(node);
+  const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
+  const bound = declared && sourceOfPattern(declared, stack, depth);
+  if (bound) return isRequire(bound.node) ? constantOf(node, stack) : bound;
+  const origin = originOf(sourceOf(node), node);
+  if (origin.kind === 'value' && !/^For[IO]/.test(origin.node.parent?.type ?? ''))
+    return { node: origin.node, stack };
+  if (origin.kind === 'parameter')
+    return origin.fallback && stack.length > 0 ? { node: origin.fallback, stack } : null;
+  return constantOf(node, stack);
+}
+
+/** The argument of a parameter, or the property that a name is destructured from. */
+function sourceOfPattern(pattern: Node, stack: CallStack, depth: number): Source | null {
+  const { parent } = pattern;
+  if (parent?.type === 'AssignmentPattern') return sourceOfPattern(parent, stack, depth);
+  if (parent?.type === 'VariableDeclarator') return parent.init && { node: parent.init, stack };
+  if (parent?.type === 'Property') {
+    const object = sourceOfPattern(parent.parent, stack, depth);
+    return object && stepBackToProperty(object, propertyName(parent), depth);
+  }
+  if (!parent || !isFunction(parent)) return null;
+  const level = stack.findIndex((call) => targetOf(call.callee) === parent);
+  const argument = stack[level]?.arguments[parametersOf(parent).indexOf(pattern)];
+  return argument ? { node: argument, stack: stack.slice(level + 1) } : null;
+}
+
+function stepBackToProperty(object: Source, name: string | null, depth: number): Source | null {
+  const owner = object.node.type === 'ThisExpression' ? classOf(object.node) : null;
+  if (name === null) return null;
+  if (owner) return onlyValue(writesToField(owner, name), object.stack);
+  let holder: Source | null = object;
+  for (let steps = depth; holder && steps < MAX_DEPTH; steps++) {
+    const node = unwrap(holder.node);
+    const property = node.type === 'ObjectExpression' && objectProperty(node, name);
+    if (property) return { node: property.value, stack: holder.stack };
+    holder = stepBack(node, holder.stack, steps + 1);
+  }
+  return null;
+}
+
+const isRequire = (node: Node): boolean => textOf(node).startsWith('require(');
+
+function onlyValue(nodes: readonly Node[], stack: CallStack): Source | null {
+  const [node, another] = nodes.filter((one) => !isEmptyValue(one));
+  return node && !another ? { node, stack } : null;
+}
+
+/** A module-level constant or a getter, possibly of another file. */
+function constantOf(name: Node, stack: CallStack): Source | null {
+  let root = name;
+  while (root.type === 'MemberExpression') root = unwrap(root.object);
+  const declared = bindingOf(root)?.defs[0]?.name;
+  if (root.type !== 'ThisExpression' && (!declared || functionOf(declared))) return null;
+  const [only, another] = valuesOf(name);
+  return only?.kind === 'value' && !another ? { node: only.node, stack } : null;
+}
+
+/** Equal for expressions that yield the same string within one request. */
+export const identityOf = (parts: readonly Part[]): string =>
+  parts.map((part) => ('text' in part ? part.text : `‹${part.hole}›`)).join('');
+
+/** Such as `order:lock:*`. */
+export const keyPatternOf = (parts: readonly Part[]): string =>
+  parts
+    .map((part) => ('text' in part ? part.text : '*'))
+    .join('')
+    .replaceAll(/\*+/g, '*');

@@ -1,0 +1,196 @@
+/** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
+import { calledOn, calleeName, classOf, functionOf, parentOf, propertyName, unwrap } from './ast.js';
+import type { Node, TSESTree } from '../support/types.js';
+import { Obstacle } from '../fixes/plan/draft.js';
+import { targetOf } from './definitions.js';
+import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
+import { isLogCall } from './logging.js';
+import { referencesTo } from './references.js';
+import type { CallStack } from './strings.js';
+import { ancestorsOf, bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from './sources.js';
+
+export interface Flow {
+  readonly node: Node;
+  readonly stack: CallStack;
+  /** The properties under which `node` holds the value, outermost first. An array counts as its elements. */
+  readonly path: readonly string[];
+  /** The start of the flow, or the last string that was built from it. */
+  readonly source: { readonly node: Node; readonly stack: CallStack };
+}
+
+const MAX_STEPS = 5_000;
+const MAX_CALL_DEPTH = 5;
+const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
+const CONVERTS =
+  /^(?:toString|join|sort|toSorted|reverse|slice|filter|values|catch|finally|trim|toLowerCase)$/;
+
+/**
+ * Returns the places where the value is consumed or lost from sight. Logging does not count.
+ * @param follows decides whether to follow a string that is built from the value
+ */
+export function traceValue(starts: readonly Node[], follows: (built: Flow) => boolean): Flow[] {
+  const sinks: Flow[] = [];
+  const seen = new Map<Node, Set<string>>();
+  const pending = starts.map((node): Flow => ({ node, stack: [], path: [], source: { node, stack: [] } }));
+  for (const flow of pending) {
+    const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
+    const contexts = seen.get(flow.node) ?? new Set();
+    if (contexts.has(context) || isLogged(flow.node)) continue;
+    seen.set(flow.node, contexts.add(context));
+    if (pending.length > MAX_STEPS) throw new Obstacle('tooLarge', spanOf(flow.node));
+    if (isConcatenation(flow.node) && !follows(flow)) continue;
+    const next = step(isConcatenation(flow.node) ? { ...flow, source: flow } : flow);
+    if (next) pending.push(...next);
+    else sinks.push(flow);
+  }
+  return sinks;
+}
+
+export const isConcatenation = (node: Node): boolean =>
+  node.type === 'TemplateLiteral' || (node.type === 'BinaryExpression' && node.operator === '+');
+
+/** True if the node only becomes part of a message. */
+function isLogged(node: Node): boolean {
+  const consumer = ancestorsOf(node).find(
+    (one) => !isConcatenation(one) && one.type !== 'Property' && one.type !== 'ObjectExpression',
+  );
+  return !!consumer && isLogCall(consumer);
+}
+
+/** Null where the value is consumed. */
+function step(flow: Flow): Flow[] | null {
+  const { node, path } = flow;
+  const parent = parentOf(node);
+  if (!parent) return [];
+  const onward = [{ ...flow, node: parent }];
+  if (unwrap(parent) !== parent || isConcatenation(parent)) return onward;
+  switch (parent.type) {
+    case 'ArrayExpression':
+    case 'SpreadElement':
+      return onward;
+    case 'LogicalExpression':
+      return parent.operator === '&&' && parent.left === node ? [] : onward;
+    case 'ConditionalExpression':
+      return parent.test === node ? [] : onward;
+    case 'ExpressionStatement':
+    case 'IfStatement':
+    case 'WhileStatement':
+    case 'TSLiteralType':
+    case 'TSTypeQuery':
+      return [];
+    case 'UnaryExpression':
+      return parent.operator === '+' || parent.operator === '-' ? null : [];
+    case 'VariableDeclarator':
+      return functionOf(node) ? bind(parent.id, flow) : followName(flow);
+    case 'AssignmentPattern':
+      return bind(parent.left, flow);
+    case 'AssignmentExpression':
+      return parent.left === node
+        ? []
+        : /^(?:module\.)?exports\b/.test(textOf(parent.left))
+          ? followName(flow)
+          : bind(parent.left, flow);
+    case 'ForOfStatement':
+      return bind(
+        parent.left.type === 'VariableDeclaration' ? parent.left.declarations[0].id : parent.left,
+        flow,
+      );
+    case 'Property':
+      return functionOf(node) ||
+        (isInvocation(parent.parent.parent) &&
+          calleeName(parent.parent.parent as TSESTree.CallExpression) !== 'freeze')
+        ? [{ ...flow, node: parent.parent, path: [propertyName(parent) ?? '', ...path] }]
+        : followName(flow);
+    case 'PropertyDefinition':
+    case 'TSEnumMember':
+    case 'ExportDefaultDeclaration':
+      return followName(flow);
+    case 'MemberExpression':
+      return parent.object === node ? stepIntoMember(parent, flow) : [];
+    case 'ReturnStatement':
+    case 'ArrowFunctionExpression':
+      return stepToCallers(flow);
+    default:
+      return isInvocation(parent) ? stepIntoCall(parent, flow) : null;
+  }
+}
+
+const followName = (flow: Flow): Flow[] => referencesTo(flow.node).map((node) => ({ ...flow, node }));
+
+function bind(target: Node, flow: Flow): Flow[] | null {
+  const pattern = patternOf(target);
+  const variable = bindingOf(pattern);
+  if (variable)
+    return [
+      ...readsOf(variable),
+      ...(target.type === 'TSParameterProperty' ? fieldAccesses(pattern) : []),
+    ].map((node) => ({ ...flow, node }));
+  if (pattern.type === 'RestElement') return bind(pattern.argument, flow);
+  if (pattern.type === 'MemberExpression' && pattern.object.type === 'ThisExpression')
+    return fieldAccesses(pattern).map((node) => ({ ...flow, node }));
+  if (pattern.type !== 'ObjectPattern' || pattern.properties.some(({ type }) => type === 'RestElement'))
+    return null;
+  const property = pattern.properties.find((one) => propertyName(one) === flow.path[0]);
+  return property?.value ? bind(property.value, { ...flow, path: flow.path.slice(1) }) : [];
+}
+
+/** The accesses to a field in its own file. */
+function fieldAccesses(field: Node): Node[] {
+  return nodesIn(ancestorsOf(field).at(-1) ?? field).filter(
+    (node) =>
+      node.type === 'MemberExpression' &&
+      propertyName(node) === propertyName(field) &&
+      (node.object.type !== 'ThisExpression' || classOf(node) === classOf(field)),
+  );
+}
+
+function stepIntoMember(member: TSESTree.MemberExpression, flow: Flow): Flow[] | null {
+  const name = propertyName(member) ?? '';
+  const call = invocationOf(member);
+  if (name === flow.path[0]) return [{ ...flow, node: member, path: flow.path.slice(1) }];
+  if (!call) return member.computed ? [{ ...flow, node: member }] : [];
+  const converted = CONVERTS.test(name) ? [{ ...flow, node: call }] : [];
+  const callback = ITERATES.test(name) && call.arguments[0] ? targetOf(call.arguments[0]) : null;
+  if (callback)
+    return callback.params[0] ? (bind(callback.params[0], flow)?.concat(converted) ?? null) : converted;
+  return converted.length > 0 || flow.path.length > 0 || /^(?:push|add|has|includes|delete|clear)$/.test(name)
+    ? converted
+    : null;
+}
+
+function stepToCallers(flow: Flow): Flow[] | null {
+  const fn = functionOf(flow.node);
+  const [caller, ...stack] = flow.stack;
+  if (!fn) return [];
+  if (caller && targetOf(caller.callee) === fn) return [{ ...flow, node: caller, stack }];
+  if (fn.parent.type === 'CallExpression')
+    return ITERATES.test(calleeName(fn.parent) ?? '') ? [{ ...flow, node: fn.parent }] : null;
+  if (fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'get')
+    return fieldAccesses(fn.parent).map((node) => ({ ...flow, node }));
+  const references = referencesTo(fn);
+  if (references.length === 0) return null;
+  return references.flatMap((reference) => {
+    // A function that is passed on, as in `ids.map(keyOf)`, yields its results from that call.
+    const call = parentOf(reference);
+    return isInvocation(call) ? [{ ...flow, node: call }] : [];
+  });
+}
+
+function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
+  const index = call.arguments.findIndex((argument) => argument === flow.node);
+  const fn = targetOf(call.callee);
+  if (index < 0 || flow.stack.includes(call)) return [];
+  if (fn) {
+    const parameter = parametersOf(fn)[index] ?? fn.params.find(({ type }) => type === 'RestElement');
+    return parameter && flow.stack.length < MAX_CALL_DEPTH
+      ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
+      : null;
+  }
+  if (/^(?:String|Set|Array\.from|Promise\.(?:all|resolve))$/.test(textOf(call.callee)))
+    return [{ ...flow, node: call }];
+  const collection =
+    call.type === 'CallExpression' && /^(?:push|add)$/.test(calleeName(call) ?? '') && flow.path.length === 0
+      ? calledOn(call)
+      : null;
+  return collection && bind(collection, flow);
+}

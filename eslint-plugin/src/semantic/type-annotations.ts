@@ -1,0 +1,116 @@
+/** Reads type annotations without a type checker. */
+import type { Node, SourceCode, TSESTree } from '../support/types.js';
+import { classOf, propertyName, unwrap } from './ast.js';
+import { originOf, resolve, variableOf } from './values.js';
+
+type TypeNode = TSESTree.TypeNode;
+
+/** A type of another file, or what a field of it holds. */
+export interface ImportedType {
+  readonly source: string;
+  readonly name: string;
+  /** Null where the type itself is meant. */
+  readonly field: string | null;
+}
+
+/** The type annotation of a variable, a parameter, a class field, or a field of a typed object. */
+export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | null {
+  if (node.type === 'Identifier') {
+    const name = variableOf(sourceCode, node)?.defs[0]?.name as Node | undefined;
+    return name?.type === 'Identifier' ? (name.typeAnnotation?.typeAnnotation ?? null) : null;
+  }
+  const name = node.type === 'MemberExpression' ? propertyName(node) : null;
+  if (node.type !== 'MemberExpression' || name === null) return null;
+  const object = unwrap(node.object);
+  if (object.type !== 'ThisExpression') {
+    const type = annotationOf(sourceCode, object);
+    return fieldType(declaredType(sourceCode, type) ?? type, name);
+  }
+  for (const member of classOf(node)?.body.body ?? []) {
+    if (member.type === 'PropertyDefinition' && propertyName(member) === name)
+      return member.typeAnnotation?.typeAnnotation ?? null;
+  }
+  // `constructor(private readonly redis: Redis)`
+  const origin = originOf(sourceCode, node);
+  return origin.kind === 'value' && origin.node.type === 'Identifier'
+    ? (origin.node.typeAnnotation?.typeAnnotation ?? null)
+    : null;
+}
+
+/** True if the expression has a type annotation. */
+export function isTyped(sourceCode: SourceCode, expression: Node): boolean {
+  const node = resolve(sourceCode, expression);
+  const isNamed = node.type === 'Identifier' && !!node.typeAnnotation;
+  return isNamed || annotationOf(sourceCode, node) !== null;
+}
+
+/** True if its type is the project's own, such as a small interface, which the runtime's parameter type would reject. */
+export function hasOwnShape(sourceCode: SourceCode, expression: Node): boolean {
+  const outer = expression.type === 'TSAsExpression' ? expression.typeAnnotation : null;
+  return isOwnShape(sourceCode, outer ?? annotationOf(sourceCode, unwrap(expression)));
+}
+
+function isOwnShape(sourceCode: SourceCode, type: TypeNode | null): boolean {
+  if (type?.type === 'TSTypeLiteral') return true;
+  if (type?.type === 'TSUnionType') return type.types.some((part) => isOwnShape(sourceCode, part));
+  if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return false;
+  if (type.typeName.name === 'Pick') return true;
+  const declared = declaredType(sourceCode, type);
+  if (declared?.type === 'TSTypeAliasDeclaration') return isOwnShape(sourceCode, declared.typeAnnotation);
+  return declared?.type === 'TSInterfaceDeclaration' && declared.extends.length === 0;
+}
+
+/** The imported name that an expression is typed with: its own, or that of the object that it is a field of. */
+export function importedType(sourceCode: SourceCode, expression: Node): ImportedType | null {
+  const node = unwrap(expression);
+  const own = importedName(sourceCode, annotationOf(sourceCode, node));
+  if (own || node.type !== 'MemberExpression') return own && { ...own, field: null };
+  const holder = importedName(sourceCode, annotationOf(sourceCode, unwrap(node.object)));
+  return holder && { ...holder, field: propertyName(node) };
+}
+
+function importedName(
+  sourceCode: SourceCode,
+  type: TypeNode | null,
+): { source: string; name: string } | null {
+  const name = namedType(type);
+  const from = name && originOf(sourceCode, name);
+  return from?.kind === 'import' ? from : null;
+}
+
+/** The one name in a type, also in `Redis | null`. */
+export function namedType(type: TypeNode | null): TSESTree.Identifier | null {
+  const parts = type?.type === 'TSUnionType' ? type.types : [type];
+  const [name, another] = parts.flatMap((part) =>
+    part?.type === 'TSTypeReference' && part.typeName.type === 'Identifier' ? [part.typeName] : [],
+  );
+  return another ? null : (name ?? null);
+}
+
+/** The alias or the interface of this file that a type names. */
+function declaredType(sourceCode: SourceCode, type: TypeNode | null): Node | null {
+  const name = namedType(type);
+  return name && ((variableOf(sourceCode, name)?.defs[0]?.node as Node | undefined) ?? null);
+}
+
+/** The type of a field in an alias, interface, class or type literal. */
+export function fieldType(declared: Node | null, field: string): TypeNode | null {
+  if (declared?.type === 'TSTypeAliasDeclaration') return fieldType(declared.typeAnnotation, field);
+  for (const member of membersOf(declared)) {
+    const isField = member.type === 'TSPropertySignature' || member.type === 'PropertyDefinition';
+    if (isField && propertyName(member) === field) return member.typeAnnotation?.typeAnnotation ?? null;
+  }
+  return null;
+}
+
+function membersOf(declared: Node | null): readonly Node[] {
+  switch (declared?.type) {
+    case 'ClassDeclaration':
+    case 'TSInterfaceDeclaration':
+      return declared.body.body;
+    case 'TSTypeLiteral':
+      return declared.members;
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,37 @@
+/** Work that a `finally` does not wait for. */
+import type { CallExpression, Node, SourceCode, TSESTree } from '../support/types.js';
+import { annotationOf } from './type-annotations.js';
+import { contains, functionOf, isFunction, parentOf, propertyName, unwrap, walk } from './ast.js';
+import { calledFunction } from './values.js';
+
+/** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */
+export function workLeftBehind(sourceCode: SourceCode, release: Node): CallExpression[] {
+  const block = triedBefore(release);
+  if (!block || functionOf(block)?.async !== true) return [];
+  const found: CallExpression[] = [];
+  walk(block, sourceCode.visitorKeys, (node) => {
+    const work = node.type === 'ReturnStatement' ? node.argument : null;
+    if (work?.type === 'CallExpression' && isAsync(sourceCode, work)) found.push(work);
+    return !isFunction(node);
+  });
+  return found;
+}
+
+/** The `try` whose `finally` holds a node. */
+function triedBefore(node: Node): TSESTree.BlockStatement | null {
+  for (let up = parentOf(node); up && !isFunction(up); up = parentOf(up))
+    if (up.type === 'TryStatement' && up.finalizer && contains(up.finalizer, node)) return up.block;
+  return null;
+}
+
+/** True if the call receives an async function, calls one, or continues a promise chain. */
+function isAsync(sourceCode: SourceCode, { callee, arguments: args }: CallExpression): boolean {
+  const called = calledFunction(sourceCode, callee);
+  const type = annotationOf(sourceCode, unwrap(callee));
+  return (
+    args.some((arg) => isFunction(arg) && arg.async) ||
+    called?.async === true ||
+    /^(?:then|catch|finally)$/.test(propertyName(callee) ?? '') ||
+    (type?.type === 'TSFunctionType' && /^: Promise\b/.test(sourceCode.getText(type.returnType)))
+  );
+}

@@ -1,0 +1,96 @@
+/** `lockproof.config.json`, and how it combines with a preset and with ESLint's configuration. */
+import { dirname } from 'node:path';
+import type { Preset, RuleDefinition, RuleOptions } from '../rules/define-rule.js';
+import { RULE_PREFIX } from '../rules/presets.js';
+import { buildConfigSchema } from '../rules/config-schema.js';
+import { ConfigError } from './errors.js';
+import { isObject, parseJsonc } from './json.js';
+import type { Finding } from '../project/records.js';
+import { validate } from './validate.js';
+import { compilePatterns } from './walk.js';
+
+export const CONFIG_FILE = 'lockproof.config.json';
+
+/** Entries in ESLint's format: a level, or a list of a level and options. */
+export type RuleEntries = Readonly<Record<string, unknown>>;
+
+export interface ProjectConfig {
+  readonly preset: Preset;
+  readonly rules: RuleEntries;
+  /** In the format of `settings.lockproof`. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly excludes: (path: string) => boolean;
+}
+
+export const NO_CONFIG: ProjectConfig = {
+  preset: 'recommended',
+  rules: {},
+  settings: {},
+  excludes: () => false,
+};
+
+/** @param text null if the file cannot be read */
+export function readConfig(path: string, text: string | null): ProjectConfig {
+  const json = parseConfig(path, text);
+  if (!isObject(json))
+    throw new ConfigError(path, { en: 'the file must hold a JSON object', zh: '文件内容必须是 JSON 对象' });
+  const [violation] = validate(json, buildConfigSchema());
+  if (violation) throw new ConfigError(path, violation);
+  const {
+    preset = NO_CONFIG.preset,
+    rules = {},
+    exclude,
+    ...settings
+  } = json as {
+    preset?: Preset;
+    rules?: RuleEntries;
+    exclude?: string[];
+  };
+  const match =
+    exclude &&
+    compilePatterns(
+      dirname(path),
+      exclude.map((each) => each.replace(/^(!?)\.\//, '$1/')),
+    );
+  return { preset, rules, settings, excludes: (file) => match?.(file) === true };
+}
+
+function parseConfig(path: string, text: string | null): unknown {
+  if (text === null) throw new ConfigError(path, { en: 'the file cannot be read', zh: '无法读取该文件' });
+  try {
+    return parseJsonc(text);
+  } catch (error) {
+    const { message } = error as Error;
+    throw new ConfigError(path, { en: `invalid JSON: ${message}`, zh: `不是有效的 JSON：${message}` });
+  }
+}
+
+interface RuleSetting {
+  /** Undefined if no layer names the rule. */
+  readonly severity: Finding['severity'] | 'off' | undefined;
+  readonly options: RuleOptions;
+}
+
+const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
+  0: 'off',
+  1: 'warning',
+  2: 'error',
+  off: 'off',
+  warn: 'warning',
+  error: 'error',
+};
+
+/** Later layers win. */
+export const resolveRule = ({ name }: RuleDefinition, layers: readonly RuleEntries[]): RuleSetting =>
+  layers.reduce<RuleSetting>(
+    (setting, entries) => {
+      const entry = entries[RULE_PREFIX + name] ?? entries[name];
+      if (entry === undefined) return setting;
+      const [level, options] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
+      return {
+        severity: SEVERITIES[String(level)] ?? setting.severity,
+        options: isObject(options) ? { ...setting.options, ...(options as RuleOptions) } : setting.options,
+      };
+    },
+    { severity: undefined, options: {} },
+  );

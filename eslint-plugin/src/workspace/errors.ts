@@ -1,0 +1,41 @@
+/** The errors of the project model. */
+import type { Text } from '../support/text.js';
+
+export class ParseError extends Error {
+  override readonly name = 'ParseError';
+  readonly lineNumber: number | null;
+
+  constructor(message: string, lineNumber: number | null) {
+    super(message);
+    this.lineNumber = lineNumber;
+  }
+}
+
+/** Unwinds a request. Unlike other errors, it is never recorded as the failure of a file. */
+export class Interruption extends Error {}
+
+/** Returns the error of a failing computation, so that one file cannot end a run. */
+export function attempt<T>(compute: () => T): T | Error {
+  try {
+    return compute();
+  } catch (error) {
+    if (error instanceof Interruption) throw error;
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+export class CancelledError extends Interruption {
+  override readonly name = 'CancelledError';
+}
+
+/** An invalid `lockproof.config.json`. */
+export class ConfigError extends Interruption {
+  override readonly name = 'ConfigError';
+  /** The message in both languages. */
+  readonly text: Text;
+
+  constructor(path: string, { en, zh }: Text) {
+    super(`${path}: ${en}`);
+    this.text = { en: this.message, zh: `${path}：${zh}` };
+  }
+}

@@ -1,0 +1,176 @@
+/** Resolves imports to the project's own source files. Installed packages are never followed. */
+import fs from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { lazy } from '../support/once.js';
+import { Cache, type Inputs } from './cache.js';
+import { foldersAbove, realPath } from './files.js';
+import { isObject, parseJsonc, parseJsonObject } from './json.js';
+import { languageOfFile, LANGUAGES, needsFrontend } from './languages.js';
+import type { FileStore } from './store.js';
+import { readAliases, type AliasMatcher } from './tsconfig.js';
+import vendor from '../support/vendor.cjs';
+
+const EXTENSIONS = [...LANGUAGES.typescript.extensions, ...LANGUAGES.javascript.extensions];
+const OUTPUT_FOLDER = /^(?:dist|build|lib|out)(?:[\\/](?:esm|cjs|es|src))?(?=[\\/]|$)/;
+const CONVENTIONAL_ALIASES = new Map([
+  ['@', ['src', '.']],
+  ['~', ['src', 'app', '.']],
+  ['$lib', ['src/lib']],
+]);
+
+/** npm and Node accept a manifest with a byte order mark, which the resolver's own `JSON.parse` does not. */
+const createFileSystem = () => ({
+  ...fs,
+  readJsonSync: (path: string) => parseJsonc(fs.readFileSync(path, 'utf8')),
+});
+
+const packageResolver = lazy(() =>
+  vendor.resolve().ResolverFactory.createResolver({
+    fileSystem: createFileSystem(),
+    useSyncFileSystemCalls: true,
+    conditionNames: ['source', 'node', 'import', 'require'],
+    mainFields: ['source', 'module', 'main'],
+    extensions: ['.js'],
+    modules: [],
+  }),
+);
+
+export class ModuleResolver {
+  private readonly store: FileStore;
+  private readonly listPackages: (from: string) => readonly string[];
+  private readonly resolved: Cache<string | null>;
+  private readonly nearest: Cache<string | null>;
+  private readonly aliases: Cache<AliasMatcher>;
+  private readonly manifests: Cache<Readonly<Record<string, unknown>>>;
+
+  /** @param listPackages the package folders of a file's repository */
+  constructor(store: FileStore, inputs: Inputs, listPackages: (from: string) => readonly string[]) {
+    this.store = store;
+    this.listPackages = listPackages;
+    this.resolved = new Cache(inputs, 10_000);
+    this.nearest = new Cache(inputs, 10_000);
+    this.aliases = new Cache(inputs, Infinity);
+    this.manifests = new Cache(inputs, Infinity);
+  }
+
+  resolve(from: string, specifier: string): string | null {
+    if (!isAbsolute(from) || specifier.startsWith('node:')) return null;
+    const isRelative = /^\.\.?(?:\/|$)/.test(specifier);
+    // Frontends resolve their own imports, and name each file by its relative path.
+    if (!isRelative && needsFrontend(languageOfFile(from))) return null;
+    const folder = dirname(from);
+    this.resolved.trim();
+    this.nearest.trim();
+    return this.resolved.get(`${folder}\n${specifier}`, () =>
+      isRelative
+        ? this.resolvePath(join(folder, specifier))
+        : (this.resolveAlias(from, specifier) ??
+          this.resolvePackage(from, specifier) ??
+          this.resolveBundlerAlias(from, specifier)),
+    );
+  }
+
+  private resolvePath(path: string): string | null {
+    const isPackage = (): boolean => this.store.isFile(join(path, 'package.json'));
+    return this.findSource([path]) ?? (isPackage() ? this.resolveInPackage(path, '.') : null);
+  }
+
+  private resolveAlias(from: string, specifier: string): string | null {
+    const config = this.findNearest(from, ['tsconfig.json', 'jsconfig.json']);
+    if (config === null) return null;
+    const match = this.aliases.get(config, () => readAliases(this.store, config));
+    return this.findSource(match(specifier).map((path) => join(path)));
+  }
+
+  /** The `_moduleAliases` of module-alias and, as a heuristic, the aliases that bundlers and frameworks conventionally define. */
+  private resolveBundlerAlias(from: string, specifier: string): string | null {
+    const manifest = this.findNearest(from, ['package.json']);
+    if (manifest === null) return null;
+    const home = dirname(manifest);
+    const { _moduleAliases: declared } = this.readManifest(home);
+    const [alias = '', ...rest] = specifier.split('/');
+    const target = isObject(declared) ? declared[alias] : undefined;
+    const folders = typeof target === 'string' ? [target] : (CONVENTIONAL_ALIASES.get(alias) ?? []);
+    return this.findSource(folders.map((folder) => join(home, folder, ...rest)));
+  }
+
+  private resolvePackage(from: string, specifier: string): string | null {
+    if (specifier.startsWith('#')) {
+      const manifest = this.findNearest(from, ['package.json']);
+      return manifest && this.resolveInPackage(dirname(manifest), specifier);
+    }
+    const [, name, subpath = ''] = /^((?:@[^/]+\/)?[^/]+)(\/.*)?$/.exec(specifier) ?? [];
+    const home = name === undefined || isBuiltin(name) ? null : this.findWorkspacePackage(from, name);
+    if (home === null) return null;
+    const manifest = this.readManifest(home);
+    const request = 'exports' in manifest ? `${String(manifest.name)}${subpath}` : `.${subpath}`;
+    const conventional = ['src/', './', 'lib/'].map((folder) => join(home, folder, subpath));
+    return this.resolveInPackage(home, request) ?? this.findSource(conventional);
+  }
+
+  /** A workspace package is linked into `node_modules`. Before an install it is found by its path or name in the manifests. */
+  private findWorkspacePackage(from: string, name: string): string | null {
+    const link = this.findNearest(from, [`node_modules/${name}`]);
+    if (link !== null) {
+      const home = realPath(link);
+      return home === null || /[\\/]node_modules[\\/]/.test(home) ? null : home;
+    }
+    const above = foldersAbove(from);
+    for (const folder of above) {
+      const { dependencies } = this.readManifest(folder);
+      const path = isObject(dependencies) && /^(?:file|link):(.+)/.exec(String(dependencies[name]))?.[1];
+      if (path && this.store.isFile(resolve(folder, path, 'package.json'))) return resolve(folder, path);
+    }
+    const isWorkspace =
+      above.some((folder) => 'workspaces' in this.readManifest(folder)) ||
+      this.findNearest(from, ['pnpm-workspace.yaml', 'lerna.json', 'rush.json']) !== null;
+    const candidates = isWorkspace
+      ? this.listPackages(from)
+      : above.filter((folder) => 'exports' in this.readManifest(folder));
+    return candidates.find((folder) => this.readManifest(folder).name === name) ?? null;
+  }
+
+  /** Applies `exports`, `imports` and `main`. They often name build output, which may be missing; its source is preferred. */
+  private resolveInPackage(home: string, request: string): string | null {
+    const tried = new Set<string>();
+    packageResolver().resolve({}, home, request, { missingDependencies: tried }, (_, found) => {
+      if (found) tried.add(found);
+    });
+    const targets = [...tried].map((path) => relative(home, path)).filter((path) => /^[^.]/.test(path));
+    const sources = targets.map((path) => path.replace(OUTPUT_FOLDER, 'src'));
+    return this.findSource([...sources, ...targets].map((path) => join(home, path)));
+  }
+
+  /** Tries each path as it is, as the output of a TypeScript file, with an extension, and as a folder. */
+  private findSource(paths: readonly string[]): string | null {
+    for (const path of paths) {
+      const stem = path.replace(/\.[cm]?jsx?$/, '');
+      const folder = join(path, sep);
+      const found = [
+        ...(languageOfFile(path) ? [path] : []),
+        ...EXTENSIONS.map((extension) => `${stem}.${extension}`),
+        ...EXTENSIONS.map((extension) => `${folder}index.${extension}`),
+      ].find((candidate) => this.store.isFile(candidate));
+      if (found !== undefined) return found;
+    }
+    return null;
+  }
+
+  private findNearest(from: string, names: readonly string[]): string | null {
+    const folder = dirname(from);
+    if (folder === from) return null;
+    return this.nearest.get(
+      `${folder}\n${names.join()}`,
+      () =>
+        names.map((name) => join(folder, name)).find(this.store.exists) ?? this.findNearest(folder, names),
+    );
+  }
+
+  private readManifest(folder: string): Readonly<Record<string, unknown>> {
+    return this.manifests.get(folder, () => {
+      const path = join(folder, 'package.json');
+      return (this.store.isFile(path) ? parseJsonObject(this.store.readText(path)) : null) ?? {};
+    });
+  }
+}

@@ -1,0 +1,96 @@
+/** Lists the files that can share a lock with a given file: those of its repository that git does not ignore. */
+import { homedir, tmpdir } from 'node:os';
+import { basename, dirname, join, sep } from 'node:path';
+import { foldersAbove } from './files.js';
+import { languageOfFile } from './languages.js';
+import type { FileStore } from './store.js';
+import vendor from '../support/vendor.cjs';
+
+const MANIFESTS = ['package.json', 'go.mod', 'pom.xml', 'build.gradle', 'pyproject.toml', 'requirements.txt'];
+const INSTALLED =
+  /^(?:node_modules|bower_components|site-packages|__pycache__|\.(?:git|hg|svn|npm|pnpm-store|yarn|venv|tox|next|nuxt|svelte-kit|output|cache))$/;
+/** Build output if it stands beside a manifest; `src/build/` is source. */
+const OUTPUT = /^(?:dist|build|out|coverage|vendor|target|venv)$/;
+/** Languages that are not analysed, but whose programs may share a Redis with those that are. */
+const FOREIGN_SOURCE =
+  /\.(?:bash|c|cc|clj|cpp|cs|dart|erl|exs?|groovy|kts?|php|pl|ps1|rb|rs|scala|sh|swift)$/;
+const MAX_FILES = 50_000;
+
+export const isInstalledFolder = (name: string): boolean => INSTALLED.test(name);
+
+export interface Listing {
+  readonly sources: readonly string[];
+  /** Code in languages that are not analysed. */
+  readonly foreignSources: readonly string[];
+  /** The folders that have a `package.json`. */
+  readonly packages: readonly string[];
+  /** False if there were too many files, or a folder could not be read. */
+  readonly isComplete: boolean;
+}
+
+/** The git root of a file; outside git, the wider of its package and `root`. Null for a stray file. */
+export function findRepository(store: FileStore, path: string, root: string): string | null {
+  const shared = [homedir(), tmpdir()];
+  let found: string | null = null;
+  for (const folder of foldersAbove(path)) {
+    if (basename(folder) === 'node_modules' || folder === dirname(folder) || shared.includes(folder)) break;
+    if (store.exists(join(folder, '.git'))) return folder;
+    if (folder === root || (found === null && MANIFESTS.some((name) => store.isFile(join(folder, name)))))
+      found = folder;
+  }
+  return found;
+}
+
+/** True if a path is ignored, false if a `!` pattern includes it again, null if no pattern matches. Folders end in a slash. */
+export type PathMatcher = (path: string) => boolean | null;
+
+/** Compiles `.gitignore` patterns for the absolute paths below `folder`. */
+export function compilePatterns(folder: string, patterns: string | readonly string[]): PathMatcher {
+  const rules = vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns);
+  const start = join(folder, sep).length;
+  return (path) => {
+    const { ignored, unignored } = rules.test(path.slice(start).replaceAll(sep, '/'));
+    return ignored || (unignored ? false : null);
+  };
+}
+
+export function listRepository(store: FileStore, root: string): Listing {
+  const sources: string[] = [];
+  const foreignSources: string[] = [];
+  const packages: string[] = [];
+  const queue = [{ folder: root, inherited: [] as PathMatcher[] }];
+  let isComplete = true;
+  for (const { folder, inherited } of queue) {
+    if (sources.length > MAX_FILES || queue.length > MAX_FILES)
+      return { sources, foreignSources, packages, isComplete: false };
+    const entries = store.readFolder(folder);
+    isComplete &&= entries !== null;
+    const names = new Set(entries?.map(({ name }) => name));
+    const patterns = names.has('.gitignore') ? store.readText(join(folder, '.gitignore')) : null;
+    const matchers = patterns ? [compilePatterns(folder, patterns), ...inherited] : inherited;
+    const isPackage = MANIFESTS.some((name) => names.has(name));
+    if (names.has('package.json')) packages.push(folder);
+    for (const entry of entries ?? []) {
+      const path = folder + sep + entry.name;
+      if (entry.isDirectory()) {
+        const isForeign = isInstalledFolder(entry.name) || (isPackage && OUTPUT.test(entry.name));
+        if (!isForeign && !isIgnored(matchers, `${path}/`)) queue.push({ folder: path, inherited: matchers });
+      } else if (entry.isFile() && languageOfFile(entry.name) && !isIgnored(matchers, path))
+        sources.push(path);
+      else if (entry.isFile() && FOREIGN_SOURCE.test(entry.name) && !isIgnored(matchers, path))
+        foreignSources.push(path);
+    }
+  }
+  return { sources, foreignSources, packages, isComplete };
+}
+
+export const mergeListings = (listings: readonly Listing[]): Listing => ({
+  sources: [...new Set(listings.flatMap(({ sources }) => sources))],
+  foreignSources: [...new Set(listings.flatMap(({ foreignSources }) => foreignSources))],
+  packages: [...new Set(listings.flatMap(({ packages }) => packages))],
+  isComplete: listings.every(({ isComplete }) => isComplete),
+});
+
+/** The innermost `.gitignore` with a matching pattern decides. */
+export const isIgnored = (matchers: readonly PathMatcher[], path: string): boolean =>
+  matchers.reduce<boolean | null>((answer, match) => answer ?? match(path), null) ?? false;

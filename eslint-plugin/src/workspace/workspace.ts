@@ -1,0 +1,124 @@
+/** What is known of a project without parsing code: files, imports, configuration and the text index. */
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { mayContainLock, maySetAndDelete, namesIn } from './prefilter.js';
+import { isTestFile, type LockproofSettings } from './settings.js';
+import { hasAnnotation } from '../semantic/annotations.js';
+import { Cache, Inputs } from './cache.js';
+import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
+import { LockProviders } from './imports.js';
+import { forgetManifests } from './json.js';
+import { ModuleResolver } from './resolver.js';
+import { FileStore } from './store.js';
+import { TextIndex, type TextFilter } from './text-index.js';
+import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
+
+const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
+
+/** Keeps polling a large repository to a small share of the time. */
+const POLL_INTERVAL_FACTOR = 20;
+
+export class Workspace {
+  readonly root: string;
+  /** Innermost first. */
+  private readonly folders: readonly string[];
+  readonly inputs = new Inputs();
+  readonly store = new FileStore(this.inputs);
+  readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
+  readonly providers: LockProviders = new LockProviders(this);
+  private index: TextIndex | undefined;
+  private readonly indexed = new WeakMap<Listing, ReadonlySet<string>>();
+  private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
+  private readonly listings = new Cache<Listing>(this.inputs, Infinity);
+  private readonly configs = new Cache<ProjectConfig>(this.inputs, Infinity);
+  private polledAt = performance.now();
+  private pollDuration = 0;
+
+  /** @param folders an editor's workspace folders */
+  constructor(root: string, folders: readonly string[] = []) {
+    this.root = root;
+    this.folders = folders.map((folder) => resolve(folder)).sort((a, b) => b.length - a.length);
+  }
+
+  /** Lists the repository of a file, then the editor's folders and their repositories. */
+  list(from: string): Listing {
+    const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
+    if (this.folders.length === 0) return this.listFolder(repository);
+    return this.listings.get(`<with folders> ${repository ?? ''}`, () => {
+      const roots = new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))]);
+      return mergeListings([...roots].map((root) => this.listFolder(root)));
+    });
+  }
+
+  /** The source files in the repository of `from` that contain every needle. The first search builds the index. */
+  search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
+    const listing = this.list(from);
+    if (listing.sources.length === 0) return [];
+    this.index ??= new TextIndex(this.store, this.inputs);
+    let members = this.indexed.get(listing);
+    if (!members) {
+      this.index.add(listing.sources);
+      this.indexed.set(listing, (members = new Set(listing.sources)));
+    }
+    return this.index.search(needles, filter).filter((path) => members.has(path));
+  }
+
+  /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
+  configOf(path: string): ProjectConfig {
+    if (!isAbsolute(path)) return NO_CONFIG;
+    return this.configs.get(dirname(path), () => {
+      const folder = dirname(path);
+      if (folder === path) return NO_CONFIG;
+      const file = join(folder, CONFIG_FILE);
+      return this.store.isFile(file) ? readConfig(file, this.store.readText(file)) : this.configOf(folder);
+    });
+  }
+
+  /** The prefilter, widened by what the user has declared to be a lock and by imported helpers. */
+  passesPrefilter(path: string, text: string, settings: LockproofSettings): boolean {
+    return (
+      mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
+      (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
+      hasAnnotation(text) ||
+      (settings.imports && this.providers.releasesThroughImport(path, text))
+    );
+  }
+
+  /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
+  isTest(path: string): boolean {
+    const root = this.rootOf(path);
+    return isTestFile(path, path.startsWith(root + sep) ? root : (this.repositoryOf(path) ?? ''));
+  }
+
+  invalidate(path?: string): void {
+    forgetManifests();
+    this.store.refresh(path);
+  }
+
+  /** Looks for changes on disk, for hosts that have no file watcher. */
+  poll(intervalMs: number): void {
+    this.index?.trim();
+    const now = performance.now();
+    if (now - this.polledAt < Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR)) return;
+    this.invalidate();
+    this.polledAt = performance.now();
+    this.pollDuration = this.polledAt - now;
+  }
+
+  private listFolder(folder: string | null): Listing {
+    return folder === null ? NO_FILES : this.listings.get(folder, () => listRepository(this.store, folder));
+  }
+
+  /** A folder is listed apart from its repository, whose `.gitignore` may exclude it. The home folder has neither. */
+  private rootsOf(folder: string): string[] {
+    const repository = this.repositoryOf(join(folder, CONFIG_FILE));
+    return repository === null ? [] : [repository, folder];
+  }
+
+  private rootOf(path: string): string {
+    return this.folders.find((folder) => path.startsWith(folder + sep)) ?? this.root;
+  }
+
+  private repositoryOf(path: string): string | null {
+    return this.repositories.get(dirname(path), () => findRepository(this.store, path, this.rootOf(path)));
+  }
+}
