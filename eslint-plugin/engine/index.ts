@@ -21,5 +21,4 @@ export type { ProjectNames } from './models/index.js';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export type { Command, Effect, KeyState } from './models/redis/server.js';
 export type { Wrapper } from './models/wrappers.js';
-export { childrenOf } from './syntax.js';
 export * from './verify/index.js';

@@ -19,10 +19,13 @@ const WRAPPERS: ReadonlySet<string> = new Set([
   'TSTypeAssertion',
 ]);
 
+/** True if the node only changes the type of its operand, or groups it. */
+export const isTransparent = ({ type }: Node): boolean => WRAPPERS.has(type);
+
 /** Strips type assertions, parentheses and optional-chain wrappers. */
 export function unwrapExpression(node: Node): Node {
   let inner = node;
-  while (WRAPPERS.has(inner.type)) inner = (inner as unknown as { expression: Node }).expression;
+  while (isTransparent(inner)) inner = (inner as unknown as { expression: Node }).expression;
   return inner;
 }
 
@@ -40,16 +43,29 @@ export function ancestorsOf(node: Node): Node[] {
 
 /** A function's own name, or that of its variable, property, route or event. */
 export function functionName(fn: FunctionNode): string | null {
-  if ('id' in fn && fn.id?.type === 'Identifier') return fn.id.name;
-  const parent = fn.parent as Node | undefined;
-  const nameOf = (node: Node): string | null => (node.type === 'Identifier' ? node.name : null);
-  if (parent?.type === 'VariableDeclarator') return nameOf(parent.id);
-  // `Lock.prototype.release = function () { … }`
-  if (parent?.type === 'AssignmentExpression')
-    return nameOf(parent.left.type === 'MemberExpression' ? parent.left.property : parent.left);
+  if (fn.id?.type === 'Identifier') return fn.id.name;
+  let value: Node = fn;
+  while (value.parent && isTransparent(value.parent)) value = value.parent;
+  const { parent } = value;
   // `router.post('/unlock', …)`, `socket.on('unlock', …)`
   if (parent?.type === 'CallExpression') return routeOf(parent);
-  return parent && 'key' in parent ? nameOf(parent.key) : null;
+  return parent ? inferredName(parent, value) : null;
+}
+
+/** The name of the variable or property that `node` assigns its child to. */
+export function inferredName(node: Node, child: Node): string | null {
+  switch (node.type) {
+    case 'VariableDeclarator':
+      return propertyName(node.id);
+    case 'MethodDefinition':
+    case 'PropertyDefinition':
+    case 'Property':
+      return node.value === child ? propertyName(node) : null;
+    case 'AssignmentExpression':
+      return propertyName(node.left);
+    default:
+      return null;
+  }
 }
 
 /** The route or event name in a call that registers a handler. */
@@ -145,25 +161,39 @@ export const endsWithThrow = (statement: Node): boolean =>
     ? statement.body.at(-1)?.type === 'ThrowStatement'
     : statement.type === 'ThrowStatement';
 
-/** True if a statement always ends in a return, throw, continue or break. */
-export function exitsBlock(statement: Statement | null): boolean {
-  if (!statement) return false;
-  switch (statement.type) {
+/**
+ * True if a statement always ends in a return, throw, continue or break.
+ * @param throws recognises calls that never return
+ */
+export function alwaysExits(
+  statement: Statement | null | undefined,
+  throws?: (expression: Node) => boolean,
+): boolean {
+  const exits = (inner: Statement | null): boolean => alwaysExits(inner, throws);
+  switch (statement?.type) {
     case 'ReturnStatement':
     case 'ThrowStatement':
     case 'ContinueStatement':
     case 'BreakStatement':
       return true;
     case 'BlockStatement':
-      return exitsBlock(statement.body.at(-1) ?? null);
+      return statement.body.some(exits);
     case 'IfStatement':
-      return exitsBlock(statement.consequent) && exitsBlock(statement.alternate);
+      return exits(statement.consequent) && exits(statement.alternate);
+    case 'TryStatement':
+      return (
+        exits(statement.finalizer) ||
+        (exits(statement.block) && (!statement.handler || exits(statement.handler.body)))
+      );
     case 'ExpressionStatement':
-      return throwsByName(unwrapExpression(statement.expression));
+      return throws?.(unwrapExpression(statement.expression)) ?? false;
     default:
       return false;
   }
 }
+
+/** Heuristic: also counts calls that are named as if they throw. */
+export const exitsBlock = (statement: Statement | null): boolean => alwaysExits(statement, throwsByName);
 
 /** `this.throwBlocked('SLOT_TAKEN')`, `process.exit(1)`, `notFound()` */
 function throwsByName(node: Node): boolean {
@@ -187,13 +217,14 @@ export function rejectionHandlerOf(call: TSESTree.CallExpression): Node | undefi
   return call.arguments[['catch', 'then'].indexOf(calledName(call))];
 }
 
-export function isWithin(root: Node, node: Node): boolean {
+/** True for the root itself and every node below it. */
+export function contains(root: Node, node: Node): boolean {
   if (root === node) return true;
   const isAround = root.range[0] <= node.range[0] && node.range[1] <= root.range[1];
   if (!isAround) return false;
   for (let at = node.parent; at; at = at.parent) if (at === root) return true;
   // In a fixed program, unchanged nodes still point to their old parents.
-  return childrenOf(root).some((child) => isWithin(child, node));
+  return childrenOf(root).some((child) => contains(child, node));
 }
 
 /** The name of the function or method that is called. */
@@ -201,9 +232,7 @@ export function calledName({ callee }: TSESTree.CallExpression): string {
   const called = unwrapExpression(callee);
   // The Go frontend lowers a package member such as `lock.Acquire` to one identifier.
   if (called.type === 'Identifier') return called.name.slice(called.name.lastIndexOf('.') + 1);
-  return called.type === 'MemberExpression'
-    ? propertyName({ key: called.property, computed: called.computed })
-    : '';
+  return called.type === 'MemberExpression' ? (propertyName(called) ?? '') : '';
 }
 
 /** The name of the object whose method is called. */
@@ -214,38 +243,26 @@ export function receiverName({ callee }: TSESTree.CallExpression): string {
 
 /** `redis` of `redis`, of `this.redis` and of `app.redis()`. */
 export function lastName(node: Node): string {
-  if (node.type === 'Identifier') return node.name;
   if (node.type === 'CallExpression') return calledName(node);
-  return node.type === 'MemberExpression'
-    ? propertyName({ key: node.property, computed: node.computed })
-    : '';
+  return node.type === 'Identifier' || node.type === 'MemberExpression' ? (propertyName(node) ?? '') : '';
 }
 
-export const propertyName = ({ key, computed }: { key: Node; computed: boolean }): string =>
-  key.type === 'Identifier' && !computed
-    ? key.name
-    : key.type === 'PrivateIdentifier'
-      ? key.name
-      : key.type === 'Literal'
-        ? String(key.value)
-        : '';
-
-/** The name of the variable or property that a function is assigned to. */
-export function inferredName(node: Node, child: Node): string | null {
+/** The name that an identifier, a literal key, a property access or a member's definition shows; null if it is computed. */
+export function propertyName(node: Node): string | null {
   switch (node.type) {
-    case 'VariableDeclarator':
-      return node.id.type === 'Identifier' ? node.id.name : null;
+    case 'Identifier':
+    case 'PrivateIdentifier':
+      return node.name;
+    case 'Literal':
+      return String(node.value);
+    case 'MemberExpression':
+      return node.computed && node.property.type !== 'Literal' ? null : propertyName(node.property);
+    case 'AccessorProperty':
     case 'MethodDefinition':
-    case 'PropertyDefinition':
     case 'Property':
-      return node.value === child ? propertyName(node) : null;
-    case 'AssignmentExpression':
-      return node.left.type === 'MemberExpression'
-        ? propertyName({ key: node.left.property, computed: node.left.computed })
-        : node.left.type === 'Identifier'
-          ? node.left.name
-          : null;
-    // A callback, as in `const run = useCallback(() => …)`, has no name of its own.
+    case 'PropertyDefinition':
+    case 'TSPropertySignature':
+      return node.computed && node.key.type !== 'Literal' ? null : propertyName(node.key);
     default:
       return null;
   }
@@ -271,4 +288,4 @@ export function nodesBetween(nodes: readonly Node[] | ReadonlySet<Node>, start: 
 
 /** The nodes of some fixed collections that belong to a subtree. */
 export const nodesWithin = (root: Node, ...collections: (readonly Node[] | ReadonlySet<Node>)[]): Node[] =>
-  collections.flatMap((nodes) => nodesBetween(nodes, ...root.range)).filter((node) => isWithin(root, node));
+  collections.flatMap((nodes) => nodesBetween(nodes, ...root.range)).filter((node) => contains(root, node));

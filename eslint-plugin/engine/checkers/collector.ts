@@ -3,7 +3,7 @@ import type { ClassifiedKey } from '../classify/index.js';
 import type { KeyContext, Report } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import type { Defect } from '../knowledge/defects.js';
-import { isWithin, type Program } from '../syntax.js';
+import { contains, type Program } from '../syntax.js';
 import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
 import { isPseudoRandom } from './token-sources.js';
@@ -60,7 +60,7 @@ export class FindingCollector {
     const isAdvice = report.defect === 'weakToken' && isPseudoRandom(keyState);
     const confidence = verdict === 'confirmed' && !isAdvice ? 'confirmed' : 'likely';
     // A defect in another file is reported when that file is analysed.
-    if (!this.has(report, confidence) && isWithin(this.program, report.site))
+    if (!this.has(report, confidence) && contains(this.program, report.site))
       this.reported.set(idOf(report), { ...NO_DETAILS, ...report, confidence, keyState, baselineTrace });
   }
 

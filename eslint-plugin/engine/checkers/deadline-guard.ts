@@ -3,7 +3,7 @@ import type { KeyUse } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { Value } from '../interpreter/values.js';
 import type { KeyState } from '../models/redis/server.js';
-import { isFunction, isWithin, type Node } from '../syntax.js';
+import { contains, isFunction, type Node } from '../syntax.js';
 
 /**
  * True for `if (Date.now() < end) await redis.del(key)`, where `end` leaves a margin before the TTL. Without a margin, the
@@ -26,7 +26,7 @@ export function isGuardedByDeadline(
     if (to.length !== lease.length || to.amount >= lease.amount) return false;
     let around: Node | null | undefined = test;
     while (around && around.type !== 'IfStatement' && !isFunction(around)) around = around.parent;
-    return around?.type === 'IfStatement' && isWithin(around.consequent, site);
+    return around?.type === 'IfStatement' && contains(around.consequent, site);
   });
 }
 

@@ -5,7 +5,7 @@ import type { TraceEvent } from '../interpreter/run.js';
 import type { Value } from '../interpreter/values.js';
 import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
-import { functionName, isWithin, type Node } from '../syntax.js';
+import { contains, functionName, type Node } from '../syntax.js';
 
 /** Calls that wait, count, log or respond, and so return normally. */
 const NON_THROWING =
@@ -62,7 +62,7 @@ export function isTestedExternally({
   return trace.run.branches.some(
     ({ id, site }) =>
       site?.type === 'IfStatement' &&
-      informed.some((call) => isWithin(site.test, call.site)) &&
+      informed.some((call) => contains(site.test, call.site)) &&
       baselineTrace.run.branches.some((branch) => branch.id === id),
   );
 }
@@ -73,7 +73,7 @@ export const isCalledExternally = (acquire: Command): boolean =>
     ({ fn, site }) =>
       fn?.parent.type === 'Property' &&
       site?.type === 'CallExpression' &&
-      isWithin(site, fn) &&
+      contains(site, fn) &&
       isAcquireName(functionName(fn)),
   );
 

@@ -9,8 +9,8 @@ import {
   ancestorsOf,
   calledName,
   childrenOf,
+  contains,
   inferredName,
-  isWithin,
   receiverName,
   unwrapExpression,
   type Node,
@@ -20,7 +20,7 @@ import {
 /** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
 export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {
   const found = findValueOrigin(keyState);
-  return isWithin(program, found.site) ? found : { site: localSite(keyState.acquire), part: null };
+  return contains(program, found.site) ? found : { site: localSite(keyState.acquire), part: null };
 }
 
 /** Finds the call that chooses the value: the command itself, or a caller that passes it in. */

@@ -18,7 +18,7 @@ import type { BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { isWithin } from '../syntax.js';
+import { contains } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { isReentry } from './non-atomic-acquire.js';
 import { findTokenSite } from './token-site.js';
@@ -98,7 +98,7 @@ function findRetries({ keyState, replay }: KeyContext): Command[] {
   const { number, name, site } = keyState.acquire;
   const { acquireCalls } = prescan(keyState.acquire.activation.module.program);
   const { fn } = keyState.acquire.activation;
-  if (!fn || !acquireCalls.some((call) => call !== site && isWithin(fn, call))) return [];
+  if (!fn || !acquireCalls.some((call) => call !== site && contains(fn, call))) return [];
   const stored = (command: Command): string => patternOf(valueArgument(command) ?? keyState.key);
   return replay({ interleaving: { at: number, when: 'heldBriefly' } }).commands.filter(
     (command) =>

@@ -24,7 +24,7 @@ import {
 } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
-import { isWithin } from '../syntax.js';
+import { contains } from '../syntax.js';
 import { hasCall } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
@@ -102,7 +102,7 @@ const isSentByHolder = (command: Command, trace: Trace): boolean =>
     const { acquire } = keyState;
     const { fn } = acquire.activation;
     return (
-      stepIndexOf(trace, acquire) === stepIndexOf(trace, command) || (!!fn && isWithin(fn, command.site))
+      stepIndexOf(trace, acquire) === stepIndexOf(trace, command) || (!!fn && contains(fn, command.site))
     );
   });
 

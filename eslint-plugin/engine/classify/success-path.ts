@@ -4,7 +4,7 @@ import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, isWithin, protectedBlockOf, type Node } from '../syntax.js';
+import { ancestorsOf, contains, protectedBlockOf, type Node } from '../syntax.js';
 import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
@@ -92,6 +92,6 @@ function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[]): boo
     .some(
       (node) =>
         node.type === 'IfStatement' &&
-        !workSites.some((site) => isWithin(node, site) && !isWithin(node.test, site)),
+        !workSites.some((site) => contains(node, site) && !contains(node.test, site)),
     );
 }

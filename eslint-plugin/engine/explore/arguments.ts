@@ -65,6 +65,6 @@ function pairParts(node: Node | null, value: Value | undefined): Pair[] {
   if (inner.type === 'ObjectExpression' && value.kind === 'object')
     for (const property of inner.properties)
       if (property.type === 'Property')
-        pairs.push(...pairParts(property.value, value.properties.get(propertyName(property))));
+        pairs.push(...pairParts(property.value, value.properties.get(propertyName(property) ?? '')));
   return pairs;
 }

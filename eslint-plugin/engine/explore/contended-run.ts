@@ -2,7 +2,7 @@
 import type { TraceEvent } from '../interpreter/run.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { isWithin, type Node } from '../syntax.js';
+import { contains, type Node } from '../syntax.js';
 import {
   callStack,
   countOccurrences,
@@ -66,7 +66,7 @@ const receivesReply = ({ kind, site, self }: TraceEvent, acquire: Command): bool
   (site === acquire.site ||
     (self?.kind === 'promise' &&
       [acquire, ...callStack(acquire)].some(
-        (call) => call.site && isWithin(site, call.site) && site !== call.site,
+        (call) => call.site && contains(site, call.site) && site !== call.site,
       )));
 
 /** The number of the command that tests whether the key is free: the acquire, or the EXISTS or GET before a plain write. */

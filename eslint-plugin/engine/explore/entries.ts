@@ -15,9 +15,9 @@ import { UNDEFINED, type Class, type Value } from '../interpreter/values.js';
 import {
   ancestorsOf,
   boundNames,
+  contains,
   functionName,
   isFunction,
-  isWithin,
   nodesWithin,
   routeOf,
   unwrapExpression,
@@ -67,7 +67,7 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
   /** A constructor is an entry if it starts lock work itself, as from a `setInterval`. */
   const addConstructor = (name: string, { node }: Class, find: Find): void => {
     const fn = layoutOf(node).constructorNode?.value;
-    if (!fn || !prescan(module.program).acquireCalls.some((call) => isWithin(fn, call))) return;
+    if (!fn || !prescan(module.program).acquireCalls.some((call) => contains(fn, call))) return;
     seen.add(fn);
     entries.push({
       name: `${name}.constructor`,
@@ -257,7 +257,7 @@ const hasUncoveredFunction = (
   seen: ReadonlySet<Node>,
 ): boolean =>
   nodesWithin(node, lockFunctions).some(
-    (fn) => !seen.has(fn) && ![...seen].some((entered) => isWithin(entered, fn)),
+    (fn) => !seen.has(fn) && ![...seen].some((entered) => contains(entered, fn)),
   );
 
 function ignoreAborts(visit: () => void): void {

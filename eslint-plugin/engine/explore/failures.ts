@@ -1,6 +1,6 @@
 /** Chooses the external call that must fail for a given error handler to run. */
 import type { Command } from '../models/redis/server.js';
-import { isFunction, isWithin, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.js';
+import { contains, isFunction, protectedBlockOf, rejectionHandlerOf, type Node } from '../syntax.js';
 import { localSite } from './sites.js';
 import type { Trace } from './trace.js';
 
@@ -23,7 +23,7 @@ export function lastCallCaughtBy(
   const awaited = last((site) => catchAround(site) === clause && isAwaited(site));
   const direct = awaited < 0 ? last((site) => catchAround(site) === clause) : awaited;
   // An inner `catch` may rethrow.
-  const call = direct < 0 ? last((site) => isWithin(protectedBlockOf(clause) ?? clause, site)) : direct;
+  const call = direct < 0 ? last((site) => contains(protectedBlockOf(clause) ?? clause, site)) : direct;
   return call < 0 ? null : call + 1;
 }
 

@@ -4,9 +4,9 @@ import { derivesFrom } from '../interpreter/values.js';
 import {
   ancestorsOf,
   childrenOf,
+  contains,
   exitsBlock,
   isFunction,
-  isWithin,
   nodesWithin,
   type Node,
   type Program,
@@ -73,7 +73,7 @@ function mayAffectLock(
   { site, condition, value }: Branch,
   { context: { program }, commands }: Trace,
 ): boolean {
-  if (!site || !isWithin(program, site)) return true;
+  if (!site || !contains(program, site)) return true;
   const { lockFunctions, transitiveAcquireCalls, releaseCalls } = prescan(program);
   const ancestors = ancestorsOf(site);
   const fn = ancestors.findLast(isFunction);
@@ -111,7 +111,7 @@ export function branchesToFlip(
   const candidates = run.branches.filter(({ site, loading, eventIndex, condition }) => {
     if (loading || (site && sites.has(site))) return false;
     // Another file's branches are explored when that file is analysed, unless they depend on a Redis reply.
-    if (site && !isWithin(program, site) && !replies.some((reply) => derivesFrom(condition, reply)))
+    if (site && !contains(program, site) && !replies.some((reply) => derivesFrom(condition, reply)))
       return false;
     if (site) sites.add(site);
     const isLate = eventIndex > untilRedis || !first || !('entry' in first);

@@ -1,6 +1,6 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
 import type { KeyState } from '../models/redis/server.js';
-import { isWithin, type Node } from '../syntax.js';
+import { contains, type Node } from '../syntax.js';
 import { isLockCandidate } from './path.js';
 import { prescan } from './prescan/index.js';
 import { localSite } from './sites.js';
@@ -32,7 +32,7 @@ export function findGaps(context: AnalysisContext): Gap[] {
   return [...new Map(gaps.map((gap) => [gap.site, gap])).values()]
     .filter(
       ({ site, pattern }) =>
-        isWithin(context.program, site) && !context.names.ignoreKeys.some((part) => pattern?.includes(part)),
+        contains(context.program, site) && !context.names.ignoreKeys.some((part) => pattern?.includes(part)),
     )
     .filter(({ site }) => context.annotationAt?.(site) !== 'not-a-lock')
     .sort((a, b) => a.site.range[0] - b.site.range[0]);

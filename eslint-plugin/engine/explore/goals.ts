@@ -1,5 +1,5 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
-import { isFunction, isWithin, nodesWithin, type Node } from '../syntax.js';
+import { contains, isFunction, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
 import { reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
@@ -78,7 +78,7 @@ const releasesAt = ({ commands }: Trace, call: Node): boolean =>
 
 /** Reaches a release in a `catch` by failing the work under the lock. */
 function failTo(goal: Node, trace: Trace, context: AnalysisContext): Trace | null {
-  const clause = prescan(context.program).catches.find((each) => isWithin(each, goal));
+  const clause = prescan(context.program).catches.find((each) => contains(each, goal));
   const left =
     trace.server.keyStates.find(({ holder }) => holder === 'A') ??
     (trace.plan.goal && trace.server.acquired[0]);

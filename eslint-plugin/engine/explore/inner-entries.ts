@@ -13,9 +13,9 @@ import { hasLockWord } from '../knowledge/vocabulary.js';
 import {
   ancestorsOf,
   boundNames,
+  contains,
   functionName,
   isFunction,
-  isWithin,
   type FunctionNode,
   type Node,
   type Statement,
@@ -71,9 +71,9 @@ function startFor(call: Node, releaseCalls: readonly Node[]): Statement | null {
   // Without a key, `mutex.lock()` is an in-process lock.
   if (!key) return null;
   const words = [...identifiersIn(key)];
-  const block = blocksAround(call).find((each) => releaseCalls.some((other) => isWithin(each, other)));
+  const block = blocksAround(call).find((each) => releaseCalls.some((other) => contains(each, other)));
   const isStart = (statement: Statement): boolean =>
-    isWithin(statement, call) ||
+    contains(statement, call) ||
     (statement.type !== 'IfStatement' &&
       !isSyncDeclaration(statement) &&
       words.some((word) => identifiersIn(statement).has(word)));

@@ -14,10 +14,10 @@ import {
   boundNames,
   calledName,
   childrenOf,
+  contains,
   endsWithThrow,
   functionName,
   isFunction,
-  isWithin,
   nodesBetween,
   nodesWithin,
   type ClassNode,
@@ -209,7 +209,7 @@ function opaquePartOf(
 const isWarmUp = (fn: Function, site: Node): boolean =>
   fn.scope.run.starting &&
   site.parent?.type === 'ExpressionStatement' &&
-  !isWithin(site, fn.node) &&
+  !contains(site, fn.node) &&
   fn.node.async &&
   writesOnlyLocals(fn) &&
   !prescan(fn.scope.activation.module.program).suspectFunctions.has(fn.node);

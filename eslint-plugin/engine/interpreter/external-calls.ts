@@ -1,5 +1,5 @@
 /** Calls of functions whose code is not available. */
-import { isWithin, propertyName, receiverName, routeOf, type FunctionNode, type Node } from '../syntax.js';
+import { contains, propertyName, receiverName, routeOf, type FunctionNode, type Node } from '../syntax.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -94,8 +94,7 @@ function wrappedCallback({ site, args }: ExternalCall): Value | undefined {
 }
 
 const isChained = ({ parent }: Node): boolean =>
-  parent?.type === 'MemberExpression' &&
-  /^(?:then|catch|finally)$/.test(propertyName({ key: parent.property, computed: parent.computed }));
+  parent?.type === 'MemberExpression' && /^(?:then|catch|finally)$/.test(propertyName(parent) ?? '');
 
 /** `withTimeout(promise)`, `promiseAll([first, second])` */
 function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {
@@ -144,7 +143,7 @@ function nestedCallbacksIn(arg: Value, site: Node, { externals }: Run): Function
     part.kind === 'list' ? functionsIn(part.items) : part.kind === 'object' ? functionsIn([part]) : [],
   );
   // A function defined outside the call, such as a service's method, is not a callback.
-  const written = inside.filter(({ node }) => isWithin(site, node));
+  const written = inside.filter(({ node }) => contains(site, node));
   return written.some((fn) => externals.reachesLock(fn)) ? written : [];
 }
 
@@ -166,6 +165,6 @@ const isUnrelatedRoute = ({ site, args, scope }: ExternalCall): boolean =>
   /(?:route[rs]|app|server|fastify)$/i.test(receiverName(site)) &&
   args.every((arg) =>
     arg.kind === 'function'
-      ? !scope.run.externals.reachesLock(arg) && isWithin(site, arg.node)
+      ? !scope.run.externals.reachesLock(arg) && contains(site, arg.node)
       : !mayHoldFunctions(arg),
   );

@@ -5,10 +5,10 @@
 import {
   ancestorsOf,
   calledName,
+  contains,
   endsWithThrow,
   exitsBlock,
   isFunction,
-  isWithin,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -130,7 +130,7 @@ export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }:
   if (!goal || !first || !handler) return false;
   return (
     identifiersIn(first).has('parse') &&
-    handler.body.body.some((one) => one.type === 'IfStatement' && isWithin(one, goal))
+    handler.body.body.some((one) => one.type === 'IfStatement' && contains(one, goal))
   );
 }
 
@@ -192,4 +192,4 @@ export const defaultCase = (
       steering: { goal },
     },
   }: Scope,
-): number => cases.findIndex((each) => goal && isWithin(each, goal));
+): number => cases.findIndex((each) => goal && contains(each, goal));

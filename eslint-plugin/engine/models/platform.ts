@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../interpreter/values.js';
 import { memoizeByName } from '../memoize.js';
-import { isWithin, type Node } from '../syntax.js';
+import { contains, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 
 /** Logging and metrics, which never affect control flow. */
@@ -133,7 +133,7 @@ export class Platform {
     if (name === 'bind') return call.self ?? undefined;
     // `new ReadableStream({ start, cancel })`, `new CronJob({ onTick })`
     const handlers = functionsIn(args).filter(
-      (fn) => args.includes(fn) || (isNew && run.externals.reachesLock(fn) && isWithin(site, fn.node)),
+      (fn) => args.includes(fn) || (isNew && run.externals.reachesLock(fn) && contains(site, fn.node)),
     );
     const [receive] = handlers;
     if (receive && watchesConnection(call, receive)) return self ?? UNDEFINED;

@@ -18,7 +18,7 @@ import {
   type TimeToLive,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../support/groups.js';
-import { contains } from '../semantic/ast.js';
+import { contains } from 'lockproof-engine/syntax';
 import type { FileFacts } from '../semantic/file.js';
 import type { Node } from '../support/types.js';
 import { CallDescriber, type LockCall } from './calls.js';

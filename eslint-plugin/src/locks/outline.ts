@@ -1,5 +1,5 @@
 /** From a lock to plain data that others can draw. */
-import { contains } from '../semantic/ast.js';
+import { contains } from 'lockproof-engine/syntax';
 import type { LockOutline, LockStep } from './outline-steps.js';
 import type { Node } from '../support/types.js';
 import type { LockCall, Lock } from './index.js';

@@ -1,6 +1,6 @@
 /** `// lockproof: lock` and `// lockproof: not-a-lock`, with which the user classifies an acquire. */
 import { once } from '../support/once.js';
-import { isFunction } from './ast.js';
+import { isFunction } from 'lockproof-engine/syntax';
 import type { Node, Range } from '../support/types.js';
 import { languageOfFile, LANGUAGES } from '../workspace/languages.js';
 import { fileOf, type ParsedFile } from '../frontends/parse/index.js';

@@ -1,4 +1,11 @@
-/** Pure helpers for the syntax tree. */
+/** Queries on the syntax tree that the engine does not need. The others are in `lockproof-engine/syntax`. */
+import {
+  ancestorsOf,
+  isFunction,
+  isTransparent,
+  propertyName,
+  unwrapExpression,
+} from 'lockproof-engine/syntax';
 import type {
   CallExpression,
   ClassNode,
@@ -6,29 +13,9 @@ import type {
   Node,
   Scope,
   SourceCode,
-  Statement,
   TSESTree,
   Variable,
 } from '../support/types.js';
-
-/** Visits every node below `root` once, parents first; a visitor that returns `false` skips the node's children. */
-export function walk(
-  root: Node,
-  visitorKeys: SourceCode['visitorKeys'],
-  visit: (node: Node) => boolean | undefined,
-): void {
-  const stack: Node[] = [root];
-  for (let node = stack.pop(); node; node = stack.pop()) {
-    if (visit(node) === false) continue;
-    const keys = visitorKeys[node.type] ?? [];
-    for (let i = keys.length - 1; i >= 0; i--) {
-      const child = (node as unknown as Record<string, unknown>)[keys[i] ?? ''];
-      if (Array.isArray(child)) {
-        for (let j = child.length - 1; j >= 0; j--) if (child[j]) stack.push(child[j] as Node);
-      } else if (child) stack.push(child as Node);
-    }
-  }
-}
 
 /** The node's parent; `undefined` only for the program. */
 export const parentOf = (node: Node): Node | undefined => node.parent;
@@ -42,46 +29,15 @@ export function variableNamed(sourceCode: SourceCode, place: Node, name: string)
   return null;
 }
 
-/** True if the node only changes the type or the evaluation order of its operand. */
-function isTransparent(node: Node): boolean {
-  switch (node.type as string) {
-    case 'TSAsExpression':
-    case 'TSNonNullExpression':
-    case 'TSTypeAssertion':
-    case 'TSSatisfiesExpression':
-    case 'ChainExpression':
-      return true;
-    default:
-      return false;
-  }
-}
-
 /** Strips casts, `!`, optional chains and `await`. */
 export function unwrap(node: Node): Node {
-  let current = node;
-  while (isTransparent(current) || current.type === 'AwaitExpression') {
-    current =
-      current.type === 'AwaitExpression'
-        ? current.argument
-        : (current as TSESTree.TSNonNullExpression).expression;
-  }
-  return current;
+  const inner = unwrapExpression(node);
+  return inner.type === 'AwaitExpression' ? unwrap(inner.argument) : inner;
 }
 
 /** The outermost cast or chain around a node: the node whose parent really uses the value. */
-export function wrapped(node: Node): Node {
-  let current = node;
-  for (let up = parentOf(current); up && isTransparent(up); up = parentOf(current)) current = up;
-  return current;
-}
-
-export function isFunction(node: Node): node is FunctionNode {
-  return (
-    node.type === 'ArrowFunctionExpression' ||
-    node.type === 'FunctionExpression' ||
-    node.type === 'FunctionDeclaration'
-  );
-}
+export const wrapped = (node: Node): Node =>
+  node.parent && isTransparent(node.parent) ? wrapped(node.parent) : node;
 
 /** True for a function, or an identifier that is named like a Node-style callback. */
 export const isCallback = (node: Node): boolean =>
@@ -99,35 +55,8 @@ function ancestor<T extends Node>(node: Node, test: (node: Node) => node is T): 
 export const functionOf = (node: Node): FunctionNode | null => ancestor(node, isFunction);
 export const classOf = (node: Node): ClassNode | null => ancestor(node, isClass);
 
-/** The functions around a node, innermost first. */
-export function functionsAround(node: Node): FunctionNode[] {
-  const found: FunctionNode[] = [];
-  for (let fn = functionOf(node); fn; fn = functionOf(fn)) found.push(fn);
-  return found;
-}
-
-export const contains = (outer: Node, inner: Node): boolean =>
-  outer.range[0] <= inner.range[0] && inner.range[1] <= outer.range[1];
-
-/** The name that a property access or a property definition shows, when it is not computed. */
-export function propertyName(node: Node): string | null {
-  if (node.type === 'PrivateIdentifier' || node.type === 'Identifier') return node.name;
-  if (node.type === 'Literal') return String(node.value);
-  if (node.type === 'MemberExpression') {
-    if (!node.computed) return propertyName(node.property);
-    return node.property.type === 'Literal' ? String(node.property.value) : null;
-  }
-  if (
-    node.type === 'Property' ||
-    node.type === 'MethodDefinition' ||
-    node.type === 'PropertyDefinition' ||
-    node.type === 'AccessorProperty' ||
-    node.type === 'TSPropertySignature'
-  ) {
-    return node.computed && node.key.type !== 'Literal' ? null : propertyName(node.key);
-  }
-  return null;
-}
+/** Innermost first. */
+export const functionsAround = (node: Node): FunctionNode[] => ancestorsOf(node).filter(isFunction);
 
 /** The property of an object pattern that ends up in a variable: `a` and `b` of `{ a, b: c = 1 }` for `a` and `c`. */
 export function propertyInto(pattern: Node, variable: string): TSESTree.Property | null {
@@ -136,22 +65,6 @@ export function propertyInto(pattern: Node, variable: string): TSESTree.Property
     if (property.type !== 'Property') continue;
     const target = property.value.type === 'AssignmentPattern' ? property.value.left : property.value;
     if (target.type === 'Identifier' && target.name === variable) return property;
-  }
-  return null;
-}
-
-/** The name a reader would give to a function: its own, its method's, or that of the variable or property it is put in. */
-export function functionName(fn: FunctionNode): string | null {
-  if (fn.id) return fn.id.name;
-  let node: Node = fn;
-  for (let up = parentOf(node); up; up = parentOf(node)) {
-    if (up.type === 'VariableDeclarator') return up.id.type === 'Identifier' ? up.id.name : null;
-    if (up.type === 'AssignmentExpression') return propertyName(up.left);
-    if (up.type === 'Property' || up.type === 'MethodDefinition' || up.type === 'PropertyDefinition') {
-      return propertyName(up);
-    }
-    if (isTransparent(up) || (up.type === 'CallExpression' && up.arguments[0] === node)) node = up;
-    else return null;
   }
   return null;
 }
@@ -185,27 +98,4 @@ export function calleeName(call: CallExpression): string | null {
 export function calledOn(call: CallExpression): Node | null {
   const callee = unwrap(call.callee);
   return callee.type === 'MemberExpression' ? unwrap(callee.object) : null;
-}
-
-/** True if the statement always leaves its block. */
-export function leaves(statement: Statement | null | undefined): boolean {
-  if (!statement) return false;
-  switch (statement.type) {
-    case 'ReturnStatement':
-    case 'ThrowStatement':
-    case 'ContinueStatement':
-    case 'BreakStatement':
-      return true;
-    case 'BlockStatement':
-      return statement.body.some(leaves);
-    case 'IfStatement':
-      return leaves(statement.consequent) && leaves(statement.alternate);
-    case 'TryStatement':
-      return (
-        leaves(statement.finalizer) ||
-        (leaves(statement.block) && (!statement.handler || leaves(statement.handler.body)))
-      );
-    default:
-      return false;
-  }
 }

@@ -1,5 +1,6 @@
 /** The functions of the platform and of id packages that have no side effect, with the types of their results. */
-import { calledOn, calleeName, propertyName, stringValue, unwrap } from './ast.js';
+import { calledOn, calleeName, stringValue, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { originOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { targetOf } from './definitions.js';

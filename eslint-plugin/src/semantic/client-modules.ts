@@ -1,7 +1,8 @@
 /** Finds the client library behind a module or a type of the project, also through re-exports. */
-import { childrenOf, type Host } from 'lockproof-engine';
+import type { Host } from 'lockproof-engine';
+import { childrenOf, propertyName } from 'lockproof-engine/syntax';
 import { fieldType, importedType, namedType, type ImportedType } from './type-annotations.js';
-import { propertyName, unwrap } from './ast.js';
+import { unwrap } from './ast.js';
 import type { Client } from './clients.js';
 import { libraryOfPackage, STORES, type Library } from './libraries.js';
 import { originOf } from './values.js';

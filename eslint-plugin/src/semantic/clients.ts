@@ -1,7 +1,8 @@
 /** Identifies Redis clients. The result is a library, `false` for no client, or `null` if it is unknown. */
 import type { Node, SourceCode, TSESTree } from '../support/types.js';
 import { annotationOf } from './type-annotations.js';
-import { calleeName, isClass, propertyName, unwrap } from './ast.js';
+import { calleeName, isClass, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { declaredLibrary } from './declared.js';
 import { libraryOfPackage, NOT_REDIS, NOT_REDIS_NAMES, type Library } from './libraries.js';
 import { calledFunction, originOf, returnedExpression, variableOf } from './values.js';

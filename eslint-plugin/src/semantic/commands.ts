@@ -1,15 +1,8 @@
 /** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, SourceCode, TSESTree } from '../support/types.js';
-import {
-  calleeName,
-  isFunction,
-  objectProperty,
-  parentOf,
-  propertyName,
-  stringValue,
-  unwrap,
-} from './ast.js';
+import { calleeName, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.js';
 import { customScript, scriptOf, type ScriptSource, type ScriptTable } from './scripts.js';

@@ -1,6 +1,7 @@
 /** Interfaces and abstract classes with a single implementation, as dependency injection declares its services. */
 import { escapeRegExp } from '../support/regexp.js';
-import { classOf, functionName, isClass } from './ast.js';
+import { classOf, isClass } from './ast.js';
+import { functionName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { valuesOf } from './definitions.js';
 import { memoizePerPlan, nodesIn, searchPrograms, textOf } from './sources.js';

@@ -1,19 +1,11 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
-import {
-  calleeName,
-  functionOf,
-  isClass,
-  isFunction,
-  parentOf,
-  propertyName,
-  stringValue,
-  unwrap,
-} from './ast.js';
+import { calleeName, functionOf, isClass, parentOf, stringValue, unwrap } from './ast.js';
+import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree } from '../support/types.js';
 import { parametersOf, resultsOf } from './functions.js';
 import { importModule, memberOf } from './members.js';
 import { callersOf } from './references.js';
-import { ancestorsOf, bindingOf, memoizePerPlan, nodesIn, writesOf } from './sources.js';
+import { bindingOf, memoizePerPlan, nodesIn, writesOf } from './sources.js';
 
 export type Definition =
   /** The expression or declaration that creates the value. */

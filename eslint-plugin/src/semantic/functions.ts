@@ -1,5 +1,6 @@
 /** Parameters, returns and error handlers of functions. */
-import { calleeName, functionOf, isFunction, parentOf, unwrap, wrapped } from './ast.js';
+import { calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type {
   CallExpression,
@@ -10,15 +11,7 @@ import type {
   Variable,
 } from '../support/types.js';
 import { targetOf, valuesOf } from './definitions.js';
-import {
-  ancestorsOf,
-  bindingOf,
-  isReassigned,
-  isWithin,
-  memoizePerPlan,
-  nodesIn,
-  readsOf,
-} from './sources.js';
+import { bindingOf, isReassigned, memoizePerPlan, nodesIn, readsOf } from './sources.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -131,9 +124,9 @@ export function isErrorHandled(call: Node): boolean {
   const activation = activationOf(call);
   return ancestorsOf(call).some(
     (node) =>
-      isWithin(node, activation) &&
+      contains(activation, node) &&
       (node.type === 'TryStatement'
-        ? node.handler && isWithin(call, node.block)
+        ? node.handler && contains(node.block, call)
         : node.type === 'CallExpression' && /^(?:catch|allSettled)$|retry/i.test(calleeName(node) ?? '')),
   );
 }

@@ -1,6 +1,8 @@
 /** Evaluates key expressions from syntax alone, so that code on no analysed path can be checked for uses of a key. */
 import { addTo } from '../support/groups.js';
-import { calledOn, calleeName, functionName, isFunction, propertyName, unwrap, walk } from './ast.js';
+import { calledOn, calleeName, unwrap } from './ast.js';
+import { walk } from '../support/walk.js';
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledFunction, originOf, returnedExpression } from './values.js';
 import type { CallExpression, Node, SourceCode } from '../support/types.js';
 

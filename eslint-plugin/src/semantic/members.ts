@@ -1,5 +1,6 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
-import { classOf, isClass, isFunction, propertyName, stringValue } from './ast.js';
+import { classOf, isClass, stringValue } from './ast.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, Node, Program, TSESTree } from '../support/types.js';
 import { listSignatures, soleImplementationOf, type Contract } from './contracts.js';
 import {

@@ -1,6 +1,7 @@
 /** The options of a SET call, in the spelling of any client: positional words, an object, an array. */
 import type { Node, SourceCode, TSESTree } from '../support/types.js';
-import { isCallback, objectProperty, propertyName, stringValue, unwrap } from './ast.js';
+import { isCallback, objectProperty, stringValue, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
 
 type Unit = 's' | 'ms' | 'unix';

@@ -1,7 +1,8 @@
 /** The names of the functions, class and object that enclose a command. */
 import { once } from '../support/once.js';
-import type { Node } from '../support/types.js';
-import { classOf, functionName, functionsAround, isFunction, parentOf, propertyName } from './ast.js';
+import type { FunctionNode, Node } from '../support/types.js';
+import { classOf, functionsAround, parentOf } from './ast.js';
+import { functionName, inferredName, isFunction, propertyName } from 'lockproof-engine/syntax';
 
 export interface Place {
   /** The enclosing functions' names, innermost first. */
@@ -15,12 +16,16 @@ export const placeOf: (node: Node) => Place = once(describePlace);
 function describePlace(node: Node): Place {
   const functions = functionsAround(node);
   const cls = classOf(node);
-  const names = functions.map(functionName).filter((name) => name !== null);
+  const names = functions.flatMap((fn) => functionName(fn) ?? wrapperName(fn) ?? []);
   const holders = [cls?.id?.name ?? null, holderName(functions.at(-1) ?? node)].filter(
     (name) => name !== null,
   );
   return { names, words: [...names, ...holders].join(' ') };
 }
+
+/** `release` of `const release = traced(async () => …)`. */
+const wrapperName = ({ parent: call }: FunctionNode): string | null =>
+  call.type === 'CallExpression' ? inferredName(call.parent, call) : null;
 
 /** The name of the object or prototype that holds a function: `const locks = { acquire() {} }`, `Lock.prototype.free = …`. */
 function holderName(node: Node): string | null {

@@ -2,7 +2,8 @@
 import { groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
-import { calleeName, classOf, isClass, parentOf, propertyName, wrapped } from './ast.js';
+import { calleeName, classOf, isClass, parentOf, wrapped } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
 import type { ClassNode, FunctionNode, Node } from '../support/types.js';
 import type { Span } from '../fixes/plan/draft.js';

@@ -1,11 +1,12 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
-import { calleeName, functionOf, leaves, parentOf, unwrap, wrapped } from './ast.js';
+import { calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
+import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../support/types.js';
 import { isEmptyValue } from './definitions.js';
 import { chainedCall } from './functions.js';
 import { callersOf } from './references.js';
-import { ancestorsOf, bindingOf, readsOf } from './sources.js';
+import { bindingOf, readsOf } from './sources.js';
 
 /** An expression that is truthy exactly when the call succeeded, or exactly when it did not. */
 export interface Test {
@@ -99,7 +100,9 @@ export function conditionsOf(child: Node): [condition: Node, isTrue: boolean][] 
         .filter(({ range }) => range[1] <= child.range[0])
         .reverse()
         .flatMap((statement): [Node, boolean][] =>
-          statement.type === 'IfStatement' && leaves(statement.consequent) ? [[statement.test, false]] : [],
+          statement.type === 'IfStatement' && alwaysExits(statement.consequent)
+            ? [[statement.test, false]]
+            : [],
         );
     default:
       return [];

@@ -1,6 +1,7 @@
 /** Calls of our own runtime as the commands that they stand for: `tryAcquireLease(…)`, `locks.withLock(…)`, `lease.renew()`. */
 import type { CallExpression, Node, SourceCode } from '../support/types.js';
-import { parentOf, propertyName, unwrap } from './ast.js';
+import { parentOf, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import type { RedisCommand } from './commands.js';
 import { NO_OPTIONS } from './options.js';

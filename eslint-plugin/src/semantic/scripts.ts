@@ -1,6 +1,7 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
 import type { CallExpression, Node, SourceCode, TSESTree } from '../support/types.js';
-import { calleeName, objectProperty, propertyName, stringValue, unwrap } from './ast.js';
+import { calleeName, objectProperty, stringValue, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
 
 export interface ScriptSource {

@@ -2,11 +2,12 @@
 import { once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { TextFilter } from '../workspace/text-index.js';
-import { parentOf, walk } from './ast.js';
+import { walk } from '../support/walk.js';
 import { variableOf } from './values.js';
 import type { Node, Program, SourceCode, Variable } from '../support/types.js';
 import { Obstacle, type Span } from '../fixes/plan/draft.js';
 import type { Reason } from '../fixes/texts.js';
+import { ancestorsOf } from 'lockproof-engine/syntax';
 
 const MAX_OPEN_FILES = 400;
 
@@ -36,17 +37,6 @@ function ownerOf(node: Node): { file: OpenFile; workspace: Workspace } {
   if (!owner) throw new Obstacle('sentElsewhere');
   return owner;
 }
-
-/** Innermost first, without the node itself. */
-export function ancestorsOf(node: Node): Node[] {
-  const ancestors: Node[] = [];
-  for (let parent = parentOf(node); parent; parent = parentOf(parent)) ancestors.push(parent);
-  return ancestors;
-}
-
-/** Unlike a comparison of ranges, this is right for nodes of different files. */
-export const isWithin = (node: Node, outer: Node): boolean =>
-  node === outer || ancestorsOf(node).includes(outer);
 
 export const fileOf = (node: Node): OpenFile => ownerOf(node).file;
 export const projectOf = (node: Node): OpenFile['project'] => ownerOf(node).workspace.origin.project;

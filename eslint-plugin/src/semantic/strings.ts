@@ -1,15 +1,6 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  isFunction,
-  objectProperty,
-  propertyName,
-  stringValue,
-  unwrap,
-} from './ast.js';
+import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { originOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';

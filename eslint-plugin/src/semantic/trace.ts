@@ -1,5 +1,6 @@
 /** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
-import { calledOn, calleeName, classOf, functionOf, parentOf, propertyName, unwrap } from './ast.js';
+import { calledOn, calleeName, classOf, functionOf, parentOf, unwrap } from './ast.js';
+import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
 import { Obstacle } from '../fixes/plan/draft.js';
 import { targetOf } from './definitions.js';
@@ -7,7 +8,7 @@ import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } 
 import { isLogCall } from './logging.js';
 import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
-import { ancestorsOf, bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from './sources.js';
+import { bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from './sources.js';
 
 export interface Flow {
   readonly node: Node;

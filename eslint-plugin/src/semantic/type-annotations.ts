@@ -1,6 +1,7 @@
 /** Reads type annotations without a type checker. */
 import type { Node, SourceCode, TSESTree } from '../support/types.js';
-import { classOf, propertyName, unwrap } from './ast.js';
+import { classOf, unwrap } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { originOf, resolve, variableOf } from './values.js';
 
 type TypeNode = TSESTree.TypeNode;

@@ -1,6 +1,7 @@
 /** Infers the types that an expression may have, from its annotations or else from the expressions that define it. */
 import { annotationOf } from './type-annotations.js';
-import { calledOn, calleeName, propertyName } from './ast.js';
+import { calledOn, calleeName } from './ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import { originOf } from './values.js';
 import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';

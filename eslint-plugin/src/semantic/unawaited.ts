@@ -1,7 +1,9 @@
 /** Work that a `finally` does not wait for. */
 import type { CallExpression, Node, SourceCode, TSESTree } from '../support/types.js';
 import { annotationOf } from './type-annotations.js';
-import { contains, functionOf, isFunction, parentOf, propertyName, unwrap, walk } from './ast.js';
+import { functionOf, parentOf, unwrap } from './ast.js';
+import { walk } from '../support/walk.js';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledFunction } from './values.js';
 
 /** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */

@@ -16,14 +16,13 @@ import {
   classOf,
   functionOf,
   isClass,
-  isFunction,
   parentOf,
   propertyInto,
-  propertyName,
   unwrap,
   variableNamed,
-  walk,
 } from './ast.js';
+import { walk } from '../support/walk.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 
 export type Origin =
   | {

@@ -96,7 +96,7 @@ const indexDeclarations = memoizeByNode((program: Node) => {
 
 function declaredName(node: Node): string {
   if (node.type === 'Identifier') return node.name;
-  if ('key' in node && 'computed' in node) return propertyName(node);
+  if ('key' in node && 'computed' in node) return node.computed ? '' : (propertyName(node.key) ?? '');
   return 'id' in node && node.id ? lastName(node.id) : '';
 }
 

@@ -2,7 +2,7 @@
 import { catchAround } from '../../explore/failures.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import type { Command } from '../../models/redis/server.js';
-import { calledName, isWithin, receiverName, type Node } from '../../syntax.js';
+import { calledName, contains, receiverName, type Node } from '../../syntax.js';
 import { promiseUseOf } from './promise-use.js';
 import { reportOrder, type Located, type Section } from './section.js';
 
@@ -45,8 +45,8 @@ function findDroppingCall({ site, activation }: Located, owner: Section['owner']
   )
     return null;
   const handler = catchAround(site);
-  if (handler && isWithin(fn, handler)) return null;
+  if (handler && contains(fn, handler)) return null;
   // The receiver of a callback decides what happens to its result.
-  if (background !== caller.background || (isWithin(call, fn) && calledName(call) !== 'forEach')) return null;
+  if (background !== caller.background || (contains(call, fn) && calledName(call) !== 'forEach')) return null;
   return findDroppingCall({ site: call, activation: caller }, owner);
 }

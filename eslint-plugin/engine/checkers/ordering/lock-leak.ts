@@ -9,7 +9,7 @@ import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, isWithin, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
 import { isAcquiredInside } from './nested-acquire.js';
 import { isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
@@ -165,7 +165,7 @@ const MAX_FAILING_CALLS = 4;
 function checkFailingWork(section: Section, owner: Activation): void {
   const { baselineTrace, keyState, skips } = section;
   const { program } = baselineTrace.context;
-  if (skips.has('throwsLocked') || !isWithin(program, owner.fn ?? program)) return;
+  if (skips.has('throwsLocked') || !contains(program, owner.fn ?? program)) return;
   const calls = listFallibleCalls(section);
   const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locate(call))));
   const chosen = calls.filter((_, index) => regions.indexOf(regions[index]) === index);

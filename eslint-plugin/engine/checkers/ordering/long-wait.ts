@@ -5,7 +5,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import type { Run, TraceEvent } from '../../interpreter/run.js';
 import type { Value } from '../../interpreter/values.js';
 import { propertyIn } from '../../models/databases/updates.js';
-import { ancestorsOf, boundNames, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, boundNames, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { combinatorAround, isIteration } from './async-calls.js';
 import { promiseUseOf } from './promise-use.js';
@@ -84,7 +84,7 @@ function abortsWork({ site }: Delay): boolean {
 /** The number of rounds of a `for (let i = 0; i < 30; i++)` under the lock that sleeps in each of them; otherwise null. */
 function roundsAround(site: Node, { keyState }: Section): number | null {
   const loop = ancestorsOf(site).find(({ type }) => type === 'BlockStatement')?.parent;
-  if (loop?.type !== 'ForStatement' || keyState.acquire.callStack.some((call) => isWithin(loop, call)))
+  if (loop?.type !== 'ForStatement' || keyState.acquire.callStack.some((call) => contains(loop, call)))
     return null;
   const { init, test, update } = loop;
   if (

@@ -4,7 +4,7 @@ import { derivesFrom } from '../../interpreter/values.js';
 import { completionOf } from '../../models/databases/transactions.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { isWithin } from '../../syntax.js';
+import { contains } from '../../syntax.js';
 import { isDetached } from './promise-use.js';
 import {
   authorOf,
@@ -30,7 +30,7 @@ export function checkNestedAcquire(section: Section): void {
   const owner = section.owner ?? commonCall(keyState.acquire, inner);
   const author = authorOf({ ...section, owner }, inner);
   const callback = callsBelow(author, inner).findLast(
-    ({ fn }) => fn && author?.fn && fn !== author.fn && isWithin(author.fn, fn),
+    ({ fn }) => fn && author?.fn && fn !== author.fn && contains(author.fn, fn),
   );
   reportOrder(section, { defect: 'nestedAcquire', site: siteIn(callback ?? author, inner) });
 }
@@ -73,7 +73,7 @@ function mayReenter({ baselineTrace, keyState, uses, start }: Section, inner: Co
       ({ site, eventIndex, condition }, index) =>
         eventIndex > start &&
         eventIndex <= inner.eventIndex &&
-        wrappers.some(({ fn, branchCount }) => index >= branchCount && fn && site && isWithin(fn, site)) &&
+        wrappers.some(({ fn, branchCount }) => index >= branchCount && fn && site && contains(fn, site)) &&
         baselineTrace.events
           .slice(start, eventIndex)
           .some(({ result }) => result && derivesFrom(condition, result)),

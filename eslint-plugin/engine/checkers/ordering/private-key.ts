@@ -3,7 +3,7 @@ import { callStack } from '../../explore/key-context.js';
 import { somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { sharedPattern } from '../../models/redis/keys.js';
-import { ancestorsOf, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { acquireSite, reportOrder, type Section } from './section.js';
 
 export function checkPrivateKey(section: Section): void {
@@ -75,7 +75,7 @@ function isFallback(site: Node, acquires: readonly Node[]): boolean {
     .some(
       (node) =>
         /^(?:LogicalExpression|ConditionalExpression|IfStatement|AssignmentPattern)$/.test(node.type) &&
-        !acquires.some((call) => isWithin(node, call)),
+        !acquires.some((call) => contains(node, call)),
     );
 }
 

@@ -15,7 +15,7 @@ import { AFTER_COMMIT } from '../../knowledge/orms.js';
 import { queriesOf, type Query } from '../../models/databases/queries.js';
 import { isSuffixOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { isWithin, lastName, type Node } from '../../syntax.js';
+import { contains, lastName, type Node } from '../../syntax.js';
 import { isDetached } from './promise-use.js';
 
 export interface Section extends KeyContext {
@@ -70,7 +70,7 @@ export function siteIn(caller: Activation | null, inner: Located): Node {
   const calls = callsBelow(caller, inner);
   const { site, fn } = calls.at(-1) ?? {};
   // An inline callback is part of the caller's own code.
-  if (site && fn && isWithin(site, fn)) return siteIn(calls.at(-1) ?? null, inner);
+  if (site && fn && contains(site, fn)) return siteIn(calls.at(-1) ?? null, inner);
   return localSite(site && caller?.fn ? { site, activation: caller } : inner);
 }
 

@@ -1,7 +1,7 @@
 /** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
 import { creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { isWithin, lastName, type Node } from '../../syntax.js';
+import { contains, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { reportOrder, type Section } from './section.js';
 import { sourcesOf } from './sources.js';
@@ -60,7 +60,7 @@ function checkArguments(
 /** For a TTL that is no argument of the acquire, such as an option of a library's constructor. */
 function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | undefined {
   const ttl = timeToLive(baselineTrace, keyState);
-  if (!ttl || !isWithin(localSite(keyState.expiry ?? keyState.acquire), ttl.site)) return undefined;
+  if (!ttl || !contains(localSite(keyState.expiry ?? keyState.acquire), ttl.site)) return undefined;
   return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
 }
 

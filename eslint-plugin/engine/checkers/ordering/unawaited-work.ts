@@ -6,7 +6,7 @@ import { containsAwait } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
 import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
-import { calledName, isFunction, isWithin, lastName, type Node } from '../../syntax.js';
+import { calledName, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { combinatorAround, isIteration, returnsPromise } from './async-calls.js';
 import { isDetached, promiseUseOf } from './promise-use.js';
 import {
@@ -48,7 +48,7 @@ export function checkUnawaitedWork(section: Section): void {
     const group = findGroup(started, calls);
     if (task || group ? settledAt(query) === undefined : !returnsPromise(query, queries)) continue;
     const site = findDetachedCall(group ?? started, calls);
-    if (release.callStack.some((call) => call !== keyState.acquire.site && isWithin(site, call))) continue;
+    if (release.callStack.some((call) => call !== keyState.acquire.site && contains(site, call))) continue;
     if (BACKGROUND_TASK.test(lastName(site))) continue;
     const work = task
       ? queries.filter(({ event }) => callsBelow(owner, locate(event)).includes(task))
@@ -68,7 +68,7 @@ function findGroup({ site, activation }: Located, calls: readonly Activation[]):
   const group = combinatorAround(site);
   const { fn, caller, here } = activation;
   if (!group) return null;
-  if (!fn || isWithin(fn, group)) return { site: group, activation };
+  if (!fn || contains(fn, group)) return { site: group, activation };
   return caller && calls.includes(activation) && promiseUseOf(site) === 'returned'
     ? findGroup({ site: here, activation: caller }, calls)
     : null;

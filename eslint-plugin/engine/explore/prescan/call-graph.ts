@@ -102,7 +102,7 @@ function addScriptOptions({ scripts }: CallGraph, options: Node): void {
     if (property.type !== 'Property') continue;
     const value = unwrapExpression(property.value);
     const definition = value.type === 'CallExpression' ? value.arguments[0] : value;
-    if (definition) scripts.set(propertyName(property), definition);
+    if (definition) scripts.set(propertyName(property) ?? '', definition);
   }
 }
 

@@ -79,7 +79,7 @@ function bind(id: Node, source: Node | undefined): Import[] {
   if (source?.type !== 'Literal') return [];
   const aliases = new Map([['default', lastName(id)]]);
   for (const property of id.type === 'ObjectPattern' ? id.properties : [])
-    if (property.type === 'Property') aliases.set(propertyName(property), lastName(property.value));
+    if (property.type === 'Property') aliases.set(propertyName(property) ?? '', lastName(property.value));
   return [{ source: String(source.value), aliases, isReexport: false }];
 }
 
@@ -92,6 +92,6 @@ const exportedNames = ({ body }: Program): [string, string][] =>
     if (assignment?.type !== 'AssignmentExpression' || lastName(assignment.left) !== 'exports') return [];
     const properties = assignment.right.type === 'ObjectExpression' ? assignment.right.properties : [];
     return properties.flatMap((property): [string, string][] =>
-      property.type === 'Property' ? [[lastName(property.value), propertyName(property)]] : [],
+      property.type === 'Property' ? [[lastName(property.value), propertyName(property) ?? '']] : [],
     );
   });

@@ -65,8 +65,7 @@ function sends(call: Node, matches: (spec: CommandSpec) => boolean): boolean {
 }
 
 function mayTestLock(node: Node): boolean {
-  const word =
-    node.type === 'TemplateElement' ? node.value.raw : propertyName({ key: node, computed: false });
+  const word = node.type === 'TemplateElement' ? node.value.raw : (propertyName(node) ?? '');
   return (
     /^(?:nx|get|exists|has)$/i.test(word) ||
     hasLockWord(word) ||

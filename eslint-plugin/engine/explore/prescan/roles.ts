@@ -158,7 +158,7 @@ export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): b
 }
 
 const mentionsNx = (node: Node): boolean =>
-  /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName({ key: node, computed: false })) ||
+  /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName(node) ?? '') ||
   (!isFunction(node) && childrenOf(node).some(mentionsNx));
 
 /** The file's top-level aliases of commands. */

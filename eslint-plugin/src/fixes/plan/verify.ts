@@ -1,5 +1,6 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
-import { childrenOf, FixVerifier, type Host } from 'lockproof-engine';
+import { FixVerifier, type Host } from 'lockproof-engine';
+import { childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { fileOf } from '../../frontends/parse/index.js';

@@ -1,6 +1,6 @@
 /** The part of ESLint's `SourceCode` that rules and fixes use. Scopes, tokens and lines are computed on demand. */
 import { lazy } from '../../support/once.js';
-import { walk } from '../../semantic/ast.js';
+import { walk } from '../../support/walk.js';
 import type { Calls, Node, Program, Range, Scope, SourceCode, TSESTree } from '../../support/types.js';
 import vendor from '../../support/vendor.cjs';
 import { countLeading, LazyLocation, LINE_BREAK, LineMap } from './lines.js';

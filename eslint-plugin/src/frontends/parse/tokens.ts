@@ -1,5 +1,5 @@
 /** Derives tokens from a tree, for parsers that return none. Only fixes need them. */
-import { walk } from '../../semantic/ast.js';
+import { walk } from '../../support/walk.js';
 import type { Node, Range, SourceCode, TSESTree } from '../../support/types.js';
 import { LazyLocation, type LineMap } from './lines.js';
 

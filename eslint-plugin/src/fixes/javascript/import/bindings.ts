@@ -1,5 +1,5 @@
 /** Finds the names that a file already imports from a package. `import type` and `{ type x }` bind no value, so they do not count. */
-import { propertyName } from '../../../semantic/ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { isList, type List } from './list.js';

@@ -1,6 +1,7 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName, leaves } from '../../../semantic/ast.js';
+import { calleeName } from '../../../semantic/ast.js';
+import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
@@ -50,7 +51,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
       first.declarations.length === 1 &&
       siblings[siblings.indexOf(first) + 1] === branch);
   const free = isBusy
-    ? leaves(branch.consequent) && !branch.alternate
+    ? alwaysExits(branch.consequent) && !branch.alternate
       ? siblings.slice(siblings.indexOf(branch) + 1)
       : []
     : (statementsIn(branch.consequent) ?? []);

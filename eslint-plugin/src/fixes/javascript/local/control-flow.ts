@@ -5,7 +5,8 @@ import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { ancestorsOf, isWithin, sourceOf, textOf } from '../../../semantic/sources.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import {
   ifStatement,
   indentOf,
@@ -55,13 +56,13 @@ export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | 
   const source = sourceOf(release.call);
   const region = ancestorsOf(release.call)
     .filter((node) => node.type === 'TryStatement')
-    .find(({ finalizer }) => finalizer && isWithin(release.call, finalizer));
+    .find(({ finalizer }) => finalizer && contains(finalizer, release.call));
   const [first, second] = region?.block.body ?? [];
   const last = first?.type === 'IfStatement' ? first : second;
   if (
     !region ||
     !first ||
-    !isWithin(acquire.call, first) ||
+    !contains(first, acquire.call) ||
     last?.type !== 'IfStatement' ||
     last.alternate ||
     outcomeAt(last.consequent, acquire.call) === true

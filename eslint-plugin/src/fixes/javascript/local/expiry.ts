@@ -14,15 +14,8 @@ import {
   readsOfReply,
   testsOf,
 } from '../../../semantic/reply-uses.js';
-import {
-  ancestorsOf,
-  bindingOf,
-  decline,
-  isReassigned,
-  isWithin,
-  nodesIn,
-  textOf,
-} from '../../../semantic/sources.js';
+import { bindingOf, decline, isReassigned, nodesIn, textOf } from '../../../semantic/sources.js';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
 import { isPure } from '../text/dead-code.js';
@@ -93,7 +86,7 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
   if (
     owner?.type === 'IfStatement' &&
     !owner.alternate &&
-    !isWithin(acquire, owner) &&
+    !contains(owner, acquire) &&
     statementsIn(owner.parent)
   )
     return removeStatement(owner);

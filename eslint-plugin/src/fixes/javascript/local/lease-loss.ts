@@ -1,20 +1,13 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import type { LockCall } from '../../../locks/index.js';
-import { functionOf, isFunction } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { isLoop } from '../../../semantic/functions.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
-import {
-  ancestorsOf,
-  decline,
-  isTypeScript,
-  isWithin,
-  nodesIn,
-  sourceOf,
-  textOf,
-} from '../../../semantic/sources.js';
+import { decline, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { trackHeld } from '../lock/held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from '../lock/loss.js';
 import { existingRef, TokenPlan } from '../lock/token.js';
@@ -108,7 +101,7 @@ export function rethrowLoss(renewal: CallExpression): Draft | null {
   if (isOnTimer(renewal)) decline('onTimer', renewal);
   const handler = ancestorsOf(renewal)
     .filter((node) => node.type === 'TryStatement')
-    .find((node) => node.handler && isWithin(renewal, node.block))?.handler;
+    .find((node) => node.handler && contains(node.block, renewal))?.handler;
   const last = handler?.body.body.at(-1);
   return handler?.param?.type === 'Identifier' && last && functionOf(last) === functionOf(renewal)
     ? stopWhenLost([insertAfter(last, `throw ${handler.param.name};`)])
@@ -123,7 +116,7 @@ export function stopRenewal(
   if (
     statement.type !== 'ExpressionStatement' ||
     ends.length < releases.length ||
-    !ends.every((end) => isWithin(end, statement.parent))
+    !ends.every((end) => contains(statement.parent, end))
   )
     return null;
   const name = new Names().declare(statement.parent, 'renewal');

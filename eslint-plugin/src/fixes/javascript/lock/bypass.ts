@@ -1,9 +1,10 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
-import { functionOf, leaves, unwrap } from '../../../semantic/ast.js';
+import { functionOf, unwrap } from '../../../semantic/ast.js';
+import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { isLoop, resultsOf } from '../../../semantic/functions.js';
 import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
-import { ancestorsOf, isWithin, nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { chainOf, type Site } from './pairing.js';
 
 type Condition = readonly [node: Node, isTrue: boolean];
@@ -26,7 +27,7 @@ function findSkippingBranch(acquire: Site, release: Site): Node | null {
   const { call } = acquire;
   if (outcomeAt(release.call, call) === true) return null;
   const branches = [call, ...ancestorsOf(call)].filter(
-    (node) => BRANCHES.has(node.parent?.type ?? '') && !isWithin(release.call, node),
+    (node) => BRANCHES.has(node.parent?.type ?? '') && !contains(node, release.call),
   );
   return branches.flatMap(conditionsOf).find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null;
 }
@@ -55,7 +56,7 @@ function findOverriddenRefusal(acquire: Site, release: Site): Node | null {
     .slice(isEnforced ? 1 : 0)
     .flatMap(({ call }) => testsOf(call));
   const isRetry = (node: Node): boolean =>
-    release.partners.flatMap(chainOf).some(({ call }) => isWithin(call, node));
+    release.partners.flatMap(chainOf).some(({ call }) => contains(node, call));
   return (
     tests.flatMap(listOverrides).find((node) => !isRetry(node) && !readsOnlyClient(node, acquire)) ?? null
   );
@@ -66,7 +67,7 @@ function refusalBranchOf({ node: { parent }, isPositive }: Test): TSESTree.State
   return isPositive ? parent.alternate : parent.consequent;
 }
 
-const endsRequest = (test: Test): boolean => leaves(refusalBranchOf(test));
+const endsRequest = (test: Test): boolean => alwaysExits(refusalBranchOf(test));
 
 /** The conditions that decide whether a refused request goes on. Those of a loop only decide whether it tries again. */
 function listOverrides(test: Test): Node[] {
@@ -78,7 +79,7 @@ function listOverrides(test: Test): Node[] {
   }
   const branch = endsRequest(test) ? null : refusalBranchOf(test);
   return (branch ? nodesIn(branch) : []).flatMap((one) =>
-    one.type === 'IfStatement' && (leaves(one.consequent) || leaves(one.alternate)) ? one.test : [],
+    one.type === 'IfStatement' && (alwaysExits(one.consequent) || alwaysExits(one.alternate)) ? one.test : [],
   );
 }
 

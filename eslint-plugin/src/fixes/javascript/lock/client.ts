@@ -20,15 +20,8 @@ import { instantiate, valuesOf, type Definition } from '../../../semantic/defini
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import {
-  bindingOf,
-  decline,
-  fileOf,
-  isWithin,
-  nodesIn,
-  sourceOf,
-  textOf,
-} from '../../../semantic/sources.js';
+import { bindingOf, decline, fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { Use } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
@@ -164,7 +157,7 @@ export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
   nodesIn(fn).every((node) => {
     if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
     if (!isInvocation(node)) return node.type !== 'IfStatement';
-    return isWithin(node, call) || (isInCleanup(node) && isLogCall(node));
+    return contains(call, node) || (isInCleanup(node) && isLogCall(node));
   });
 
 /** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */

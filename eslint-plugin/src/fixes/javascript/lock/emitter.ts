@@ -18,7 +18,7 @@ import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
-import { namesAround } from './roles.js';
+import { placeOf } from '../../../semantic/place.js';
 import { sharesValue } from './shared-state.js';
 import { assertValueFits, hasTextValue } from './stored-value.js';
 import { Threading } from './threading.js';
@@ -163,7 +163,7 @@ function selectSites(all: readonly Site[], reported: Node): Site[] {
         root.helper &&
         other.use.path === root.use.path &&
         other.use.role !== 'compareOwner' &&
-        !namesAround(other.call).some(isForcedName),
+        !placeOf(other.call).names.some(isForcedName),
     );
     if (isUnpaired(root)) return starts.includes(root) ? neighbours : [];
     // An unused `extend(key, token)` beside the helpers follows them.

@@ -4,10 +4,10 @@ import {
   classOf,
   functionOf,
   functionsAround,
-  propertyName,
   unwrap,
   variableNamed,
 } from '../../../semantic/ast.js';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { originOf } from '../../../semantic/values.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
@@ -21,7 +21,6 @@ import {
   bindingOf,
   isReassigned,
   isTypeScript,
-  isWithin,
   nodesIn,
   sourceOf,
   spanOf,
@@ -154,7 +153,7 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
     .map(({ node }) => node)
     .filter((node) => !testsPresence(node));
   const isOperand = (node: Node, { value, command }: Use): boolean =>
-    !!value && (isWithin(value, node) || node === command.value);
+    !!value && (contains(node, value) || node === command.value);
   return (
     sinks.every((node) => sites.some(({ use }) => isOperand(node, use)) || isUncalledResult(node, origin)) &&
     sites.every(

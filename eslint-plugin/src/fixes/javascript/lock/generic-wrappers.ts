@@ -1,6 +1,7 @@
 /** Recognises functions such as `cache.del(key)`, which forward a command for any key. */
 import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
-import { functionName, functionOf } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { functionName } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';

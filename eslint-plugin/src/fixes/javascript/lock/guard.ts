@@ -13,7 +13,8 @@ import {
   holderOf,
   type Test,
 } from '../../../semantic/reply-uses.js';
-import { ancestorsOf, isReassigned, isWithin, readsOf } from '../../../semantic/sources.js';
+import { isReassigned, readsOf } from '../../../semantic/sources.js';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import type { Use } from './uses.js';
 
@@ -52,7 +53,7 @@ export function findGuard(read: Use, command: CallExpression): Guard | null {
   );
   const isRemovable =
     condition === conditions[0]?.[0] &&
-    reads.every((node) => isWithin(node, direct.node)) &&
+    reads.every((node) => contains(direct.node, node)) &&
     isLastTerm(test.node, condition) &&
     standDirectlyBefore(declarations, branch) &&
     followsDirectly(command, branch);

@@ -3,7 +3,8 @@ import { objectProperty } from '../../../semantic/ast.js';
 import type { Node } from '../../../support/types.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, parametersOf } from '../../../semantic/functions.js';
-import { isTypeScript, isWithin } from '../../../semantic/sources.js';
+import { isTypeScript } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import { firstCommonStatement, insertBefore } from '../text/edits.js';
 import { isAcquire, type Site } from './pairing.js';
 import { insertIntoList } from './signatures.js';
@@ -24,7 +25,7 @@ export function carryInHandle(sites: readonly Site[]): TokenPlan | null {
     return only &&
       other === undefined &&
       only.type === 'ObjectExpression' &&
-      isWithin(only, activationOf(acquire.call))
+      contains(activationOf(acquire.call), only)
       ? only
       : null;
   };

@@ -1,9 +1,10 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
-import { calleeName, functionOf, leaves, parentOf, stringValue } from '../../../semantic/ast.js';
+import { calleeName, functionOf, parentOf, stringValue } from '../../../semantic/ast.js';
+import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { referencesTo } from '../../../semantic/references.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
-import { ancestorsOf, bindingOf, decline, isWithin, nodesIn } from '../../../semantic/sources.js';
+import { bindingOf, decline, nodesIn } from '../../../semantic/sources.js';
 import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
 import { hasSameKey, type Site } from './pairing.js';
 import type { TokenPlan } from './token.js';
@@ -12,7 +13,7 @@ import type { TokenPlan } from './token.js';
 export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Node): string | null {
   const around = ancestorsOf(release);
   const region = around.find(
-    (node) => node.type === 'TryStatement' && isWithin(acquire, node.block) && !isWithin(release, node.block),
+    (node) => node.type === 'TryStatement' && contains(node.block, acquire) && !contains(node.block, release),
   );
   if (!region?.parent || outcomeAt(release, acquire) === true) return null;
   const conditions = around
@@ -28,7 +29,7 @@ export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Nod
   } of testsOf(acquire)) {
     if (branch?.type !== 'IfStatement' || !statementsIn(branch.parent)) continue;
     const first = statementsIn(isPositive ? branch.consequent : (branch.alternate ?? undefined))?.[0];
-    if (!first && (isPositive || !leaves(branch.consequent))) continue;
+    if (!first && (isPositive || !alwaysExits(branch.consequent))) continue;
     const flag = plan.names.declare(region.parent, 'isLocked', 'holdsLock');
     plan.heldFlags.set(acquire, flag);
     plan.edits.push(
@@ -62,7 +63,7 @@ export function isReleasedAgain(site: Site): boolean {
 function listUnguardedEvents(release: Node): string[] {
   const fn = functionOf(release);
   const isGuarded = [release, ...ancestorsOf(release)].some(
-    (node) => fn && isWithin(node, fn.body) && conditionsOf(node).length > 0,
+    (node) => fn && contains(fn.body, node) && conditionsOf(node).length > 0,
   );
   if (!fn || isGuarded) return [];
   return [fn, ...referencesTo(fn)].flatMap((listener) => {
@@ -77,12 +78,12 @@ function listUnguardedEvents(release: Node): string[] {
 function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
   return ancestorsOf(site.call).some((region) => {
     const finalizer = region.type === 'TryStatement' && region.finalizer;
-    if (!finalizer || isWithin(site.call, finalizer)) return false;
+    if (!finalizer || contains(finalizer, site.call)) return false;
     return releases.some(
       ({ call }) =>
-        isWithin(call, finalizer) &&
+        contains(finalizer, call) &&
         !ancestorsOf(call)
-          .filter((node) => isWithin(node, finalizer))
+          .filter((node) => contains(finalizer, node))
           .flatMap(conditionsOf)
           .flatMap(([condition]) => nodesIn(condition))
           .some((name) => isAssignedAfter(name, statementOf(site.call)?.parent ?? site.call)),

@@ -1,6 +1,7 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
 import { escapeRegExp } from '../../../support/regexp.js';
-import { propertyName, stringValue } from '../../../semantic/ast.js';
+import { stringValue } from '../../../semantic/ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import type { Part } from '../../../semantic/strings.js';
 import {

@@ -5,7 +5,8 @@ import type { Node, TSESTree } from '../../../support/types.js';
 
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { bindingOf, isWithin, readsOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import { isPure } from '../text/dead-code.js';
 import {
   block,
@@ -81,7 +82,7 @@ export function findSection(sites: readonly Site[]): Section | null {
   )
     return null;
   const work = [siblings[siblings.indexOf(test) + 1], statementsIn(test.consequent)?.[0]].find(
-    (node) => node && isWithin(release.call, node),
+    (node) => node && contains(node, release.call),
   );
   if (
     work?.type !== 'TryStatement' ||
@@ -106,7 +107,7 @@ export function isValuePrivate({ acquire, release }: Section): boolean {
   return (
     !isLocal ||
     readsOf(variable).every((read) =>
-      [acquire.call, release.call, release.guard?.test.node].some((part) => part && isWithin(read, part)),
+      [acquire.call, release.call, release.guard?.test.node].some((part) => part && contains(part, read)),
     )
   );
 }

@@ -4,18 +4,17 @@ import {
   calledOn,
   calleeName,
   classOf,
-  functionName,
   functionOf,
   functionsAround,
-  leaves,
   variableNamed,
 } from '../../../semantic/ast.js';
+import { alwaysExits, ancestorsOf, contains, functionName } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
 import { hasType } from '../../../semantic/types.js';
-import { ancestorsOf, isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import {
   firstCommonStatement,
   insertAfter,
@@ -113,7 +112,7 @@ export function isOnTimer(node: Node): boolean {
   return nodesIn(sourceOf(node).ast).some(
     (timer) =>
       isTimer(timer) &&
-      (isWithin(node, timer) ||
+      (contains(timer, node) ||
         nodesIn(timer).some((inner) => inner.type === 'Identifier' && names.includes(inner.name))),
   );
 }
@@ -124,9 +123,9 @@ const findSwallowingTry = (node: Node): TSESTree.TryStatement | undefined =>
     .findLast(
       (one) =>
         functionOf(one) === functionOf(node) &&
-        isWithin(node, one.block) &&
+        contains(one.block, node) &&
         one.handler &&
-        !leaves(one.handler.body),
+        !alwaysExits(one.handler.body),
     );
 
 const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =>

@@ -1,10 +1,11 @@
 /** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
-import { functionOf, leaves } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { ancestorsOf, decline, spanOf, textOf } from '../../../semantic/sources.js';
+import { decline, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
   insertAfter,
@@ -162,7 +163,9 @@ function mayFailWork({ call, partners }: Site): boolean {
     statement?.parent?.type === 'BlockStatement'
       ? statement.parent.body.find(({ range }) => range[0] > call.range[0])
       : undefined;
-  const hasMoreWork = next ? !leaves(next) || /\bawait\b/.test(textOf(next)) : ancestorsOf(call).some(isLoop);
+  const hasMoreWork = next
+    ? !alwaysExits(next) || /\bawait\b/.test(textOf(next))
+    : ancestorsOf(call).some(isLoop);
   return (
     hasMoreWork &&
     reply.type === 'AwaitExpression' &&

@@ -1,5 +1,6 @@
 /** Pairs each release and renewal with the acquires of its own request, climbing through helper functions to their callers. */
-import { calledOn, classOf, functionOf, functionsAround, isFunction } from '../../../semantic/ast.js';
+import { calledOn, classOf, functionOf, functionsAround } from '../../../semantic/ast.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { Span } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
@@ -7,7 +8,7 @@ import { activationOf, asParameter, isInCleanup, isLoop } from '../../../semanti
 import { callersOf } from '../../../semantic/references.js';
 import { readsOfReply, outcomeAt } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings.js';
-import { ancestorsOf, bindingOf, isWithin, sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import type { Use } from './uses.js';
 
 /** A use, or a call that leads to it. */
@@ -86,8 +87,8 @@ function climb(site: Site, all: readonly Site[]): readonly Site[] {
 function pair(site: Site, acquires: readonly Site[]): void {
   const inScope = acquires.filter(
     (acquire) =>
-      isWithin(site.call, activationOf(acquire.call)) &&
-      !isWithin(site.call, acquire.call) &&
+      contains(activationOf(acquire.call), site.call) &&
+      !contains(acquire.call, site.call) &&
       !isAssertedBusy(acquire.call) &&
       (hasSameKey(acquire, site) || isKeyOfBatch(acquire, site)),
   );
@@ -105,7 +106,7 @@ function pair(site: Site, acquires: readonly Site[]): void {
   if (outcome === false || (outcome === null && mayPrecedeAcquire(site, inScope))) return;
   const isExclusive =
     outcome === true &&
-    isWithin(site.call, ancestorsOf(last.call).find(({ type }) => type === 'BlockStatement') ?? last.call);
+    contains(ancestorsOf(last.call).find(({ type }) => type === 'BlockStatement') ?? last.call, site.call);
   for (const acquire of isExclusive ? reaching.filter(({ call }) => call === last.call) : reaching) {
     if (!expectsStoredValue(site, acquire)) continue;
     site.partners.push(acquire);
@@ -127,7 +128,7 @@ function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
         hasSameKey(acquire, site) &&
         functionOf(acquire.call) === functionOf(site.call) &&
         (acquire.call.range[0] > site.call.range[0] ||
-          around.some((node) => isLoop(node) && isWithin(acquire.call, node))),
+          around.some((node) => isLoop(node) && contains(node, acquire.call))),
     )
   );
 }

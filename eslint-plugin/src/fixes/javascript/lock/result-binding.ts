@@ -5,7 +5,8 @@ import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { activationOf } from '../../../semantic/functions.js';
 import { holderOf, isCondition, widenTest, type Test } from '../../../semantic/reply-uses.js';
-import { decline, isTypeScript, isWithin, readsOf, sourceOf } from '../../../semantic/sources.js';
+import { decline, isTypeScript, readsOf, sourceOf } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import {
   append,
   firstCommonStatement,
@@ -37,11 +38,11 @@ export function bindResult(
   const variable = holderOf(test.node);
   const statement = statementStartingWith(test.node);
   const scope: Node | undefined = variable ? variable.scope.block : (statement ?? statementOf(first))?.parent;
-  if (!scope || !isWithin(scope, activationOf(first)) || (!variable && calls.length > 1))
+  if (!scope || !contains(activationOf(first), scope) || (!variable && calls.length > 1))
     decline('largerEdit', first);
   // A reader outside the scope, as in `finally`, needs the variable declared further out.
   const outer =
-    (variable ?? statement) && readers.every((reader) => isWithin(reader, scope))
+    (variable ?? statement) && readers.every((reader) => contains(scope, reader))
       ? null
       : firstCommonStatement([first, ...readers]);
   const name =
@@ -143,7 +144,7 @@ function rebindVariable(
         readers.some(
           (reader) =>
             reader.range[0] > identifier.range[0] &&
-            isWithin(reader, identifier.parent.parent?.parent ?? reader),
+            contains(identifier.parent.parent?.parent ?? reader, reader),
         );
       return writeExpr && isEmptyValue(writeExpr) && !clearsEarly
         ? [...renamed, replace(writeExpr, 'null')]

@@ -1,5 +1,6 @@
 /** Puts an atomic call in the place of a DEL or EXPIRE and its client-side check, keeping what the code does with the reply. */
-import { functionOf, leaves, parentOf } from '../../../semantic/ast.js';
+import { functionOf, parentOf } from '../../../semantic/ast.js';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -10,7 +11,6 @@ import {
   decline,
   isReassigned,
   isTypeScript,
-  isWithin,
   nodesIn,
   readsOf,
   sourceOf,
@@ -88,7 +88,7 @@ function writeStatements(rewriting: Rewriting, at: Node): string {
 export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
   const { call, atomic, onLoss, replies } = rewriting;
   const reply = replyNode(call);
-  const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && isWithin(call, node));
+  const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && contains(node, call));
   if (isAwaited && reply.parent?.type === 'ExpressionStatement')
     return [replaceStatement(reply.parent, writeStatements(rewriting, reply.parent))];
   const mayAwait =
@@ -237,7 +237,7 @@ function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: st
 /** True if the branch for a failed check already logs, throws or changes state. */
 function handlesLoss(branch: Node, isPositive: boolean): boolean {
   if (branch.type !== 'IfStatement') return false;
-  const following = leaves(branch.consequent)
+  const following = alwaysExits(branch.consequent)
     ? (statementsIn(branch.parent)?.filter(({ range }) => range[0] > branch.range[0]) ?? [])
     : [];
   const lost = !isPositive ? [branch.consequent] : branch.alternate ? [branch.alternate] : following;

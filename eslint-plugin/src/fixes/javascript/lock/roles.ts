@@ -1,6 +1,6 @@
 /** Decides what a command on the lock's key does to the lock. */
 import type { LockCall, Lock } from '../../../locks/index.js';
-import { calledOn, functionName, functionOf, functionsAround } from '../../../semantic/ast.js';
+import { calledOn, functionOf } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
@@ -9,9 +9,6 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
-
-export const namesAround = (node: Node): string[] =>
-  functionsAround(node).flatMap((fn) => functionName(fn) ?? []);
 
 interface Description {
   readonly role: Use['role'];

@@ -1,18 +1,11 @@
 /** Finds values that overlapping acquisitions would share. Such a value cannot be their token. */
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  isFunction,
-  propertyName,
-  unwrap,
-} from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
 import { writesToField } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { ancestorsOf, bindingOf, isReassigned, isWithin } from '../../../semantic/sources.js';
+import { bindingOf, isReassigned } from '../../../semantic/sources.js';
 import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
@@ -48,7 +41,7 @@ export function isKeptPerProcess(token: Node, key: Node): boolean {
   if (!table) return false;
   const declared = bindingOf(table)?.identifiers[0];
   return declared
-    ? !isWithin(declared, activationOf(node))
+    ? !contains(activationOf(node), declared)
     : table.type === 'MemberExpression' && table.object.type === 'ThisExpression';
 }
 
@@ -69,10 +62,10 @@ export function isSharedByIterations(expression: Node, site: Site): boolean {
   const declared = bindingOf(unwrap(expression))?.identifiers[0];
   if (!declared || !isAcquire(site)) return false;
   return ancestorsOf(site.call)
-    .filter((region) => !isWithin(declared, region))
+    .filter((region) => !contains(region, declared))
     .some((region) =>
       site.partners.some(
-        ({ call, use }) => use.role === 'release' && isWithin(call, region) && mayOverlap(region, call),
+        ({ call, use }) => use.role === 'release' && contains(region, call) && mayOverlap(region, call),
       ),
     );
 }

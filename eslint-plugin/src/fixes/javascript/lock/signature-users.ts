@@ -1,7 +1,8 @@
 /** Finds what else depends on a lock helper's signature: declarations, other implementations, tests and unseen callers. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { escapeRegExp } from '../../../support/regexp.js';
-import { classOf, functionName, isFunction, parentOf, propertyName, wrapped } from '../../../semantic/ast.js';
+import { classOf, parentOf, wrapped } from '../../../semantic/ast.js';
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import { isPublished } from '../../manifest.js';
 import { Obstacle } from '../../plan/draft.js';

@@ -4,7 +4,8 @@ import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { signaturesOf, type Signature } from '../../../semantic/contracts.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
-import { ancestorsOf, decline, isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { decline, isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { ancestorsOf } from 'lockproof-engine/syntax';
 import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../text/edits.js';
 
 type Declaration = FunctionNode | Signature;

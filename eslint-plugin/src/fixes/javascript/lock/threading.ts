@@ -12,13 +12,13 @@ import {
   decline,
   isReassigned,
   isTypeScript,
-  isWithin,
   nodesIn,
   readsOf,
   sourceOf,
   spanOf,
   textOf,
 } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import { append, firstCommonStatement, insertBefore, prepend, replace } from '../text/edits.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
@@ -70,7 +70,7 @@ export class Threading {
       ...readers,
     ];
     const statement = firstCommonStatement(places);
-    if (!acquire || !statement?.parent || !isWithin(statement, activationOf(acquire.call)))
+    if (!acquire || !statement?.parent || !contains(activationOf(acquire.call), statement))
       throw new Obstacle('largerEdit', acquire?.use);
     const value = operandAt(acquire);
     let ref =
@@ -86,7 +86,7 @@ export class Threading {
         value &&
         acquires.length === 1 &&
         nodesIn(value).every(
-          (node) => !isWithin(bindingOf(node)?.identifiers[0] ?? activationOf(node), statement),
+          (node) => !contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node)),
         );
       const made =
         value && isMovable && this.isUnique && value.type === 'CallExpression'
@@ -119,7 +119,7 @@ export class Threading {
     const isTokenAlready =
       !!holder &&
       returnsStoredValue(acquire.inner) &&
-      others.every((call) => isWithin(call, holder.scope.block));
+      others.every((call) => contains(holder.scope.block, call));
     const name = isTokenAlready
       ? holder.name
       : bindResult(this.plan, acquire.call, {
@@ -199,7 +199,7 @@ export class Threading {
     const known = this.supplied.get(site);
     if (known) return known;
     if (site.inner && pairedSitesOf(site).length === 0)
-      return isAcquire(site) && !isWithin(site.call, site.inner.helper?.fn ?? site.call)
+      return isAcquire(site) && !contains(site.inner.helper?.fn ?? site.call, site.call)
         ? this.declareToken([site])
         : decline('callersToken', site.call);
     const { fn, callers } = site.helper ?? decline('callersToken', site.call);
@@ -218,7 +218,7 @@ export class Threading {
     }
     const passed = callers.map((caller) => ({
       call: caller.call,
-      ...(isWithin(caller.call, fn) ? null : this.tokenAt(caller)),
+      ...(contains(fn, caller.call) ? null : this.tokenAt(caller)),
     }));
     const added = this.parameters.get(fn);
     const ref =

@@ -2,7 +2,8 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { LockCall, Lock } from '../../../locks/index.js';
-import { calledOn, calleeName, functionOf, propertyName } from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { NOT_REDIS } from '../../../semantic/libraries.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -12,13 +13,14 @@ import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import type { Flow } from '../../../semantic/trace.js';
-import { fileOf, isWithin, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { isWrapper, liftOperand } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import { traceKey, type KeySink } from './key-uses.js';
-import { describeCommand, namesAround, refineRole } from './roles.js';
+import { describeCommand, refineRole } from './roles.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import { traceWiderKeys } from './wider-readers.js';
+import { placeOf } from '../../../semantic/place.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -108,7 +110,7 @@ function findKeysInHelper({ callee }: CallExpression): Node[] {
   const commands = fn
     ? fileOf(fn)
         .facts()
-        .commands.filter(({ call, options }) => options.nx && isWithin(call, fn))
+        .commands.filter(({ call, options }) => options.nx && contains(fn, call))
     : [];
   return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
 }
@@ -120,8 +122,8 @@ function findNamesakes(key: Node): Node[] {
     .facts()
     .commands.flatMap(({ call, keys: [other] }) => {
       if (!other || textOf(other) !== textOf(key)) return [];
-      const name = namesAround(call).join(' ');
-      return isWithin(call, activationOf(key)) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
+      const name = placeOf(call).names.join(' ');
+      return contains(activationOf(key), call) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
         ? other
         : [];
     });
@@ -145,11 +147,11 @@ function readSink(
   if (LISTS_KEYS.test(calleeName(sender) ?? ''))
     return fileOf(sender)
       .facts()
-      .commands.some(({ op, call }) => op.endsWith('get') && isWithin(call, activationOf(sender)))
+      .commands.some(({ op, call }) => op.endsWith('get') && contains(activationOf(sender), call))
       ? 'gap'
       : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
-  let key = command?.keys.find((one) => isWithin(one, node)) ?? null;
+  let key = command?.keys.find((one) => contains(node, one)) ?? null;
   if (!command || !key)
     return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
   let call = sender;

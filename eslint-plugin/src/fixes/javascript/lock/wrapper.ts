@@ -1,9 +1,10 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that method which compares the token. */
-import { calledOn, functionOf, propertyName } from '../../../semantic/ast.js';
+import { calledOn, functionOf } from '../../../semantic/ast.js';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
-import { decline, fileOf, isTypeScript, isWithin, nodesIn, textOf } from '../../../semantic/sources.js';
+import { decline, fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
 import { append, formatCall, insertAfter, lines, replace } from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
@@ -32,7 +33,7 @@ export function callAtomicTwin(
     decline('sentElsewhere', call);
   const sendsMore = fileOf(fn)
     .facts()
-    .commands.some((other) => other !== command && isWithin(other.call, fn));
+    .commands.some((other) => other !== command && contains(fn, other.call));
   // A second store, such as an in-memory fallback, would still delete unconditionally.
   const hasFallback = nodesIn(fn).some(
     (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',

@@ -1,5 +1,6 @@
 /** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
-import { functionOf, isFunction, propertyName, unwrap } from '../../../semantic/ast.js';
+import { functionOf, unwrap } from '../../../semantic/ast.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type Candidate } from '../../plan/draft.js';

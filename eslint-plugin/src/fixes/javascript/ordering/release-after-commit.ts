@@ -2,12 +2,13 @@
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { isWithin, sourceOf } from '../../../semantic/sources.js';
+import { sourceOf } from '../../../semantic/sources.js';
+import { contains } from 'lockproof-engine/syntax';
 import { statementOf, statementsIn } from '../text/edits.js';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;
-  const edits = commit && (isWithin(node, commit) ? swapCalls(commit, node) : swapStatements(node, commit));
+  const edits = commit && (contains(commit, node) ? swapCalls(commit, node) : swapStatements(node, commit));
   return edits ? { title: 'releaseAfterCommit', edits, caveats: [{ change: 'holdsLonger' }] } : null;
 }
 
@@ -44,7 +45,7 @@ function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
   const handles = source.getDeclaredVariables(outer).flatMap(({ references }) => references);
   const head = (call: Node, callback: Node): Range => [call.range[0], callback.range[0]];
   if (
-    handles.some(({ identifier }) => !isWithin(identifier, inner.body)) ||
+    handles.some(({ identifier }) => !contains(inner.body, identifier)) ||
     /\bawait\b/.test(source.text.slice(...head(lock, inner)) + source.text.slice(...head(transaction, outer)))
   )
     return null;

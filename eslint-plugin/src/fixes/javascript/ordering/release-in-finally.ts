@@ -1,9 +1,9 @@
 /** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
-import { leaves } from '../../../semantic/ast.js';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { indentRange, lines, prepend, replaceRange, statementOf, statementsIn } from '../text/edits.js';
 
 export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
@@ -18,7 +18,7 @@ export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
   const releases = lock.commands.flatMap(({ command, effect }) =>
     effect.kind === 'delete' ? command.callStack : [],
   );
-  if (work.some((statement) => releases.some((call) => isWithin(call, statement)))) return null;
+  if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
   if (existing) return moveIntoTry(first, work, existing);
   const last = body.at(-1);
   // `return result` after the release moves into the block that declares `result`.
@@ -32,7 +32,7 @@ export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
   const escaping = referencesTo(work).filter(
     ({ range }) => range[0] >= release.range[0] || range[0] < first.range[0],
   );
-  if (escaping.some((name) => !moved || !isWithin(name, moved))) return null;
+  if (escaping.some((name) => !moved || !contains(moved, name))) return null;
   const movesReturn = moved && escaping.length > 0;
   return {
     title: 'releaseInFinally',
@@ -101,14 +101,14 @@ const referencesTo = (statements: readonly Node[]): Node[] =>
 
 /** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
 function findStartOfWork(body: readonly Node[], acquires: readonly Node[]): number {
-  const start = body.findIndex((statement) => acquires.some((call) => isWithin(call, statement)));
+  const start = body.findIndex((statement) => acquires.some((call) => contains(statement, call)));
   const acquire = body[start];
   if (!acquire) return body.length;
   const results = referencesTo([acquire]);
   const isTest = (node: Node): boolean =>
     node.type === 'IfStatement' &&
-    [...acquires, ...results].some((part) => isWithin(part, node.test)) &&
-    leaves(node.consequent);
+    [...acquires, ...results].some((part) => contains(node.test, part)) &&
+    alwaysExits(node.consequent);
   const test = body.findLastIndex(isTest);
   if (test >= 0) return test + 1;
   // Without a test, the acquire has to throw when it is refused.

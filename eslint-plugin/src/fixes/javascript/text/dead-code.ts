@@ -1,5 +1,6 @@
 /** Removes the constants, private fields and imports whose last reader a draft replaces. */
-import { calledOn, calleeName, classOf, propertyName } from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf } from '../../../semantic/ast.js';
+import { propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';

@@ -1,10 +1,11 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
 import { once } from '../../../support/once.js';
-import { isFunction, parentOf } from '../../../semantic/ast.js';
+import { parentOf } from '../../../semantic/ast.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import type { Node, Range, SourceCode } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { chainedCall } from '../../../semantic/functions.js';
-import { ancestorsOf, fileOf, isWithin, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine, newlineOf } from '../import/text.js';
@@ -210,6 +211,6 @@ export function statementStartingWith(node: Node): Node | null {
 export function firstCommonStatement(nodes: readonly Node[]): Node | null {
   const list =
     nodes[0] &&
-    ancestorsOf(nodes[0]).find((one) => statementsIn(one) && nodes.every((node) => isWithin(node, one)));
-  return statementsIn(list)?.find((statement) => nodes.some((node) => isWithin(node, statement))) ?? null;
+    ancestorsOf(nodes[0]).find((one) => statementsIn(one) && nodes.every((node) => contains(one, node)));
+  return statementsIn(list)?.find((statement) => nodes.some((node) => contains(statement, node))) ?? null;
 }

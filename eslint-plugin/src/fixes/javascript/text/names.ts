@@ -4,7 +4,8 @@ import { stringValue, variableNamed } from '../../../semantic/ast.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { ancestorsOf, decline, fileOf, isWithin, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { decline, fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
 
@@ -44,7 +45,7 @@ export class Names {
       !used.has(name) &&
       !variableNamed(sourceOf(scope), scope, name) &&
       !this.locals.some(
-        (local) => local.name === name && (isWithin(local.scope, scope) || isWithin(scope, local.scope)),
+        (local) => local.name === name && (contains(scope, local.scope) || contains(local.scope, scope)),
       );
     let name = wanted.find(isFree);
     for (let count = 2; !name; count++) name = [`${wanted[0]}${count}`].find(isFree);
@@ -129,7 +130,7 @@ function firstStatementWithCode(use: Node): Node {
   const statement =
     sourceOf(use).ast.body.find(
       (one) =>
-        isWithin(use, one) ||
+        contains(one, use) ||
         nodesIn(one).some(
           (node) =>
             node.type === 'ClassBody' ||
