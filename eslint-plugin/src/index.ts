@@ -1,6 +1,6 @@
 /** The plugin object: meta, rules, configs. */
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
-import type { FileLocks } from './deprecated/map.js';
+import type { FileLocks } from './locks/pairing.js';
 import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
 import { createRuleModule } from './eslint/rule-module.js';
 import { splitMessage } from './fixes/index.js';

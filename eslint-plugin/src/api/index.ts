@@ -6,7 +6,7 @@ import { javascriptFrontend, parseFile } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
 import { Project, type ProjectOptions } from './project.js';
 
-export type { Preset } from '../rules/define-rule.js';
+export type { Preset } from '../workspace/settings.js';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
 export { annotationFor, type Annotation } from '../semantic/annotations.js';
 export { CONFIG_FILE } from '../workspace/config.js';

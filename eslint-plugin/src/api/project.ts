@@ -1,7 +1,6 @@
 /** The project model for hosts other than ESLint. Requests are asynchronous only because frontends load on demand. */
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Preset } from '../rules/define-rule.js';
 import { fixedRace, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
 import type { Declined, Fix } from '../fixes/result.js';
 import { REASONS } from '../fixes/texts.js';
@@ -10,7 +9,7 @@ import installFolder from '../install-folder.cjs';
 import { once } from '../support/once.js';
 import { presetRules, presetSettings } from '../rules/presets.js';
 import type { LockRace } from '../locks/race-diagram.js';
-import { readSettings, type LockproofSettings } from '../workspace/settings.js';
+import { readSettings, type LockproofSettings, type Preset } from '../workspace/settings.js';
 import type { Text } from '../support/text.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
@@ -25,6 +24,7 @@ import { parseJavaScript } from '../frontends/parse/javascript.js';
 import type { FileSummary, Finding, Lock } from '../project/records.js';
 import { listReports, summarizeFile, type SummaryRequest } from './summarize.js';
 import { Workspace } from '../workspace/workspace.js';
+import { buildConfigSchema } from '../rules/config-schema.js';
 
 /** The part of a host's own configuration that applies to one file. */
 export interface HostConfig {
@@ -94,7 +94,7 @@ export class Project {
 
   constructor(options: ProjectOptions) {
     this.options = options;
-    this.workspace = new Workspace(resolve(options.root), options.folders);
+    this.workspace = new Workspace(resolve(options.root), buildConfigSchema, options.folders);
     this.model = new ProjectModel(this.workspace, {
       frontendFor: (language) => this.frontendFor(language),
       settingsFor: (path) => this.settingsFor(path),

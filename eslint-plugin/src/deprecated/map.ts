@@ -5,11 +5,13 @@ import { LANGUAGES as SUPPORTED, type FrontendId } from '../workspace/languages.
 import {
   findPartner,
   pairGroups,
-  type CommandGroup,
   type FileGroup,
+  type FileLocks,
   type GroupedCommand,
-  type Partners,
 } from '../locks/pairing.js';
+import type { Partners } from '../workspace/settings.js';
+
+export type { FileLocks };
 
 /** @deprecated Use `mayContainLock`. */
 export const textMatters = mayContainLock;
@@ -25,15 +27,6 @@ export const LANGUAGES = {
   java: describeLanguage('java'),
   python: describeLanguage('python'),
 };
-
-/** What `plugin.locksIn` returns. */
-export interface FileLocks<Range = GroupedCommand['range']> {
-  readonly groups: readonly CommandGroup<Range>[];
-  /** Always empty: calls into other files are already resolved in `groups`. */
-  readonly calls?: readonly never[];
-  /** Always empty: imported keys are already resolved in `groups`. */
-  readonly keys?: Readonly<Record<string, string>>;
-}
 
 export interface MappedLock<Range> {
   /** The key pattern, or the key as written if it has no literal part. */

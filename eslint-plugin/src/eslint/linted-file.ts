@@ -9,17 +9,13 @@ import { attempt } from '../workspace/errors.js';
 import { isObject, REVALIDATE_MS } from '../workspace/json.js';
 import { languageOfFile, needsFrontend } from '../workspace/languages.js';
 import { ProjectModel } from '../project/model.js';
-import {
-  adaptParser,
-  javascriptFrontend,
-  registerFile,
-  type EslintParser,
-} from '../frontends/parse/index.js';
+import { adaptParser, javascriptFrontend, type EslintParser } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import { Workspace } from '../workspace/workspace.js';
 import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
+import { buildConfigSchema } from '../rules/config-schema.js';
 
 interface LintedFile {
   readonly config: ProjectConfig;
@@ -67,7 +63,8 @@ const mergeSettings = (config: ProjectConfig, given: unknown): LockproofSettings
 function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const { filename: path, cwd } = context;
   const sourceCode = context.sourceCode as unknown as SourceCode;
-  if (session?.workspace.root !== cwd) session = { workspace: new Workspace(cwd), models: [] };
+  if (session?.workspace.root !== cwd)
+    session = { workspace: new Workspace(cwd, buildConfigSchema), models: [] };
   const { workspace } = session;
   workspace.poll(REVALIDATE_MS);
   const config = workspace.configOf(path);
@@ -82,7 +79,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
-  const parsed = registerFile({ path, sourceCode, calls, traits, lines: new LineMap(sourceCode.text) });
+  const parsed = { path, sourceCode, calls, traits, lines: new LineMap(sourceCode.text) };
   const file = findModel(session, context, traits).adopt(parsed);
   const listeners = { CallExpression: collect, NewExpression: collect };
   return { config, settings, file, listeners, hasFailed: false };

@@ -9,7 +9,7 @@ import { raceOf } from '../locks/race.js';
 import { once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { LockOutline, LockParts } from '../locks/outline-steps.js';
-import type { FileLocks } from '../deprecated/map.js';
+import type { FileLocks } from '../locks/pairing.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { findLintedFile } from './linted-file.js';
 

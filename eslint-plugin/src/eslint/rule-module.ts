@@ -14,7 +14,7 @@ import { once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import { pageOf } from '../support/page.js';
 import { optionsSchema } from '../rules/config-schema.js';
-import { resolveRule } from '../workspace/config.js';
+import { resolveRule } from '../rules/presets.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
 import { editsDisabledCode } from '../rules/disabled-code.js';
 import { attempt } from '../workspace/errors.js';

@@ -5,7 +5,7 @@ import type { LockParts } from '../locks/outline-steps.js';
 import { attempt } from '../workspace/errors.js';
 import { functionOf } from '../semantic/ast.js';
 import { isDropped } from '../semantic/reply-uses.js';
-import { isScript, isTypeScript, openWorkspace, textOf } from '../semantic/sources.js';
+import { isScript, isTypeScript, textOf } from '../semantic/sources.js';
 import { ensureImport } from './javascript/import/index.js';
 import { ttlOf } from './javascript/lock/atomic-call.js';
 import { identifyClient } from './javascript/lock/client.js';
@@ -36,7 +36,6 @@ export function describeParts(
 ): LockParts | null {
   const first = acquire ?? releases[0];
   if (!first || file.language) return null;
-  openWorkspace(file);
   const lease = acquire && describeLease(acquire);
   const imported = ensureImport(file.facts().sourceCode, {
     source: RUNTIME,

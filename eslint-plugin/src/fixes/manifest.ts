@@ -1,5 +1,5 @@
 /** What the package around a file allows a fix to do. */
-import type { OpenFile } from '../project/open-file.js';
+import type { SourceFile } from '../semantic/sources.js';
 import { foldersAbove, join, realPath } from '../workspace/files.js';
 import { jsonAt, type JsonFile } from '../workspace/json.js';
 
@@ -13,7 +13,7 @@ const manifestsAbove = (path: string): JsonFile[] =>
     .flatMap((folder) => jsonAt(join(folder, 'package.json')) ?? [])
     .filter(({ json }) => Object.keys(json).join() !== 'type');
 
-export const mayImportRuntime = (file: OpenFile): boolean =>
+export const mayImportRuntime = (file: SourceFile): boolean =>
   (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && oldestNodeMajor(file) >= MIN_NODE_MAJOR;
 
 /** True if the runtime is still there after `npm ci --omit=dev`: as a dependency, or as a workspace. */
@@ -38,7 +38,7 @@ const VERSION_FILES = {
 };
 
 /** The oldest major version of Node.js that the package allows or pins; `Infinity` if it names none. */
-export function oldestNodeMajor({ path, project: { files } }: OpenFile): number {
+export function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
   const manifests = manifestsAbove(path);
   const range = manifests
     .map(({ json }) => (json.engines as { node?: unknown } | null | undefined)?.node)

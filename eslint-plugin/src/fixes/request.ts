@@ -2,6 +2,8 @@ import type { Finding } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { Node } from '../support/types.js';
+import type { Language } from '../frontends/traits.js';
+import type { Candidate } from './plan/draft.js';
 
 /** A rule's report, as far as a fix depends on it. */
 export interface FixRequest {
@@ -11,4 +13,16 @@ export interface FixRequest {
   readonly lock?: Lock | undefined;
   /** Absent for reports that come from syntax alone. */
   readonly finding?: Finding | undefined;
+}
+
+export interface FixContext {
+  readonly file: OpenFile;
+  readonly lock: Lock;
+  readonly finding: Finding;
+}
+
+/** Go, Java or Python. Each is bundled with its own writer, so that JavaScript projects load none of them. */
+export interface FixingLanguage extends Language {
+  /** Unverified drafts, best first. */
+  readonly fix: (context: FixContext) => readonly Candidate[];
 }

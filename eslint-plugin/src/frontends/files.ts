@@ -1,5 +1,6 @@
 /** Access to the other source files of a project. */
 import { basename, changedAt, foldersAbove, join, namesIn, readText } from '../workspace/files.js';
+import type { Node as Syntax } from 'web-tree-sitter';
 
 /** The project model supplies an implementation that caches and prefers unsaved editor buffers. */
 export interface Files {
@@ -14,6 +15,11 @@ export interface SourceLocation {
   /** Empty for text without a file. */
   readonly path: string;
   readonly files: Files;
+}
+
+export interface SourceContext extends SourceLocation {
+  /** True for a test function in a file that is not a test file. */
+  readonly isTest: (fn: Syntax) => boolean;
 }
 
 /** Source texts by file name. */

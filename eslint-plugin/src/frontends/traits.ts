@@ -1,22 +1,11 @@
 /** How a language differs from JavaScript beyond what the lowered tree shows. */
 import type { Finding } from 'lockproof-engine';
-import type { Candidate } from '../fixes/plan/draft.js';
-import type { Lock } from '../locks/index.js';
-import type { OpenFile } from '../project/open-file.js';
-
-export interface FixContext {
-  readonly file: OpenFile;
-  readonly lock: Lock;
-  readonly finding: Finding;
-}
 
 export interface Language {
   /** The language's spelling of JavaScript reply values, for messages. */
   readonly replies: Readonly<Record<string, string>>;
   /** True if the GET before a DEL returns bytes that are compared with a string, which always fails. */
   readonly comparesBytes: (text: string, finding: Finding) => boolean;
-  /** Unverified drafts, best first. */
-  readonly fix: (context: FixContext) => readonly Candidate[];
 }
 
 export interface Traits {

@@ -6,14 +6,15 @@ import type { Node } from '../support/types.js';
 import { mayContainLock } from '../workspace/prefilter.js';
 import { readOwn } from '../workspace/files.js';
 import { isTestFile } from '../workspace/settings.js';
-import { DISK, type Files, type SourceLocation } from '../frontends/files.js';
+import { DISK, type Files, type SourceContext } from '../frontends/files.js';
 import type { Respelling } from '../frontends/respell.js';
 import { assertParsed } from '../frontends/syntax-errors.js';
 import type { Dialect, Source } from '../fixes/tree-sitter/dialect.js';
 import { listCandidates } from '../fixes/tree-sitter/emitter.js';
 import { COMMENTS, field } from '../frontends/syntax.js';
-import type { Language, Traits } from '../frontends/traits.js';
+import type { Traits } from '../frontends/traits.js';
 import { createTree, type Tree } from '../frontends/tree.js';
+import type { FixingLanguage } from '../fixes/request.js';
 
 interface Options {
   readonly filePath?: string;
@@ -21,11 +22,6 @@ interface Options {
 }
 
 let started: Promise<void> | undefined;
-
-export interface SourceContext extends SourceLocation {
-  /** True for a test function in a file that is not a test file. */
-  readonly isTest: (fn: Syntax) => boolean;
-}
 
 export interface Frontend {
   /** As in `tree-sitter-go.wasm`. */
@@ -102,7 +98,7 @@ async function loadGrammar({ name, comment, respellings }: Frontend, folder: URL
 function describeLanguage(
   { replies = {}, comparesBytes, createDialect }: Frontend,
   withParser: WithParser,
-): Language {
+): FixingLanguage {
   return {
     replies,
     comparesBytes: (text, finding) =>

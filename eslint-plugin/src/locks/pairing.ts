@@ -1,5 +1,6 @@
 /** Pairs an acquire in one file with a release of the same key in another. */
 import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
+import type { Partners } from '../workspace/settings.js';
 
 type Offsets = readonly [start: number, end: number];
 
@@ -27,14 +28,17 @@ export interface GroupedCommand<Range = Offsets> {
   readonly words: string;
 }
 
-export interface FileGroup<Range = unknown> extends CommandGroup<Range> {
-  readonly file: string;
+/** What `plugin.locksIn` returns. */
+export interface FileLocks<Range = GroupedCommand['range']> {
+  readonly groups: readonly CommandGroup<Range>[];
+  /** Always empty: calls into other files are already resolved in `groups`. */
+  readonly calls?: readonly never[];
+  /** Always empty: imported keys are already resolved in `groups`. */
+  readonly keys?: Readonly<Record<string, string>>;
 }
 
-/** By key pattern, the other file that acquires or releases a lock. */
-export interface Partners {
-  readonly taken: Readonly<Record<string, string>>;
-  readonly released: Readonly<Record<string, string>>;
+export interface FileGroup<Range = unknown> extends CommandGroup<Range> {
+  readonly file: string;
 }
 
 const isAcquire = ({ role }: GroupedCommand<unknown>): boolean => role === 'acquire';

@@ -7,7 +7,7 @@ import {
   type Defect,
   type Finding,
 } from 'lockproof-engine';
-import { fileOf } from '../frontends/parse/index.js';
+import { findFile } from '../semantic/sources.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 
 import type { Node } from '../support/types.js';
@@ -95,7 +95,7 @@ function tokenSteps({ defect, faultTrace, keyState, origin, site }: Finding): Ra
   const steps = (faultTrace && stepsOfTrace(faultTrace, keyState, isAlike)) ?? [];
   if (defect !== 'lostRelease') return steps.some(({ isHarm }) => isHarm) ? steps : null;
   // B has ended, and its key is still there.
-  const place = origin && fileOf(origin) === fileOf(site) ? origin : null;
+  const place = origin && findFile(origin) === findFile(site) ? origin : null;
   return [...steps, { ...locateStep(place), who: 'B', deed: 'leaves', holder: 'B', isHarm: true }];
 }
 

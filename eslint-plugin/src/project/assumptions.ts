@@ -5,7 +5,7 @@ import type { OpenFile } from './open-file.js';
 import { namesIn } from '../workspace/prefilter.js';
 import { calleeName } from '../semantic/ast.js';
 import { findAnnotation } from '../semantic/annotations.js';
-import { locate } from '../frontends/parse/index.js';
+import { locate } from '../semantic/sources.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
 

@@ -4,7 +4,7 @@ import { distinct } from '../support/groups.js';
 import type { Lock } from '../locks/index.js';
 import type { Text } from '../support/text.js';
 import { findAnnotation } from '../semantic/annotations.js';
-import { locate } from '../frontends/parse/index.js';
+import { locate } from '../semantic/sources.js';
 import type { Basis, Gap, Location, Use } from './records.js';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */

@@ -5,7 +5,7 @@ import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
 import { idOfLocation } from './fragments.js';
 import type { ProjectModel } from './model.js';
-import { locate } from '../frontends/parse/index.js';
+import { locate } from '../semantic/sources.js';
 
 /** Maximum files analysed per helper. */
 const MAX_CALLERS = 4;

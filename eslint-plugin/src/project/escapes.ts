@@ -3,9 +3,9 @@ import { argumentsOf } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import { calleeName, unwrap, wrapped } from '../semantic/ast.js';
-import { variableOf } from '../semantic/values.js';
+import { bindingOf } from '../semantic/variables.js';
 import type { Node } from '../support/types.js';
-import { locate } from '../frontends/parse/index.js';
+import { locate } from '../semantic/sources.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
 
@@ -19,11 +19,11 @@ export const isHarmlessCall = (call: Node): boolean =>
 export function findEscapes(file: OpenFile, { acquire, commands: [first] }: Lock): Gap[] {
   if (!acquire || !first) return [];
   const { key, value } = argumentsOf(first.command, acquire.call);
-  const { sourceCode, commandOf } = file.facts();
+  const { commandOf } = file.facts();
   const { isTraced } = file.locks();
   const follow = (argument: Node | null, kind: 'keyEscapes' | 'valueEscapes'): Gap[] => {
     const node = argument && unwrap(argument);
-    const references = node?.type === 'Identifier' ? variableOf(sourceCode, node)?.references : null;
+    const references = node?.type === 'Identifier' ? bindingOf(node)?.references : null;
     return (references ?? []).flatMap(({ identifier }) => {
       const call = findReceivingCall(identifier);
       if (!call || isTraced(call) || isHarmlessCall(call)) return [];

@@ -17,7 +17,7 @@ import type { Node } from '../support/types.js';
 import { listUnusedAnnotations } from '../semantic/annotations.js';
 import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from './escapes.js';
-import { fileOf, locate } from '../frontends/parse/index.js';
+import { findFile, locate } from '../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 
@@ -37,7 +37,7 @@ export function describeUses(file: OpenFile, commands: readonly TracedCommand[])
     command.callStack.map(({ range }) => range[1]).join();
   return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
     const blamed = blameSite(command, effect.key);
-    const checkedIn = fileOf(blamed)?.path ?? '';
+    const checkedIn = findFile(blamed)?.path ?? '';
     const site = checkedIn === file.path ? blamed : localSite(command);
     const role = roleOf(command, effect);
     const isForced =
@@ -61,7 +61,7 @@ export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
 
 /** The comments that declare a lock where the engine found none. */
 export function listAnnotationGaps(file: OpenFile): Gap[] {
-  const parsed = fileOf(file.facts().sourceCode.ast);
+  const parsed = findFile(file.facts().sourceCode.ast);
   if (!parsed) return [];
   const { locks, undecided } = file.locks();
   const calls = [...locks, ...undecided].flatMap(({ commands }) =>

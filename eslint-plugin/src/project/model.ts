@@ -10,6 +10,8 @@ import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
+import type { SourceFile } from '../semantic/sources.js';
+import { createSourceFile } from './source-file.js';
 
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;
@@ -42,10 +44,11 @@ export class ProjectModel {
   readonly settingsFor: ModelOptions['settingsFor'];
   readonly checkCancelled: () => void;
   private readonly frontendFor: ModelOptions['frontendFor'];
-  private readonly parsed: Cache<ParsedFile | Error>;
+  private readonly parsed: Cache<SourceFile | Error>;
   private readonly opened: Cache<OpenFile | null>;
   private readonly derived: Cache<unknown>;
-  private adopted: { parsed: ParsedFile; file: OpenFile } | null = null;
+  private adopted: OpenFile | null = null;
+  private current: { revision: number } | null = null;
 
   constructor(workspace: Workspace, options: ModelOptions) {
     const { inputs, store } = workspace;
@@ -55,20 +58,28 @@ export class ProjectModel {
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
     const sizeOf = (file: { path: string } | Error | null): number =>
       file && 'path' in file ? (store.readText(file.path)?.length ?? 0) : 1;
-    this.parsed = new Cache<ParsedFile | Error>(inputs, PARSED_CAPACITY, sizeOf);
+    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY, sizeOf);
     this.opened = new Cache(inputs, OPEN_CAPACITY, (file) => sizeOf(file) + OPEN_OVERHEAD);
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
   }
 
   /** Uses a tree that the linter has already parsed, until the next one is adopted. */
   adopt(parsed: ParsedFile): OpenFile {
-    this.adopted = { parsed, file: createOpenFile(this, parsed, new Set([parsed.path, LAYOUT])) };
-    return this.adopted.file;
+    this.current = null;
+    this.adopted = createOpenFile(this, createSourceFile(this, parsed), new Set([parsed.path, LAYOUT]));
+    return this.adopted;
   }
 
-  parse(path: string): ParsedFile | Error {
+  /** The same object for as long as no file changes or is parsed anew. Caches that hold nodes hang on it. */
+  generation(): object {
+    const { revision } = this.workspace.inputs;
+    if (this.current?.revision !== revision) this.current = { revision };
+    return this.current;
+  }
+
+  parse(path: string): SourceFile | Error {
     this.workspace.inputs.markRead(path);
-    if (this.adopted?.parsed.path === path) return this.adopted.parsed;
+    if (this.adopted?.path === path) return this.adopted;
     return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path)));
   }
 
@@ -82,7 +93,7 @@ export class ProjectModel {
 
   open(path: string): OpenFile | null {
     this.workspace.inputs.markRead(path);
-    if (this.adopted?.parsed.path === path) return this.adopted.file;
+    if (this.adopted?.path === path) return this.adopted;
     return this.opened.get(path, (reads) => {
       const parsed = this.parse(path);
       return parsed instanceof Error ? null : createOpenFile(this, parsed, reads.add(LAYOUT));
@@ -141,16 +152,19 @@ export class ProjectModel {
 
   trim(): void {
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
-    if (this.parsed.trim()) this.opened.clear();
+    if (this.parsed.trim()) {
+      this.opened.clear();
+      this.current = null;
+    }
     this.opened.trim();
     this.derived.trim();
   }
 
-  private parseText(path: string, text: string | null): ParsedFile | Error {
+  private parseText(path: string, text: string | null): SourceFile | Error {
     this.checkCancelled();
     const language = languageOfFile(path, text ?? '');
     const frontend = language === 'lua' ? null : this.frontendFor(language);
     if (!frontend || text === null || text.length > MAX_FILE_BYTES) return new Error(`Cannot parse ${path}`);
-    return attempt(() => parseFile(frontend, path, text));
+    return attempt(() => createSourceFile(this, parseFile(frontend, path, text)));
   }
 }

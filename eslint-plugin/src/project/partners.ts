@@ -9,7 +9,8 @@ import { attempt } from '../workspace/errors.js';
 import { foldersAbove } from '../workspace/files.js';
 import { findKeyFiles, findLiteralFiles, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
-import { pairGroups, type FileGroup, type Partners } from '../locks/pairing.js';
+import { pairGroups, type FileGroup } from '../locks/pairing.js';
+import type { Partners } from '../workspace/settings.js';
 import type { TextFilter } from '../workspace/text-index.js';
 
 /** Maximum files with a key's literal text that are analysed for its other half. */

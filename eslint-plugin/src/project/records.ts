@@ -1,16 +1,9 @@
 /** The results of the project model. All of them are plain data, so they can be cached and sent between threads. */
 import type { LockOutline } from '../locks/outline-steps.js';
 import type { LockRace } from '../locks/race-diagram.js';
+import type { Location } from '../frontends/parse/lines.js';
 
-/** Lines and columns start at 1. `range` holds UTF-16 offsets into the decoded text, without its byte order mark. */
-export interface Location {
-  readonly path: string;
-  readonly range: readonly [start: number, end: number];
-  readonly line: number;
-  readonly column: number;
-  readonly endLine: number;
-  readonly endColumn: number;
-}
+export type { Location };
 
 export type SkipReason = 'excluded' | 'generated' | 'test' | 'unsupported';
 export type FailureReason = 'encoding' | 'internal' | 'syntax' | 'tooLarge' | 'unreadable';

@@ -1,5 +1,6 @@
 /** The JSON schema of `lockproof.config.json`. The build writes it to `dist/config.schema.json`. */
-import { collectOptions, PRESETS, type RuleDefinition } from './define-rule.js';
+import { collectOptions, type RuleDefinition } from './define-rule.js';
+import { PRESETS } from '../workspace/settings.js';
 import { RULE_PREFIX } from './presets.js';
 import { RULE_DEFINITIONS } from './index.js';
 import type { Text } from '../support/text.js';

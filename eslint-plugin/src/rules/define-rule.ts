@@ -6,10 +6,7 @@ import type { LockRace } from '../locks/race-diagram.js';
 import type { FileFacts } from '../semantic/file.js';
 import type { Text, TextData, Texts } from '../support/text.js';
 import type { Node, Range, SourceCode } from '../support/types.js';
-
-/** Each preset includes the rules of those before it. */
-export const PRESETS = ['recommended', 'strict', 'all'] as const;
-export type Preset = (typeof PRESETS)[number];
+import type { Preset } from '../workspace/settings.js';
 
 export type RuleOptions = Readonly<Record<string, number | boolean>>;
 
@@ -100,7 +97,7 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     file: facts,
     language: file.language,
     locks: file.locks(),
-    locksIn: (path) => file.project.open(path)?.locks() ?? null,
+    locksIn: (path) => file.open(path)?.locks() ?? null,
     report: (problem) => reports.push({ range: problem.node.range, ...problem }),
   });
   return reports;

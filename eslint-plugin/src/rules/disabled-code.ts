@@ -21,9 +21,9 @@ const listDisabledRanges = once((file: OpenFile): Range[] => {
   );
 });
 
-export const editsDisabledCode = ({ project }: OpenFile, { files }: Rewrite): boolean =>
+export const editsDisabledCode = ({ open }: OpenFile, { files }: Rewrite): boolean =>
   files.some(({ path, edits }) => {
-    const file = project.open(path);
+    const file = open(path);
     return (file ? listDisabledRanges(file) : []).some(([start, end]) =>
       edits.some(({ range }) => range[0] < end && start < range[1]),
     );

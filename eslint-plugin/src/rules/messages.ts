@@ -1,6 +1,6 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import type { LockCall, Lock } from '../locks/index.js';
-import { fileOf } from '../frontends/parse/index.js';
+import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
 import type { Text, TextData } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
@@ -22,7 +22,7 @@ const basenameOf = (path: string): string => path.replace(/.*[\\/]/, '');
 
 /** The line of a node, with its file's name unless that is the reported file. */
 export function describeSite(node: Node, reported: SourceCode): Text {
-  const file = fileOf(node);
+  const file = findFile(node);
   if (!file || file.sourceCode.ast === reported.ast)
     return { en: `on line ${lineOf(node)}`, zh: `第 ${lineOf(node)} 行` };
   const place = quote(`${basenameOf(file.path)}:${lineOf(node)}`);

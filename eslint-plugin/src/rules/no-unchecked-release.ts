@@ -17,10 +17,10 @@ export default defineRule<'uncheckedRelease'>({
       zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。请把它记录下来。',
     },
   },
-  check({ sourceCode, locks, report }) {
+  check({ locks, report }) {
     for (const { act, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
-      if (isReplyTested(sourceCode, act.call)) continue;
+      if (isReplyTested(act.call)) continue;
       report({
         node: act.call,
         lock,

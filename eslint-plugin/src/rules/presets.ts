@@ -1,6 +1,9 @@
 /** What `recommended`, `strict` and `all` turn on. */
-import { collectOptions, PRESETS, type Preset, type RuleOptions } from './define-rule.js';
+import { collectOptions, type RuleDefinition, type RuleOptions } from './define-rule.js';
+import { PRESETS, type Preset } from '../workspace/settings.js';
 import { RULE_DEFINITIONS } from './index.js';
+import type { RuleEntries } from '../workspace/config.js';
+import { isObject } from '../workspace/json.js';
 
 type Level = 'error' | 'warn';
 
@@ -19,3 +22,33 @@ export const presetRules = (preset: Preset): Record<string, Level | [Level, Rule
 
 export const presetSettings = (preset: Preset): { minConfidence: 'likely' } | null =>
   preset === 'recommended' ? null : { minConfidence: 'likely' };
+
+interface RuleSetting {
+  /** Undefined if no layer names the rule. */
+  readonly severity: 'error' | 'warning' | 'off' | undefined;
+  readonly options: RuleOptions;
+}
+
+const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
+  0: 'off',
+  1: 'warning',
+  2: 'error',
+  off: 'off',
+  warn: 'warning',
+  error: 'error',
+};
+
+/** Later layers win. */
+export const resolveRule = ({ name }: RuleDefinition, layers: readonly RuleEntries[]): RuleSetting =>
+  layers.reduce<RuleSetting>(
+    (setting, entries) => {
+      const entry = entries[RULE_PREFIX + name] ?? entries[name];
+      if (entry === undefined) return setting;
+      const [level, options] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
+      return {
+        severity: SEVERITIES[String(level)] ?? setting.severity,
+        options: isObject(options) ? { ...setting.options, ...(options as RuleOptions) } : setting.options,
+      };
+    },
+    { severity: undefined, options: {} },
+  );

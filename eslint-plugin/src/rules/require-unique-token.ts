@@ -2,7 +2,7 @@ import { defineRule } from './define-rule.js';
 import type { Locks } from '../locks/index.js';
 import { releaseIn } from '../locks/race.js';
 import { describeAcquire, describeSite, quote } from './messages.js';
-import { fileOf } from '../frontends/parse/index.js';
+import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
 import { TOKEN_DEFECTS, tokenOf, type Finding, type KeyState, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
@@ -67,7 +67,7 @@ export default defineRule<MessageId>({
   },
   check({ sourceCode, filename, locks, locksIn, report }) {
     for (const { defect, act, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
-      const helper = fileOf(finding.keyState.acquire.site)?.path ?? filename;
+      const helper = findFile(finding.keyState.acquire.site)?.path ?? filename;
       if (helper !== filename && isReportedIn(locksIn(helper), finding)) continue;
       const value = finding.part ?? act.command?.value;
       const release = releaseIn(finding);

@@ -3,7 +3,8 @@ import { once } from '../support/once.js';
 import { isFunction } from 'lockproof-engine/syntax';
 import type { Node, Range } from '../support/types.js';
 import { languageOfFile, LANGUAGES } from '../workspace/languages.js';
-import { fileOf, type ParsedFile } from '../frontends/parse/index.js';
+import type { ParsedFile } from '../frontends/parse/index.js';
+import { findFile } from './sources.js';
 
 export type Annotation = 'lock' | 'not-a-lock';
 
@@ -13,8 +14,6 @@ interface AnnotationComment {
 }
 
 const ANNOTATION = /^[\s*]*lockproof:\s*(lock|not-a-lock)(?![\w-])/m;
-
-export const hasAnnotation = (text: string): boolean => /lockproof:\s*lock/.test(text);
 
 /** The comment to write, in the syntax of the file's language. */
 export const annotationFor = (path: string, annotation: Annotation): string =>
@@ -54,7 +53,7 @@ export function listUnusedAnnotations(file: ParsedFile, calls: readonly Node[]):
 
 /** Looks at the lines from the start of a call's statement to the end of the call, without its callback. */
 function findComment(call: Node): AnnotationComment | null {
-  const file = fileOf(call);
+  const file = findFile(call);
   const annotations = file && annotationsByLine(file);
   if (!annotations?.size || call.type === 'Program') return null;
   let statement: Node = call;

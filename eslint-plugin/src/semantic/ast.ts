@@ -6,28 +6,10 @@ import {
   propertyName,
   unwrapExpression,
 } from 'lockproof-engine/syntax';
-import type {
-  CallExpression,
-  ClassNode,
-  FunctionNode,
-  Node,
-  Scope,
-  SourceCode,
-  TSESTree,
-  Variable,
-} from '../support/types.js';
+import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 
 /** The node's parent; `undefined` only for the program. */
 export const parentOf = (node: Node): Node | undefined => node.parent;
-
-/** Resolves a name to its variable in the scope of a node. */
-export function variableNamed(sourceCode: SourceCode, place: Node, name: string): Variable | null {
-  for (let scope: Scope | null = sourceCode.getScope(place); scope; scope = scope.upper) {
-    const variable = scope.set.get(name);
-    if (variable) return variable;
-  }
-  return null;
-}
 
 /** Strips casts, `!`, optional chains and `await`. */
 export function unwrap(node: Node): Node {

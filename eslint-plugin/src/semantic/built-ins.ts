@@ -4,7 +4,8 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { originOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { targetOf } from './definitions.js';
-import { bindingOf, sourceOf } from './sources.js';
+import { sourceOf } from './sources.js';
+import { bindingOf } from './variables.js';
 
 type Result = 'bytes' | 'number' | 'string';
 

@@ -5,7 +5,8 @@ import { calleeName, isClass, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { declaredLibrary } from './declared.js';
 import { libraryOfPackage, NOT_REDIS, NOT_REDIS_NAMES, type Library } from './libraries.js';
-import { calledFunction, originOf, returnedExpression, variableOf } from './values.js';
+import { calledFunction, originOf, returnedExpression } from './values.js';
+import { bindingOf } from './variables.js';
 
 export type Client = Library | false | null;
 
@@ -80,7 +81,7 @@ function clientOfClass(sourceCode: SourceCode, callee: Node): Client {
       const library = libraryOfPackage(origin.source);
       if (library) return library;
     }
-    const declared = variableOf(sourceCode, node)?.defs[0]?.node as unknown as Node | undefined;
+    const declared = bindingOf(node)?.defs[0]?.node as unknown as Node | undefined;
     if (declared && isClass(declared) && declared.superClass)
       return clientOfClass(sourceCode, declared.superClass);
     return NOT_REDIS.has(node.name) ? false : null;
@@ -156,7 +157,7 @@ function clientOfTypeName(sourceCode: SourceCode, type: TSESTree.TSTypeReference
   }
   const origin = originOf(sourceCode, name);
   if (origin.kind === 'import') return libraryOfPackage(origin.source);
-  const alias = variableOf(sourceCode, name)?.defs[0]?.node as unknown as Node | undefined;
+  const alias = bindingOf(name)?.defs[0]?.node as unknown as Node | undefined;
   return (alias?.type as string) === 'TSTypeAliasDeclaration'
     ? clientOfAnnotation(sourceCode, (alias as TSESTree.TSTypeAliasDeclaration).typeAnnotation)
     : null;

@@ -4,7 +4,8 @@ import { classOf, isClass } from './ast.js';
 import { functionName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { valuesOf } from './definitions.js';
-import { memoizePerPlan, nodesIn, searchPrograms, textOf } from './sources.js';
+import { nodesIn, searchPrograms, textOf } from './sources.js';
+import { memoize } from './memoize.js';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
 
@@ -22,7 +23,7 @@ export const listContracts = (owner: ClassNode): Contract[] =>
     .flatMap(({ node }) => (node && (isClass(node) || node.type === 'TSInterfaceDeclaration') ? node : []));
 
 /** Null if the project has no class for the contract, or several. */
-export const soleImplementationOf: (contract: Contract) => ClassNode | null = memoizePerPlan<
+export const soleImplementationOf: (contract: Contract) => ClassNode | null = memoize<
   Contract,
   ClassNode | null
 >((contract) => {

@@ -5,7 +5,9 @@ import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree }
 import { parametersOf, resultsOf } from './functions.js';
 import { importModule, memberOf } from './members.js';
 import { callersOf } from './references.js';
-import { bindingOf, memoizePerPlan, nodesIn, writesOf } from './sources.js';
+import { nodesIn } from './sources.js';
+import { memoize } from './memoize.js';
+import { bindingOf, writesOf } from './variables.js';
 
 export type Definition =
   /** The expression or declaration that creates the value. */
@@ -28,7 +30,7 @@ export const isEmptyValue = (node: Node | null): boolean =>
     ? node.value === null || node.value === false || node.value === ''
     : node?.type === 'Identifier' && node.name === 'undefined';
 
-export const definitionsOf = memoizePerPlan<Node, readonly Definition[]>(
+export const definitionsOf = memoize<Node, readonly Definition[]>(
   (node) => [...new Set(evaluate(unwrap(node)))],
   [],
 );
@@ -214,7 +216,7 @@ function evaluateType(type: Node | undefined): readonly Definition[] {
   return type ? evaluateTypeNode(type).filter(({ kind }) => kind !== 'unknown') : [];
 }
 
-const evaluateTypeNode = memoizePerPlan<Node, readonly Definition[]>((type) => {
+const evaluateTypeNode = memoize<Node, readonly Definition[]>((type) => {
   switch (type.type) {
     case 'TSUnionType':
     case 'TSIntersectionType':

@@ -11,7 +11,9 @@ import type {
   Variable,
 } from '../support/types.js';
 import { targetOf, valuesOf } from './definitions.js';
-import { bindingOf, isReassigned, memoizePerPlan, nodesIn, readsOf } from './sources.js';
+import { nodesIn } from './sources.js';
+import { memoize } from './memoize.js';
+import { bindingOf, isReassigned, readsOf } from './variables.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -95,7 +97,7 @@ function awaitsCallback(call: CallExpression, callback: FunctionNode): boolean {
   return !!variable && readsOf(variable).some((read) => invocationOf(read) && activationOf(read) === target);
 }
 
-const runsInPlace: (fn: FunctionNode) => boolean = memoizePerPlan<FunctionNode, boolean>((fn) => {
+const runsInPlace: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
   const { parent } = fn;
   if (parent.type === 'CallExpression')
     return parent.callee === fn || RUNS_CALLBACK.test(calleeName(parent) ?? '') || awaitsCallback(parent, fn);

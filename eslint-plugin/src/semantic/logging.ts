@@ -4,7 +4,8 @@ import { replyNode } from './commands.js';
 import type { Node } from '../support/types.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { isInvocation } from './functions.js';
-import { fileOf, memoizePerPlan, nodesIn, textOf } from './sources.js';
+import { fileOf, nodesIn, textOf } from './sources.js';
+import { memoize } from './memoize.js';
 
 /** Heuristic, for loggers that are injected or come from a package. */
 const LOG_METHOD = /(?:^|\.)(?:log|debug|info|warn(?:ing)?|error|trace|verbose|fatal)$|^log[A-Z]\w+$/;
@@ -29,13 +30,13 @@ const DROPS_RESULT = new Set([
   'UnaryExpression',
 ]);
 
-const isErrorClass: (name: Node) => boolean = memoizePerPlan<Node, boolean>((name) => {
+const isErrorClass: (name: Node) => boolean = memoize<Node, boolean>((name) => {
   const declared = valuesOf(name)[0]?.node;
   if (!declared || !isClass(declared)) return ERROR_NAME.test(textOf(name));
   return !!declared.superClass && isErrorClass(declared.superClass) && !sendsCommand(declared);
 }, false);
 
-const sendsCommand: (code: Node) => boolean = memoizePerPlan<Node, boolean>(
+const sendsCommand: (code: Node) => boolean = memoize<Node, boolean>(
   (code) =>
     nodesIn(code)
       .filter(isInvocation)

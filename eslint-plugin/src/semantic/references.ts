@@ -5,25 +5,25 @@ import { escapeRegExp } from '../support/regexp.js';
 import { calleeName, classOf, isClass, parentOf, wrapped } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
-import type { ClassNode, FunctionNode, Node } from '../support/types.js';
-import type { Span } from '../fixes/plan/draft.js';
+import type { ClassNode, FunctionNode, Node, Span } from '../support/types.js';
 import { signaturesOf } from './contracts.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
 import {
-  bindingOf,
   fileOf,
   isScript,
-  memoizePerPlan,
+  limitSearch,
   nodesIn,
   openProgram,
   projectOf,
-  readsOf,
   searchFiles,
   sourceOf,
   spanOf,
   textOf,
 } from './sources.js';
+import { memoizeByReach } from './memoize.js';
+import { bindingOf, readsOf } from './variables.js';
+import { PROJECT, type Reach } from './reach.js';
 
 /** Follows a value through every name that it is bound, exported or imported under. */
 class ReferenceSearch {
@@ -33,11 +33,13 @@ class ReferenceSearch {
   readonly unresolved = new Set<Node>();
   readonly unreadable: string[] = [];
   isExported = false;
+  private readonly reach: Reach;
   private readonly isExhaustive: boolean;
   private readonly targets: ReadonlySet<Node>;
   private readonly visited = new Set<Node | string>();
 
-  constructor(value: Node, isExhaustive = false) {
+  constructor(value: Node, reach: Reach, isExhaustive = false) {
+    this.reach = reach;
     this.isExhaustive = isExhaustive;
     this.targets = new Set([value, ...valuesOf(value).flatMap(({ node }) => node ?? [])]);
     if (
@@ -83,7 +85,9 @@ class ReferenceSearch {
     const { path: home } = fileOf(from);
     if (name === null) return void this.references.add(from);
     this.isExported ||= !isLocal;
-    for (const path of isLocal ? [home] : listCandidates(from, name, this.isExhaustive)) {
+    for (const path of isLocal
+      ? [home]
+      : limitSearch(listCandidates(from, name, this.reach, this.isExhaustive))) {
       if (this.visited.has(`${name} ${path}`)) continue;
       this.visited.add(`${name} ${path}`);
       const program = openProgram(from, path);
@@ -158,11 +162,11 @@ function accessOf(node: Node, name: string): Node | null {
 const MAX_FILES_PER_NAME = 20;
 
 /** For a name as common as `run`, a quick search reads only files that also name its module, its class or a lock. */
-function listCandidates(from: Node, name: string, isExhaustive: boolean): string[] {
+function listCandidates(from: Node, name: string, reach: Reach, isExhaustive: boolean): string[] {
   const { path: home } = fileOf(from);
   const project = projectOf(from);
   const codeOf = (path: string): string => project.textOf(path) ?? '';
-  const paths = searchFiles(from, name === 'default' ? moduleNameOf(home) : name).filter(
+  const paths = searchFiles(from, name === 'default' ? moduleNameOf(home) : name, undefined, reach).filter(
     (path) => path === home || (isScript(path) && mayReference(codeOf(path), name)),
   );
   if (isExhaustive || paths.length <= MAX_FILES_PER_NAME) return paths;
@@ -215,7 +219,7 @@ function isConfined(node: Node | null): boolean {
 }
 
 export const referencesTo = (value: Node): Node[] =>
-  [...new ReferenceSearch(value).references].filter((node) => node !== wrapped(value));
+  [...new ReferenceSearch(value, PROJECT).references].filter((node) => node !== wrapped(value));
 
 interface Callers {
   readonly calls: readonly Invocation[];
@@ -224,13 +228,16 @@ interface Callers {
   readonly isExported: boolean;
 }
 
-export const callersOf: (fn: FunctionNode) => Callers = memoizePerPlan<FunctionNode, Callers>(
-  (fn) => findCallers(fn, false),
-  { calls: [], escape: null, isExported: false },
-);
+export const callersOf = (fn: FunctionNode, reach = PROJECT): Callers => searchCallers(fn, reach);
+
+const searchCallers = memoizeByReach((fn: FunctionNode, reach): Callers => findCallers(fn, reach, false), {
+  calls: [],
+  escape: null,
+  isExported: false,
+});
 
 /** A signature may change only after an exhaustive search. */
-export function findCallers(fn: FunctionNode, isExhaustive: boolean): Callers {
+export function findCallers(fn: FunctionNode, reach: Reach, isExhaustive: boolean): Callers {
   const owner =
     fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'constructor' ? classOf(fn) : null;
   const {
@@ -238,7 +245,7 @@ export function findCallers(fn: FunctionNode, isExhaustive: boolean): Callers {
     unresolved,
     unreadable: [path],
     isExported,
-  } = new ReferenceSearch(owner ?? fn, isExhaustive);
+  } = new ReferenceSearch(owner ?? fn, reach, isExhaustive);
   const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
   const escape =
     [...references].find((node) => !invocationOf(node) && !isStaticAccess(node, owner)) ??

@@ -1,15 +1,14 @@
 /** How the code uses the reply of a command. */
-import type { CallExpression, Node, SourceCode } from '../support/types.js';
+import type { CallExpression, Node } from '../support/types.js';
 import { parentOf, wrapped } from './ast.js';
 import { replyNode } from './commands.js';
-import { variableOf } from './values.js';
+import { bindingOf } from './variables.js';
 
 /** True if the reply, or the variable that holds it, occurs in the condition of an `if`. */
-export function isReplyTested(sourceCode: SourceCode, call: CallExpression): boolean {
+export function isReplyTested(call: CallExpression): boolean {
   const reply = wrapped(replyNode(call));
   const up = parentOf(reply);
-  const variable =
-    up?.type === 'VariableDeclarator' && up.id.type === 'Identifier' ? variableOf(sourceCode, up.id) : null;
+  const variable = up?.type === 'VariableDeclarator' && up.id.type === 'Identifier' ? bindingOf(up.id) : null;
   const reads = variable?.references.filter((reference) => reference.isRead()) ?? [];
   return [reply, ...reads.map(({ identifier }) => identifier as Node)].some(isInTest);
 }

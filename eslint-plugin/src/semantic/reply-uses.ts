@@ -6,7 +6,7 @@ import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../
 import { isEmptyValue } from './definitions.js';
 import { chainedCall } from './functions.js';
 import { callersOf } from './references.js';
-import { bindingOf, readsOf } from './sources.js';
+import { bindingOf, readsOf } from './variables.js';
 
 /** An expression that is truthy exactly when the call succeeded, or exactly when it did not. */
 export interface Test {

@@ -1,94 +1,74 @@
-/** The files that one plan reads. Any node of an opened file leads back to that file, so cross-file code passes nodes alone. */
+/** Every node of a parsed file leads back to that file and its project, so queries across files take nodes alone. */
+import type { ParsedFile } from '../frontends/parse/index.js';
+import type { Location } from '../frontends/parse/lines.js';
 import { once } from '../support/once.js';
-import type { OpenFile } from '../project/open-file.js';
-import type { TextFilter } from '../workspace/text-index.js';
+import type { Node, Program, SourceCode, Span } from '../support/types.js';
 import { walk } from '../support/walk.js';
-import { variableOf } from './values.js';
-import type { Node, Program, SourceCode, Variable } from '../support/types.js';
-import { Obstacle, type Span } from '../fixes/plan/draft.js';
-import type { Reason } from '../fixes/texts.js';
-import { ancestorsOf } from 'lockproof-engine/syntax';
+import type { Inputs } from '../workspace/cache.js';
+import type { LockproofSettings } from '../workspace/settings.js';
+import type { FileStore } from '../workspace/store.js';
+import type { TextFilter } from '../workspace/text-index.js';
+import type { FileFacts } from './file.js';
+import { PROJECT, type Reach } from './reach.js';
 
-const MAX_OPEN_FILES = 400;
-
-interface Workspace {
-  readonly origin: OpenFile;
-  /** True if tests count as callers, and change with them. */
-  readonly includesTests: boolean;
-  readonly programs: Map<string, Program | null>;
+export interface SourceFile extends ParsedFile {
+  readonly project: Sources;
+  readonly settings: LockproofSettings;
+  readonly facts: () => FileFacts;
 }
 
-const owners = new WeakMap<Node, { readonly file: OpenFile; readonly workspace: Workspace }>();
-
-/** Starts a plan. Facts from earlier plans are dropped, because other files may have changed since. */
-export function openWorkspace(origin: OpenFile, includesTests = false): void {
-  register({ origin, includesTests, programs: new Map() }, origin);
+/** The repository around a file. */
+export interface Sources {
+  /** Ignores the prefilter. Null if the file cannot be read or parsed. */
+  readonly parse: (path: string) => SourceFile | null;
+  readonly files: Pick<FileStore, 'exists' | 'listFolder' | 'readText'>;
+  readonly textOf: (path: string) => string | null;
+  readonly resolve: (from: string, specifier: string) => string | null;
+  /** Includes tests. `text` must not start or end in the middle of a word. */
+  readonly filesContaining: (text: string, filter?: TextFilter) => string[];
+  /** Code in languages that are not analysed, such as PHP or shell. */
+  readonly listForeignSources: () => readonly string[];
+  readonly isIndexComplete: () => boolean;
+  readonly isTest: (path: string) => boolean;
+  /** True if a check of the project analyses the file. */
+  readonly isChecked: (path: string) => boolean;
+  readonly inputs: Inputs;
+  /** The same object for as long as no file changes or is parsed anew. */
+  readonly generation: () => object;
 }
 
-function register(workspace: Workspace, file: OpenFile): Program {
-  const { ast } = file.facts().sourceCode;
-  owners.set(ast, { file, workspace });
-  workspace.programs.set(file.path, ast);
-  return ast;
+const filesByRoot = new WeakMap<Node, SourceFile>();
+
+export function registerFile(file: SourceFile): SourceFile {
+  filesByRoot.set(file.sourceCode.ast, file);
+  return file;
 }
 
-function ownerOf(node: Node): { file: OpenFile; workspace: Workspace } {
-  const owner = owners.get(ancestorsOf(node).at(-1) ?? node);
-  if (!owner) throw new Obstacle('sentElsewhere');
-  return owner;
+/** Null for a node that the engine synthesized. */
+export function findFile(node: Node): SourceFile | null {
+  let root = node;
+  while (root.parent) root = root.parent;
+  return filesByRoot.get(root) ?? null;
 }
 
-export const fileOf = (node: Node): OpenFile => ownerOf(node).file;
-export const projectOf = (node: Node): OpenFile['project'] => ownerOf(node).workspace.origin.project;
-export const includesTests = (node: Node): boolean => ownerOf(node).workspace.includesTests;
-export const sourceOf = (node: Node): SourceCode => fileOf(node).facts().sourceCode;
+/** Null for a node that the engine synthesized. */
+export function locate(node: Node): Location | null {
+  const file = findFile(node);
+  return file?.lines.locate(file.path, node.range) ?? null;
+}
+
+export function fileOf(node: Node): SourceFile {
+  const file = findFile(node);
+  if (!file) throw new Error(`A ${node.type} belongs to no file`);
+  return file;
+}
+
+export const projectOf = (node: Node): Sources => fileOf(node).project;
+export const sourceOf = (node: Node): SourceCode => fileOf(node).sourceCode;
 export const textOf = (node: Node): string => sourceOf(node).getText(node);
 export const spanOf = (node: Node): Span => ({ path: fileOf(node).path, range: node.range });
 export const isTypeScript = (node: Node): boolean => /\.[cm]?tsx?$/.test(fileOf(node).path);
-
-export const bindingOf = (node: Node): Variable | null =>
-  node.type === 'Identifier' ? variableOf(sourceOf(node), node) : null;
-
-const listReads = once((variable: Variable) =>
-  variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier),
-);
-
-export const readsOf = (variable: Variable): Node[] => [...listReads(variable)];
-
-export const writesOf = once((variable: Variable) => variable.references.filter((each) => each.isWrite()));
-
-export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
-
-export function decline(reason: Reason, node: Node): never {
-  throw new Obstacle(reason, spanOf(node));
-}
-
-/** Null for a file in another language, or one that does not parse. */
-export function openProgram(from: Node, path: string): Program | null {
-  const { workspace } = ownerOf(from);
-  const known = workspace.programs.get(path);
-  if (known !== undefined) return known;
-  if (workspace.programs.size > MAX_OPEN_FILES) throw new Obstacle('tooLarge');
-  const file = isScript(path) ? workspace.origin.project.open(path) : null;
-  return file && register(workspace, file);
-}
-
 export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
-
-/** The node's own file, and every other file with this text. */
-export function searchFiles(from: Node, text: string, filter?: TextFilter): string[] {
-  const project = projectOf(from);
-  return [
-    ...new Set([
-      fileOf(from).path,
-      ...project.filesContaining(text, filter).filter((path) => includesTests(from) || !project.isTest(path)),
-    ]),
-  ];
-}
-
-/** The syntax trees of those files, without the ones that cannot be parsed. */
-export const searchPrograms = (from: Node, text: string, filter?: TextFilter): Node[] =>
-  searchFiles(from, text, filter).flatMap((path) => openProgram(from, path) ?? []);
 
 /** The node and everything below it, in source order. */
 export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): readonly Node[] => {
@@ -97,24 +77,38 @@ export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): reado
   return nodes;
 });
 
-/** Memoizes for one plan. A recursive request for the same node returns `whileCyclic`. */
-export function memoizePerPlan<Key extends Node, Result>(
-  compute: (node: Key) => Result,
-  whileCyclic: Result,
-): (node: Key) => Result {
-  const cacheOf = once<Workspace, Map<Key, Result>>(() => new Map());
-  return (node) => {
-    const cache = cacheOf(ownerOf(node).workspace);
-    const known = cache.get(node);
-    if (known !== undefined) return known;
-    cache.set(node, whileCyclic);
-    try {
-      const result = compute(node);
-      cache.set(node, result);
-      return result;
-    } catch (error) {
-      cache.delete(node);
-      throw error;
-    }
-  };
+/** Null for a file in another language than that of `from`, or one that does not parse. */
+export function openProgram(from: Node, path: string): Program | null {
+  const home = fileOf(from);
+  if (path === home.path) return home.sourceCode.ast;
+  return isScript(path) === isScript(home.path) ? (home.project.parse(path)?.sourceCode.ast ?? null) : null;
+}
+
+/** The node's own file, and every other file in reach with this text. */
+export function searchFiles(from: Node, text: string, filter?: TextFilter, reach: Reach = PROJECT): string[] {
+  const { path: home, project } = fileOf(from);
+  const found = reach.searches ? project.filesContaining(text, filter) : [];
+  return [...new Set([home, ...found.filter((path) => reach.tests || !project.isTest(path))])];
+}
+
+/** The syntax trees of those files, without the ones that cannot be parsed. */
+export const searchPrograms = (from: Node, text: string, filter?: TextFilter, reach?: Reach): Node[] =>
+  limitSearch(searchFiles(from, text, filter, reach)).flatMap((path) => openProgram(from, path) ?? []);
+
+/** Thrown instead of an incomplete answer. */
+export class SearchTooLarge extends Error {
+  readonly at: Span | null;
+
+  constructor(at: Span | null = null) {
+    super('The search is too large');
+    this.at = at;
+  }
+}
+
+const MAX_PARSED_FILES = 400;
+
+/** Guards a list of files that are about to be parsed. @throws SearchTooLarge */
+export function limitSearch(paths: readonly string[]): readonly string[] {
+  if (paths.length > MAX_PARSED_FILES) throw new SearchTooLarge();
+  return paths;
 }

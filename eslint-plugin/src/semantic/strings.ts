@@ -6,7 +6,8 @@ import type { CallExpression, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { parametersOf, resultsOf, type Invocation } from './functions.js';
 import { writesToField } from './members.js';
-import { bindingOf, fileOf, isReassigned, sourceOf, textOf } from './sources.js';
+import { fileOf, sourceOf, textOf } from './sources.js';
+import { bindingOf, isReassigned } from './variables.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
 export type Part =

@@ -2,13 +2,13 @@
 import { calledOn, calleeName, classOf, functionOf, parentOf, unwrap } from './ast.js';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
-import { Obstacle } from '../fixes/plan/draft.js';
 import { targetOf } from './definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
 import { isLogCall } from './logging.js';
 import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
-import { bindingOf, fileOf, nodesIn, readsOf, spanOf, textOf } from './sources.js';
+import { fileOf, nodesIn, SearchTooLarge, spanOf, textOf } from './sources.js';
+import { bindingOf, readsOf } from './variables.js';
 
 export interface Flow {
   readonly node: Node;
@@ -38,7 +38,7 @@ export function traceValue(starts: readonly Node[], follows: (built: Flow) => bo
     const contexts = seen.get(flow.node) ?? new Set();
     if (contexts.has(context) || isLogged(flow.node)) continue;
     seen.set(flow.node, contexts.add(context));
-    if (pending.length > MAX_STEPS) throw new Obstacle('tooLarge', spanOf(flow.node));
+    if (pending.length > MAX_STEPS) throw new SearchTooLarge(spanOf(flow.node));
     if (isConcatenation(flow.node) && !follows(flow)) continue;
     const next = step(isConcatenation(flow.node) ? { ...flow, source: flow } : flow);
     if (next) pending.push(...next);

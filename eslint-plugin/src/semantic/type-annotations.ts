@@ -2,7 +2,8 @@
 import type { Node, SourceCode, TSESTree } from '../support/types.js';
 import { classOf, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import { originOf, resolve, variableOf } from './values.js';
+import { originOf, resolve } from './values.js';
+import { bindingOf } from './variables.js';
 
 type TypeNode = TSESTree.TypeNode;
 
@@ -17,7 +18,7 @@ export interface ImportedType {
 /** The type annotation of a variable, a parameter, a class field, or a field of a typed object. */
 export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | null {
   if (node.type === 'Identifier') {
-    const name = variableOf(sourceCode, node)?.defs[0]?.name as Node | undefined;
+    const name = bindingOf(node)?.defs[0]?.name as Node | undefined;
     return name?.type === 'Identifier' ? (name.typeAnnotation?.typeAnnotation ?? null) : null;
   }
   const name = node.type === 'MemberExpression' ? propertyName(node) : null;
@@ -25,7 +26,7 @@ export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | nul
   const object = unwrap(node.object);
   if (object.type !== 'ThisExpression') {
     const type = annotationOf(sourceCode, object);
-    return fieldType(declaredType(sourceCode, type) ?? type, name);
+    return fieldType(declaredType(type) ?? type, name);
   }
   for (const member of classOf(node)?.body.body ?? []) {
     if (member.type === 'PropertyDefinition' && propertyName(member) === name)
@@ -56,7 +57,7 @@ function isOwnShape(sourceCode: SourceCode, type: TypeNode | null): boolean {
   if (type?.type === 'TSUnionType') return type.types.some((part) => isOwnShape(sourceCode, part));
   if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return false;
   if (type.typeName.name === 'Pick') return true;
-  const declared = declaredType(sourceCode, type);
+  const declared = declaredType(type);
   if (declared?.type === 'TSTypeAliasDeclaration') return isOwnShape(sourceCode, declared.typeAnnotation);
   return declared?.type === 'TSInterfaceDeclaration' && declared.extends.length === 0;
 }
@@ -89,9 +90,9 @@ export function namedType(type: TypeNode | null): TSESTree.Identifier | null {
 }
 
 /** The alias or the interface of this file that a type names. */
-function declaredType(sourceCode: SourceCode, type: TypeNode | null): Node | null {
+function declaredType(type: TypeNode | null): Node | null {
   const name = namedType(type);
-  return name && ((variableOf(sourceCode, name)?.defs[0]?.node as Node | undefined) ?? null);
+  return name && ((bindingOf(name)?.defs[0]?.node as Node | undefined) ?? null);
 }
 
 /** The type of a field in an alias, interface, class or type literal. */

@@ -7,14 +7,16 @@ import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
 import { definitionsOf, targetOf, valuesOf } from './definitions.js';
 import { patternOf, resultsOf } from './functions.js';
-import { bindingOf, memoizePerPlan, sourceOf, writesOf } from './sources.js';
+import { sourceOf } from './sources.js';
+import { memoize } from './memoize.js';
+import { bindingOf, writesOf } from './variables.js';
 
 /** `empty` is null, undefined or false. `object` includes dates, arrays and `true`. */
 export type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';
 
 type Types = readonly ValueType[];
 
-export const typesOf: (node: Node) => Types = memoizePerPlan<Node, Types>(
+export const typesOf: (node: Node) => Types = memoize<Node, Types>(
   (node) => [...new Set(infer(node))],
   ['unknown'],
 );
@@ -142,7 +144,7 @@ function declaredTypes(type: Node | null | undefined): Types {
   return type ? typesOfAnnotation(type) : ['unknown'];
 }
 
-const typesOfAnnotation = memoizePerPlan<Node, Types>(
+const typesOfAnnotation = memoize<Node, Types>(
   (type) => {
     switch (type.type) {
       case 'TSStringKeyword':

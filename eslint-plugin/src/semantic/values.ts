@@ -1,26 +1,9 @@
 /** Resolves the value of an expression through variables written once, class fields, constants of objects. */
-import type {
-  ClassNode,
-  FunctionNode,
-  Identifier,
-  Node,
-  SourceCode,
-  TSESTree,
-  Variable,
-} from '../support/types.js';
+import type { ClassNode, FunctionNode, Node, SourceCode, TSESTree, Variable } from '../support/types.js';
 import { addTo } from '../support/groups.js';
 import { once } from '../support/once.js';
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  isClass,
-  parentOf,
-  propertyInto,
-  unwrap,
-  variableNamed,
-} from './ast.js';
+import { calledOn, calleeName, classOf, functionOf, isClass, parentOf, propertyInto, unwrap } from './ast.js';
+import { bindingOf } from './variables.js';
 import { walk } from '../support/walk.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 
@@ -37,10 +20,6 @@ export type Origin =
 type EnumMember = TSESTree.TSEnumMember;
 
 const UNKNOWN: Origin = { kind: 'unknown' };
-
-/** The variable that an identifier names. */
-export const variableOf = (sourceCode: SourceCode, identifier: Identifier): Variable | null =>
-  variableNamed(sourceCode, identifier, identifier.name);
 
 /** A placeholder that a variable holds until its real assignment. */
 const isPlaceholder = (node: Node): boolean =>
@@ -193,7 +172,7 @@ function originOfMember(sourceCode: SourceCode, node: TSESTree.MemberExpression)
     return cls ? originOfField(sourceCode, cls, name) : UNKNOWN;
   }
   if (object.type !== 'Identifier') return UNKNOWN;
-  const variable = variableOf(sourceCode, object);
+  const variable = bindingOf(object);
   const def = variable?.defs[0];
   if (!variable || !def) return UNKNOWN;
   const declared = def.node as unknown as Node;
@@ -225,7 +204,7 @@ function originOfMember(sourceCode: SourceCode, node: TSESTree.MemberExpression)
 export function originOf(sourceCode: SourceCode, expression: Node): Origin {
   const node = unwrap(expression);
   if (node.type === 'Identifier') {
-    const variable = variableOf(sourceCode, node);
+    const variable = bindingOf(node);
     return variable ? originOfVariable(variable) : UNKNOWN;
   }
   return node.type === 'MemberExpression' ? originOfMember(sourceCode, node) : UNKNOWN;
@@ -244,7 +223,7 @@ export function resolve(sourceCode: SourceCode, expression: Node, depth = 6): No
 export function calledFunction(sourceCode: SourceCode, callee: Node): FunctionNode | null {
   const node = unwrap(callee);
   if (node.type === 'Identifier') {
-    const variable = variableOf(sourceCode, node);
+    const variable = bindingOf(node);
     const def = variable?.defs[0];
     if (!variable || !def) return null;
     const declared = def.node as unknown as Node;
@@ -261,12 +240,12 @@ export function calledFunction(sourceCode: SourceCode, callee: Node): FunctionNo
     return siblingInObject(node, name);
   }
   if (object.type === 'Identifier') {
-    const variable = variableOf(sourceCode, object);
+    const variable = bindingOf(object);
     const declared = variable?.defs[0]?.node as unknown as Node | undefined;
     if (declared && isClass(declared)) return methodOf(declared, name);
     const made = resolve(sourceCode, object);
     if (made.type === 'NewExpression' && made.callee.type === 'Identifier') {
-      const cls = variableOf(sourceCode, made.callee)?.defs[0]?.node as unknown as Node | undefined;
+      const cls = bindingOf(made.callee)?.defs[0]?.node as unknown as Node | undefined;
       if (cls && isClass(cls)) return methodOf(cls, name);
     }
     return asFunction(resolve(sourceCode, node));

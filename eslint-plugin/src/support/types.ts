@@ -38,4 +38,9 @@ export type Scope = TSESLint.Scope.Scope;
 export type Variable = TSESLint.Scope.Variable;
 export type Range = readonly [number, number];
 
+export interface Span {
+  readonly path: string;
+  readonly range: Range;
+}
+
 export type { TSESTree };

@@ -1,12 +1,9 @@
 /** `lockproof.config.json`, and how it combines with a preset and with ESLint's configuration. */
 import { dirname } from 'node:path';
-import type { Preset, RuleDefinition, RuleOptions } from '../rules/define-rule.js';
-import { RULE_PREFIX } from '../rules/presets.js';
-import { buildConfigSchema } from '../rules/config-schema.js';
+import type { Preset } from './settings.js';
 import { ConfigError } from './errors.js';
 import { isObject, parseJsonc } from './json.js';
-import type { Finding } from '../project/records.js';
-import { validate } from './validate.js';
+import { validate, type Schema } from './validate.js';
 import { compilePatterns } from './walk.js';
 
 export const CONFIG_FILE = 'lockproof.config.json';
@@ -30,11 +27,11 @@ export const NO_CONFIG: ProjectConfig = {
 };
 
 /** @param text null if the file cannot be read */
-export function readConfig(path: string, text: string | null): ProjectConfig {
+export function readConfig(path: string, text: string | null, schema: Schema): ProjectConfig {
   const json = parseConfig(path, text);
   if (!isObject(json))
     throw new ConfigError(path, { en: 'the file must hold a JSON object', zh: '文件内容必须是 JSON 对象' });
-  const [violation] = validate(json, buildConfigSchema());
+  const [violation] = validate(json, schema);
   if (violation) throw new ConfigError(path, violation);
   const {
     preset = NO_CONFIG.preset,
@@ -64,33 +61,3 @@ function parseConfig(path: string, text: string | null): unknown {
     throw new ConfigError(path, { en: `invalid JSON: ${message}`, zh: `不是有效的 JSON：${message}` });
   }
 }
-
-interface RuleSetting {
-  /** Undefined if no layer names the rule. */
-  readonly severity: Finding['severity'] | 'off' | undefined;
-  readonly options: RuleOptions;
-}
-
-const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
-  0: 'off',
-  1: 'warning',
-  2: 'error',
-  off: 'off',
-  warn: 'warning',
-  error: 'error',
-};
-
-/** Later layers win. */
-export const resolveRule = ({ name }: RuleDefinition, layers: readonly RuleEntries[]): RuleSetting =>
-  layers.reduce<RuleSetting>(
-    (setting, entries) => {
-      const entry = entries[RULE_PREFIX + name] ?? entries[name];
-      if (entry === undefined) return setting;
-      const [level, options] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
-      return {
-        severity: SEVERITIES[String(level)] ?? setting.severity,
-        options: isObject(options) ? { ...setting.options, ...(options as RuleOptions) } : setting.options,
-      };
-    },
-    { severity: undefined, options: {} },
-  );

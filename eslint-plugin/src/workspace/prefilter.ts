@@ -88,3 +88,6 @@ export const namesIn = (settings: {
   clients: readonly string[];
   wrappers: readonly { name: string }[];
 }): string[] => [...settings.clients, ...settings.wrappers.map(({ name }) => name.split('.').at(-1) ?? name)];
+
+/** True if the text may declare a lock by a `lockproof: lock` comment. */
+export const hasAnnotation = (text: string): boolean => /lockproof:\s*lock/.test(text);

@@ -1,7 +1,17 @@
 /** The settings that all rules share, from `settings.lockproof` and `lockproof.config.json`. */
-import type { Partners } from '../locks/pairing.js';
 import type { Text } from '../support/text.js';
 import { readWrappers, type Wrapper } from './wrappers.js';
+
+/** Each preset includes the rules of those before it. */
+export const PRESETS = ['recommended', 'strict', 'all'] as const;
+
+export type Preset = (typeof PRESETS)[number];
+
+/** By key pattern, the other file that acquires or releases a lock. */
+export interface Partners {
+  readonly taken: Readonly<Record<string, string>>;
+  readonly released: Readonly<Record<string, string>>;
+}
 
 /** `rules/config-schema.ts` describes the settings that users write. */
 export interface LockproofSettings {

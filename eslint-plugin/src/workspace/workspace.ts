@@ -1,8 +1,7 @@
 /** What is known of a project without parsing code: files, imports, configuration and the text index. */
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import { mayContainLock, maySetAndDelete, namesIn } from './prefilter.js';
+import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from './prefilter.js';
 import { isTestFile, type LockproofSettings } from './settings.js';
-import { hasAnnotation } from '../semantic/annotations.js';
 import { Cache, Inputs } from './cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
 import { LockProviders } from './imports.js';
@@ -11,6 +10,7 @@ import { ModuleResolver } from './resolver.js';
 import { FileStore } from './store.js';
 import { TextIndex, type TextFilter } from './text-index.js';
 import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
+import type { Schema } from './validate.js';
 
 const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
 
@@ -25,6 +25,7 @@ export class Workspace {
   readonly store = new FileStore(this.inputs);
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
   readonly providers: LockProviders = new LockProviders(this);
+  private readonly configSchema: () => Schema;
   private index: TextIndex | undefined;
   private readonly indexed = new WeakMap<Listing, ReadonlySet<string>>();
   private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
@@ -33,9 +34,13 @@ export class Workspace {
   private polledAt = performance.now();
   private pollDuration = 0;
 
-  /** @param folders an editor's workspace folders */
-  constructor(root: string, folders: readonly string[] = []) {
+  /**
+   * @param configSchema of `lockproof.config.json`, which lists the rules
+   * @param folders an editor's workspace folders
+   */
+  constructor(root: string, configSchema: () => Schema, folders: readonly string[] = []) {
     this.root = root;
+    this.configSchema = configSchema;
     this.folders = folders.map((folder) => resolve(folder)).sort((a, b) => b.length - a.length);
   }
 
@@ -69,7 +74,9 @@ export class Workspace {
       const folder = dirname(path);
       if (folder === path) return NO_CONFIG;
       const file = join(folder, CONFIG_FILE);
-      return this.store.isFile(file) ? readConfig(file, this.store.readText(file)) : this.configOf(folder);
+      return this.store.isFile(file)
+        ? readConfig(file, this.store.readText(file), this.configSchema())
+        : this.configOf(folder);
     });
   }
 

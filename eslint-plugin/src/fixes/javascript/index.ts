@@ -5,7 +5,6 @@ import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import { attempt, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
-import { fileOf, openWorkspace } from '../../semantic/sources.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import { acquireBeforeTry, awaitWork, removeDelete, throwWhenBusy } from './local/control-flow.js';
 import { addExpiry, mergeExpiry } from './local/expiry.js';
@@ -20,6 +19,7 @@ import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/librari
 import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
 import { fixOwnership, swapInRuntime } from './lock/index.js';
 import { ORDERING_FIXERS } from './ordering/index.js';
+import type { OpenFile } from '../../project/open-file.js';
 
 /** Messages whose fix rewrites the whole lock. */
 const OWNERSHIP = new Set([
@@ -37,6 +37,7 @@ const OWNERSHIP = new Set([
 
 /** An engine finding with the calls that it is about. */
 interface Located {
+  readonly file: OpenFile;
   readonly act: LockCall;
   readonly other: LockCall | null;
   readonly lock: Lock;
@@ -50,10 +51,8 @@ const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
 const moveAcquire = ({ lock, act }: Located): Candidate =>
   (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
 
-const isEverReleased = (lock: Lock, { call }: LockCall): boolean =>
-  fileOf(call)
-    .recordOf(lock)
-    .uses.some(({ role }) => role === 'release');
+const isEverReleased = (file: OpenFile, lock: Lock): boolean =>
+  file.recordOf(lock).uses.some(({ role }) => role === 'release');
 
 const fixExpiry = ({ act, other }: Located): Candidate =>
   other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
@@ -65,7 +64,7 @@ const FROM_TRACE: Fixers<Located> = {
   deleteAfterLost: ({ act }) => removeDelete(act),
   droppedRenewal: ({ act }) => throwWhenLost(act.call),
   endlessRenewal: ({ act, lock }) => stopRenewal(act.call, lock.releases),
-  handWritten: ({ lock }) => swapInRuntime(lock, 'useLease'),
+  handWritten: ({ file, lock }) => swapInRuntime(file, lock, 'useLease'),
   invertedReply: askAboutBusy,
   missingExpiry: fixExpiry,
   missingMethod: ({ act, finding }) => renameMethod(act.call, finding.keyState.acquire.library ?? ''),
@@ -76,8 +75,8 @@ const FROM_TRACE: Fixers<Located> = {
   setWithoutNx: ({ act }) => addNx(act) ?? askAboutBusy(),
   swallowedLoss: ({ act }) => rethrowLoss(act.call),
   // A lock that only expires is still held by the same worker's previous call.
-  uncheckedAcquire: ({ act, lock }) =>
-    (isEverReleased(lock, act) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
+  uncheckedAcquire: ({ act, file, lock }) =>
+    (isEverReleased(file, lock) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
   uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
 };
 
@@ -107,7 +106,6 @@ const FROM_SYNTAX: Fixers<FixRequest> = {
 /** Lazily, best first. */
 export function* listCandidates(request: FixRequest): Generator<Candidate> {
   const { file, messageId, node, lock } = request;
-  openWorkspace(file);
   const located = locate(request);
   if (lock && OWNERSHIP.has(messageId)) {
     const script =
@@ -115,7 +113,7 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
         ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
         : null;
     const read = messageId.startsWith('compare') ? located?.other?.call : undefined;
-    for (const candidate of fixOwnership(lock, script?.command.call ?? node, read))
+    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node, read))
       yield keepComments(request, candidate);
   }
   yield keepComments(
@@ -124,24 +122,26 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
   );
 }
 
-/** Offered beside the fix. Call it after `listCandidates`, whose workspace it uses. */
+/** Offered beside the fix. */
 export function listAlternatives(request: FixRequest): Candidate[] {
-  const { lock, messageId } = request;
+  const { file, lock, messageId } = request;
   return lock && (OWNERSHIP.has(messageId) || messageId === 'handWritten')
     ? [
         keepComments(
           request,
-          attempt(() => swapInRuntime(lock, 'useWithLock')),
+          attempt(() => swapInRuntime(file, lock, 'useWithLock')),
         ),
       ]
     : [];
 }
 
-const locate = ({ file, messageId, node, finding }: FixRequest): Located | undefined =>
-  file
+function locate({ file, messageId, node, finding }: FixRequest): Located | undefined {
+  const found = file
     .locks()
     .findingsOf(messageId as Finding['defect'])
     .find((one) => (finding ? one.finding === finding : one.act.call === node));
+  return found && { ...found, file };
+}
 
 /** Rejects a draft that would drop a comment, other than the doc comment of a declaration that it removes. */
 function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
@@ -150,8 +150,7 @@ function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
     path = file.path,
     range: [start, end],
   } of candidate.edits) {
-    const comments =
-      (path === file.path ? file : file.project.open(path))?.facts().sourceCode.getAllComments() ?? [];
+    const comments = (path === file.path ? file : file.open(path))?.facts().sourceCode.getAllComments() ?? [];
     const dropped = comments.find(
       ({ range, value }) =>
         start <= range[0] &&

@@ -10,7 +10,8 @@ import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
-import { Obstacle, type Caveat, type Draft, type Span } from './draft.js';
+import { Obstacle, type Caveat, type Draft } from './draft.js';
+import type { Span } from '../../support/types.js';
 import { createVerifiers, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
@@ -88,7 +89,7 @@ function verifyCallers({ file, lock }: FixRequest, verifiers: Verifiers, files: 
   });
   if (addsDefect) throw new Obstacle('wholeLock');
   for (const path of lock ? listCallerFiles(file, lock) : []) {
-    const caller = files.some((change) => change.path === path) ? null : project.open(path);
+    const caller = files.some((change) => change.path === path) ? null : file.open(path);
     if (!caller || caller.locks().locks.length === 0) continue;
     const { before, after } = verifiers.forCaller(caller).countTokenDefects();
     if (after > (project.isChecked(path) ? before : 0))

@@ -1,12 +1,8 @@
 /** What emitters hand to the planner: unverified edits, or the reason why there are none. */
-import type { Range } from '../../support/types.js';
+import type { Node, Span } from '../../support/types.js';
 import type { Edit } from '../result.js';
 import type { Change, Reason, Title } from '../texts.js';
-
-export interface Span {
-  readonly path: string;
-  readonly range: Range;
-}
+import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
 
 export interface DraftEdit extends Edit {
   /** Defaults to the file of the finding. */
@@ -46,6 +42,10 @@ export class Obstacle extends Error {
   }
 }
 
+export function decline(reason: Reason, node: Node): never {
+  throw new Obstacle(reason, spanOf(node));
+}
+
 /** Null stands for a strategy that does not apply. */
 export type Candidate = Draft | Obstacle | null;
 
@@ -54,6 +54,7 @@ export function attempt<Result>(write: () => Result): Result | Obstacle {
     return write();
   } catch (error) {
     if (error instanceof Obstacle) return error;
+    if (error instanceof SearchTooLarge) return new Obstacle('tooLarge', error.at);
     throw error;
   }
 }

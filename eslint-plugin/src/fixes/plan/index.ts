@@ -1,6 +1,6 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
 import { listAlternatives, listCandidates } from '../javascript/index.js';
-import type { FixRequest } from '../request.js';
+import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Fix, Rewrite } from '../result.js';
 import { assessDraft, declineFix } from './assess.js';
 import { attempt, Obstacle, type Candidate, type Draft } from './draft.js';
@@ -40,7 +40,8 @@ function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;
   if (file.settings.fixes === 'none') return [new Obstacle('disabled')];
   if (!file.language) return listCandidates(request);
-  const candidates = (lock && finding && file.language.fix({ file, lock, finding })) ?? [];
+  const candidates =
+    (lock && finding && (file.language as FixingLanguage).fix({ file, lock, finding })) ?? [];
   // Frontends are bundled separately, with their own copy of the class.
   return candidates.map((one) => (one && 'reason' in one ? new Obstacle(one.reason, one.at) : one));
 }

@@ -1,7 +1,7 @@
 /** Text searches for code that depends on a lock's value and that no analysis follows. They serve every language. */
-import type { OpenFile } from '../../project/open-file.js';
+import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
-import type { Span } from './draft.js';
+import type { Span } from '../../support/types.js';
 
 /** False for a bare id or word, which a program may also use for other things than the key. */
 export const isDistinctive = (text: string): boolean => /\w[:_./-]|[:_./-]\w|[a-z][A-Z]/.test(text);
@@ -21,7 +21,7 @@ export const pointAt = (path: string, offset: number): Span[] =>
   offset < 0 ? [] : [{ path, range: [offset, offset + 1] }];
 
 /** @param pattern the lock's key, such as `job:lock:*` */
-export const findTextualReaders = (file: OpenFile, pattern: string): Span[] => [
+export const findTextualReaders = (file: SourceFile, pattern: string): Span[] => [
   ...findWiderScans(file, pattern),
   ...findForeignReaders(file, pattern),
 ];
@@ -43,7 +43,7 @@ const SENDS_SCAN = {
 };
 
 /** True if any code lists or counts the keys in Redis, and so would see a new one. */
-export function listsKeys({ project }: OpenFile): boolean {
+export function listsKeys({ project }: SourceFile): boolean {
   const words = 'keys Keys KEYS scan Scan SCAN scanStream scanIterator dbsize dbSize DBSIZE'.split(' ');
   return (
     words.some((word) => project.filesContaining(word, SENDS_SCAN).length > 0) ||
@@ -52,7 +52,7 @@ export function listsKeys({ project }: OpenFile): boolean {
 }
 
 /** Files that list keys by a wider glob than the key's own, such as `job:*` or `*:lock:*`, and then read values. */
-function findWiderScans({ project }: OpenFile, pattern: string): Span[] {
+function findWiderScans({ project }: SourceFile, pattern: string): Span[] {
   const words = new Set(pattern.match(/[a-z\d]+/gi));
   const paths = new Set([...words].flatMap((word) => project.filesContaining(word, MAY_SCAN)));
   return [...paths]
@@ -73,7 +73,7 @@ function findWiderScans({ project }: OpenFile, pattern: string): Span[] {
 }
 
 /** Programs in other languages, such as PHP or shell, that spell the key and send a GET. */
-function findForeignReaders({ project }: OpenFile, pattern: string): Span[] {
+function findForeignReaders({ project }: SourceFile, pattern: string): Span[] {
   const parts = distinctivePartsOf(pattern);
   if (parts.length === 0) return [];
   const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`);
@@ -85,7 +85,7 @@ function findForeignReaders({ project }: OpenFile, pattern: string): Span[] {
 }
 
 /** Tests that name the key or import the lock's module, and expect the stored value in a SET or from a GET. */
-export function findTestsOfValue({ project, path: own }: OpenFile, pattern: string, value: string): Span[] {
+export function findTestsOfValue({ project, path: own }: SourceFile, pattern: string, value: string): Span[] {
   const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
   const expectation = new RegExp(
     [

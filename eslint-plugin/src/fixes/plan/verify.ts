@@ -3,12 +3,12 @@ import { FixVerifier, type Host } from 'lockproof-engine';
 import { childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { fileOf } from '../../frontends/parse/index.js';
+import { findFile } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/ast.js';
-import type { Node, Program, Range, SourceCode } from '../../support/types.js';
+import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
-import { Obstacle, type Span } from './draft.js';
+import { Obstacle } from './draft.js';
 
 export interface Verifiers {
   /** For the reported file, then for each other changed file. */
@@ -24,7 +24,7 @@ export function createVerifiers(
 ): Verifiers {
   const files = [
     origin,
-    ...changes.flatMap(({ path }) => (path === origin.path ? [] : (origin.project.open(path) ?? []))),
+    ...changes.flatMap(({ path }) => (path === origin.path ? [] : (origin.open(path) ?? []))),
   ];
   const changeOf = (path: string | undefined): FileChange | undefined =>
     changes.find((change) => change.path === path);
@@ -34,7 +34,7 @@ export function createVerifiers(
     program: parseFixed(file, changeOf(file.path)),
   }));
   const editsAt = (node: Node): FileChange['edits'] =>
-    changeOf(fileOf(node)?.path ?? origin.path)?.edits ?? [];
+    changeOf(findFile(node)?.path ?? origin.path)?.edits ?? [];
   const isChanged = (node: Node): boolean =>
     !Number.isInteger(node.range[0]) ||
     editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
@@ -74,7 +74,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   const { sourceCode } = file.facts();
   if (!change) return sourceCode.ast;
   const program = file.parse(change.after);
-  const parsed = program && fileOf(program);
+  const parsed = program && findFile(program);
   if (!parsed) throw new Obstacle('largerEdit');
   const mapBack = mapOffsetsBack(change.before, change.edits);
   const unbound = file.language

@@ -1,8 +1,9 @@
 /** What the shared emitter for Go, Java and Python needs from each language. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { SourceLocation } from '../../frontends/files.js';
-import type { FixContext } from '../../frontends/traits.js';
-import { Obstacle, type Caveat, type Draft, type Span } from '../plan/draft.js';
+import type { FixContext } from '../request.js';
+import { Obstacle, type Caveat, type Draft } from '../plan/draft.js';
+import type { Span } from '../../support/types.js';
 import type { Edit } from '../result.js';
 import type { Reason } from '../texts.js';
 import { rangeOf } from './edits.js';

@@ -1,7 +1,7 @@
 /** The uses in a lock's record that lie outside the commands being fixed. */
 import { callAt, contains } from '../../frontends/syntax.js';
 import type { Lock } from '../../locks/index.js';
-import type { Span } from '../plan/draft.js';
+import type { Span } from '../../support/types.js';
 import type { LockUse } from '../plan/lock.js';
 import type { Source } from './dialect.js';
 import { scopeOf } from './nodes.js';

@@ -1,7 +1,7 @@
 /** Text searches for readers of a lock that its record cannot show, because they spell the key in another way. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
-import type { Span } from '../plan/draft.js';
+import type { Span } from '../../support/types.js';
 import { covers, findTextualReaders, pointAt } from '../plan/readers.js';
 import { assignedValue, findDefinitions, listVariables } from './bindings.js';
 import { spanOf, type Command, type Source } from './dialect.js';

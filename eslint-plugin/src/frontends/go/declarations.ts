@@ -1,8 +1,7 @@
 /** Lowers the top level of a Go file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { readNeighbours } from '../files.js';
-import type { SourceContext } from '../../languages/parser.js';
+import { readNeighbours, type SourceContext } from '../files.js';
 import type { Span, Tree } from '../tree.js';
 import { receiverOf, indexFile } from './file.js';
 import { lowerFunction } from './function.js';

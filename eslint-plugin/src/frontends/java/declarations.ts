@@ -1,7 +1,7 @@
 /** Lowers the top level of a Java file. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import type { SourceContext } from '../../languages/parser.js';
+import type { SourceContext } from '../files.js';
 import type { Span, Tree } from '../tree.js';
 import { lowerClass } from './classes.js';
 import { indexFile } from './file.js';

@@ -1,7 +1,6 @@
 /** Turns the text of a file in any supported language into a linked tree. */
 import { JAVASCRIPT, type Traits } from '../traits.js';
-import type { Calls, Node, Program, SourceCode } from '../../support/types.js';
-import type { Location } from '../../project/records.js';
+import type { Calls, Program, SourceCode } from '../../support/types.js';
 import type { FileStore } from '../../workspace/store.js';
 import { extractScripts, isComponent } from './components.js';
 import { LineMap } from './lines.js';
@@ -52,25 +51,5 @@ export function parseFile({ parse, traits }: Frontend, path: string, text: strin
   const program = parse(text, path);
   const lines = new LineMap(text);
   const calls = linkTree(program, lines);
-  return registerFile({ path, sourceCode: createSourceCode(text, program, lines), lines, calls, traits });
-}
-
-const filesByRoot = new WeakMap<Node, ParsedFile>();
-
-/** Lets `fileOf` find the file from any of its nodes. */
-export function registerFile(file: ParsedFile): ParsedFile {
-  filesByRoot.set(file.sourceCode.ast, file);
-  return file;
-}
-
-export function fileOf(node: Node): ParsedFile | null {
-  let root = node;
-  while (root.parent) root = root.parent;
-  return filesByRoot.get(root) ?? null;
-}
-
-/** Null for a node that the engine synthesized. */
-export function locate(node: Node): Location | null {
-  const file = fileOf(node);
-  return file?.lines.locate(file.path, node.range) ?? null;
+  return { path, sourceCode: createSourceCode(text, program, lines), lines, calls, traits };
 }

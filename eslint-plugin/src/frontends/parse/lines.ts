@@ -1,6 +1,15 @@
 /** Converts offsets to lines and columns as ESLint counts them: lines from 1, columns from 0. */
 import type { Range, TSESTree } from '../../support/types.js';
-import type { Location } from '../../project/records.js';
+
+/** Lines and columns start at 1. `range` holds UTF-16 offsets into the decoded text, without its byte order mark. */
+export interface Location {
+  readonly path: string;
+  readonly range: readonly [start: number, end: number];
+  readonly line: number;
+  readonly column: number;
+  readonly endLine: number;
+  readonly endColumn: number;
+}
 
 export const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/g;
 

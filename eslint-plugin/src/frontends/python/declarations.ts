@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { field, childrenOf } from '../syntax.js';
-import type { SourceContext } from '../../languages/parser.js';
+import type { SourceContext } from '../files.js';
 import type { Tree } from '../tree.js';
 import { indexFile } from './file.js';
 import { importsOf } from './imports.js';

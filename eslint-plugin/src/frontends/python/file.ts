@@ -1,6 +1,6 @@
 /** The symbol tables of a Python file. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { SourceContext } from '../../languages/parser.js';
+import type { SourceContext } from '../files.js';
 import type { Tree } from '../tree.js';
 import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
 import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.js';

@@ -1,11 +1,12 @@
 /** Resolves names at the places where a fix uses them. */
 import type { Node, Scope, SourceCode } from '../../../support/types.js';
-import { variableNamed } from '../../../semantic/ast.js';
 import { once } from '../../../support/once.js';
 
 /** True if no inner scope shadows the module-level name at any of the places. */
 export function isVisible(sourceCode: SourceCode, places: readonly Node[], name: string): boolean {
-  return places.every((place) => variableNamed(sourceCode, place, name)?.scope.block.type === 'Program');
+  return places.every(
+    (place) => scopesAround(sourceCode, place).find(({ set }) => set.has(name))?.block.type === 'Program',
+  );
 }
 
 /** The name, with as many underscores as make it free in the module and around the places. */

@@ -1,6 +1,6 @@
 /** Fixes for when the work and the release run. */
 import type { LockCall } from '../../../locks/index.js';
-import { variableNamed } from '../../../semantic/ast.js';
+import { variableNamed } from '../../../semantic/variables.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
@@ -68,7 +68,7 @@ export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | 
     outcomeAt(last.consequent, acquire.call) === true
   )
     return null;
-  if (source.getDeclaredVariables(first).some(({ name }) => variableNamed(source, region, name))) return null;
+  if (source.getDeclaredVariables(first).some(({ name }) => variableNamed(region, name))) return null;
   const moved = source.text
     .slice(first.range[0], last.range[1])
     .replaceAll(`\n${indentOf(first)}`, `\n${indentOf(region)}`);

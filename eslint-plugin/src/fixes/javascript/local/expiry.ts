@@ -3,7 +3,7 @@ import type { LockCall } from '../../../locks/index.js';
 import { calleeName, functionOf, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import {
   conditionsOf,
@@ -14,7 +14,8 @@ import {
   readsOfReply,
   testsOf,
 } from '../../../semantic/reply-uses.js';
-import { bindingOf, decline, isReassigned, nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';

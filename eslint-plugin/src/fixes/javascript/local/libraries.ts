@@ -6,7 +6,8 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';
 import type { Draft } from '../../plan/draft.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { bindingOf, fileOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf } from '../../../semantic/variables.js';
 import { prepend, replace, replaceRange } from '../text/edits.js';
 import { Names } from '../text/names.js';
 

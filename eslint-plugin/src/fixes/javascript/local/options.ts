@@ -4,8 +4,8 @@ import type { RedisCommand } from '../../../semantic/commands.js';
 import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
 import type { Library } from '../../../semantic/libraries.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
-import { decline, textOf } from '../../../semantic/sources.js';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { textOf } from '../../../semantic/sources.js';
 import { append, quote, replace, replaceRange } from '../text/edits.js';
 
 type Spelling = NonNullable<Mismatch['right']>;

@@ -1,8 +1,8 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
-import type { Caveat } from '../../plan/draft.js';
+import { decline, type Caveat } from '../../plan/draft.js';
 import { findTestsOfValue } from '../../plan/readers.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { decline, fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from './bypass.js';
 import type { Mock } from './mocks.js';
 import { needsToken, pairedSitesOf, type Site } from './pairing.js';

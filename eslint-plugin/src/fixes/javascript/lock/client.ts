@@ -2,15 +2,8 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { installedMajor } from '../../../workspace/packages.js';
 import { hasOwnShape } from '../../../semantic/type-annotations.js';
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  stringValue,
-  unwrap,
-  variableNamed,
-} from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf, functionOf, stringValue, unwrap } from '../../../semantic/ast.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { libraryOfPackage, STORES, type Library } from '../../../semantic/libraries.js';
@@ -20,7 +13,8 @@ import { instantiate, valuesOf, type Definition } from '../../../semantic/defini
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { bindingOf, decline, fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { decline } from '../../plan/draft.js';
 import { contains } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { Use } from './uses.js';
@@ -143,7 +137,7 @@ export function findClientText({ call, command, wrappers }: Use): string | null 
   if (passed) return operandText(passed);
   const variable = bindingOf(receiver);
   const isInScope = variable
-    ? variableNamed(sourceOf(call), call, variable.name) === variable
+    ? variableNamed(call, variable.name) === variable
     : textOf(receiver).startsWith('this.') &&
       calledOn(call)?.type === 'ThisExpression' &&
       classOf(call) === classOf(fn);

@@ -2,13 +2,13 @@
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { attempt, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { attempt, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../plan/lock.js';
 import { listsKeys } from '../../plan/readers.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, isErrorHandled } from '../../../semantic/functions.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { decline, fileOf } from '../../../semantic/sources.js';
+import { fileOf } from '../../../semantic/sources.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
@@ -24,6 +24,7 @@ import { assertValueFits, hasTextValue } from './stored-value.js';
 import { Threading } from './threading.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
+import type { Reach } from '../../../semantic/reach.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -32,11 +33,13 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   readonly all: readonly Site[];
   alwaysThrows = false;
   private readonly reported: Node;
+  private readonly reach: Reach;
   private readonly isUnique: boolean;
 
   /** @param isUnique whether the stored value already differs between acquisitions */
-  constructor({ uses, readers, gaps }: KeyUses, reported: Node, isUnique: boolean) {
-    this.all = pairUses(uses);
+  constructor({ uses, readers, gaps }: KeyUses, reported: Node, reach: Reach, isUnique: boolean) {
+    this.all = pairUses(uses, reach);
+    this.reach = reach;
     this.sites = selectSites(this.all, reported);
     this.reported = reported;
     this.isUnique =
@@ -65,15 +68,17 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     if (!sites.some(isAcquire)) return null;
     const isLocal = sites.every(({ partners }) => partners.length > 0);
     if (carrier === 'local')
-      return isLocal ? (this.tryLease() ?? new Threading(sites, isUnique).carry('argument')) : null;
+      return isLocal
+        ? (this.tryLease() ?? new Threading(sites, this.reach, isUnique).carry('argument'))
+        : null;
     if (carrier === 'field') return carryInField(sites) ?? carryInHandle(sites);
     if (isLocal) return null;
-    const returned = attempt(() => new Threading(sites, isUnique).carry('result'));
+    const returned = attempt(() => new Threading(sites, this.reach, isUnique).carry('result'));
     const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.
     if (first?.caveats.length === 0 || sites.some(({ use }) => use.value && isRecord(use.value)))
       return first;
-    const passed = attempt(() => new Threading(sites, isUnique).carry('argument'));
+    const passed = attempt(() => new Threading(sites, this.reach, isUnique).carry('argument'));
     if (first && (passed instanceof Obstacle || passed.caveats.length > 0)) return first;
     if (passed instanceof Obstacle) throw passed;
     return passed;

@@ -1,12 +1,6 @@
 /** Carriers that need no new variable or parameter: a value that already reaches the release, and a field of a per-acquisition object. */
-import {
-  calledOn,
-  classOf,
-  functionOf,
-  functionsAround,
-  unwrap,
-  variableNamed,
-} from '../../../semantic/ast.js';
+import { calledOn, classOf, functionOf, functionsAround, unwrap } from '../../../semantic/ast.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { originOf } from '../../../semantic/values.js';
 import type { ClassNode, Node } from '../../../support/types.js';
@@ -17,15 +11,7 @@ import { callersOf } from '../../../semantic/references.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
 import { traceValue } from '../../../semantic/trace.js';
 import { acceptsString, hasType, mayHaveType } from '../../../semantic/types.js';
-import {
-  bindingOf,
-  isReassigned,
-  isTypeScript,
-  nodesIn,
-  sourceOf,
-  spanOf,
-  textOf,
-} from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { insertAfter, insertBefore, lines, replace } from '../text/edits.js';
 import { isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { isSharedByIterations, isSharedState, sharesValue } from './shared-state.js';
@@ -83,7 +69,7 @@ function findTokenInScope(
 ): TokenRef | null {
   const source = sourceOf(call);
   const own = stored && bindingOf(unwrap(stored));
-  if (own && variableNamed(source, call, own.name) === own && (origin ?? asParameter(stored)))
+  if (own && variableNamed(call, own.name) === own && (origin ?? asParameter(stored)))
     return existingRef(stored, call);
   const made = new Set(
     origin
@@ -96,7 +82,7 @@ function findTokenInScope(
     valuesOf(node).length > 0 && valuesOf(node).every((one) => one.node && made.has(one.node));
   const parameters = functionsAround(call)
     .flatMap((fn) => source.getDeclaredVariables(fn))
-    .filter((variable) => variableNamed(source, call, variable.name) === variable);
+    .filter((variable) => variableNamed(call, variable.name) === variable);
   for (const name of parameters.flatMap(({ identifiers }) => identifiers)) {
     if (holdsToken(name)) return existingRef(name, call);
     // Only callers outside the project can show that a namesake gets the stored value.

@@ -13,7 +13,7 @@ import {
   holderOf,
   type Test,
 } from '../../../semantic/reply-uses.js';
-import { isReassigned, readsOf } from '../../../semantic/sources.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import type { Use } from './uses.js';

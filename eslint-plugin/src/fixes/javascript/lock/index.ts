@@ -3,53 +3,65 @@ import type { Lock } from '../../../locks/index.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { attempt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { attempt, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { planLock, rewriteLock } from '../../plan/lock.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
-import { decline, fileOf, isReassigned, openWorkspace } from '../../../semantic/sources.js';
+import { isReassigned } from '../../../semantic/variables.js';
 import { identifyClient } from './client.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
 import { makeAtomic } from './make-atomic.js';
 import { existingRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
+import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
+import type { OpenFile } from '../../../project/open-file.js';
 
-const hasValueFinding = (lock: Lock, reported: Node): boolean =>
-  fileOf(reported)
+const hasValueFinding = (file: OpenFile, lock: Lock): boolean =>
+  file
     .locks()
     .findingsOf('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
     .some((one) => one.lock === lock);
 
-function createEmitter(lock: Lock, reported: Node): JavaScriptEmitter {
+function createEmitter(file: OpenFile, lock: Lock, reported: Node, reach: Reach): JavaScriptEmitter {
   return new JavaScriptEmitter(
-    findUses(lock, reported),
+    findUses(file, lock, reported),
     reported,
-    !hasValueFinding(lock, reported) && (!lock.acquire || (lock.token.isOwn && !lock.token.followsFromKey)),
+    reach,
+    !hasValueFinding(file, lock) && (!lock.acquire || (lock.token.isOwn && !lock.token.followsFromKey)),
   );
 }
 
 /** @param read the GET of a client-side check, which can be made atomic whatever the lock stores */
-export function* fixOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
+export function* fixOwnership(
+  file: OpenFile,
+  lock: Lock,
+  reported: Node,
+  read?: CallExpression,
+): Generator<Candidate> {
   let breaksTests = false;
-  for (const candidate of planOwnership(lock, reported, read)) {
+  for (const candidate of planOwnership(file, lock, reported, PROJECT, read)) {
     breaksTests ||=
       !(candidate instanceof Obstacle) &&
       !!candidate?.caveats?.some(({ change }) => change === 'testsSignature');
     yield candidate;
   }
-  if (!breaksTests) return;
-  openWorkspace(fileOf(reported), true);
-  yield* planOwnership(lock, reported);
+  if (breaksTests) yield* planOwnership(file, lock, reported, WITH_TESTS);
 }
 
-function* planOwnership(lock: Lock, reported: Node, read?: CallExpression): Generator<Candidate> {
-  const emitter = attempt(() => createEmitter(lock, reported));
+function* planOwnership(
+  file: OpenFile,
+  lock: Lock,
+  reported: Node,
+  reach: Reach,
+  read?: CallExpression,
+): Generator<Candidate> {
+  const emitter = attempt(() => createEmitter(file, lock, reported, reach));
   if (emitter instanceof Obstacle) {
     yield emitter;
     return;
   }
   // Comparing a value that every holder stores keeps the race, and no finding would remain to say so.
-  const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(lock, reported);
+  const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(file, lock);
   const plans = [
     () => planLock(emitter),
     () => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
@@ -97,9 +109,9 @@ function referToValueRead({ command, call, wrappers }: Use, read: CallExpression
 }
 
 /** Replaces a lock by the runtime's own: a lease, or `withLock`. */
-export function swapInRuntime(lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
-  if (form === 'useWithLock' && lock.acquire && !mayImportRuntime(fileOf(lock.acquire.call))) return null;
-  const emitter = lock.acquire && createEmitter(lock, lock.acquire.call);
+export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
+  if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
+  const emitter = lock.acquire && createEmitter(file, lock, lock.acquire.call, PROJECT);
   const section = emitter && findSection(emitter.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;

@@ -4,14 +4,8 @@ import { stringValue } from '../../../semantic/ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import type { Part } from '../../../semantic/strings.js';
-import {
-  bindingOf,
-  nodesIn,
-  projectOf,
-  searchFiles,
-  searchPrograms,
-  textOf,
-} from '../../../semantic/sources.js';
+import { nodesIn, projectOf, searchFiles, searchPrograms, textOf } from '../../../semantic/sources.js';
+import { bindingOf } from '../../../semantic/variables.js';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>

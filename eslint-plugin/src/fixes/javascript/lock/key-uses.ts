@@ -2,21 +2,12 @@
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { once } from '../../../support/once.js';
 import { escapeRegExp } from '../../../support/regexp.js';
-import type { Node } from '../../../support/types.js';
-import type { Span } from '../../plan/draft.js';
+import type { Node, Span } from '../../../support/types.js';
 import { covers, findTextualReaders, isDistinctive } from '../../plan/readers.js';
 import { evaluateString, keyPatternOf, type Part } from '../../../semantic/strings.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
-import {
-  bindingOf,
-  fileOf,
-  nodesIn,
-  openProgram,
-  projectOf,
-  readsOf,
-  searchFiles,
-  spanOf,
-} from '../../../semantic/sources.js';
+import { fileOf, nodesIn, openProgram, projectOf, searchFiles, spanOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './key-aliases.js';
 import { listSpellings } from './key-spellings.js';
 

@@ -5,7 +5,8 @@ import type { Node, TSESTree } from '../../../support/types.js';
 
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { bindingOf, readsOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import { isPure } from '../text/dead-code.js';
 import {

@@ -1,13 +1,7 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { once } from '../../../support/once.js';
-import {
-  calledOn,
-  calleeName,
-  classOf,
-  functionOf,
-  functionsAround,
-  variableNamed,
-} from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf, functionOf, functionsAround } from '../../../semantic/ast.js';
+import { variableNamed } from '../../../semantic/variables.js';
 import { alwaysExits, ancestorsOf, contains, functionName } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -45,7 +39,7 @@ function findLogger(at: Node): string {
   const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
   const isInScope = (logger: Node): boolean =>
     logger.type === 'Identifier'
-      ? variableNamed(source, at, logger.name) === variableNamed(source, logger, logger.name)
+      ? variableNamed(at, logger.name) === variableNamed(logger, logger.name)
       : classOf(logger) === classOf(at) && method?.type === 'MethodDefinition' && !method.static;
   const call = listWarnCalls(source.ast).find(
     (one) => isInScope(calledOn(one) ?? one) && takesPlainMessage(one),

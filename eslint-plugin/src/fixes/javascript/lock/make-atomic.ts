@@ -2,10 +2,10 @@
 import { functionOf } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { decline, spanOf, textOf } from '../../../semantic/sources.js';
+import { spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
   insertAfter,

@@ -1,15 +1,16 @@
 /** Pairs each release and renewal with the acquires of its own request, climbing through helper functions to their callers. */
 import { calledOn, classOf, functionOf, functionsAround } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import type { Span } from '../../plan/draft.js';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
 import { readsOfReply, outcomeAt } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings.js';
-import { bindingOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf } from '../../../semantic/variables.js';
 import type { Use } from './uses.js';
+import type { Reach } from '../../../semantic/reach.js';
 
 /** A use, or a call that leads to it. */
 export interface Site {
@@ -40,7 +41,7 @@ export const pairedSitesOf = (site: Site): Site[] =>
   site.partners.length > 0 ? [site] : (site.helper?.callers.flatMap(pairedSitesOf) ?? []);
 
 /** Returns one site per use. */
-export function pairUses(uses: readonly Use[]): Site[] {
+export function pairUses(uses: readonly Use[], reach: Reach): Site[] {
   const roots = uses
     .filter((use) => use.role === 'acquire' || needsToken(use))
     .map((use): Site => ({ use, call: use.call, inner: null, partners: [], helper: null }));
@@ -58,11 +59,13 @@ export function pairUses(uses: readonly Use[]): Site[] {
       sites.every((site) => isAcquire(site) || !isOpen(site) || pairedSitesOf(site).length > 0)
     )
       return roots;
-    sites.push(...sites.filter((site) => isOpen(site) && !site.helper).flatMap((site) => climb(site, sites)));
+    sites.push(
+      ...sites.filter((site) => isOpen(site) && !site.helper).flatMap((site) => climb(site, sites, reach)),
+    );
   }
 }
 
-function climb(site: Site, all: readonly Site[]): readonly Site[] {
+function climb(site: Site, all: readonly Site[], reach: Reach): readonly Site[] {
   const fn = isAcquire(site)
     ? activationOf(site.call)
     : functionsAround(site.call).find(
@@ -76,7 +79,7 @@ function climb(site: Site, all: readonly Site[]): readonly Site[] {
     all.some((other) => isAcquire(other) && activationOf(other.call) === fn && hasSameKey(other, site))
   )
     return [];
-  const { calls, escape } = callersOf(fn);
+  const { calls, escape } = callersOf(fn, reach);
   const callers = calls
     .filter((call) => call.type === 'CallExpression')
     .map((call): Site => ({ use: site.use, call, inner: site, partners: [], helper: null }));

@@ -1,11 +1,12 @@
 /** Rewrites the code around an acquire whose result changes from a yes or no to a token or lease. */
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { activationOf } from '../../../semantic/functions.js';
 import { holderOf, isCondition, widenTest, type Test } from '../../../semantic/reply-uses.js';
-import { decline, isTypeScript, readsOf, sourceOf } from '../../../semantic/sources.js';
+import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import {
   append,

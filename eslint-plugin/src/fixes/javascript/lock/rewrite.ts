@@ -3,19 +3,12 @@ import { functionOf, parentOf } from '../../../semantic/ast.js';
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { holderOf, isCondition, isDropped, widenTest } from '../../../semantic/reply-uses.js';
-import {
-  decline,
-  isReassigned,
-  isTypeScript,
-  nodesIn,
-  readsOf,
-  sourceOf,
-  textOf,
-} from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import {
   append,
   block,

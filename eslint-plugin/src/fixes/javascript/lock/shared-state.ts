@@ -5,7 +5,7 @@ import type { Node } from '../../../support/types.js';
 import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
 import { writesToField } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { bindingOf, isReassigned } from '../../../semantic/sources.js';
+import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */

@@ -5,7 +5,7 @@ import { classOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import { isPublished } from '../../manifest.js';
-import { Obstacle } from '../../plan/draft.js';
+import { decline, Obstacle } from '../../plan/draft.js';
 import { listContracts, listInterfaces, signaturesOf } from '../../../semantic/contracts.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf } from '../../../semantic/functions.js';
@@ -18,32 +18,35 @@ import {
   referencesTo,
 } from '../../../semantic/references.js';
 import {
-  bindingOf,
-  decline,
   fileOf,
-  includesTests,
   nodesIn,
   openProgram,
   projectOf,
-  readsOf,
   searchFiles,
   searchPrograms,
   sourceOf,
   spanOf,
   textOf,
 } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { statementOf } from '../text/edits.js';
 import { tokenPosition } from './signatures.js';
 import type { TokenPlan } from './token.js';
+import type { Reach } from '../../../semantic/reach.js';
 
 /** What follows a helper's name in a test that depends on its signature. */
 const CALLED = /\(/;
 const MOCKED = /['")\s]*\.(?:toHaveBeen\w+With|mockResolvedValue\w*\((?:true|false))/;
 
 /** Declines unless every caller is known, and records those that cannot be changed along. */
-export function openSignature(plan: TokenPlan, fn: FunctionNode, changed: 'parameters' | 'result'): void {
-  const { escape, isExported, calls } = findCallers(fn, true);
-  const missed = calls.find((call) => !callersOf(fn).calls.includes(call));
+export function openSignature(
+  plan: TokenPlan,
+  fn: FunctionNode,
+  reach: Reach,
+  changed: 'parameters' | 'result',
+): void {
+  const { escape, isExported, calls } = findCallers(fn, reach, true);
+  const missed = calls.find((call) => !callersOf(fn, reach).calls.includes(call));
   if (missed) decline('callersToken', missed);
   if (escape) throw new Obstacle('callersToken', escape);
   if (
@@ -64,7 +67,7 @@ export function openSignature(plan: TokenPlan, fn: FunctionNode, changed: 'param
   if (fake) plan.caveats.push({ change: 'testsSignature', at: spanOf(fake) });
   const project = projectOf(fn);
   const name = functionName(fn) ?? '';
-  const called = includesTests(fn) ? '' : `|${CALLED.source}`;
+  const called = reach.tests ? '' : `|${CALLED.source}`;
   const usage = new RegExp(`\\b${escapeRegExp(name)}(?:${MOCKED.source}${called})`);
   for (const path of project
     .filesContaining(name)

@@ -1,12 +1,13 @@
 /** Changes the signature of lock helpers: a token parameter, or the token as the result. */
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { signaturesOf, type Signature } from '../../../semantic/contracts.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
-import { decline, isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../text/edits.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
 
 type Declaration = FunctionNode | Signature;
 
@@ -16,7 +17,7 @@ export function tokenPosition(fn: FunctionNode): number {
   const optional = parameters.findIndex(isOptional);
   return Math.min(
     optional < 0 ? parameters.length : optional,
-    ...callersOf(fn).calls.map((call) => call.arguments.length),
+    ...callersOf(fn, WITH_TESTS).calls.map((call) => call.arguments.length),
   );
 }
 

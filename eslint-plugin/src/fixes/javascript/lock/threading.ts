@@ -1,23 +1,14 @@
 /** Carries a new token from each acquire to its releases: in a local variable, or through the results and parameters of helpers. */
-import { functionOf, unwrap, variableNamed } from '../../../semantic/ast.js';
+import { functionOf, unwrap } from '../../../semantic/ast.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/variables.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import { Obstacle } from '../../plan/draft.js';
+import { decline, Obstacle } from '../../plan/draft.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, isErrorHandled, resultsOf } from '../../../semantic/functions.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../../../semantic/reply-uses.js';
 import { acceptsString } from '../../../semantic/types.js';
-import {
-  bindingOf,
-  decline,
-  isReassigned,
-  isTypeScript,
-  nodesIn,
-  readsOf,
-  sourceOf,
-  spanOf,
-  textOf,
-} from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { contains } from 'lockproof-engine/syntax';
 import { append, firstCommonStatement, insertBefore, prepend, replace } from '../text/edits.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
@@ -25,6 +16,7 @@ import { bindResult } from './result-binding.js';
 import { openSignature } from './signature-users.js';
 import { addArgument, addParameter, declareTokenResult } from './signatures.js';
 import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
+import type { Reach } from '../../../semantic/reach.js';
 
 /** `result`: the acquire helper makes the token and returns it. `argument`: the request makes it and passes it to both helpers. */
 export type Direction = 'argument' | 'result';
@@ -38,10 +30,12 @@ export class Threading {
   private readonly parameters = new Map<FunctionNode, TokenRef>();
   private readonly returning = new Set<FunctionNode>();
   private readonly roots: readonly Site[];
+  private readonly reach: Reach;
   private readonly isUnique: boolean;
 
   /** @param isUnique whether the stored value already differs between acquisitions */
-  constructor(roots: readonly Site[], isUnique: boolean) {
+  constructor(roots: readonly Site[], reach: Reach, isUnique: boolean) {
+    this.reach = reach;
     this.roots = roots;
     this.isUnique = isUnique;
   }
@@ -154,7 +148,7 @@ export class Threading {
     const results = resultsOf(fn);
     const successes = results.filter((result) => !isEmptyValue(result));
     if (successes.length === 0) decline('largerEdit', call);
-    openSignature(this.plan, fn, 'result');
+    openSignature(this.plan, fn, this.reach, 'result');
     this.plan.edits.push(
       ...declareTokenResult(fn),
       ...results.filter(isEmptyValue).map((result) => replace(result, 'null')),
@@ -236,7 +230,7 @@ export class Threading {
         ? added
         : decline('severalKeys', site.call);
     this.parameters.set(fn, ref);
-    openSignature(this.plan, fn, 'parameters');
+    openSignature(this.plan, fn, this.reach, 'parameters');
     this.plan.edits.push(...addParameter(fn, ref.text, ref.isNullable), ...edits);
     return ref;
   }
@@ -288,7 +282,7 @@ function isLocalConstant(value: Node, places: readonly Node[]): boolean {
     variable.scope.variableScope.block === activationOf(value) &&
     places.every(
       (place) =>
-        variableNamed(sourceOf(place), place, variable.name) === variable &&
+        variableNamed(place, variable.name) === variable &&
         (variable.identifiers[0]?.range[0] ?? 0) < place.range[0],
     )
   );

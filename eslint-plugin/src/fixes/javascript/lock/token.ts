@@ -1,13 +1,13 @@
 /** The state of one attempt to give a lock a token. */
 import { calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { resolve } from '../../../semantic/values.js';
-import type { Node } from '../../../support/types.js';
-import type { Caveat, DraftEdit, Span } from '../../plan/draft.js';
+import type { Node, Span } from '../../../support/types.js';
+import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { decline, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';

@@ -6,8 +6,7 @@ import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { NOT_REDIS } from '../../../semantic/libraries.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import type { Span } from '../../plan/draft.js';
+import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf } from '../../../semantic/functions.js';
@@ -21,6 +20,7 @@ import { describeCommand, refineRole } from './roles.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import { traceWiderKeys } from './wider-readers.js';
 import { placeOf } from '../../../semantic/place.js';
+import type { OpenFile } from '../../../project/open-file.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -44,7 +44,7 @@ export interface KeyUses {
   readonly gaps: readonly Span[];
 }
 
-export function findUses(lock: Lock, reported: Node): KeyUses {
+export function findUses(file: OpenFile, lock: Lock, reported: Node): KeyUses {
   const acts = [...(lock.acquire ? [lock.acquire] : []), ...lock.releases, ...lock.renewals];
   const keys = acts.flatMap(({ keyNode, call }) =>
     keyNode && !(isWrapper(functionOf(call), keyNode) && call !== lock.acquire?.call) ? keyNode : [],
@@ -64,7 +64,7 @@ export function findUses(lock: Lock, reported: Node): KeyUses {
   }
   const sorted = [...uses.values()].sort((a, b) => a.path.localeCompare(b.path) || a.range[0] - b.range[0]);
   // The record adds what execution saw and data flow did not, such as a reader in another language.
-  const record = fileOf(reported).recordOf(lock);
+  const record = file.recordOf(lock);
   const isExplained = ({ path, range }: Span): boolean =>
     sorted.some((use) =>
       [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),

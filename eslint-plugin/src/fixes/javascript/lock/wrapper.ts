@@ -2,9 +2,9 @@
 import { calledOn, functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
-import { decline, fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
 import { append, formatCall, insertAfter, lines, replace } from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';

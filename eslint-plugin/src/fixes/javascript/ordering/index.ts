@@ -20,8 +20,8 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
   staleRead: () => new Obstacle('yourData'),
   throwsLocked: releaseInFinally,
   unawaitedWork: (request) => (canAwait(request) ? awaitWork(request.node) : null),
-  waitExceedsTtl: ({ lock }) =>
-    (lock && swapInRuntime(lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
+  waitExceedsTtl: ({ file, lock }) =>
+    (lock && swapInRuntime(file, lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
   wrongUnit: correctUnit,
 };
 

@@ -5,15 +5,9 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import {
-  bindingOf,
-  fileOf,
-  isReassigned,
-  memoizePerPlan,
-  nodesIn,
-  readsOf,
-  sourceOf,
-} from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { memoize } from '../../../semantic/memoize.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import { startWithComments } from '../import/header.js';
 import { removeStatement, replaceRange, statementsIn } from './edits.js';
 
@@ -25,7 +19,7 @@ export const isPure = (expression: Node): boolean =>
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
 
-const isPureCall: (call: CallExpression) => boolean = memoizePerPlan<CallExpression, boolean>((call) => {
+const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
   const fn = targetOf(call.callee);
   if (fn)
     return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');

@@ -1,10 +1,11 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { once } from '../../../support/once.js';
-import { stringValue, variableNamed } from '../../../semantic/ast.js';
+import { stringValue } from '../../../semantic/ast.js';
+import { variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { decline, fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
@@ -43,7 +44,7 @@ export class Names {
     const used = namesUsedIn(scope);
     const isFree = (name: string): boolean =>
       !used.has(name) &&
-      !variableNamed(sourceOf(scope), scope, name) &&
+      !variableNamed(scope, name) &&
       !this.locals.some(
         (local) => local.name === name && (contains(scope, local.scope) || contains(local.scope, scope)),
       );
@@ -69,7 +70,7 @@ export class Names {
     if (known) return `${known}()`;
     const usesGlobal =
       /\bcrypto\.randomUUID\(|\bruntime\s*[:=]\s*['"]edge/.test(source.text) || targetsEdge(fileOf(at).path);
-    if (usesGlobal && !variableNamed(source, at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
+    if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
     if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
       return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
     return `${this.import(at, 'randomUUID', /['"]crypto['"]/.test(source.text) ? 'crypto' : 'node:crypto')}()`;
@@ -78,7 +79,7 @@ export class Names {
   /** A module constant with this Lua script. One that an earlier fix declared is used again. */
   script(at: Node, wanted: string, script: readonly string[]): string {
     const program = ancestorsOf(at).at(-1) ?? at;
-    const declared: Node | undefined = variableNamed(sourceOf(at), at, wanted)?.defs[0]?.node;
+    const declared: Node | undefined = variableNamed(at, wanted)?.defs[0]?.node;
     const compact = (text: string): string => text.replaceAll(/\s/g, '');
     if (
       declared?.type === 'VariableDeclarator' &&

@@ -4,7 +4,7 @@ import { isNeverCancelled, usesRequestContext } from '../../../frontends/go/cont
 import { resolveValue } from '../../../frontends/go/definitions.js';
 import type { GoFile } from '../../../frontends/go/file.js';
 import { argumentsOf, CALLS, closest, contains, field } from '../../../frontends/syntax.js';
-import type { Span } from '../../plan/draft.js';
+import type { Span } from '../../../support/types.js';
 import { pointAt } from '../../plan/readers.js';
 import { findDefinitions } from '../bindings.js';
 import { spanOf, type Source } from '../dialect.js';

@@ -1,0 +1,36 @@
+/** Connects a parsed file to its project, which is all that the semantic layer needs. */
+import type { ParsedFile } from '../frontends/parse/index.js';
+import { readFile } from '../semantic/file.js';
+import { registerFile, type SourceFile, type Sources } from '../semantic/sources.js';
+import { lazy } from '../support/once.js';
+import type { ProjectModel } from './model.js';
+
+export function createSourceFile(model: ProjectModel, parsed: ParsedFile): SourceFile {
+  const settings = model.settingsFor(parsed.path);
+  return registerFile({
+    ...parsed,
+    settings,
+    project: createSources(model, parsed.path),
+    facts: lazy(() => readFile(parsed.sourceCode, parsed.calls, settings)),
+  });
+}
+
+function createSources(model: ProjectModel, from: string): Sources {
+  const { workspace } = model;
+  return {
+    parse(path) {
+      const parsed = model.parse(path);
+      return parsed instanceof Error ? null : parsed;
+    },
+    files: workspace.store,
+    textOf: workspace.store.readText,
+    resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
+    filesContaining: (text, filter) => workspace.search(from, [text], filter),
+    listForeignSources: () => workspace.list(from).foreignSources,
+    isIndexComplete: () => workspace.list(from).isComplete,
+    isTest: (path) => workspace.isTest(path),
+    isChecked: (path) => model.isApplicationCode(path) && model.mayContainLock(path),
+    inputs: workspace.inputs,
+    generation: () => model.generation(),
+  };
+}

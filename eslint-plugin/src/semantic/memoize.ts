@@ -1,0 +1,57 @@
+/** Caches the answers of recursive queries on nodes until a file changes. */
+import { once } from '../support/once.js';
+import type { Node } from '../support/types.js';
+import { projectOf } from './sources.js';
+import type { Reach } from './reach.js';
+
+interface Entry<Result> {
+  result: Result;
+  isPending: boolean;
+  /** The inputs that the answer rests on. Whoever reuses it depends on them too. */
+  readonly reads: Set<string>;
+}
+
+/** The queries in progress. Answers that a cycle has left incomplete are forgotten when the outermost query ends. */
+const progressOf = once((): { depth: number; forget: (() => void)[] | null } => ({ depth: 0, forget: null }));
+
+/** @param whileCyclic the answer to a query that its own computation repeats */
+export function memoize<Key extends Node, Result>(
+  compute: (node: Key) => Result,
+  whileCyclic: Result,
+): (node: Key) => Result {
+  const cacheOf = once(() => new WeakMap<Key, Entry<Result>>());
+  return (node) => {
+    const { inputs, generation } = projectOf(node);
+    const [cache, progress] = [cacheOf(generation()), progressOf(generation())];
+    const known = cache.get(node);
+    if (known) {
+      if (known.isPending) progress.forget ??= [];
+      inputs.markAllRead(known.reads);
+      return known.result;
+    }
+    const entry = { result: whileCyclic, isPending: true, reads: new Set<string>() };
+    cache.set(node, entry);
+    progress.depth++;
+    try {
+      entry.result = inputs.track(entry.reads, () => compute(node));
+      entry.isPending = false;
+      return entry.result;
+    } finally {
+      if (entry.isPending) cache.delete(node);
+      if (--progress.depth > 0) progress.forget?.push(() => cache.delete(node));
+      else {
+        for (const forget of progress.forget ?? []) forget();
+        progress.forget = null;
+      }
+    }
+  };
+}
+
+/** The same for a query whose answer depends on its reach. */
+export function memoizeByReach<Key extends Node, Result>(
+  compute: (node: Key, reach: Reach) => Result,
+  whileCyclic: Result,
+): (node: Key, reach: Reach) => Result {
+  const queryOf = once((reach: Reach) => memoize((node: Key) => compute(node, reach), whileCyclic));
+  return (node, reach) => queryOf(reach)(node);
+}

@@ -1,0 +1,23 @@
+/** How far a query may look beyond its own file. Each step outwards parses more files, so callers ask for the least that will do. */
+export interface Reach {
+  /** Whether an import of this file is followed. Otherwise it stands for a package. */
+  readonly opens: (path: string) => boolean;
+  /** Whether the project is searched for references and implementations. */
+  readonly searches: boolean;
+  /** Whether such a search includes tests. */
+  readonly tests: boolean;
+  /** The reach for the arguments that callers pass to a parameter. Null leaves parameters unknown. */
+  readonly callers: Reach | null;
+}
+
+export const FILE: Reach = { opens: () => false, searches: false, tests: false, callers: null };
+
+export const IMPORTS: Reach = { ...FILE, opens: () => true };
+
+const searching = (callers: Reach | null): Reach => ({ ...IMPORTS, searches: true, callers });
+
+/** Each level of callers searches the project again, so two are followed. */
+export const PROJECT = searching(searching(searching(null)));
+
+/** For fixes that change a function together with the tests that call it. */
+export const WITH_TESTS: Reach = { ...PROJECT, tests: true };

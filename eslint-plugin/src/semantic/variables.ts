@@ -1,0 +1,31 @@
+/** Variables, with their reads and writes. */
+import { once } from '../support/once.js';
+import type { Node, Scope, Variable } from '../support/types.js';
+import { findFile } from './sources.js';
+
+/** Resolves a name to its variable in the scope of a node. The types that a frontend adds are in no scope. */
+export function variableNamed(place: Node, name: string): Variable | null {
+  for (
+    let scope: Scope | null = findFile(place)?.sourceCode.getScope(place) ?? null;
+    scope;
+    scope = scope.upper
+  ) {
+    const variable = scope.set.get(name);
+    if (variable) return variable;
+  }
+  return null;
+}
+
+/** The variable that a node names. */
+export const bindingOf = (node: Node): Variable | null =>
+  node.type === 'Identifier' ? variableNamed(node, node.name) : null;
+
+const listReads = once((variable: Variable) =>
+  variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier),
+);
+
+export const readsOf = (variable: Variable): Node[] => [...listReads(variable)];
+
+export const writesOf = once((variable: Variable) => variable.references.filter((each) => each.isWrite()));
+
+export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
