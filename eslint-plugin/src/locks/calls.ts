@@ -6,20 +6,18 @@ import {
   keyNamesOf,
   localSite,
   type Command,
-  type Host,
   type KeyNames,
 } from 'lockproof-engine';
 import { isClientName } from 'lockproof-engine/vocabulary';
 import { once } from '../support/once.js';
-import { clientOfType, libraryBehind, moduleOf, onlyLibrary } from '../semantic/client-modules.js';
-import { importedType, isTyped } from '../semantic/type-annotations.js';
 import { calledOn, objectProperty, unwrap } from '../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import type { Client } from '../semantic/clients.js';
+import { libraryOf } from '../semantic/clients.js';
 import type { RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
-import type { Library } from '../semantic/libraries.js';
+import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../support/types.js';
+import { importsReach } from '../semantic/sources.js';
 
 /** One call that acts on a lock. */
 export interface LockCall extends KeyNames {
@@ -34,9 +32,6 @@ export interface LockCall extends KeyNames {
   readonly compares: boolean;
   /** True if a function that it calls sends the command. */
   readonly isSentElsewhere: boolean;
-  /** The module that its client is imported from, if a trace shows it. */
-  readonly client: string | null;
-  readonly library: Client;
 }
 
 type MutableCall = { -readonly [Member in keyof LockCall]: LockCall[Member] };
@@ -50,14 +45,11 @@ const isTtl = (argument: Node): boolean =>
 
 export class CallDescriber {
   private readonly file: FileFacts;
-  private readonly host: Host;
   private readonly commandsAt: (call: Node) => readonly Command[];
-  private readonly libraries = new Map<string, Library | null>();
 
   /** @param commandsAt the traced commands that have a call on their stack */
-  constructor(file: FileFacts, host: Host, commandsAt: (call: Node) => readonly Command[]) {
+  constructor(file: FileFacts, commandsAt: (call: Node) => readonly Command[]) {
     this.file = file;
-    this.host = host;
     this.commandsAt = commandsAt;
   }
 
@@ -68,8 +60,6 @@ export class CallDescriber {
     const keyNode = isCall ? this.findKeyNode(site, command) : null;
     // `mutex.unlock()` has no key argument, so the lock is named after its object.
     const named = keyNode ?? (isCall ? calledOn(site) : null) ?? site;
-    const findLibrary = (module: string | null): Client =>
-      this.findClientLibrary(command?.receiver ?? null, module);
     return {
       call: site as CallExpression,
       command,
@@ -77,14 +67,9 @@ export class CallDescriber {
       key: this.file.sourceCode.getText(unwrap(named)).replaceAll(/\s+/g, ' '),
       compares: false,
       isSentElsewhere: false,
-      client: null,
       pattern: null,
       names: [],
       words: '',
-      // It may parse other files, and only fixes need it.
-      get library() {
-        return findLibrary(this.client);
-      },
     };
   });
 
@@ -94,20 +79,15 @@ export class CallDescriber {
     if (call.names.length === 0) Object.assign(call, keyNamesOf(command));
     call.compares ||= comparesToken(command);
     call.isSentElsewhere = command.site !== site;
-    call.client ??= command.client;
     return call;
   }
 
-  /** The library of the client that sends a command, also if another file creates the client. */
-  readonly libraryAt = (call: Node): Library | null => {
-    const traced = this.commandsAt(call).find(({ site, client }) => site === call && client !== null);
+  /** The library of the client that sends a command: by its definitions, or else by the client that a trace passes in. */
+  readonly libraryAt = (call: Node): ClientLibrary | null => {
     const receiver = this.file.commandOf.get(call)?.receiver;
-    const module = traced?.client ?? (receiver ? moduleOf(this.file.sourceCode, receiver) : null);
-    return this.libraryOfModule(module, call.type === 'CallExpression' ? propertyName(call.callee) : null);
+    const traced = this.commandsAt(call).find(({ site, client }) => site === call && client !== null);
+    return (receiver && libraryOf(receiver, importsReach(call))) ?? libraryOfPackage(traced?.client ?? '');
   };
-
-  readonly libraryOf = (expression: Node): Library | null =>
-    this.libraryOfModule(moduleOf(this.file.sourceCode, expression));
 
   private findKeyNode(call: CallExpression, written: RedisCommand | null): Node | null {
     const sent = this.commandsAt(call);
@@ -130,22 +110,5 @@ export class CallDescriber {
     return (
       (argument?.type === 'ObjectExpression' ? objectProperty(argument, 'key')?.value : null) ?? argument
     );
-  }
-
-  private findClientLibrary(receiver: Node | null, tracedModule: string | null): Client {
-    const { sourceCode } = this.file;
-    const type = receiver && importedType(sourceCode, receiver);
-    const typed = type && clientOfType(this.host, type);
-    if (typed !== null) return typed;
-    const module = tracedModule ?? (receiver && moduleOf(sourceCode, receiver));
-    if (module !== null) return this.libraryOfModule(module);
-    return receiver && !isTyped(sourceCode, receiver) ? onlyLibrary(sourceCode.ast) : null;
-  }
-
-  private libraryOfModule(module: string | null, method: string | null = null): Library | null {
-    if (module === null) return null;
-    const id = `${module} ${method ?? ''}`;
-    if (!this.libraries.has(id)) this.libraries.set(id, libraryBehind(this.host, module, method));
-    return this.libraries.get(id) ?? null;
   }
 }

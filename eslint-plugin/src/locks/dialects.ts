@@ -1,21 +1,23 @@
 /** Options that a client silently ignores or refuses, since they are spelled for another library. */
 import type { Text } from '../support/text.js';
-import { moduleOf } from '../semantic/client-modules.js';
-import type { NewExpression, Node, SourceCode, Variable } from '../support/types.js';
+import type { NewExpression, Node, Variable } from '../support/types.js';
 import { installedMajor } from '../workspace/packages.js';
 import { annotationOf } from '../semantic/type-annotations.js';
 import { calleeName, unwrap } from '../semantic/ast.js';
 import { isFunction } from 'lockproof-engine/syntax';
-import { clientOf } from '../semantic/clients.js';
+import { libraryOf } from '../semantic/clients.js';
 import type { RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
-import type { Library } from '../semantic/libraries.js';
-import { originOf, resolve } from '../semantic/values.js';
+import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
+import { importOf, resolve } from '../semantic/values.js';
 import type { Locks } from './index.js';
+import { asParameter } from '../semantic/functions.js';
+import { LIBRARY_BY_SPELLING } from '../semantic/options.js';
+import { FILE } from '../semantic/reach.js';
+import { importsReach } from '../semantic/sources.js';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
 export function forgottenKeys(
-  sourceCode: SourceCode,
   filename: string,
   command: RedisCommand,
 ): { library: string; first: Node } | null {
@@ -24,7 +26,7 @@ export function forgottenKeys(
   if (command.op !== 'del' || !receiver || callback || !first || !second) return null;
   if (call.arguments.some((a) => a.type === 'SpreadElement' || a.type === 'ArrayExpression' || isFunction(a)))
     return null;
-  if (clientOf(sourceCode, receiver) !== 'node-redis') return null;
+  if (libraryOf(receiver, FILE) !== 'node-redis') return null;
   const major = nodeRedisMajor(filename);
   return major !== null && major >= 4 ? { library: `node-redis ${String(major)}`, first } : null;
 }
@@ -47,7 +49,6 @@ const PLAIN_SET = {
 
 /** Null when the library or its version is not known, or when the spelling fits. */
 export function mismatchOf(
-  sourceCode: SourceCode,
   filename: string,
   command: RedisCommand,
   locks: Pick<Locks, 'libraryAt'>,
@@ -61,9 +62,8 @@ export function mismatchOf(
     callee.type === 'MemberExpression' && callee.property.type === 'Identifier' ? callee.property.name : '';
   if (!/^set$/i.test(method)) return null;
   switch (
-    clientOf(sourceCode, receiver) ??
     locks.libraryAt(call) ??
-    (spelling === 'positional' ? onlyInstalledLibrary(sourceCode, filename, receiver) : null)
+    (spelling === 'positional' ? onlyInstalledLibrary(filename, receiver) : null)
   ) {
     case 'node-redis':
       return nodeRedisMismatch(filename, spelling);
@@ -101,7 +101,7 @@ export function mismatchOf(
 
 /** How each library receives the keys and the arguments of a script. */
 export const SCRIPT_CALLS: Readonly<
-  Partial<Record<Library, (keys: readonly string[], args: readonly string[]) => string>>
+  Partial<Record<ClientLibrary, (keys: readonly string[], args: readonly string[]) => string>>
 > = {
   ioredis: (keys, args) => [keys.length, ...keys, ...args].join(', '),
   'node-redis': (keys, args) => `{ keys: [${keys.join(', ')}], arguments: [${args.join(', ')}] }`,
@@ -109,14 +109,14 @@ export const SCRIPT_CALLS: Readonly<
 };
 
 /** The library that each type of second argument of `eval` indicates. */
-const SHAPES: Readonly<Record<string, Library>> = {
+const SHAPES: Readonly<Record<string, ClientLibrary>> = {
   Literal: 'ioredis',
   ObjectExpression: 'node-redis',
   ArrayExpression: 'upstash',
 };
 
 /** The library whose form an `eval` or `evalSha` call has. */
-function scriptDialectOf({ op, call, queued }: RedisCommand): Library | null {
+function scriptDialectOf({ op, call, queued }: RedisCommand): ClientLibrary | null {
   const [, second] = call.arguments;
   if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
   // `eval(script, 0)` has no keys in any form.
@@ -126,29 +126,21 @@ function scriptDialectOf({ op, call, queued }: RedisCommand): Library | null {
 
 /** The client's library, if a script call passes its keys in another library's form. */
 export function foreignScriptCall(
-  sourceCode: SourceCode,
   filename: string,
   command: RedisCommand,
   locks: Pick<Locks, 'libraryAt'>,
-): Library | null {
+): ClientLibrary | null {
   const written = scriptDialectOf(command);
   if (!written || !command.receiver) return null;
-  const library = clientOf(sourceCode, command.receiver) ?? locks.libraryAt(command.call);
+  const library = locks.libraryAt(command.call);
   if (!library || !SCRIPT_CALLS[library]) return null;
   if (library === 'node-redis' && (nodeRedisMajor(filename) ?? 0) < 4) return null;
   return written === library ? null : library;
 }
 
-const SET_DIALECTS: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
-  condition: 'node-redis',
-  lower: 'upstash',
-  positional: 'ioredis',
-  upper: 'node-redis',
-};
-
-const dialectOf = (command: RedisCommand): Library | null =>
+const dialectOf = (command: RedisCommand): ClientLibrary | null =>
   calleeName(command.call) === 'set'
-    ? (SET_DIALECTS[command.options.spelling] ?? null)
+    ? (LIBRARY_BY_SPELLING[command.options.spelling] ?? null)
     : scriptDialectOf(command);
 
 /**
@@ -156,15 +148,13 @@ const dialectOf = (command: RedisCommand): Library | null =>
  * Only for an untyped parameter: any other client may be an adapter with forms of its own.
  */
 export function findMixedDialects(
-  { sourceCode, commands }: FileFacts,
+  { commands }: FileFacts,
   acquire: RedisCommand,
   script: RedisCommand,
-): { setLibrary: Library; scriptLibrary: Library } | null {
+): { setLibrary: ClientLibrary; scriptLibrary: ClientLibrary } | null {
   const [setLibrary, scriptLibrary] = [dialectOf(acquire), scriptDialectOf(script)];
   if (!setLibrary || !scriptLibrary || setLibrary === scriptLibrary) return null;
-  const [client, other] = [acquire, script].map(
-    ({ receiver }) => receiver && untypedParameter(sourceCode, receiver),
-  );
+  const [client, other] = [acquire, script].map(({ receiver }) => receiver && untypedParameter(receiver));
   // Code that has one command in two forms chooses between them at run time.
   const adapts = [acquire, script].some(
     ({ op }) => new Set(commands.flatMap((each) => (each.op === op ? (dialectOf(each) ?? []) : []))).size > 1,
@@ -172,11 +162,13 @@ export function findMixedDialects(
   return client && client === other && !adapts ? { setLibrary, scriptLibrary } : null;
 }
 
-function untypedParameter(sourceCode: SourceCode, receiver: Node): Variable | null {
-  const client = resolve(sourceCode, receiver);
-  const origin = originOf(sourceCode, client);
-  const type = annotationOf(sourceCode, client)?.type ?? 'TSAnyKeyword';
-  return origin.kind === 'parameter' && !origin.fallback && type === 'TSAnyKeyword' ? origin.variable : null;
+function untypedParameter(receiver: Node): Variable | null {
+  const client = resolve(receiver);
+  const variable = asParameter(client)?.variable;
+  const type = annotationOf(client)?.type ?? 'TSAnyKeyword';
+  return variable?.identifiers[0]?.parent.type !== 'AssignmentPattern' && type === 'TSAnyKeyword'
+    ? (variable ?? null)
+    : null;
 }
 
 /**
@@ -184,31 +176,29 @@ function untypedParameter(sourceCode: SourceCode, receiver: Node): Variable | nu
  * Null for other clients, and where that is not sure.
  */
 export function clientWithoutScripts(
-  sourceCode: SourceCode,
   filename: string,
   made: NewExpression,
-  locks: Pick<Locks, 'libraryOf'>,
 ): { library: string; client: Node } | null {
   const major = nodeRedisMajor(filename);
   const [clients] = made.arguments;
   if (major === null || major < 4 || clients?.type !== 'ArrayExpression') return null;
-  if (moduleOf(sourceCode, made.callee) !== 'redlock' || sourceCode.text.includes('legacyMode')) return null;
+  if (importOf(made.callee)?.module !== 'redlock') return null;
   const client = clients.elements.find(
-    (each) => each && (clientOf(sourceCode, each) ?? locks.libraryOf(each)) === 'node-redis',
+    (each) => each && libraryOf(each, importsReach(each)) === 'node-redis',
   );
   return client ? { library: `node-redis ${String(major)}`, client } : null;
 }
 
 /** Where a project has one client library, a client that is passed without a type comes from it. */
-function onlyInstalledLibrary(sourceCode: SourceCode, filename: string, receiver: Node): Library | null {
-  const client = resolve(sourceCode, receiver);
+function onlyInstalledLibrary(filename: string, receiver: Node): ClientLibrary | null {
+  const client = resolve(receiver);
   if (client.type !== 'Identifier' || !/redis/i.test(client.name)) return null;
-  const isPlain = untypedParameter(sourceCode, client) !== null && !annotationOf(sourceCode, client);
-  const isOnly = OTHER_CLIENTS.every((name) => installedMajor(filename, name) === null);
+  const isPlain = untypedParameter(client) !== null && !annotationOf(client);
+  const isOnly = (['ioredis', 'upstash', 'glide'] as const)
+    .flatMap(packagesOf)
+    .every((name) => installedMajor(filename, name) === null);
   return isPlain && isOnly && nodeRedisMajor(filename) !== null ? 'node-redis' : null;
 }
-
-const OTHER_CLIENTS = ['ioredis', 'iovalkey', '@upstash/redis', '@valkey/valkey-glide'];
 
 function nodeRedisMismatch(filename: string, spelling: string): Mismatch | null {
   const major = nodeRedisMajor(filename);

@@ -67,7 +67,7 @@ interface LocatedFinding<D extends Defect = Defect> {
   readonly finding: Finding;
 }
 
-export interface Locks extends Pick<CallDescriber, 'libraryAt' | 'libraryOf'> {
+export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly verdict: AnalysisResult;
   /** Confirmed and likely locks. */
   readonly locks: readonly Lock[];
@@ -92,7 +92,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   const commands = listCommands(analysis);
   const byCall = new Map<Node, Command[]>();
   for (const { command } of commands) for (const call of command.callStack) addTo(byCall, call, command);
-  const calls = new CallDescriber(file, host, (call) => byCall.get(call) ?? []);
+  const calls = new CallDescriber(file, (call) => byCall.get(call) ?? []);
   const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
   const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
   const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): Lock =>
@@ -137,7 +137,6 @@ export function findLocks(file: FileFacts, host: Host): Locks {
         (defects as readonly Defect[]).includes(each.defect),
       ),
     libraryAt: calls.libraryAt,
-    libraryOf: calls.libraryOf,
     at: (node) => locks.find((lock) => isPartOf(lock, node)) ?? null,
   };
 }

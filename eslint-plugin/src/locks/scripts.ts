@@ -57,9 +57,7 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
   return scripts.flatMap((command) => {
     const { script, call, keys } = command;
     const place = placeOf(call);
-    const texts = keys.flatMap((key) =>
-      [key, resolve(sourceCode, key)].map((node) => sourceCode.getText(node)),
-    );
+    const texts = keys.flatMap((key) => [key, resolve(key)].map((node) => sourceCode.getText(node)));
     const words = `${texts.join(' ')} ${place.words}`;
     const lock = locks.at(call);
     const effects = findUnguardedLockEffects(script.text, {

@@ -63,8 +63,8 @@ function listReferences(model: ProjectModel, file: OpenFile, imports: readonly s
   const locks = model.mayContainLock(file.path) ? file.locks() : null;
   for (const [pattern, commands] of groupBy(locks?.commands ?? [], patternOfKey))
     if (pattern !== null) references.set(pattern, describeUses(file, commands));
-  const { sourceCode, calls, commandOf } = file.facts();
-  const evaluate = createKeyEvaluator(sourceCode, importedKeysOf(model, imports));
+  const { calls, commandOf } = file.facts();
+  const evaluate = createKeyEvaluator(importedKeysOf(model, imports));
   for (const call of calls) {
     if (locks?.isTraced(call) || isHarmlessCall(call)) continue;
     const command = commandOf.get(call);

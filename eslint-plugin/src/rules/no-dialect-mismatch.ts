@@ -88,8 +88,7 @@ export default defineRule<
     }
     for (const lock of locks.locks) {
       const acquire = lock.acquire?.command;
-      if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(sourceCode, filename, acquire, locks))
-        continue;
+      if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(filename, acquire, locks)) continue;
       for (const { call, command } of [...lock.releases, ...lock.renewals]) {
         const mixed = command && findMixedDialects(file, acquire, command);
         if (mixed)
@@ -102,7 +101,7 @@ export default defineRule<
       }
     }
     for (const made of file.made) {
-      const foreign = clientWithoutScripts(sourceCode, filename, made, locks);
+      const foreign = clientWithoutScripts(filename, made);
       if (!foreign) continue;
       report({
         node: made,
@@ -111,12 +110,12 @@ export default defineRule<
       });
     }
     for (const command of file.commands) {
-      const forgotten = forgottenKeys(sourceCode, filename, command);
+      const forgotten = forgottenKeys(filename, command);
       if (forgotten) {
         const data = { library: forgotten.library, first: quote(sourceCode.getText(forgotten.first)) };
         report({ node: command.call, messageId: 'onlyFirstKey', data });
       }
-      const library = foreignScriptCall(sourceCode, filename, command, locks);
+      const library = foreignScriptCall(filename, command, locks);
       if (library) {
         report({
           node: command.call,
@@ -124,7 +123,7 @@ export default defineRule<
           data: { library, right: quote(SCRIPT_CALLS[library]?.(['key'], ['…']) ?? '') },
         });
       }
-      const mismatch = mismatchOf(sourceCode, filename, command, locks);
+      const mismatch = mismatchOf(filename, command, locks);
       if (!mismatch) continue;
       report({
         node: command.call,

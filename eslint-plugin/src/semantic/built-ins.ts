@@ -1,10 +1,9 @@
 /** The functions of the platform and of id packages that have no side effect, with the types of their results. */
 import { calledOn, calleeName, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import { originOf } from './values.js';
+import { importOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { targetOf } from './definitions.js';
-import { sourceOf } from './sources.js';
 import { bindingOf } from './variables.js';
 
 type Result = 'bytes' | 'number' | 'string';
@@ -39,10 +38,8 @@ export function qualifiedNameOf(expression: Node): string | null {
     return stringValue(node.arguments[0])?.replace(/^node:/, '') ?? null;
   if (node.type !== 'Identifier') return null;
   if (!bindingOf(node)?.defs.length) return node.name;
-  const origin = originOf(sourceOf(node), node);
-  if (origin.kind !== 'import') return null;
-  const module = origin.source.replace(/^node:/, '');
-  return origin.name === 'default' || origin.name === '*' ? module : `${module}.${origin.name}`;
+  const imported = importOf(node);
+  return imported && [imported.module.replace(/^node:/, ''), imported.member].filter(Boolean).join('.');
 }
 
 /** Null for any other call. A method counts unless the project defines it. */

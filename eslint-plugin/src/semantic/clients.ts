@@ -1,173 +1,91 @@
-/** Identifies Redis clients. The result is a library, `false` for no client, or `null` if it is unknown. */
-import type { Node, SourceCode, TSESTree } from '../support/types.js';
-import { annotationOf } from './type-annotations.js';
-import { calleeName, isClass, unwrap } from './ast.js';
+/** Identifies the Redis client behind an expression. */
+import {
+  libraryOfPackage,
+  NOT_REDIS,
+  NOT_REDIS_NAMES,
+  STORES,
+  type ClientLibrary,
+} from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
+import type { Node } from '../support/types.js';
+import { calledOn, calleeName, objectProperty, unwrap } from './ast.js';
 import { declaredLibrary } from './declared.js';
-import { libraryOfPackage, NOT_REDIS, NOT_REDIS_NAMES, type Library } from './libraries.js';
-import { calledFunction, originOf, returnedExpression } from './values.js';
-import { bindingOf } from './variables.js';
+import { instantiate, valuesOf, type Definition } from './definitions.js';
+import { isInvocation } from './functions.js';
+import { FILE, type Reach } from './reach.js';
+import { annotationOf, namedType } from './type-annotations.js';
+import { resolve } from './values.js';
 
-export type Client = Library | false | null;
+/**
+ * `lookAlike` never reaches Redis, like a Map. `adapter` may, but not with a library's own methods: the project's class, a cache,
+ * or a choice between several. Null if it is unknown.
+ */
+export type Client = ClientLibrary | 'adapter' | 'lookAlike' | null;
 
-/** Methods of a client that return a client. */
-const SAME_CLIENT = new Set([
-  'duplicate',
-  'connect',
-  'withTypeMapping',
-  'withCommandOptions',
-  'on',
-  'legacy',
-  'getClient',
-]);
-const MAX_DEPTH = 6;
-
-/** The client library behind a receiver: by syntax, else by the types where the parser has them. */
-export function clientOf(sourceCode: SourceCode, receiver: Node): Client {
-  const seen = clientBySyntax(sourceCode, receiver, MAX_DEPTH);
-  return seen ?? declaredLibrary(sourceCode, receiver);
+/** By the expression's definitions, else by the type checker where the parser has one. */
+export function clientOf(receiver: Node, reach: Reach): Client {
+  if (isLookAlike(receiver)) return 'lookAlike';
+  const clients = valuesOf(receiver, reach).flatMap((definition) => clientsOf(definition, reach));
+  const [only, another] = new Set(clients);
+  return another ? 'adapter' : (only ?? declaredLibrary(receiver));
 }
 
-function clientBySyntax(sourceCode: SourceCode, receiver: Node, depth: number): Client {
-  if (depth === 0) return null;
-  const node = unwrap(receiver);
-  switch (node.type) {
-    case 'Identifier':
-      if (NOT_REDIS_NAMES.has(node.name)) return false;
-      return clientOfName(sourceCode, node, depth);
-    case 'MemberExpression':
-      return clientOfName(sourceCode, node, depth);
-    case 'NewExpression':
-      return clientOfClass(sourceCode, node.callee);
-    case 'CallExpression':
-      return clientOfCall(sourceCode, node, depth);
-    case 'LogicalExpression':
-      return (
-        clientBySyntax(sourceCode, node.right, depth - 1) ?? clientBySyntax(sourceCode, node.left, depth - 1)
-      );
-    case 'AssignmentExpression':
-      return clientBySyntax(sourceCode, node.right, depth - 1);
+/** Null for anything but a library's client. */
+export function libraryOf(receiver: Node, reach: Reach): ClientLibrary | null {
+  const client = clientOf(receiver, reach);
+  return client === 'adapter' || client === 'lookAlike' ? null : client;
+}
+
+function isLookAlike(receiver: Node): boolean {
+  const names = [unwrap(receiver), resolve(receiver)];
+  return (
+    names.some(
+      (name) =>
+        (name.type === 'Identifier' && NOT_REDIS_NAMES.has(name.name)) ||
+        NOT_REDIS.has(namedType(annotationOf(name))?.name ?? ''),
+    ) || isCollection(receiver, FILE)
+  );
+}
+
+/** True if the expression is always a Map, an in-memory cache or the like. */
+export function isCollection(expression: Node, reach: Reach): boolean {
+  const definitions = valuesOf(expression, reach);
+  return definitions.length > 0 && definitions.every(createsCollection);
+}
+
+const createsCollection = ({ node }: Definition): boolean =>
+  node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? '');
+
+/** Empty if the definition says nothing. */
+function clientsOf(definition: Definition, reach: Reach): NonNullable<Client>[] {
+  switch (definition.kind) {
+    case 'package': {
+      if (STORES.has(definition.name) || isInLegacyMode(definition.node)) return ['adapter'];
+      const library = libraryOfPackage(definition.name);
+      return library ? [library] : [];
+    }
+    case 'instance': {
+      const { superClass } = definition.node;
+      return superClass
+        ? instantiate(valuesOf(superClass, reach), reach).flatMap((base) => clientsOf(base, reach))
+        : ['adapter'];
+    }
+    case 'shape': {
+      const { parent } = definition.node;
+      return parent.type === 'TSInterfaceDeclaration' && parent.extends.length > 0 ? [] : ['adapter'];
+    }
+    case 'unknown':
+      return [];
     default:
-      return null;
+      return ['adapter'];
   }
 }
 
-function clientOfName(
-  sourceCode: SourceCode,
-  node: TSESTree.Identifier | TSESTree.MemberExpression,
-  depth: number,
-): Client {
-  const annotated = clientOfAnnotation(sourceCode, annotationOf(sourceCode, node));
-  if (annotated !== null) return annotated;
-  const origin = originOf(sourceCode, node);
-  if (origin.kind === 'import') return importedClient(origin.source, origin.name);
-  if (origin.kind === 'parameter')
-    return origin.fallback ? clientBySyntax(sourceCode, origin.fallback, depth - 1) : null;
-  if (origin.kind !== 'value' || origin.node === node) return null;
-  return clientBySyntax(sourceCode, origin.node, depth - 1);
-}
-
-/** Ready clients that a package exports. */
-const importedClient = (source: string, name: string): Client =>
-  (source === '@vercel/kv' && name === 'kv') || (source === 'bun' && name === 'redis')
-    ? libraryOfPackage(source)
-    : null;
-
-function clientOfClass(sourceCode: SourceCode, callee: Node): Client {
-  const node = unwrap(callee);
-  if (node.type === 'Identifier') {
-    const origin = originOf(sourceCode, node);
-    if (origin.kind === 'import') {
-      const library = libraryOfPackage(origin.source);
-      if (library) return library;
-    }
-    const declared = bindingOf(node)?.defs[0]?.node as unknown as Node | undefined;
-    if (declared && isClass(declared) && declared.superClass)
-      return clientOfClass(sourceCode, declared.superClass);
-    return NOT_REDIS.has(node.name) ? false : null;
-  }
-  if (node.type === 'MemberExpression') {
-    const name = propertyName(node);
-    if (name && NOT_REDIS.has(name)) return false;
-    return clientOfClass(sourceCode, node.object);
-  }
-  return null;
-}
-
-function clientOfCall(sourceCode: SourceCode, call: TSESTree.CallExpression, depth: number): Client {
-  const callee = unwrap(call.callee);
-  const name = calleeName(call);
-  if (callee.type === 'Identifier') {
-    const origin = originOf(sourceCode, callee);
-    if (origin.kind === 'import') return libraryOfPackage(origin.source);
-    const fn = calledFunction(sourceCode, callee);
-    const returned = fn && returnedExpression(sourceCode, fn);
-    return returned ? clientBySyntax(sourceCode, returned, depth - 1) : null;
-  }
-  if (callee.type !== 'MemberExpression' || !name) return null;
-  if (SAME_CLIENT.has(name)) {
-    const same = clientBySyntax(sourceCode, callee.object, depth - 1);
-    if (same !== null) return same;
-  }
-  const object = unwrap(callee.object);
-  if (object.type === 'Identifier') {
-    const origin = originOf(sourceCode, object);
-    if (origin.kind === 'import') {
-      const library = libraryOfPackage(origin.source);
-      if (library && /^(?:create|from)/.test(name)) return library;
-    }
-  }
-  const fn = calledFunction(sourceCode, callee);
-  const returned = fn && returnedExpression(sourceCode, fn);
-  return returned ? clientBySyntax(sourceCode, returned, depth - 1) : null;
-}
-
-function clientOfAnnotation(sourceCode: SourceCode, type: TSESTree.TypeNode | null): Client {
-  if (!type) return null;
-  switch (type.type as string) {
-    case 'TSUnionType':
-    case 'TSIntersectionType': {
-      for (const part of (type as TSESTree.TSUnionType).types) {
-        const client = clientOfAnnotation(sourceCode, part);
-        if (client !== null) return client;
-      }
-      return null;
-    }
-    case 'TSTypeReference':
-      return clientOfTypeName(sourceCode, type as TSESTree.TSTypeReference);
-    default:
-      return null;
-  }
-}
-
-function clientOfTypeName(sourceCode: SourceCode, type: TSESTree.TSTypeReference): Client {
-  let name: Node = type.typeName;
-  while ((name.type as string) === 'TSQualifiedName')
-    name = (name as unknown as TSESTree.TSQualifiedName).left;
-  if (name.type !== 'Identifier') return null;
-  if (NOT_REDIS.has(name.name)) return false;
-  const argument = type.typeArguments?.params[0];
-  if (
-    argument &&
-    ['ReturnType', 'Awaited', 'Promise', 'Readonly', 'NonNullable', 'Partial'].includes(name.name)
-  ) {
-    if ((argument.type as string) === 'TSTypeQuery')
-      return clientOfQuery(sourceCode, argument as TSESTree.TSTypeQuery);
-    return clientOfAnnotation(sourceCode, argument);
-  }
-  const origin = originOf(sourceCode, name);
-  if (origin.kind === 'import') return libraryOfPackage(origin.source);
-  const alias = bindingOf(name)?.defs[0]?.node as unknown as Node | undefined;
-  return (alias?.type as string) === 'TSTypeAliasDeclaration'
-    ? clientOfAnnotation(sourceCode, (alias as TSESTree.TSTypeAliasDeclaration).typeAnnotation)
-    : null;
-}
-
-function clientOfQuery(sourceCode: SourceCode, query: TSESTree.TSTypeQuery): Client {
-  const name = query.exprName as Node;
-  if (name.type !== 'Identifier') return null;
-  const origin = originOf(sourceCode, name);
-  return origin.kind === 'import'
-    ? libraryOfPackage(origin.source)
-    : clientBySyntax(sourceCode, name, MAX_DEPTH - 2);
+/** `createClient({ legacyMode: true })` and `client.legacy()` of node-redis take callbacks and positional options. */
+function isInLegacyMode(made: Node | null): boolean {
+  if (!made || !isInvocation(made)) return false;
+  const options = made.arguments[0] && resolve(made.arguments[0]);
+  const mode = options?.type === 'ObjectExpression' ? objectProperty(options, 'legacyMode')?.value : null;
+  if (mode) return mode.type !== 'Literal' || mode.value !== false;
+  return made.type === 'CallExpression' && (calleeName(made) === 'legacy' || isInLegacyMode(calledOn(made)));
 }

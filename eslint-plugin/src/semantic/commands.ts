@@ -1,6 +1,6 @@
 /** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
-import type { CallExpression, FunctionNode, Node, SourceCode, TSESTree } from '../support/types.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { calleeName, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
@@ -9,6 +9,8 @@ import { customScript, scriptOf, type ScriptSource, type ScriptTable } from './s
 import type { RuntimeOp } from './runtime-calls.js';
 import { resolve } from './values.js';
 import { wrapperNamed, type Wrapper } from '../workspace/wrappers.js';
+import { FILE } from './reach.js';
+import { textOf } from './sources.js';
 
 type Op =
   | 'set'
@@ -93,7 +95,6 @@ export interface CommandSettings {
 
 /** Returns a function that decodes the command of a call in this file. */
 export function commandReader(
-  sourceCode: SourceCode,
   calls: readonly CallExpression[],
   scripts: ScriptTable,
   settings: CommandSettings,
@@ -101,16 +102,15 @@ export function commandReader(
   // Where no command is taken off its client, plain calls need not be followed to what they call.
   const taken = calls.some((call) => isCommand(takenMethod(call)?.method ?? '', scripts));
   return (call) => {
-    const helper = readWrapperCall(sourceCode, call, settings.wrappers);
+    const helper = readWrapperCall(call, settings.wrappers);
     if (helper) return helper;
-    const called = calledMethod(call) ?? (taken ? calledByName(sourceCode, call) : null);
+    const called = calledMethod(call) ?? (taken ? calledByName(call) : null);
     if (!called || !isCommand(called.method, scripts)) return null;
-    return readCommand(sourceCode, call, called, scripts, settings.clients);
+    return readCommand(call, called, scripts, settings.clients);
   };
 }
 
 function readCommand(
-  sourceCode: SourceCode,
   call: CallExpression,
   called: Method,
   scripts: ScriptTable,
@@ -125,13 +125,13 @@ function readCommand(
   // `expire({ … })` is not the Redis command.
   if (!op || (rest[0] && unwrap(rest[0]).type === 'ObjectExpression')) return null;
   // The most expensive test comes last: few calls get here.
-  if (called.receiver && isNoClient(sourceCode, called.receiver, clients)) return null;
+  if (called.receiver && isNoClient(called.receiver, clients)) return null;
   const base = {
     call,
     op,
     receiver: called.receiver,
     callback,
-    queued: isQueued(sourceCode, called.receiver),
+    queued: isQueued(called.receiver),
     value: null,
     options: NO_OPTIONS,
     script: null,
@@ -141,9 +141,9 @@ function readCommand(
     case 'set':
     case 'setnx':
     case 'setex':
-      return readWrite(sourceCode, { ...base, op }, rest);
+      return readWrite({ ...base, op }, rest);
     case 'script':
-      return custom ? customCall(base, rest, custom) : readScriptCall(sourceCode, base, rest, scripts);
+      return custom ? customCall(base, rest, custom) : readScriptCall(base, rest, scripts);
     case 'delex':
       return rest[0] ? { ...base, keys: [rest[0]], args: rest.slice(1) } : null;
     case 'expire':
@@ -155,18 +155,14 @@ function readCommand(
 }
 
 /** True if the receiver is known not to be a client, and the settings do not name it as one. */
-const isNoClient = (sourceCode: SourceCode, receiver: Node, clients: readonly string[]): boolean =>
-  clientOf(sourceCode, receiver) === false && !clients.includes(sourceCode.getText(unwrap(receiver)));
+const isNoClient = (receiver: Node, clients: readonly string[]): boolean =>
+  clientOf(receiver, FILE) === 'lookAlike' && !clients.includes(textOf(unwrap(receiver)));
 
 const HELPER_OPS = { acquire: 'acquireHelper', release: 'releaseHelper', renew: 'renewHelper' } as const;
 
-function readWrapperCall(
-  sourceCode: SourceCode,
-  call: CallExpression,
-  wrappers: readonly Wrapper[],
-): RedisCommand | null {
+function readWrapperCall(call: CallExpression, wrappers: readonly Wrapper[]): RedisCommand | null {
   if (wrappers.length === 0) return null;
-  const wrapper = wrapperNamed(wrappers, sourceCode.getText(unwrap(call.callee)).replaceAll('?.', '.'));
+  const wrapper = wrapperNamed(wrappers, textOf(unwrap(call.callee)).replaceAll('?.', '.'));
   const key = wrapper && call.arguments[wrapper.key];
   if (!wrapper || !key) return null;
   const token = call.arguments[wrapper.token] ?? null;
@@ -186,14 +182,14 @@ function readWrapperCall(
 
 type Base = Omit<RedisCommand, 'keys'>;
 
-function readWrite(sourceCode: SourceCode, base: Base, args: Node[]): RedisCommand | null {
+function readWrite(base: Base, args: Node[]): RedisCommand | null {
   const first = args[0] && unwrap(args[0]);
   // set([key, value, 'NX', 'EX', 10])
   const list = args.length === 1 && first?.type === 'ArrayExpression' ? present(first.elements) : args;
   const [key, second, third] = list;
   if (!key || !second) return null;
   if (base.op === 'setex') return third ? { ...base, keys: [key], value: third } : null;
-  const options = base.op === 'set' ? readSetOptions(sourceCode, list.slice(2)) : { ...NO_OPTIONS, nx: true };
+  const options = base.op === 'set' ? readSetOptions(list.slice(2)) : { ...NO_OPTIONS, nx: true };
   return { ...base, keys: [key], value: second, options };
 }
 
@@ -208,17 +204,12 @@ function customCall(
   return { ...base, keys: list.slice(0, count), args: list.slice(count), script: custom.script };
 }
 
-function readScriptCall(
-  sourceCode: SourceCode,
-  base: Base,
-  args: Node[],
-  scripts: ScriptTable,
-): RedisCommand | null {
+function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCommand | null {
   const list = args.length === 1 && args[0]?.type === 'ArrayExpression' ? present(args[0].elements) : args;
   const [text, second, ...rest] = list;
   if (!text || !second) return null;
-  const script = scriptOf(sourceCode, text, scripts);
-  const shape = resolve(sourceCode, second);
+  const script = scriptOf(text, scripts);
+  const shape = resolve(second);
   if (shape.type === 'ObjectExpression') {
     const keys = elements(objectProperty(shape, 'keys')?.value);
     const values = elements((objectProperty(shape, 'arguments') ?? objectProperty(shape, 'args'))?.value);
@@ -289,9 +280,9 @@ function calledMethod(call: CallExpression): Method | null {
 }
 
 /** The method behind a plain call, when it was promisified or bound to a name first. */
-function calledByName(sourceCode: SourceCode, call: CallExpression): Method | null {
+function calledByName(call: CallExpression): Method | null {
   const callee = unwrap(call.callee);
-  const made = callee.type === 'Identifier' ? resolve(sourceCode, callee) : null;
+  const made = callee.type === 'Identifier' ? resolve(callee) : null;
   return made?.type === 'CallExpression' ? takenMethod(made) : null;
 }
 
@@ -319,20 +310,19 @@ function methodAndReceiver(member: TSESTree.MemberExpression): Method | null {
 const BATCH = /^(?:multi|pipeline|batch)$/i;
 
 /** The batch call behind a receiver: `client.multi().set(…)`, `const p = client.pipeline(); p.del(…)`. */
-function batchOf(sourceCode: SourceCode, receiver: Node | null): CallExpression | null {
+function batchOf(receiver: Node | null): CallExpression | null {
   if (!receiver) return null;
-  let node = resolve(sourceCode, receiver);
+  let node = resolve(receiver);
   for (let depth = 0; depth < 20 && node.type === 'CallExpression'; depth++) {
     if (BATCH.test(calleeName(node) ?? '')) return node;
     const callee = unwrap(node.callee);
     if (callee.type !== 'MemberExpression') return null;
-    node = resolve(sourceCode, callee.object);
+    node = resolve(callee.object);
   }
   return null;
 }
 
-const isQueued = (sourceCode: SourceCode, receiver: Node | null): boolean =>
-  batchOf(sourceCode, receiver) !== null;
+const isQueued = (receiver: Node | null): boolean => batchOf(receiver) !== null;
 
 /** The expression whose value is the command's reply: the call with the casts and the `await` around it. */
 export function replyNode(call: CallExpression): Node {

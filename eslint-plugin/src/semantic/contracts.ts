@@ -19,7 +19,7 @@ export const listInterfaces = (owner: ClassNode): Node[] =>
 /** The interfaces and base classes of a class that the project declares. */
 export const listContracts = (owner: ClassNode): Contract[] =>
   [...listInterfaces(owner), ...(owner.superClass ? [owner.superClass] : [])]
-    .flatMap(valuesOf)
+    .flatMap((type) => valuesOf(type))
     .flatMap(({ node }) => (node && (isClass(node) || node.type === 'TSInterfaceDeclaration') ? node : []));
 
 /** Null if the project has no class for the contract, or several. */

@@ -2,12 +2,13 @@
 import { calleeName, functionOf, isClass, parentOf, stringValue, unwrap } from './ast.js';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree } from '../support/types.js';
-import { parametersOf, resultsOf } from './functions.js';
-import { importModule, memberOf } from './members.js';
+import { parametersOf, promiseInto, resultsOf } from './functions.js';
+import { importModule, memberOf, requireModule } from './members.js';
 import { callersOf } from './references.js';
 import { nodesIn } from './sources.js';
-import { memoize } from './memoize.js';
+import { memoizeByReach } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
+import { PROJECT, type Reach } from './reach.js';
 
 export type Definition =
   /** The expression or declaration that creates the value. */
@@ -18,8 +19,16 @@ export type Definition =
   | { readonly kind: 'module'; readonly node: Program }
   /** Known only by an interface or a type literal. */
   | { readonly kind: 'shape'; readonly node: TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral }
-  /** Derived from a package outside the project; `node` is the call that made it, if any. */
-  | { readonly kind: 'package'; readonly name: string; readonly node: Node | null }
+  /**
+   * From a module out of reach. `member` is an export such as `webcrypto.randomUUID`, empty for the module itself, and null for a
+   * value that an export has made. `node` is the call that made it, if any.
+   */
+  | {
+      readonly kind: 'package';
+      readonly name: string;
+      readonly member: string | null;
+      readonly node: Node | null;
+    }
   | { readonly kind: 'unknown'; readonly node: Node | null };
 
 export const UNKNOWN: readonly Definition[] = [{ kind: 'unknown', node: null }];
@@ -30,85 +39,100 @@ export const isEmptyValue = (node: Node | null): boolean =>
     ? node.value === null || node.value === false || node.value === ''
     : node?.type === 'Identifier' && node.name === 'undefined';
 
-export const definitionsOf = memoize<Node, readonly Definition[]>(
-  (node) => [...new Set(evaluate(unwrap(node)))],
+export const definitionsOf = (node: Node, reach = PROJECT): readonly Definition[] =>
+  evaluateOnce(node, reach);
+
+const evaluateOnce = memoizeByReach(
+  (node: Node, reach): readonly Definition[] => [...new Set(evaluate(unwrap(node), reach))],
   [],
 );
 
-export const valuesOf = (node: Node): Definition[] =>
-  definitionsOf(node).filter((one) => !isEmptyValue(one.node));
+export const valuesOf = (node: Node, reach = PROJECT): Definition[] =>
+  definitionsOf(node, reach).filter((one) => !isEmptyValue(one.node));
 
 /** The function that a callee always names; for a class, its constructor. */
-export function targetOf(callee: Node): FunctionNode | null {
-  const [node, another] = new Set(valuesOf(callee).map((definition) => definition.node));
+export function targetOf(callee: Node, reach = PROJECT): FunctionNode | null {
+  const [node, another] = new Set(valuesOf(callee, reach).map((definition) => definition.node));
   if (!node || another !== undefined) return null;
   if (!isClass(node)) return isFunction(node) ? node : null;
   const member = node.body.body.find((one) => one.type === 'MethodDefinition' && one.kind === 'constructor');
   return member?.type === 'MethodDefinition' && isFunction(member.value) ? member.value : null;
 }
 
-function evaluate(node: Node): readonly Definition[] {
+function evaluate(node: Node, reach: Reach): readonly Definition[] {
   switch (node.type) {
     case 'Identifier':
-      return isEmptyValue(node) ? [{ kind: 'value', node }] : evaluateVariable(node);
+      return isEmptyValue(node) ? [{ kind: 'value', node }] : evaluateVariable(node, reach);
     case 'ThisExpression':
-      return evaluateThis(node);
+      return evaluateThis(node, reach);
     case 'Super':
-      return evaluateThis(node).flatMap((self) =>
+      return evaluateThis(node, reach).flatMap((self) =>
         self.kind === 'instance' && self.node.superClass
-          ? instantiate(definitionsOf(self.node.superClass))
+          ? instantiate(definitionsOf(self.node.superClass, reach), reach)
           : UNKNOWN,
       );
     case 'MemberExpression':
-      return select(valuesOf(node.object), propertyName(node));
+      return select(valuesOf(node.object, reach), propertyName(node), reach);
     case 'TSQualifiedName':
-      return select(valuesOf(node.left), node.right.name);
+      return select(valuesOf(node.left, reach), node.right.name, reach);
     case 'ConditionalExpression':
-      return [node.consequent, node.alternate].flatMap(definitionsOf);
+      return [node.consequent, node.alternate].flatMap((one) => definitionsOf(one, reach));
     case 'LogicalExpression':
-      return (node.operator === '&&' ? [node.right] : [node.left, node.right]).flatMap(definitionsOf);
+      return (node.operator === '&&' ? [node.right] : [node.left, node.right]).flatMap((one) =>
+        definitionsOf(one, reach),
+      );
     case 'AssignmentExpression':
-      return definitionsOf(node.right);
+      return definitionsOf(node.right, reach);
     case 'ImportExpression':
-      return importModule(node.source);
+      return importModule(node.source, reach);
     case 'TSImportType':
       return nodesIn(node)
         .filter(({ type }) => type === 'Literal')
         .slice(0, 1)
-        .flatMap((source) => select(importModule(source), node.qualifier && propertyName(node.qualifier)));
+        .flatMap((source) =>
+          select(importModule(source, reach), node.qualifier && propertyName(node.qualifier), reach),
+        );
     case 'TSExternalModuleReference':
-      return importModule(node.expression, 'require');
+      return requireModule(node.expression, reach);
     case 'NewExpression':
-      return instantiate(valuesOf(node.callee)).map((made) =>
-        made.kind === 'unknown' ? { ...made, node } : made,
+      return instantiate(valuesOf(node.callee, reach), reach).map((made) =>
+        made.kind === 'unknown' || made.kind === 'package' ? { ...made, node } : made,
       );
     case 'CallExpression':
-      return evaluateCall(node);
+      return evaluateCall(node, reach);
     default:
       return [{ kind: 'value', node }];
   }
 }
 
-export const select = (objects: readonly Definition[], name: string | null): readonly Definition[] =>
-  name === null ? UNKNOWN : objects.flatMap((object) => memberOf(object, name));
+export const select = (
+  objects: readonly Definition[],
+  name: string | null,
+  reach: Reach,
+): readonly Definition[] =>
+  name === null ? UNKNOWN : objects.flatMap((object) => memberOf(object, name, reach));
 
-function evaluateCall(call: CallExpression): readonly Definition[] {
+function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[] {
   const [first] = call.arguments;
   if (first && calleeName(call) === 'require' && stringValue(first) !== null)
-    return importModule(first, 'require');
-  if (first && calleeName(call) === 'freeze') return definitionsOf(first);
-  return valuesOf(call.callee).flatMap((callee): readonly Definition[] => {
-    if (callee.kind === 'package') return [{ ...callee, node: call }];
+    return requireModule(first, reach);
+  if (first && calleeName(call) === 'freeze') return definitionsOf(first, reach);
+  return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {
+    if (callee.kind === 'package') return [{ ...callee, member: null, node: call }];
     return callee.kind === 'value' && isFunction(callee.node)
-      ? evaluateResult(callee.node)
+      ? evaluateResult(callee.node, reach)
       : [{ kind: 'unknown', node: call }];
   });
 }
 
-export const evaluateResult = (fn: FunctionNode): readonly Definition[] =>
-  refine(resultsOf(fn).flatMap(definitionsOf), fn.returnType);
+export const evaluateResult = (fn: FunctionNode, reach: Reach): readonly Definition[] =>
+  refine(
+    resultsOf(fn).flatMap((one) => definitionsOf(one, reach)),
+    fn.returnType,
+    reach,
+  );
 
-function evaluateThis(node: Node): readonly Definition[] {
+function evaluateThis(node: Node, reach: Reach): readonly Definition[] {
   const scope = ancestorsOf(node).find(
     (one) => one.type === 'PropertyDefinition' || (isFunction(one) && one.type !== 'ArrowFunctionExpression'),
   );
@@ -117,92 +141,89 @@ function evaluateThis(node: Node): readonly Definition[] {
   const holder =
     member?.type === 'AssignmentExpression' && member.left.type === 'MemberExpression' && member.left.object;
   if (holder && holder.type === 'MemberExpression' && propertyName(holder) === 'prototype')
-    return instantiate(definitionsOf(holder.object));
+    return instantiate(definitionsOf(holder.object, reach), reach);
   if (member?.type !== 'MethodDefinition' && member?.type !== 'PropertyDefinition') return UNKNOWN;
   return [{ kind: member.static ? 'value' : 'instance', node: member.parent.parent }];
 }
 
-function evaluateVariable(identifier: Node): readonly Definition[] {
+function evaluateVariable(identifier: Node, reach: Reach): readonly Definition[] {
   const variable = bindingOf(identifier);
   const definition = variable?.defs.at(-1);
   if (!variable || !definition) return UNKNOWN;
   const { node, name }: { node: Node; name: Node } = definition;
   const parent = parentOf(node);
   if (parent?.type === 'ImportDeclaration') {
-    const module = importModule(parent.source);
+    const module = importModule(parent.source, reach);
     if (node.type === 'ImportNamespaceSpecifier') return module;
-    return select(module, node.type === 'ImportSpecifier' ? propertyName(node.imported) : 'default');
+    return select(module, node.type === 'ImportSpecifier' ? propertyName(node.imported) : 'default', reach);
   }
-  if (node.type === 'TSImportEqualsDeclaration') return definitionsOf(node.moduleReference);
+  if (node.type === 'TSImportEqualsDeclaration') return definitionsOf(node.moduleReference, reach);
   if (node.type !== 'VariableDeclarator' && 'id' in node && node.id === name)
     return [{ kind: 'value', node }];
   const targets = new Set([name, ...writesOf(variable).map((write) => write.identifier)]);
   return refine(
-    [...targets].flatMap(evaluateTarget),
+    [...targets].flatMap((one) => evaluateTarget(one, reach)),
     name.type === 'Identifier' ? name.typeAnnotation : undefined,
+    reach,
   );
 }
 
 /** The values that are bound or assigned to a pattern. */
-function evaluateTarget(target: Node): readonly Definition[] {
+function evaluateTarget(target: Node, reach: Reach): readonly Definition[] {
   const parent = parentOf(target);
   const declared =
     target.type === 'Identifier' || target.type === 'ObjectPattern'
-      ? evaluateType(target.typeAnnotation?.typeAnnotation)
+      ? evaluateType(target.typeAnnotation?.typeAnnotation, reach)
       : [];
   if (parent?.type !== 'VariableDeclarator' && declared.some(({ kind }) => kind !== 'shape')) return declared;
   switch (parent?.type) {
     case 'VariableDeclarator':
       return parent.init
-        ? definitionsOf(parent.init)
+        ? definitionsOf(parent.init, reach)
         : /^For[IO]/.test(parent.parent.parent.type)
           ? UNKNOWN
           : [];
     case 'AssignmentExpression':
-      return parent.operator === '+=' ? UNKNOWN : definitionsOf(parent.right);
+      return parent.operator === '+=' ? UNKNOWN : definitionsOf(parent.right, reach);
     case 'AssignmentPattern':
-      return [...evaluateTarget(parent), ...definitionsOf(parent.right)];
+      return [...evaluateTarget(parent, reach), ...definitionsOf(parent.right, reach)];
     case 'TSParameterProperty':
-      return evaluateTarget(parent);
+      return evaluateTarget(parent, reach);
     case 'Property':
       return select(
         refine(
-          evaluateTarget(parent.parent),
+          evaluateTarget(parent.parent, reach),
           parent.parent.type === 'ObjectPattern' ? parent.parent.typeAnnotation : undefined,
+          reach,
         ),
         propertyName(parent),
+        reach,
       );
-    default:
-      return evaluateArguments(target);
+    default: {
+      const promise = promiseInto(target);
+      return promise ? definitionsOf(promise, reach) : evaluateArguments(target, reach);
+    }
   }
 }
 
-/** Each level of callers searches the project again, so the depth is bounded. */
-const MAX_CALLER_DEPTH = 2;
-let callerDepth = 0;
-
-function evaluateArguments(parameter: Node): readonly Definition[] {
+function evaluateArguments(parameter: Node, { callers: reach }: Reach): readonly Definition[] {
   const fn = functionOf(parameter);
   const index = fn ? parametersOf(fn).indexOf(parameter) : -1;
-  if (!fn || index < 0 || callerDepth >= MAX_CALLER_DEPTH) return UNKNOWN;
-  callerDepth++;
-  try {
-    const { calls, escape } = callersOf(fn);
-    const passed = calls.flatMap(({ arguments: { [index]: argument } }) =>
-      argument ? definitionsOf(argument) : UNKNOWN,
-    );
-    return escape || calls.length === 0 ? [...passed, ...UNKNOWN] : passed;
-  } finally {
-    callerDepth--;
-  }
+  if (!fn || index < 0 || !reach) return UNKNOWN;
+  const { calls, escape } = callersOf(fn, reach);
+  const passed = calls.flatMap(({ arguments: { [index]: argument } }) =>
+    argument ? definitionsOf(argument, reach) : UNKNOWN,
+  );
+  return escape || calls.length === 0 ? [...passed, ...UNKNOWN] : passed;
 }
 
 /** Replaces what is unknown about a value by its declared type. */
 export function refine(
   found: readonly Definition[],
   annotation: TSESTree.TSTypeAnnotation | undefined,
+  reach: Reach,
 ): readonly Definition[] {
-  const declared = evaluateType(annotation?.typeAnnotation);
+  const declared = evaluateType(annotation?.typeAnnotation, reach);
   const isComplete =
     found.some(({ node }) => !isEmptyValue(node)) &&
     found.every(({ kind }) => kind === 'value' || kind === 'instance');
@@ -212,38 +233,39 @@ export function refine(
 
 const TRANSPARENT_TYPES = /^(?:Promise|Awaited|Readonly|NonNullable|InstanceType|ReturnType)$/;
 
-function evaluateType(type: Node | undefined): readonly Definition[] {
-  return type ? evaluateTypeNode(type).filter(({ kind }) => kind !== 'unknown') : [];
+function evaluateType(type: Node | undefined, reach: Reach): readonly Definition[] {
+  // The types that the Go, Java and Python frontends add are not linked to their file.
+  return type?.parent ? evaluateTypeNode(type, reach).filter(({ kind }) => kind !== 'unknown') : [];
 }
 
-const evaluateTypeNode = memoize<Node, readonly Definition[]>((type) => {
+const evaluateTypeNode = memoizeByReach((type: Node, reach): readonly Definition[] => {
   switch (type.type) {
     case 'TSUnionType':
     case 'TSIntersectionType':
-      return type.types.flatMap(evaluateType);
+      return type.types.flatMap((one) => evaluateType(one, reach));
     case 'TSTypeLiteral':
       return [{ kind: 'shape', node: type }];
     case 'TSTypeQuery':
-      return definitionsOf(type.exprName).flatMap((one) =>
-        one.node && isFunction(one.node) ? evaluateResult(one.node) : one,
+      return definitionsOf(type.exprName, reach).flatMap((one) =>
+        one.node && isFunction(one.node) ? evaluateResult(one.node, reach) : one,
       );
     case 'TSTypeReference':
       return TRANSPARENT_TYPES.test(propertyName(type.typeName) ?? '')
-        ? evaluateType(type.typeArguments?.params[0])
-        : instantiate(definitionsOf(type.typeName));
+        ? evaluateType(type.typeArguments?.params[0], reach)
+        : instantiate(definitionsOf(type.typeName, reach), reach);
     default:
       return [];
   }
 }, []);
 
 /** From classes and types to their values. */
-export function instantiate(types: readonly Definition[]): readonly Definition[] {
+export function instantiate(types: readonly Definition[], reach: Reach): readonly Definition[] {
   return types.flatMap((type): readonly Definition[] => {
     const { node } = type;
-    if (type.kind === 'package') return [type];
+    if (type.kind === 'package') return [{ ...type, member: null }];
     if (node && isClass(node)) return [{ kind: 'instance', node }];
     if (node?.type === 'FunctionDeclaration') return [{ kind: 'constructed', node }];
-    if (node?.type === 'TSTypeAliasDeclaration') return evaluateType(node.typeAnnotation);
+    if (node?.type === 'TSTypeAliasDeclaration') return evaluateType(node.typeAnnotation, reach);
     return node?.type === 'TSInterfaceDeclaration' ? [{ kind: 'shape', node: node.body }] : UNKNOWN;
   });
 }

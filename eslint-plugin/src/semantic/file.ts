@@ -16,10 +16,10 @@ export interface FileFacts {
 /** @param found all calls of the file, in the order of its text */
 export function readFile(sourceCode: SourceCode, found: Calls, settings: CommandSettings): FileFacts {
   const calls = found.filter((call) => call.type === 'CallExpression');
-  const readCommand = commandReader(sourceCode, calls, collectScripts(sourceCode, found), settings);
+  const readCommand = commandReader(calls, collectScripts(found), settings);
   const mentionsRuntime = sourceCode.text.includes('lockproof');
   const commands = calls.flatMap(
-    (call) => (mentionsRuntime ? readRuntimeCall(sourceCode, call) : null) ?? readCommand(call) ?? [],
+    (call) => (mentionsRuntime ? readRuntimeCall(call) : null) ?? readCommand(call) ?? [],
   );
   return {
     sourceCode,

@@ -1,5 +1,5 @@
 /** Parameters, returns and error handlers of functions. */
-import { calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
+import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type {
@@ -140,3 +140,13 @@ export const isInCleanup = (node: Node): boolean =>
   );
 
 export const isLoop = ({ type }: Node): boolean => /^(?:For|While|DoWhile)/.test(type);
+
+/** For the `value` of `promise.then((value) => …)`, the promise. */
+export function promiseInto(parameter: Node): Node | null {
+  const fn = parameter.parent;
+  if (!fn || !isFunction(fn) || fn.params[0] !== parameter) return null;
+  const call = fn.parent;
+  return call.type === 'CallExpression' && call.arguments[0] === fn && calleeName(call) === 'then'
+    ? calledOn(call)
+    : null;
+}

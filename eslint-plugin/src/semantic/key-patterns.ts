@@ -3,8 +3,11 @@ import { addTo } from '../support/groups.js';
 import { calledOn, calleeName, unwrap } from './ast.js';
 import { walk } from '../support/walk.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledFunction, originOf, returnedExpression } from './values.js';
+import { importOf, soleValueOf } from './values.js';
 import type { CallExpression, Node, SourceCode } from '../support/types.js';
+import { targetOf } from './definitions.js';
+import { asParameter, resultsOf } from './functions.js';
+import { FILE } from './reach.js';
 
 const ANY = '*';
 const MAX_DEPTH = 10;
@@ -14,7 +17,7 @@ const MAX_KEY_LENGTH = 200;
 export type ImportedKeys = (name: string) => string | null;
 
 /** Returns a function from an expression to its key pattern, with `*` for each unknown part. */
-export function createKeyEvaluator(sourceCode: SourceCode, imported: ImportedKeys): (node: Node) => string {
+export function createKeyEvaluator(imported: ImportedKeys): (node: Node) => string {
   const patterns = new Map<Node, string>();
   let depth = 0;
 
@@ -49,15 +52,15 @@ export function createKeyEvaluator(sourceCode: SourceCode, imported: ImportedKey
       case 'CallExpression':
         return evaluateCall(node);
       default:
-        return isFunction(node) ? evaluate(returnedExpression(sourceCode, node)) : ANY;
+        return isFunction(node) ? evaluate(resultsOf(node).length === 1 ? resultsOf(node)[0] : null) : ANY;
     }
   }
 
   function evaluateName(node: Node): string {
-    const origin = originOf(sourceCode, node);
-    if (origin.kind === 'value') return evaluate(origin.node);
-    if (origin.kind === 'parameter') return ANY;
-    const name = origin.kind === 'import' ? origin.name.split('.').at(-1) : null;
+    const value = soleValueOf(node);
+    if (value) return evaluate(value);
+    if (asParameter(node)) return ANY;
+    const name = importOf(node)?.member.split('.').at(-1);
     return imported(name ?? '') ?? imported(propertyName(node) ?? '') ?? ANY;
   }
 
@@ -66,7 +69,7 @@ export function createKeyEvaluator(sourceCode: SourceCode, imported: ImportedKey
     if (name === 'join' && receiver?.type === 'ArrayExpression')
       return receiver.elements.map(evaluate).join(first ? evaluate(first) : ',');
     if (name === 'format' || name === 'map') return evaluate(first);
-    return evaluate(calledFunction(sourceCode, call.callee) ?? call.callee);
+    return evaluate(targetOf(call.callee, FILE) ?? call.callee);
   }
 
   return evaluate;
@@ -74,7 +77,7 @@ export function createKeyEvaluator(sourceCode: SourceCode, imported: ImportedKey
 
 /** The constants, properties and functions outside function bodies that yield a string, by name. */
 export function listKeyDefinitions(sourceCode: SourceCode, imported: ImportedKeys): Map<string, string[]> {
-  const evaluate = createKeyEvaluator(sourceCode, imported);
+  const evaluate = createKeyEvaluator(imported);
   const definitions = new Map<string, string[]>();
   walk(sourceCode.ast, sourceCode.visitorKeys, (node) => {
     const [name, value] = readDefinition(node);

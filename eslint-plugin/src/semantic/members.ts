@@ -1,5 +1,5 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
-import { classOf, isClass, stringValue } from './ast.js';
+import { classOf, isClass, objectProperty, stringValue } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, Node, Program, TSESTree } from '../support/types.js';
 import { listSignatures, soleImplementationOf, type Contract } from './contracts.js';
@@ -14,143 +14,178 @@ import {
 } from './definitions.js';
 import { patternOf } from './functions.js';
 import { fileOf, nodesIn, openProgram, projectOf, sourceOf, textOf } from './sources.js';
+import { groupBy } from '../support/groups.js';
+import { once } from '../support/once.js';
+import { FILE, type Reach } from './reach.js';
 
 const PACKAGE_NAME = /^(?:@[\w-]+\/)?\w/;
 
-export function importModule(specifier: Node, by: 'import' | 'require' = 'import'): readonly Definition[] {
+export function importModule(specifier: Node, reach: Reach): readonly Definition[] {
   const name = stringValue(specifier) ?? '';
-  const path = projectOf(specifier).resolve(fileOf(specifier).path, name);
-  const program = path === null || name === 'lockproof' ? null : openProgram(specifier, path);
-  if (!program) return PACKAGE_NAME.test(name) ? [{ kind: 'package', name, node: null }] : UNKNOWN;
-  // An exported object literal may get more members later, so only the module knows them all.
-  const whole =
-    by === 'require' ? assignedExports(program).filter(({ node }) => node?.type !== 'ObjectExpression') : [];
-  return whole.length > 0 ? whole : [{ kind: 'module', node: program }];
+  const isOpaque = reach === FILE || name === 'lockproof';
+  const path = isOpaque ? null : projectOf(specifier).resolve(fileOf(specifier).path, name);
+  const program = path !== null && reach.opens(path) ? openProgram(specifier, path) : null;
+  if (program) return [{ kind: 'module', node: program }];
+  return isOpaque || PACKAGE_NAME.test(name) ? [{ kind: 'package', name, member: '', node: null }] : UNKNOWN;
+}
+
+export function requireModule(specifier: Node, reach: Reach): readonly Definition[] {
+  return importModule(specifier, reach).flatMap((module) => {
+    // An exported object literal may get more members later, so only the module knows them all.
+    const whole =
+      module.kind === 'module'
+        ? assignedExports(module.node, '', reach).filter(({ node }) => node?.type !== 'ObjectExpression')
+        : [];
+    return whole.length > 0 ? whole : module;
+  });
 }
 
 const assignmentsIn = (root: Node): TSESTree.AssignmentExpression[] =>
   nodesIn(root).filter((node) => node.type === 'AssignmentExpression');
 
-function assignedExports(program: Program, suffix = ''): Definition[] {
+function assignedExports(program: Program, suffix: string, reach: Reach): Definition[] {
   if (!sourceOf(program).text.includes('exports')) return [];
   const targets = [`module.exports${suffix}`, `exports${suffix}`];
   return assignmentsIn(program).flatMap(({ left, right }) =>
-    targets.includes(textOf(left)) ? definitionsOf(right) : [],
+    targets.includes(textOf(left)) ? definitionsOf(right, reach) : [],
   );
 }
 
 /** Objects whose lookup is in progress: `export *` and spreads may form cycles. */
 const visiting: { node: Node | null; name: string }[] = [];
 
-export function memberOf(object: Definition, name: string): readonly Definition[] {
+export function memberOf(object: Definition, name: string, reach: Reach): readonly Definition[] {
   if (visiting.some((one) => one.node === object.node && one.name === name)) return [];
   visiting.push({ node: object.node, name });
   try {
-    const found = lookUp(object, name);
+    const found = lookUp(object, name, reach);
     return found.length > 0 ? found : UNKNOWN;
   } finally {
     visiting.pop();
   }
 }
 
-function lookUp(object: Definition, name: string): readonly Definition[] {
-  if (object.kind === 'package') return [{ ...object, node: null }];
+function lookUp(object: Definition, name: string, reach: Reach): readonly Definition[] {
+  if (object.kind === 'package') return [{ ...object, member: memberPath(object.member, name), node: null }];
   if (object.kind === 'unknown') return [];
-  if (object.kind === 'constructed') return prototypeMember(object.node, name);
+  if (object.kind === 'constructed') return prototypeMember(object.node, name, reach);
   const { node } = object;
-  if (isClass(node)) return classMember(node, name, object.kind === 'value');
+  if (isClass(node)) return classMember(node, name, object.kind === 'value', reach);
   switch (node.type) {
     case 'Program':
-      return exportOf(node, name);
+      return exportOf(node, name, reach);
     case 'ObjectExpression':
       return node.properties.flatMap((property) => {
-        if (property.type === 'SpreadElement') return select(definitionsOf(property.argument), name);
-        return propertyName(property) === name ? evaluateMember(property) : [];
+        if (property.type === 'SpreadElement')
+          return select(definitionsOf(property.argument, reach), name, reach);
+        return propertyName(property) === name ? evaluateMember(property, reach) : [];
       });
     case 'TSEnumDeclaration':
-      return nodesIn(node).flatMap((member) =>
-        member.type === 'TSEnumMember' && propertyName(member.id) === name && member.initializer
-          ? definitionsOf(member.initializer)
-          : [],
-      );
+      return storedIn(node, name).flatMap((one) => definitionsOf(one, reach));
     case 'TSInterfaceBody':
-      return [...declaredProperty(node.body, name), ...implementedMethod(node.parent, name)];
+      return [...declaredProperty(node.body, name, reach), ...implementedMethod(node.parent, name, reach)];
     case 'TSTypeLiteral':
-      return declaredProperty(node.members, name);
+      return declaredProperty(node.members, name, reach);
     default:
       return [];
   }
 }
 
-const declaredProperty = (members: readonly Node[], name: string): Definition[] =>
+const declaredProperty = (members: readonly Node[], name: string, reach: Reach): Definition[] =>
   members.flatMap((member) =>
     member.type === 'TSPropertySignature' && propertyName(member) === name
-      ? refine([], member.typeAnnotation)
+      ? refine([], member.typeAnnotation, reach)
       : [],
   );
 
-function implementedMethod(contract: Contract, name: string): readonly Definition[] {
-  const owner = listSignatures(contract, name).length > 0 ? soleImplementationOf(contract) : null;
-  return owner ? memberOf({ kind: 'instance', node: owner }, name) : [];
+function implementedMethod(contract: Contract, name: string, reach: Reach): readonly Definition[] {
+  const owner =
+    reach.searches && listSignatures(contract, name).length > 0 ? soleImplementationOf(contract) : null;
+  return owner ? memberOf({ kind: 'instance', node: owner }, name, reach) : [];
 }
 
-const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string): Definition[] =>
+const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string, reach: Reach): Definition[] =>
   assignmentsIn(sourceOf(fn).ast).flatMap(({ left, right }) =>
-    textOf(left) === `${fn.id?.name ?? ''}.prototype.${name}` ? definitionsOf(right) : [],
+    textOf(left) === `${fn.id?.name ?? ''}.prototype.${name}` ? definitionsOf(right, reach) : [],
   );
 
-const evaluateMember = ({
-  kind,
-  value,
-}: TSESTree.Property | TSESTree.MethodDefinition): readonly Definition[] =>
-  kind === 'get' && isFunction(value) ? evaluateResult(value) : definitionsOf(value);
+const evaluateMember = (
+  { kind, value }: TSESTree.Property | TSESTree.MethodDefinition,
+  reach: Reach,
+): readonly Definition[] =>
+  kind === 'get' && isFunction(value) ? evaluateResult(value, reach) : definitionsOf(value, reach);
 
-function classMember(owner: ClassNode, name: string, isStatic: boolean): readonly Definition[] {
+function classMember(owner: ClassNode, name: string, isStatic: boolean, reach: Reach): readonly Definition[] {
   const declared = owner.body.body.findLast(
     (member) => propertyName(member) === name && 'static' in member && member.static === isStatic,
   );
-  if (declared?.type === 'MethodDefinition') return evaluateMember(declared);
-  if (listSignatures(owner, name).length > 0) return implementedMethod(owner, name);
-  const values = writesToField(owner, name).flatMap(definitionsOf);
-  if (declared?.type === 'PropertyDefinition') return refine(values, declared.typeAnnotation);
+  if (declared?.type === 'MethodDefinition') return evaluateMember(declared, reach);
+  if (listSignatures(owner, name).length > 0) return implementedMethod(owner, name, reach);
+  const values = storedIn(owner, name).flatMap((one) => definitionsOf(one, reach));
+  if (declared?.type === 'PropertyDefinition') return refine(values, declared.typeAnnotation, reach);
   if (values.length > 0 || !owner.superClass) return values;
-  const bases = definitionsOf(owner.superClass);
-  return select(isStatic ? bases : instantiate(bases), name);
+  const bases = definitionsOf(owner.superClass, reach);
+  return select(isStatic ? bases : instantiate(bases, reach), name, reach);
 }
 
-/** The expressions that a class stores in one of its fields. */
-export function writesToField(owner: ClassNode, name: string): Node[] {
-  return nodesIn(owner.body)
-    .flatMap((node): Node[] => {
-      if (node.type === 'PropertyDefinition')
-        return node.value && propertyName(node) === name ? [node.value] : [];
-      if (node.type === 'TSParameterProperty')
-        return propertyName(patternOf(node)) === name ? [patternOf(node)] : [];
-      if (
-        node.type !== 'AssignmentExpression' ||
-        node.left.type !== 'MemberExpression' ||
-        propertyName(node.left) !== name
-      )
-        return [];
-      return ['this', owner.id?.name].includes(textOf(node.left.object)) ? [node.right] : [];
-    })
-    .filter((node) => classOf(node) === owner);
+/** A default import stands for its module. */
+function memberPath(object: string | null, name: string): string | null {
+  if (object === '') return name === 'default' ? '' : name;
+  return object && `${object}.${name}`;
 }
 
-function exportOf(program: Program, name: string): readonly Definition[] {
+/** The expressions that a class, an object literal or an enum stores under a name. */
+export function storedIn(holder: Node, name: string): readonly Node[] {
+  if (isClass(holder))
+    return (
+      fieldsOf(holder)
+        .get(name)
+        ?.map(({ value }) => value) ?? []
+    );
+  if (holder.type === 'ObjectExpression') {
+    const property = objectProperty(holder, name);
+    return property?.kind === 'init' ? [property.value] : [];
+  }
+  if (holder.type !== 'TSEnumDeclaration') return [];
+  return nodesIn(holder).flatMap((member) =>
+    member.type === 'TSEnumMember' && propertyName(member.id) === name ? (member.initializer ?? []) : [],
+  );
+}
+
+/** Initialisers, parameter properties and assignments, by field. */
+const fieldsOf = once((owner: ClassNode) => {
+  const writes = nodesIn(owner.body).flatMap((node): { field: Node; value: Node } | [] => {
+    if (node.type === 'PropertyDefinition') return node.value ? { field: node, value: node.value } : [];
+    if (node.type === 'TSParameterProperty') return { field: patternOf(node), value: patternOf(node) };
+    if (node.type !== 'AssignmentExpression' || node.left.type !== 'MemberExpression') return [];
+    const { object } = node.left;
+    const isOwn =
+      object.type === 'ThisExpression' || (object.type === 'Identifier' && object.name === owner.id?.name);
+    return isOwn ? { field: node.left, value: node.right } : [];
+  });
+  return groupBy(
+    writes.filter(({ value }) => classOf(value) === owner),
+    ({ field }) => propertyName(field),
+  );
+});
+
+function exportOf(program: Program, name: string, reach: Reach): readonly Definition[] {
   const own = [
-    ...program.body.flatMap((statement) => exportedBy(statement, name)),
-    ...assignedExports(program, `.${name}`),
+    ...program.body.flatMap((statement) => exportedBy(statement, name, reach)),
+    ...assignedExports(program, `.${name}`, reach),
   ];
   if (own.length > 0) return own;
-  const whole = assignedExports(program);
+  const whole = assignedExports(program, '', reach);
   if (name === 'default') return whole.length > 0 ? whole : [{ kind: 'module', node: program }];
   const forwarded = program.body.flatMap((statement) =>
     statement.type === 'ExportAllDeclaration' && !statement.exported && mayExport(statement.source, name)
-      ? importModule(statement.source)
+      ? importModule(statement.source, reach)
       : [],
   );
-  return [...select(whole, name), ...select(forwarded, name).filter(({ kind }) => kind !== 'unknown')];
+  return [
+    ...select(whole, name, reach),
+    ...select(forwarded, name, reach).filter(({ kind }) => kind !== 'unknown'),
+  ];
 }
 
 /** Avoids parsing every module behind a barrel file. */
@@ -161,20 +196,24 @@ function mayExport(specifier: TSESTree.StringLiteral, name: string): boolean {
   return text.includes(name) || text.includes('export *');
 }
 
-function exportedBy(statement: Node, name: string): readonly Definition[] {
+function exportedBy(statement: Node, name: string, reach: Reach): readonly Definition[] {
   if (statement.type === 'ExportDefaultDeclaration')
-    return name === 'default' ? definitionsOf(statement.declaration) : [];
+    return name === 'default' ? definitionsOf(statement.declaration, reach) : [];
   if (statement.type === 'ExportAllDeclaration')
-    return statement.exported?.name === name ? importModule(statement.source) : [];
+    return statement.exported?.name === name ? importModule(statement.source, reach) : [];
   if (statement.type !== 'ExportNamedDeclaration') return [];
   const { declaration, specifiers, source } = statement;
   if (declaration?.type === 'VariableDeclaration')
     return sourceOf(statement)
       .getDeclaredVariables(declaration)
-      .flatMap((variable) => (variable.name === name ? variable.identifiers.flatMap(definitionsOf) : []));
+      .flatMap((variable) =>
+        variable.name === name ? variable.identifiers.flatMap((one) => definitionsOf(one, reach)) : [],
+      );
   if (declaration)
-    return declaration.id && propertyName(declaration.id) === name ? definitionsOf(declaration) : [];
+    return declaration.id && propertyName(declaration.id) === name ? definitionsOf(declaration, reach) : [];
   const local = specifiers.find(({ exported }) => propertyName(exported) === name)?.local;
   if (!local) return [];
-  return source ? select(importModule(source), propertyName(local)) : definitionsOf(local);
+  return source
+    ? select(importModule(source, reach), propertyName(local), reach)
+    : definitionsOf(local, reach);
 }

@@ -1,8 +1,9 @@
 /** The options of a SET call, in the spelling of any client: positional words, an object, an array. */
-import type { Node, SourceCode, TSESTree } from '../support/types.js';
+import type { Node, TSESTree } from '../support/types.js';
 import { isCallback, objectProperty, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
+import type { ClientLibrary } from 'lockproof-engine/clients';
 
 type Unit = 's' | 'ms' | 'unix';
 
@@ -26,13 +27,22 @@ export const NO_OPTIONS: SetOptions = {
   spelling: 'none',
 };
 
+/** The library that each spelling of the options belongs to. */
+export const LIBRARY_BY_SPELLING: Partial<Record<SetOptions['spelling'], ClientLibrary>> = {
+  condition: 'node-redis',
+  glide: 'glide',
+  lower: 'upstash',
+  positional: 'ioredis',
+  upper: 'node-redis',
+};
+
 const UNITS: Readonly<Record<string, Unit>> = { EX: 's', PX: 'ms', EXAT: 'unix', PXAT: 'unix' };
 
-export function readSetOptions(sourceCode: SourceCode, args: readonly Node[]): SetOptions {
+export function readSetOptions(args: readonly Node[]): SetOptions {
   const options = { ...NO_OPTIONS };
-  const words = args.flatMap((arg) => listed(sourceCode, arg)).values();
+  const words = args.flatMap((arg) => listed(arg)).values();
   for (const written of words) {
-    const word = resolve(sourceCode, written);
+    const word = resolve(written);
     const text = stringValue(word)?.toUpperCase();
     const unit = text === undefined ? undefined : UNITS[text];
     if (unit) {
@@ -41,7 +51,7 @@ export function readSetOptions(sourceCode: SourceCode, args: readonly Node[]): S
     } else if (text === 'NX') options.nx = true;
     else if (text === 'XX') options.xx = true;
     else if (text === 'GET') options.get = true;
-    else if (word.type === 'ObjectExpression') readObject(sourceCode, word, options);
+    else if (word.type === 'ObjectExpression') readObject(word, options);
     else if (text === undefined && !isCallback(word)) options.hidden = true;
     if (text !== undefined && options.spelling === 'none') options.spelling = 'positional';
   }
@@ -49,17 +59,17 @@ export function readSetOptions(sourceCode: SourceCode, args: readonly Node[]): S
 }
 
 /** The elements of an array, also of a spread one; any other argument by itself. */
-function listed(sourceCode: SourceCode, arg: Node): Node[] {
-  const node = arg.type === 'SpreadElement' ? resolve(sourceCode, arg.argument) : unwrap(arg);
+function listed(arg: Node): Node[] {
+  const node = arg.type === 'SpreadElement' ? resolve(arg.argument) : unwrap(arg);
   return node.type === 'ArrayExpression' ? node.elements.filter((e) => e !== null) : [arg];
 }
 
 const isTrue = (node: Node): boolean => !(node.type === 'Literal' && node.value === false);
 
-function readObject(sourceCode: SourceCode, object: TSESTree.ObjectExpression, options: SetOptions): void {
+function readObject(object: TSESTree.ObjectExpression, options: SetOptions): void {
   for (const property of object.properties) {
     if (property.type === 'SpreadElement') {
-      readSpread(sourceCode, property.argument, options);
+      readSpread(property.argument, options);
       continue;
     }
     const name = propertyName(property);
@@ -104,19 +114,19 @@ function readObject(sourceCode: SourceCode, object: TSESTree.ObjectExpression, o
         break;
       case 'expiration':
       case 'expiry':
-        readExpiration(resolve(sourceCode, value), options);
+        readExpiration(resolve(value), options);
         break;
     }
   }
 }
 
-function readSpread(sourceCode: SourceCode, argument: Node, options: SetOptions): void {
-  const node = resolve(sourceCode, argument);
+function readSpread(argument: Node, options: SetOptions): void {
+  const node = resolve(argument);
   const parts = node.type === 'ConditionalExpression' ? [node.consequent, node.alternate] : [node];
   for (const part of parts) {
     const inner = unwrap(part);
-    if (inner.type === 'ObjectExpression') readObject(sourceCode, inner, options);
-    else if (inner.type === 'LogicalExpression') readSpread(sourceCode, inner.right, options);
+    if (inner.type === 'ObjectExpression') readObject(inner, options);
+    else if (inner.type === 'LogicalExpression') readSpread(inner.right, options);
     else options.hidden = true;
   }
 }

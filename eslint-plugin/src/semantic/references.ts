@@ -41,7 +41,7 @@ class ReferenceSearch {
   constructor(value: Node, reach: Reach, isExhaustive = false) {
     this.reach = reach;
     this.isExhaustive = isExhaustive;
-    this.targets = new Set([value, ...valuesOf(value).flatMap(({ node }) => node ?? [])]);
+    this.targets = new Set([value, ...valuesOf(value, reach).flatMap(({ node }) => node ?? [])]);
     if (
       (value.type === 'FunctionDeclaration' || value.type === 'FunctionExpression' || isClass(value)) &&
       value.id
@@ -113,7 +113,7 @@ class ReferenceSearch {
     if (!candidate) return;
     const variable = bindingOf(candidate);
     const expressions = variable ? readsOf(variable) : [candidate];
-    const definitions = valuesOf(candidate);
+    const definitions = valuesOf(candidate, this.reach);
     if (definitions.some((one) => one.kind !== 'instance' && one.node && this.targets.has(one.node))) {
       for (const expression of expressions) this.follow(expression);
       // A call that may also reach another implementation cannot change its arguments.
@@ -262,7 +262,7 @@ const HAS_OWN_LOCKS =
 
 /** True for what a database pool hands out. */
 function isPooledConnection(object: Node): boolean {
-  const made = resolve(sourceOf(object), object);
+  const made = resolve(object);
   return (
     made.type === 'CallExpression' &&
     /^(?:connect|getConnection|createQueryRunner)$/.test(calleeName(made) ?? '')

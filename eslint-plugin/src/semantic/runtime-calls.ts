@@ -1,11 +1,13 @@
 /** Calls of our own runtime as the commands that they stand for: `tryAcquireLease(…)`, `locks.withLock(…)`, `lease.renew()`. */
-import type { CallExpression, Node, SourceCode } from '../support/types.js';
-import { parentOf, unwrap } from './ast.js';
+import type { CallExpression, Node } from '../support/types.js';
+import { unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import type { RedisCommand } from './commands.js';
 import { NO_OPTIONS } from './options.js';
-import { originOf, resolve } from './values.js';
+import { importOf, resolve } from './values.js';
+import { asParameter } from './functions.js';
+import { FILE } from './reach.js';
 
 export type RuntimeOp = 'acquireLease' | 'withLock' | 'releaseLease' | 'renewLease';
 
@@ -35,8 +37,8 @@ interface RuntimeCall {
   key: Node;
 }
 
-export function readRuntimeCall(sourceCode: SourceCode, call: CallExpression): RedisCommand | null {
-  const sent = decodeCall(sourceCode, call);
+export function readRuntimeCall(call: CallExpression): RedisCommand | null {
+  const sent = decodeCall(call);
   if (!sent) return null;
   const { op, key } = sent;
   const acquires = op === 'acquireLease' || op === 'withLock';
@@ -54,24 +56,24 @@ export function readRuntimeCall(sourceCode: SourceCode, call: CallExpression): R
   };
 }
 
-function decodeCall(sourceCode: SourceCode, call: CallExpression): RuntimeCall | null {
-  const acquire = decodeAcquire(sourceCode, call);
+function decodeCall(call: CallExpression): RuntimeCall | null {
+  const acquire = decodeAcquire(call);
   if (acquire) return acquire;
-  const exported = exportedName(sourceCode, call.callee);
+  const exported = exportedName(call.callee);
   const [first, key] = call.arguments;
   if (exported !== null) {
     const op = EXPORTS.get(exported);
-    const known = key ?? (first && keyOfLease(sourceCode, first));
+    const known = key ?? (first && keyOfLease(first));
     return op && known ? { op, key: known } : null;
   }
   const callee = unwrap(call.callee);
   const op = callee.type === 'MemberExpression' && LEASE_METHODS.get(propertyName(callee) ?? '');
-  const known = op && keyOfLease(sourceCode, callee.object);
+  const known = op && keyOfLease(callee.object);
   return known ? { op, key: known } : null;
 }
 
-function decodeAcquire(sourceCode: SourceCode, call: CallExpression): RuntimeCall | null {
-  const exported = exportedName(sourceCode, call.callee);
+function decodeAcquire(call: CallExpression): RuntimeCall | null {
+  const exported = exportedName(call.callee);
   if (exported !== null) {
     const op = EXPORTS.get(exported);
     const [, key] = call.arguments;
@@ -80,23 +82,20 @@ function decodeAcquire(sourceCode: SourceCode, call: CallExpression): RuntimeCal
   const callee = unwrap(call.callee);
   const op = callee.type === 'MemberExpression' && METHODS.get(propertyName(callee) ?? '');
   const [key] = call.arguments;
-  return op && key && clientOf(sourceCode, callee.object) === 'lockproof' ? { op, key } : null;
+  return op && key && clientOf(callee.object, FILE) === 'lockproof' ? { op, key } : null;
 }
 
 /** The name of our export that a callee means; null for anything else. */
-function exportedName(sourceCode: SourceCode, callee: Node): string | null {
-  const origin = originOf(sourceCode, callee);
-  if (origin.kind !== 'import' || origin.source !== 'lockproof') return null;
-  // Of a whole module: `*.withLock`.
-  return origin.name.slice(origin.name.lastIndexOf('.') + 1);
+function exportedName(callee: Node): string | null {
+  const imported = importOf(callee);
+  return imported?.module === 'lockproof' ? imported.member : null;
 }
 
 /** The key of the call that a lease comes from, or of the `withLock` that hands it to its work. */
-function keyOfLease(sourceCode: SourceCode, lease: Node): Node | null {
-  const made = resolve(sourceCode, lease);
-  if (made.type === 'CallExpression') return decodeAcquire(sourceCode, made)?.key ?? null;
-  const origin = originOf(sourceCode, made);
-  const around = origin.kind === 'parameter' ? parentOf(origin.fn) : null;
-  const acquire = around?.type === 'CallExpression' ? decodeAcquire(sourceCode, around) : null;
+function keyOfLease(lease: Node): Node | null {
+  const made = resolve(lease);
+  if (made.type === 'CallExpression') return decodeAcquire(made)?.key ?? null;
+  const around = asParameter(made)?.fn.parent;
+  const acquire = around?.type === 'CallExpression' ? decodeAcquire(around) : null;
   return acquire?.op === 'withLock' ? acquire.key : null;
 }

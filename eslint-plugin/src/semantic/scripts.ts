@@ -1,5 +1,5 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
-import type { CallExpression, Node, SourceCode, TSESTree } from '../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { calleeName, objectProperty, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { resolve } from './values.js';
@@ -23,15 +23,10 @@ export type ScriptTable = ReadonlyMap<string, CustomCommand>;
 const LOADERS = new Set(['scriptLoad', 'script', 'createScript', 'defineScript', 'loadScript', 'load']);
 
 /** Follows an expression to the Lua text behind it, through constants, fields and script loading. */
-export function scriptOf(
-  sourceCode: SourceCode,
-  expression: Node,
-  scripts?: ScriptTable,
-  depth = 6,
-): ScriptSource | null {
+export function scriptOf(expression: Node, scripts?: ScriptTable, depth = 6): ScriptSource | null {
   if (depth === 0) return null;
-  const node = resolve(sourceCode, expression);
-  const text = luaText(sourceCode, node);
+  const node = resolve(expression);
+  const text = luaText(node);
   if (text !== null) return { text, node };
   if (
     node.type === 'NewExpression' ||
@@ -41,10 +36,9 @@ export function scriptOf(
       const inner = unwrap(argument);
       if (inner.type === 'ObjectExpression') {
         const held = objectProperty(inner, 'SCRIPT') ?? objectProperty(inner, 'lua');
-        if (held) return scriptOf(sourceCode, held.value, scripts, depth - 1);
+        if (held) return scriptOf(held.value, scripts, depth - 1);
       }
-      const found =
-        stringValue(inner)?.toLowerCase() === 'load' ? null : scriptOf(sourceCode, inner, scripts, depth - 1);
+      const found = stringValue(inner)?.toLowerCase() === 'load' ? null : scriptOf(inner, scripts, depth - 1);
       if (found) return found;
     }
   }
@@ -52,29 +46,29 @@ export function scriptOf(
 }
 
 /** The text of a string expression, holes as identifiers; null when it is no string. */
-function luaText(sourceCode: SourceCode, node: Node): string | null {
+function luaText(node: Node): string | null {
   const holes = { count: 0 };
-  return textOf(sourceCode, node, holes);
+  return textOf(node, holes);
 }
 
-function textOf(sourceCode: SourceCode, expression: Node, holes: { count: number }): string | null {
+function textOf(expression: Node, holes: { count: number }): string | null {
   const node = unwrap(expression);
   switch (node.type) {
     case 'Literal':
       return typeof node.value === 'string' ? node.value : null;
     case 'TaggedTemplateExpression':
-      return textOf(sourceCode, node.quasi, holes);
+      return textOf(node.quasi, holes);
     case 'TemplateLiteral':
       return node.quasis
         .map((quasi, i) => {
           const hole = node.expressions[i];
-          return (quasi.value.cooked ?? quasi.value.raw) + (hole ? holeText(sourceCode, hole, holes) : '');
+          return (quasi.value.cooked ?? quasi.value.raw) + (hole ? holeText(hole, holes) : '');
         })
         .join('');
     case 'BinaryExpression':
-      return node.operator === '+' ? concatenated(sourceCode, node, holes) : null;
+      return node.operator === '+' ? concatenated(node, holes) : null;
     case 'CallExpression':
-      return joined(sourceCode, node, holes);
+      return joined(node, holes);
     default:
       return null;
   }
@@ -82,74 +76,65 @@ function textOf(sourceCode: SourceCode, expression: Node, holes: { count: number
 
 const hole = (holes: { count: number }): string => `__js_${String(holes.count++)}__`;
 
-function holeText(sourceCode: SourceCode, expression: Node, holes: { count: number }): string {
-  return textOf(sourceCode, resolve(sourceCode, expression), holes) ?? hole(holes);
+function holeText(expression: Node, holes: { count: number }): string {
+  return textOf(resolve(expression), holes) ?? hole(holes);
 }
 
-function concatenated(
-  sourceCode: SourceCode,
-  node: TSESTree.BinaryExpression,
-  holes: { count: number },
-): string | null {
-  const left = textOf(sourceCode, resolve(sourceCode, node.left), holes);
-  const right = textOf(sourceCode, resolve(sourceCode, node.right), holes);
+function concatenated(node: TSESTree.BinaryExpression, holes: { count: number }): string | null {
+  const left = textOf(resolve(node.left), holes);
+  const right = textOf(resolve(node.right), holes);
   if (left === null && right === null) return null;
   return (left ?? hole(holes)) + (right ?? hole(holes));
 }
 
 /** `['…', '…'].join('\n')`, and `.trim()` and the like on a text. */
-function joined(sourceCode: SourceCode, call: CallExpression, holes: { count: number }): string | null {
+function joined(call: CallExpression, holes: { count: number }): string | null {
   const callee = unwrap(call.callee);
   if (callee.type !== 'MemberExpression') return null;
   const name = propertyName(callee);
-  const object = resolve(sourceCode, callee.object);
+  const object = resolve(callee.object);
   if (name === 'trim' || name === 'toString' || name === 'replace' || name === 'replaceAll') {
-    return textOf(sourceCode, object, holes);
+    return textOf(object, holes);
   }
   if (name !== 'join' || object.type !== 'ArrayExpression') return null;
   const glue = call.arguments[0] ? (stringValue(call.arguments[0]) ?? '\n') : ',';
   return object.elements
-    .map((element) =>
-      element ? (textOf(sourceCode, resolve(sourceCode, element), holes) ?? hole(holes)) : '',
-    )
+    .map((element) => (element ? (textOf(resolve(element), holes) ?? hole(holes)) : ''))
     .join(glue);
 }
 
 /** Collects `defineCommand('name', { numberOfKeys, lua })` and `{ scripts: { name: … } }` of client options. */
-export function collectScripts(
-  sourceCode: SourceCode,
-  calls: readonly (CallExpression | TSESTree.NewExpression)[],
-): ScriptTable {
+export function collectScripts(calls: readonly (CallExpression | TSESTree.NewExpression)[]): ScriptTable {
   const table = new Map<string, CustomCommand>();
   for (const call of calls) {
     if (call.type === 'CallExpression' && calleeName(call) === 'defineCommand') {
-      const name = stringValue(call.arguments[0] && resolve(sourceCode, call.arguments[0]));
-      const options = call.arguments[1] && resolve(sourceCode, call.arguments[1]);
-      if (name && options?.type === 'ObjectExpression') table.set(name, customFrom(sourceCode, options));
+      const name = stringValue(call.arguments[0] && resolve(call.arguments[0]));
+      const options = call.arguments[1] && resolve(call.arguments[1]);
+      if (name && options?.type === 'ObjectExpression') table.set(name, customFrom(options));
       continue;
     }
     const options = call.arguments[0] && unwrap(call.arguments[0]);
     const scripts =
       options?.type === 'ObjectExpression' ? objectProperty(options, 'scripts')?.value : undefined;
-    const object = scripts && resolve(sourceCode, scripts);
+    const object = scripts && resolve(scripts);
     if (object?.type !== 'ObjectExpression') continue;
     for (const property of object.properties) {
       const name = property.type === 'Property' ? propertyName(property) : null;
       if (property.type !== 'Property' || !name) continue;
-      const made = resolve(sourceCode, property.value);
+      const made = resolve(property.value);
       const held = made.type === 'CallExpression' && made.arguments[0] ? unwrap(made.arguments[0]) : made;
-      if (held.type === 'ObjectExpression') table.set(name, customFrom(sourceCode, held));
+      if (held.type === 'ObjectExpression') table.set(name, customFrom(held));
     }
   }
   return table;
 }
 
-function customFrom(sourceCode: SourceCode, options: TSESTree.ObjectExpression): CustomCommand {
+function customFrom(options: TSESTree.ObjectExpression): CustomCommand {
   const lua = objectProperty(options, 'lua') ?? objectProperty(options, 'SCRIPT');
   const count = objectProperty(options, 'numberOfKeys') ?? objectProperty(options, 'NUMBER_OF_KEYS');
   const keys =
     count?.value.type === 'Literal' && typeof count.value.value === 'number' ? count.value.value : null;
-  return { script: lua ? scriptOf(sourceCode, lua.value) : null, keys };
+  return { script: lua ? scriptOf(lua.value) : null, keys };
 }
 
 export const customScript = (scripts: ScriptTable, method: string): CustomCommand | null =>

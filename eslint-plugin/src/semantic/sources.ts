@@ -9,7 +9,7 @@ import type { LockproofSettings } from '../workspace/settings.js';
 import type { FileStore } from '../workspace/store.js';
 import type { TextFilter } from '../workspace/text-index.js';
 import type { FileFacts } from './file.js';
-import { PROJECT, type Reach } from './reach.js';
+import { FILE, IMPORTS, PROJECT, type Reach } from './reach.js';
 
 export interface SourceFile extends ParsedFile {
   readonly project: Sources;
@@ -68,6 +68,10 @@ export const sourceOf = (node: Node): SourceCode => fileOf(node).sourceCode;
 export const textOf = (node: Node): string => sourceOf(node).getText(node);
 export const spanOf = (node: Node): Span => ({ path: fileOf(node).path, range: node.range });
 export const isTypeScript = (node: Node): boolean => /\.[cm]?tsx?$/.test(fileOf(node).path);
+
+/** The imports of a node's file, unless its settings turn them off. */
+export const importsReach = (node: Node): Reach => (fileOf(node).settings.imports ? IMPORTS : FILE);
+
 export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
 
 /** The node and everything below it, in source order. */

@@ -1,12 +1,12 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
 import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { originOf } from './values.js';
+import { soleValueOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { parametersOf, resultsOf, type Invocation } from './functions.js';
-import { writesToField } from './members.js';
-import { fileOf, sourceOf, textOf } from './sources.js';
+import { storedIn } from './members.js';
+import { fileOf, textOf } from './sources.js';
 import { bindingOf, isReassigned } from './variables.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
@@ -116,11 +116,11 @@ function stepBack(node: Node, stack: CallStack, depth: number): Source | null {
   const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
   const bound = declared && sourceOfPattern(declared, stack, depth);
   if (bound) return isRequire(bound.node) ? constantOf(node, stack) : bound;
-  const origin = originOf(sourceOf(node), node);
-  if (origin.kind === 'value' && !/^For[IO]/.test(origin.node.parent?.type ?? ''))
-    return { node: origin.node, stack };
-  if (origin.kind === 'parameter')
-    return origin.fallback && stack.length > 0 ? { node: origin.fallback, stack } : null;
+  const value = soleValueOf(node);
+  if (value) return { node: value, stack };
+  const parameter = variable?.identifiers[0]?.parent;
+  if (parameter?.type === 'AssignmentPattern' && isFunction(parameter.parent))
+    return stack.length > 0 ? { node: parameter.right, stack } : null;
   return constantOf(node, stack);
 }
 
@@ -142,7 +142,7 @@ function sourceOfPattern(pattern: Node, stack: CallStack, depth: number): Source
 function stepBackToProperty(object: Source, name: string | null, depth: number): Source | null {
   const owner = object.node.type === 'ThisExpression' ? classOf(object.node) : null;
   if (name === null) return null;
-  if (owner) return onlyValue(writesToField(owner, name), object.stack);
+  if (owner) return onlyValue(storedIn(owner, name), object.stack);
   let holder: Source | null = object;
   for (let steps = depth; holder && steps < MAX_DEPTH; steps++) {
     const node = unwrap(holder.node);

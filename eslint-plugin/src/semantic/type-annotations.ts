@@ -1,22 +1,14 @@
 /** Reads type annotations without a type checker. */
-import type { Node, SourceCode, TSESTree } from '../support/types.js';
+import type { Node, TSESTree } from '../support/types.js';
 import { classOf, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import { originOf, resolve } from './values.js';
+import { soleValueOf } from './values.js';
 import { bindingOf } from './variables.js';
 
 type TypeNode = TSESTree.TypeNode;
 
-/** A type of another file, or what a field of it holds. */
-export interface ImportedType {
-  readonly source: string;
-  readonly name: string;
-  /** Null where the type itself is meant. */
-  readonly field: string | null;
-}
-
 /** The type annotation of a variable, a parameter, a class field, or a field of a typed object. */
-export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | null {
+export function annotationOf(node: Node): TypeNode | null {
   if (node.type === 'Identifier') {
     const name = bindingOf(node)?.defs[0]?.name as Node | undefined;
     return name?.type === 'Identifier' ? (name.typeAnnotation?.typeAnnotation ?? null) : null;
@@ -25,7 +17,7 @@ export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | nul
   if (node.type !== 'MemberExpression' || name === null) return null;
   const object = unwrap(node.object);
   if (object.type !== 'ThisExpression') {
-    const type = annotationOf(sourceCode, object);
+    const type = annotationOf(object);
     return fieldType(declaredType(type) ?? type, name);
   }
   for (const member of classOf(node)?.body.body ?? []) {
@@ -33,51 +25,24 @@ export function annotationOf(sourceCode: SourceCode, node: Node): TypeNode | nul
       return member.typeAnnotation?.typeAnnotation ?? null;
   }
   // `constructor(private readonly redis: Redis)`
-  const origin = originOf(sourceCode, node);
-  return origin.kind === 'value' && origin.node.type === 'Identifier'
-    ? (origin.node.typeAnnotation?.typeAnnotation ?? null)
-    : null;
-}
-
-/** True if the expression has a type annotation. */
-export function isTyped(sourceCode: SourceCode, expression: Node): boolean {
-  const node = resolve(sourceCode, expression);
-  const isNamed = node.type === 'Identifier' && !!node.typeAnnotation;
-  return isNamed || annotationOf(sourceCode, node) !== null;
+  const parameter = soleValueOf(node);
+  return parameter?.type === 'Identifier' ? (parameter.typeAnnotation?.typeAnnotation ?? null) : null;
 }
 
 /** True if its type is the project's own, such as a small interface, which the runtime's parameter type would reject. */
-export function hasOwnShape(sourceCode: SourceCode, expression: Node): boolean {
+export function hasOwnShape(expression: Node): boolean {
   const outer = expression.type === 'TSAsExpression' ? expression.typeAnnotation : null;
-  return isOwnShape(sourceCode, outer ?? annotationOf(sourceCode, unwrap(expression)));
+  return isOwnShape(outer ?? annotationOf(unwrap(expression)));
 }
 
-function isOwnShape(sourceCode: SourceCode, type: TypeNode | null): boolean {
+function isOwnShape(type: TypeNode | null): boolean {
   if (type?.type === 'TSTypeLiteral') return true;
-  if (type?.type === 'TSUnionType') return type.types.some((part) => isOwnShape(sourceCode, part));
+  if (type?.type === 'TSUnionType') return type.types.some((part) => isOwnShape(part));
   if (type?.type !== 'TSTypeReference' || type.typeName.type !== 'Identifier') return false;
   if (type.typeName.name === 'Pick') return true;
   const declared = declaredType(type);
-  if (declared?.type === 'TSTypeAliasDeclaration') return isOwnShape(sourceCode, declared.typeAnnotation);
+  if (declared?.type === 'TSTypeAliasDeclaration') return isOwnShape(declared.typeAnnotation);
   return declared?.type === 'TSInterfaceDeclaration' && declared.extends.length === 0;
-}
-
-/** The imported name that an expression is typed with: its own, or that of the object that it is a field of. */
-export function importedType(sourceCode: SourceCode, expression: Node): ImportedType | null {
-  const node = unwrap(expression);
-  const own = importedName(sourceCode, annotationOf(sourceCode, node));
-  if (own || node.type !== 'MemberExpression') return own && { ...own, field: null };
-  const holder = importedName(sourceCode, annotationOf(sourceCode, unwrap(node.object)));
-  return holder && { ...holder, field: propertyName(node) };
-}
-
-function importedName(
-  sourceCode: SourceCode,
-  type: TypeNode | null,
-): { source: string; name: string } | null {
-  const name = namedType(type);
-  const from = name && originOf(sourceCode, name);
-  return from?.kind === 'import' ? from : null;
 }
 
 /** The one name in a type, also in `Redis | null`. */
@@ -96,7 +61,7 @@ function declaredType(type: TypeNode | null): Node | null {
 }
 
 /** The type of a field in an alias, interface, class or type literal. */
-export function fieldType(declared: Node | null, field: string): TypeNode | null {
+function fieldType(declared: Node | null, field: string): TypeNode | null {
   if (declared?.type === 'TSTypeAliasDeclaration') return fieldType(declared.typeAnnotation, field);
   for (const member of membersOf(declared)) {
     const isField = member.type === 'TSPropertySignature' || member.type === 'PropertyDefinition';

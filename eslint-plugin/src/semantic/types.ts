@@ -2,12 +2,11 @@
 import { annotationOf } from './type-annotations.js';
 import { calledOn, calleeName } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import { originOf } from './values.js';
+import { soleValueOf } from './values.js';
 import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
 import { definitionsOf, targetOf, valuesOf } from './definitions.js';
 import { patternOf, resultsOf } from './functions.js';
-import { sourceOf } from './sources.js';
 import { memoize } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
 
@@ -109,7 +108,7 @@ function inferName(node: TSESTree.Identifier | TSESTree.MemberExpression): Types
   if (global === 'undefined') return ['empty'];
   if (global === 'process.pid') return ['number'];
   if (global?.startsWith('process.env.')) return ['string', 'empty'];
-  const annotation = annotationOf(sourceOf(node), node);
+  const annotation = annotationOf(node);
   const owner = annotation?.parent.parent;
   const isOptional = !!owner && 'optional' in owner && owner.optional === true;
   return prefer([...declaredTypes(annotation), ...(isOptional ? ['empty' as const] : [])], () =>
@@ -118,10 +117,9 @@ function inferName(node: TSESTree.Identifier | TSESTree.MemberExpression): Types
 }
 
 function inferFromDefinitions(name: Node): Types {
-  const origin = originOf(sourceOf(name), name);
+  const value = soleValueOf(name);
   const variable = bindingOf(name);
-  if (origin.kind === 'value' && origin.node !== name && (!variable || writesOf(variable).length === 1))
-    return typesOf(origin.node);
+  if (value && (!variable || writesOf(variable).length === 1)) return typesOf(value);
   const definitions = definitionsOf(name);
   if (definitions.length === 0) return ['unknown'];
   return definitions.flatMap(({ kind, node }): Types => {

@@ -4,7 +4,8 @@ import { annotationOf } from './type-annotations.js';
 import { functionOf, parentOf, unwrap } from './ast.js';
 import { walk } from '../support/walk.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledFunction } from './values.js';
+import { targetOf } from './definitions.js';
+import { FILE } from './reach.js';
 
 /** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */
 export function workLeftBehind(sourceCode: SourceCode, release: Node): CallExpression[] {
@@ -13,7 +14,7 @@ export function workLeftBehind(sourceCode: SourceCode, release: Node): CallExpre
   const found: CallExpression[] = [];
   walk(block, sourceCode.visitorKeys, (node) => {
     const work = node.type === 'ReturnStatement' ? node.argument : null;
-    if (work?.type === 'CallExpression' && isAsync(sourceCode, work)) found.push(work);
+    if (work?.type === 'CallExpression' && isAsync(work)) found.push(work);
     return !isFunction(node);
   });
   return found;
@@ -27,13 +28,16 @@ function triedBefore(node: Node): TSESTree.BlockStatement | null {
 }
 
 /** True if the call receives an async function, calls one, or continues a promise chain. */
-function isAsync(sourceCode: SourceCode, { callee, arguments: args }: CallExpression): boolean {
-  const called = calledFunction(sourceCode, callee);
-  const type = annotationOf(sourceCode, unwrap(callee));
+function isAsync({ callee, arguments: args }: CallExpression): boolean {
+  const called = targetOf(callee, FILE);
+  const type = annotationOf(unwrap(callee));
   return (
     args.some((arg) => isFunction(arg) && arg.async) ||
     called?.async === true ||
     /^(?:then|catch|finally)$/.test(propertyName(callee) ?? '') ||
-    (type?.type === 'TSFunctionType' && /^: Promise\b/.test(sourceCode.getText(type.returnType)))
+    (type?.type === 'TSFunctionType' && isPromise(type.returnType?.typeAnnotation))
   );
 }
+
+const isPromise = (type: Node | undefined): boolean =>
+  type?.type === 'TSTypeReference' && propertyName(type.typeName) === 'Promise';

@@ -2,8 +2,8 @@
 import type { ExternalCall } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { FALSE, truth, unknown, type Value } from '../../interpreter/values.js';
-import { isClientPackage } from './packages.js';
 import type { Command, Server } from './server.js';
+import { isClientPackage } from '../../knowledge/clients.js';
 
 /** The client package that a value derives from. */
 export function packageOf(client: Value | null | undefined, depth = 5): string | null {

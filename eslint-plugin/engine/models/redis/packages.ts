@@ -2,11 +2,7 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import { boundNames, unwrapExpression, type Node, type Program } from '../../syntax.js';
-
-const CLIENTS =
-  /^(?:ioredis|iovalkey|redis|@redis\/client|@upstash\/redis|@vercel\/kv|@valkey\/valkey-glide|ioredis-mock|redis-mock|redis-py)$/;
-
-export const isClientPackage = (source: string): boolean => CLIENTS.test(source);
+import { isClientPackage } from '../../knowledge/clients.js';
 
 /** Instances of lock libraries are shared in the same way as clients. */
 const isClientSource = (source: string): boolean => isClientPackage(source) || isLibrary(source);

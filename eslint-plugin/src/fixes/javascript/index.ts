@@ -90,12 +90,12 @@ const FROM_SYNTAX: Fixers<FixRequest> = {
   },
   otherDialect({ file, node }) {
     const command = file.facts().commandOf.get(node);
-    const mismatch = command && mismatchOf(file.facts().sourceCode, file.path, command, file.locks());
+    const mismatch = command && mismatchOf(file.path, command, file.locks());
     return mismatch ? respellOptions(command, mismatch) : null;
   },
   otherScriptKeys({ file, node }) {
     const command = file.facts().commandOf.get(node);
-    const library = command && foreignScriptCall(file.facts().sourceCode, file.path, command, file.locks());
+    const library = command && foreignScriptCall(file.path, command, file.locks());
     return library ? respellScriptKeys(command, library) : null;
   },
   tooLong: askAboutTtl,

@@ -2,16 +2,19 @@
 import type { LockCall } from '../../../locks/index.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
-import type { Library } from '../../../semantic/libraries.js';
+import type { ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { textOf } from '../../../semantic/sources.js';
 import { append, quote, replace, replaceRange } from '../text/edits.js';
+import { clientOf } from '../../../semantic/clients.js';
+import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
+import { PROJECT } from '../../../semantic/reach.js';
 
 type Spelling = NonNullable<Mismatch['right']>;
 
 /** valkey-glide is missing, because its unit needs an import. */
-export const SPELLINGS: Readonly<Partial<Record<Library, Spelling>>> = {
+export const SPELLINGS: Readonly<Partial<Record<ClientLibrary, Spelling>>> = {
   ioredis: 'positional',
   bun: 'positional',
   'node-redis': 'upper',
@@ -62,7 +65,7 @@ export function respellOptions(
   };
 }
 
-export function respellScriptKeys({ call, keys, args }: RedisCommand, library: Library): Draft | null {
+export function respellScriptKeys({ call, keys, args }: RedisCommand, library: ClientLibrary): Draft | null {
   const code = keys.length > 0 && SCRIPT_CALLS[library]?.(keys.map(textOf), args.map(textOf));
   return code ? { title: 'otherSpelling', edits: [replaceArguments(call, 1, code)] } : null;
 }
@@ -73,8 +76,11 @@ export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({
   caveats: [{ change: 'deletesAllKeys' }],
 });
 
-export function addNx({ command, library, call }: LockCall): Draft | null {
-  const spelling = library && SPELLINGS[library];
+export function addNx({ command, call }: LockCall): Draft | null {
+  const client =
+    command?.receiver &&
+    (clientOf(command.receiver, PROJECT) ?? LIBRARY_BY_SPELLING[command.options.spelling]);
+  const spelling = client && client !== 'adapter' && client !== 'lookAlike' ? SPELLINGS[client] : undefined;
   const last = call.arguments.at(-1);
   if (command?.op !== 'set' || command.callback || !spelling || !last) return null;
   const option = spelling === 'upper' ? 'NX: true' : 'nx: true';

@@ -6,39 +6,27 @@ import { calledOn, calleeName, classOf, functionOf, stringValue, unwrap } from '
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { libraryOfPackage, STORES, type Library } from '../../../semantic/libraries.js';
-import { originOf, resolve } from '../../../semantic/values.js';
+import { importOf } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
-import { instantiate, valuesOf, type Definition } from '../../../semantic/definitions.js';
+import { valuesOf, type Definition } from '../../../semantic/definitions.js';
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
 import { contains } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { Use } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
+import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
+import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
+import { PROJECT } from '../../../semantic/reach.js';
 
 export interface Client {
-  readonly library: Library | null;
+  readonly library: ClientLibrary | null;
   /** `traced` to its package; `inferred` from the project's dependencies and the spelling of SET; or `guessed` from the spelling alone. */
   readonly certainty: 'guessed' | 'inferred' | 'traced';
 }
-
-const BY_SPELLING: Partial<Record<RedisCommand['options']['spelling'], Library>> = {
-  positional: 'ioredis',
-  upper: 'node-redis',
-  condition: 'node-redis',
-  lower: 'upstash',
-  glide: 'glide',
-};
-
-const PACKAGES: Partial<Record<Library, readonly string[]>> = {
-  ioredis: ['ioredis', 'iovalkey', 'egg-redis', '@fastify/redis'],
-  'node-redis': ['redis', '@redis/client'],
-  upstash: ['@upstash/redis', '@vercel/kv'],
-};
 
 /** Declines unless the command is a plain promise call on a real client. */
 export function identifyClient({ call, receiver, queued, callback, keys }: RedisCommand): Client {
@@ -49,15 +37,8 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
     decline('severalKeys', call);
   const { path } = fileOf(call);
   const definitions = valuesOf(receiver);
-  const libraries = new Set([...definitions.flatMap(librariesOf), clientOf(sourceOf(call), receiver)]);
-  libraries.delete(null);
-  const [traced] = libraries;
-  if (
-    traced === false ||
-    traced === 'redis-mock' ||
-    libraries.size > 1 ||
-    hasOwnShape(sourceOf(call), receiver)
-  )
+  const traced = clientOf(receiver, PROJECT);
+  if (traced === 'adapter' || traced === 'lookAlike' || traced === 'redis-mock' || hasOwnShape(receiver))
     decline('otherClient', call);
   const spelled = fileOf(call)
     .facts()
@@ -68,12 +49,12 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
         other.receiver &&
         textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
     );
-  const library = traced ?? BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
+  const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
   // Before version 4, node-redis returns no promises.
   if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
   if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
   if (traced) return { library, certainty: 'traced' };
-  const isInstalled = library && PACKAGES[library]?.some((name) => installedMajor(path, name) !== null);
+  const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }
 
@@ -87,36 +68,8 @@ const isProxy = ({ node }: Definition): boolean =>
 /** A module that cannot be read, or a foreign package, may export a wrapper. */
 function isUnresolvedImport(receiver: Node): boolean {
   return (
-    originOf(sourceOf(receiver), resolve(sourceOf(receiver), receiver)).kind === 'import' &&
-    valuesOf(receiver).every(({ kind, node }) => kind === 'package' || !node)
+    importOf(receiver) !== null && valuesOf(receiver).every(({ kind, node }) => kind === 'package' || !node)
   );
-}
-
-/** False stands for an object that is surely no client. */
-function librariesOf(definition: Definition): (Library | false | null)[] {
-  switch (definition.kind) {
-    case 'package':
-      return [
-        STORES.has(definition.name) ||
-        (definition.node && /legacyMode:\s*true|\.legacy\(/.test(textOf(definition.node)))
-          ? false
-          : libraryOfPackage(definition.name),
-      ];
-    case 'instance':
-      return definition.node.superClass
-        ? instantiate(valuesOf(definition.node.superClass)).flatMap(librariesOf)
-        : [false];
-    case 'shape':
-      return [
-        definition.node.parent.type === 'TSInterfaceDeclaration' && definition.node.parent.extends.length > 0
-          ? null
-          : false,
-      ];
-    case 'unknown':
-      return [null];
-    default:
-      return [false];
-  }
 }
 
 /** An expression for the client at the place of a use; null behind a wrapper that cannot be bypassed. */

@@ -2,11 +2,11 @@
 import { calledOn, classOf, functionOf, functionsAround, unwrap } from '../../../semantic/ast.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { originOf } from '../../../semantic/values.js';
+import { soleValueOf } from '../../../semantic/values.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { writesToField } from '../../../semantic/members.js';
+import { storedIn } from '../../../semantic/members.js';
 import { callersOf } from '../../../semantic/references.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
 import { traceValue } from '../../../semantic/trace.js';
@@ -46,17 +46,12 @@ export function carryExisting(sites: readonly Site[], isUnique: boolean): TokenP
 
 /** The expression that is evaluated anew for each acquisition and then stored under a name. */
 function findOrigin(value: Node, acquire: Use, owner: ClassNode | null): Node | null {
-  const origin = originOf(sourceOf(value), value);
-  if (
-    origin.kind !== 'value' ||
-    origin.site.type === 'TSParameterProperty' ||
-    (!owner && isSharedState(value))
-  )
-    return null;
+  const origin = soleValueOf(value);
+  if (!origin || isParameterProperty(origin) || (!owner && isSharedState(value))) return null;
   const isOwn =
-    activationOf(origin.node) === activationOf(acquire.call) ||
-    (owner && classOf(origin.node) === owner && !('static' in origin.site && origin.site.static));
-  return isOwn ? (findOrigin(origin.node, acquire, owner) ?? origin.node) : null;
+    activationOf(origin) === activationOf(acquire.call) ||
+    (owner && classOf(origin) === owner && !('static' in origin && origin.static));
+  return isOwn ? (findOrigin(origin, acquire, owner) ?? origin) : null;
 }
 
 /** A variable, parameter, handle property or own field that holds the stored value at a blind release. */
@@ -112,7 +107,7 @@ function findTokenInScope(
   // A release that clears the field first has nothing left to compare.
   const isCleared =
     field &&
-    writesToField(home, propertyName(field) ?? '').some(
+    storedIn(home, propertyName(field) ?? '').some(
       (write) => functionOf(write) === functionOf(call) && write.range[0] < call.range[0],
     );
   return field && !isCleared ? existingRef(field, call) : null;
@@ -210,3 +205,6 @@ export function carryInField(sites: readonly Site[]): TokenPlan | null {
   for (const { use } of sites) plan.refs.set(use, stringRef(`this.${name}`));
   return plan;
 }
+
+const isParameterProperty = ({ parent }: Node): boolean =>
+  parent?.type === 'AssignmentPattern' ? isParameterProperty(parent) : parent?.type === 'TSParameterProperty';

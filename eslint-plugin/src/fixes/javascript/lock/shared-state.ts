@@ -3,7 +3,7 @@ import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../sema
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
-import { writesToField } from '../../../semantic/members.js';
+import { storedIn } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './pairing.js';
@@ -24,7 +24,7 @@ export function isSharedState(expression: Node): boolean {
     node.type === 'MemberExpression' && node.object.type === 'ThisExpression' ? classOf(node) : null;
   return (
     !!owner &&
-    writesToField(owner, propertyName(node) ?? '').some(
+    storedIn(owner, propertyName(node) ?? '').some(
       (write) => functionOf(write) && propertyName(functionOf(write)?.parent ?? write) !== 'constructor',
     )
   );

@@ -104,6 +104,6 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
 }
 
 export function isRecord(value: Node): boolean {
-  const node = resolve(sourceOf(value), value);
+  const node = resolve(value);
   return node.type === 'CallExpression' && calleeName(node) === 'stringify';
 }

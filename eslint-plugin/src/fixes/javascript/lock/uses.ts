@@ -5,7 +5,6 @@ import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { NOT_REDIS } from '../../../semantic/libraries.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
@@ -21,6 +20,8 @@ import { findValueReaders, READS_STORE } from './value-readers.js';
 import { traceWiderKeys } from './wider-readers.js';
 import { placeOf } from '../../../semantic/place.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { isCollection } from '../../../semantic/clients.js';
+import { PROJECT } from '../../../semantic/reach.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -141,7 +142,8 @@ function readSink(
   const sender = node.parent;
   if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
   // A key that is stored as a map's value can be fetched again.
-  if (isLocalCollection(calledOn(sender)))
+  const receiver = calledOn(sender);
+  if (receiver && isCollection(receiver, PROJECT))
     return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
   if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '') || isLibraryAcquire(sender)) return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? ''))
@@ -207,12 +209,6 @@ const isKeyOfCommand = (node: Node, call: CallExpression): boolean =>
   call.arguments[0] === node &&
   keyPatternOf(evaluateString(node)) !== '*' &&
   !!commandSpec(calleeName(call)?.toLowerCase() ?? '');
-
-const isLocalCollection = (receiver: Node | null): boolean =>
-  !!receiver &&
-  valuesOf(receiver).every(
-    ({ node }) => node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? ''),
-  );
 
 /** Merges each client-side check into the release or renewal that it guards. */
 function attachGuards(uses: readonly Use[]): Use[] {

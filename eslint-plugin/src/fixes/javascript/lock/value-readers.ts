@@ -11,7 +11,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { isEquality, otherOperand } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { traceValue } from '../../../semantic/trace.js';
-import { fileOf, nodesIn, searchPrograms, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
 import { listPatterns } from './key-spellings.js';
 
 /** The text that an acquire stores; null unless it is a constant. */
@@ -67,7 +67,7 @@ function findComparedRead(constant: Node): CallExpression | null {
     parent?.type === 'SwitchCase'
       ? parent.parent.discriminant
       : isEquality(parent) && otherOperand(parent, constant);
-  const call = operand && unwrap(resolve(sourceOf(operand), operand));
+  const call = operand && unwrap(resolve(operand));
   if (!call || call.type !== 'CallExpression') return null;
   const isAwaited = call.parent.type === 'AwaitExpression' || textOf(call.parent).startsWith('await');
   const isRead =

@@ -5,7 +5,7 @@ import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { textOf } from '../../../semantic/sources.js';
 import { awaitWork } from '../local/control-flow.js';
 import { swapInRuntime } from '../lock/index.js';
 import { append, operandText, prepend, replace } from '../text/edits.js';
@@ -30,10 +30,7 @@ function mayDropCallback(node: Node): boolean {
   if (node.type !== 'CallExpression') return false;
   const method = propertyName(node.callee) ?? '';
   if (/^(?:then|catch|finally|\$?transaction)$/.test(method)) return false;
-  return (
-    /^(?:forEach|map)$/.test(method) ||
-    node.arguments.some((argument) => isFunction(resolve(sourceOf(node), argument)))
-  );
+  return /^(?:forEach|map)$/.test(method) || node.arguments.some((argument) => isFunction(resolve(argument)));
 }
 
 const canAwait = ({ node }: FixRequest): boolean =>
