@@ -15,6 +15,7 @@ import { existingRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
 import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { outlineScript } from 'lockproof-engine/lua';
 
 const hasValueFinding = (file: OpenFile, lock: Lock): boolean =>
   file
@@ -60,7 +61,7 @@ function* planOwnership(
     yield emitter;
     return;
   }
-  // Comparing a value that every holder stores keeps the race, and no finding would remain to say so.
+  // All holders store the same value. An atomic comparison would remove the finding but not the race.
   const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(file, lock);
   const plans = [
     () => planLock(emitter),
@@ -122,4 +123,4 @@ export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'us
 
 /** A script that does more than GET and DEL has to stay. */
 const onlyDeletes = ({ release: { command } }: Section): boolean =>
-  command.op !== 'script' || command.script?.text.match(/\.p?call\b/g)?.length === 2;
+  command.op !== 'script' || outlineScript(command.script?.text ?? '')?.commands.length === 2;

@@ -1,11 +1,11 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
-import { escapeRegExp } from '../../../support/regexp.js';
 import { stringValue } from '../../../semantic/ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
-import type { Part } from '../../../semantic/strings.js';
+import { evaluateString, keyPatternOf, type Part } from '../../../semantic/strings.js';
 import { nodesIn, projectOf, searchFiles, searchPrograms, textOf } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/variables.js';
+import { outlineScript } from 'lockproof-engine/lua';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
@@ -44,6 +44,10 @@ function nameOfSource(node: Node): string | null {
   }
 }
 
-/** True for a Lua script that spells the key itself instead of receiving it in KEYS. */
-export const spellsKeyInLua = (literal: Node, text: string): boolean =>
-  /\bredis\.p?call\b/.test(textOf(literal)) && new RegExp(`['"]${escapeRegExp(text)}`).test(textOf(literal));
+/** True for a Lua script that spells the key itself instead of receiving it in KEYS. A piece of a script counts if it may. */
+export function spellsKeyInLua(literal: Node, text: string): boolean {
+  const code = keyPatternOf(evaluateString(literal));
+  if (!code.includes('redis.')) return false;
+  const outline = outlineScript(code);
+  return outline ? outline.strings.some((string) => string.startsWith(text)) : code.includes('call(');
+}

@@ -25,6 +25,7 @@ import type { TokenPlan, TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
 import { callAtomicTwin } from './wrapper.js';
+import { outlineScript } from 'lockproof-engine/lua';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
@@ -68,7 +69,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   };
   plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
   plan.edits.push(...(handler?.edits ?? []));
-  // A twin returns whatever its original did, which need not say whether it succeeded.
+  // The generated `…IfOwner` method keeps the wrapper's return value, so its result cannot replace the owner check.
   const merged = guard && (isPlain || !hasTwin) ? mergeGuard(rewriting, guard) : null;
   if (merged) return merged;
   if (hasTwin && !isDropped(call) && atomic.precondition) decline('sentElsewhere', call);
@@ -86,8 +87,6 @@ export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable
   return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
 }
 
-const RETURNS_COUNT = /return\s+redis\.call\(\s*['"](?:del|unlink)['"][^]*return\s+0\b/i;
-
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
 export function checkScriptReply(
   { names }: TokenPlan,
@@ -99,7 +98,7 @@ export function checkScriptReply(
   if (
     statement?.type !== 'ExpressionStatement' ||
     !statementsIn(statement.parent) ||
-    !RETURNS_COUNT.test(command.script?.text ?? '')
+    !outlineScript(command.script?.text ?? '')?.returnsCount
   )
     return [];
   const name = names.declare(statement.parent, 'released');

@@ -9,6 +9,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
+import { outlineScript } from 'lockproof-engine/lua';
 
 interface Description {
   readonly role: Use['role'];
@@ -76,22 +77,29 @@ function describeScript(
   { script, args, call }: RedisCommand,
   executed: { act: LockCall; lock: Lock } | undefined,
 ): Description {
-  const [first] = call.arguments;
-  const text = script?.text ?? (first ? identityOf(evaluateString(first)) : '');
-  if (/^\s*(?:return\s+)?redis\.call\(\s*['"](?:del|unlink)['"]\s*,\s*KEYS\[1\]\s*\);?\s*$/i.test(text))
-    return { role: 'release' };
-  if (/cjson|string\.|:(?:sub|match|find)\b|tonumber\((?!ARGV)/.test(text)) return { role: 'readValue' };
-  if (/['"]p?set(?:nx|ex)?['"]/i.test(text) || (executed && !executed.act.compares))
+  const text = script?.text ?? readScript(call.arguments[0]);
+  const outline = outlineScript(text);
+  if (outline?.onlyDeletes) return { role: 'release' };
+  if (outline?.inspectsValue) return { role: 'readValue' };
+  if (!outline || outline.commands.some((kind) => kind === 'write') || (executed && !executed.act.compares))
     return { role: 'unknown' };
-  const compared = /[=~]=\s*ARGV\[(\d)\]|ARGV\[(\d)\]\s*[=~]=/.exec(text);
-  const position = Number(compared?.[1] ?? compared?.[2] ?? (executed && args.length === 1 ? 1 : 0));
+  const position = outline.comparedArgument ?? (executed && args.length === 1 ? 1 : 0);
   const value = args[position - 1];
   // The value may also be published or stored, and is then more than a token.
-  if (!value || text.split(`ARGV[${position}]`).length > 2) return { role: 'unknown' };
+  if (!value || outline.argumentReads.filter((read) => read === position).length > 1)
+    return { role: 'unknown' };
   const releases = executed
     ? executed.lock.releases.includes(executed.act)
-    : /['"](?:del|unlink)['"]/i.test(text);
+    : outline.commands.includes('delete');
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
+}
+
+/** A script from another file; empty if no part of it is in sight. */
+function readScript(argument: Node | undefined): string {
+  const parts = argument ? evaluateString(argument) : [];
+  return parts.some((part) => 'text' in part)
+    ? parts.map((part) => ('text' in part ? part.text : '__js_0__')).join('')
+    : '';
 }
 
 /** Roles that depend on the acquire. */

@@ -1,0 +1,95 @@
+/** What a script's tree shows without running it. Fixes use it to tell a plain release or renewal from a script that does more. */
+import { commandSpec, type CommandKind } from '../../knowledge/commands.js';
+import { callArguments, isCall, stringValue, type lua } from '../ast.js';
+import { parseLua } from '../parse.js';
+
+export interface ScriptOutline {
+  /** The kind of each `redis.call`, in source order; null for a command that is unknown or computed. */
+  readonly commands: readonly (CommandKind | null)[];
+  readonly strings: readonly string[];
+  /** True if it decodes, searches or converts anything but its arguments. */
+  readonly inspectsValue: boolean;
+  /** The position in ARGV of the first argument that is compared for equality. */
+  readonly comparedArgument: number | null;
+  /** Each position in ARGV, once for every time that it is read. */
+  readonly argumentReads: readonly number[];
+  /** True if the script is nothing but a DEL of `KEYS[1]`. */
+  readonly onlyDeletes: boolean;
+  /** True if it returns the reply of its DEL, and otherwise 0. */
+  readonly returnsCount: boolean;
+}
+
+/** Null if the text is not Lua. */
+export function outlineScript(text: string): ScriptOutline | null {
+  const parsed = parseLua(text);
+  if (!parsed.ok) return null;
+  const nodes = listNodes(parsed.chunk.body);
+  const calls = nodes.filter(isRedisCall);
+  const results = nodes.flatMap((node) => (node.type === 'ReturnStatement' ? node.arguments : []));
+  const compared = nodes.flatMap((node) =>
+    node.type === 'BinaryExpression' && (node.operator === '==' || node.operator === '~=')
+      ? [node.left, node.right]
+      : [],
+  );
+  const [statement, ...others] = parsed.chunk.body;
+  const only =
+    statement?.type === 'CallStatement'
+      ? statement.expression
+      : statement?.type === 'ReturnStatement' && results[0];
+  return {
+    commands: calls.map(kindOf),
+    strings: nodes.flatMap((node) => (node.type === 'StringLiteral' ? stringValue(node) : [])),
+    inspectsValue: nodes.some(inspectsValue),
+    comparedArgument: compared.flatMap((node) => positionIn('ARGV', node) ?? [])[0] ?? null,
+    argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),
+    onlyDeletes: others.length === 0 && !!only && deletesFirstKey(only),
+    returnsCount:
+      results.some(isDelete) && results.some((node) => node.type === 'NumericLiteral' && node.value === 0),
+  };
+}
+
+function listNodes(value: unknown): lua.Node[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const below = Object.values(value).flatMap(listNodes);
+  return 'type' in value ? [value as lua.Node, ...below] : below;
+}
+
+const isNamed = (node: lua.Node, ...names: readonly string[]): boolean =>
+  node.type === 'Identifier' && names.includes(node.name);
+
+const isRedisCall = (node: lua.Node): node is lua.CallExpression =>
+  node.type === 'CallExpression' &&
+  node.base.type === 'MemberExpression' &&
+  isNamed(node.base.base, 'redis', 'server') &&
+  isNamed(node.base.identifier, 'call', 'pcall');
+
+const kindOf = ({ arguments: [name] }: lua.CallExpression): CommandKind | null =>
+  name?.type === 'StringLiteral' ? (commandSpec(stringValue(name).toLowerCase())?.kind ?? null) : null;
+
+/** DEL or UNLINK, whose reply is a count. */
+function isDelete(node: lua.Node): node is lua.CallExpression {
+  const [name] = isRedisCall(node) ? node.arguments : [];
+  const spec = name?.type === 'StringLiteral' ? commandSpec(stringValue(name).toLowerCase()) : undefined;
+  return spec?.kind === 'delete' && spec.keys === 'all';
+}
+
+function deletesFirstKey(node: lua.Node): boolean {
+  const [, key, ...others] = isDelete(node) ? node.arguments : [];
+  return !!key && positionIn('KEYS', key) === 1 && others.length === 0;
+}
+
+const positionIn = (table: 'ARGV' | 'KEYS', node: lua.Node): number | null =>
+  node.type === 'IndexExpression' && isNamed(node.base, table) && node.index.type === 'NumericLiteral'
+    ? node.index.value
+    : null;
+
+function inspectsValue(node: lua.Node): boolean {
+  if (node.type === 'MemberExpression')
+    return node.indexer === ':' || isNamed(node.base, 'cjson', 'cmsgpack', 'string');
+  const call = node as lua.Expression;
+  return (
+    isCall(call) &&
+    isNamed(call.base, 'tonumber') &&
+    callArguments(call).some((one) => positionIn('ARGV', one) === null)
+  );
+}
