@@ -8,7 +8,7 @@ export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentsOf } from './explore/arguments.js';
 export type { Gap } from './explore/gaps.js';
-export { roleOf, type Role } from './explore/roles.js';
+export { roleOf } from './explore/roles.js';
 export { comparesToken } from './explore/key-context.js';
 export type { ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';

@@ -1,13 +1,9 @@
 /** Derives the role of a command for one key from its effects in the Redis model. */
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { commandSpec } from '../knowledge/commands.js';
+import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.js';
 import type { Command, Effect, EffectKind } from '../models/redis/server.js';
 import { ancestorsOf, unwrapExpression } from '../syntax.js';
 import { entryOf } from './key-context.js';
-
-/** Whether a release is forced is a question of intent, which the classifier answers. */
-export type Role =
-  'acquire' | 'compareOwner' | 'overwrite' | 'readValue' | 'release' | 'renew' | 'testExists' | 'unknown';
 
 /** @param effect one of the command's effects; a script's other effects on the same key count too */
 export function roleOf(command: Command, { key, keyState }: Effect): Role {
@@ -21,24 +17,12 @@ export function roleOf(command: Command, { key, keyState }: Effect): Role {
       : 'renew';
   if (has('write')) return 'overwrite';
   if (has('refused')) return 'acquire';
-  switch (
+  const kind =
     command.effects.findLast((effect) => effect.key.id === key.id)?.attempted ??
-    commandSpec(command.name)?.kind
-  ) {
-    case 'delete':
-      return 'release';
-    case 'expire':
-    case 'persist':
-    case 'write':
-      return 'renew';
-    case 'exists':
-    case 'ttl':
-      return 'testExists';
-    case 'read':
-      return roleOfRead(command);
-    default:
-      return 'unknown';
-  }
+    commandSpec(command.name)?.kind;
+  if (kind === 'read') return roleOfRead(command);
+  // A write without an effect had a condition such as XX.
+  return kind === 'write' ? 'renew' : roleOfKind(kind);
 }
 
 function roleOfRead({ reply, activation, eventIndex, site }: Command): Role {

@@ -105,3 +105,21 @@ export const isModelledCommand = (name: string): name is ModelledCommand => Obje
 
 export const commandsOfKind = (...kinds: readonly CommandKind[]): string[] =>
   [...COMMANDS].flatMap(([name, { kind }]) => (kinds.includes(kind) ? name : []));
+
+/** What a command does to a lock. Whether a release is forced is a question of intent, which the classifier answers. */
+export type Role =
+  'acquire' | 'compareOwner' | 'overwrite' | 'readValue' | 'release' | 'renew' | 'testExists' | 'unknown';
+
+const ROLES: Partial<Record<CommandKind, Role>> = {
+  delete: 'release',
+  exists: 'testExists',
+  expire: 'renew',
+  persist: 'renew',
+  read: 'readValue',
+  ttl: 'testExists',
+  watch: 'testExists',
+  write: 'overwrite',
+};
+
+/** The role of an unconditional command. Its effects in a trace, its options and the use of its reply refine it. */
+export const roleOfKind = (kind: CommandKind | undefined): Role => (kind && ROLES[kind]) ?? 'unknown';

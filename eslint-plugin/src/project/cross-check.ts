@@ -19,6 +19,7 @@ import type { ProjectModel } from './model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { Gap, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
+import { roleOfCommand } from '../semantic/roles.js';
 
 /** By key pattern. */
 type References = Map<string, (Use | Gap)[]>;
@@ -87,18 +88,6 @@ function flattenArgument(argument: Node | null): Node[] {
   return node.type === 'Property' ? flattenArgument(node.value) : [argument];
 }
 
-const UNTRACED_ROLES: Partial<Record<RedisCommand['op'], Role>> = {
-  del: 'release',
-  delex: 'release',
-  exists: 'testExists',
-  expire: 'renew',
-  get: 'readValue',
-  mget: 'readValue',
-  set: 'overwrite',
-  setex: 'overwrite',
-  watch: 'testExists',
-};
-
 /** Roles that cannot break a lock by accident, so they need no checker. */
 const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
 
@@ -118,5 +107,5 @@ function describeCall(
 function roleFromSyntax(call: CallExpression, command: RedisCommand | null): Role | null {
   if (!command) return commandSpec(commandName(calleeName(call) ?? ''))?.kind === 'ttl' ? 'testExists' : null;
   if (command.op === 'del' && placeOf(call).names.some(isForcedName)) return 'forceRelease';
-  return command.options.nx ? 'acquire' : (UNTRACED_ROLES[command.op] ?? 'unknown');
+  return roleOfCommand(command);
 }

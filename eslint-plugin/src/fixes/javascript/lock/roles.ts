@@ -10,6 +10,7 @@ import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
 import { outlineScript } from 'lockproof-engine/lua';
+import { roleOfCommand } from '../../../semantic/roles.js';
 
 interface Description {
   readonly role: Use['role'];
@@ -22,46 +23,28 @@ export function describeCommand(
   call: CallExpression,
   executed: { act: LockCall; lock: Lock } | undefined,
 ): Description {
+  const role = roleOfCommand(command);
   switch (command.op) {
-    case 'set':
-    case 'setnx':
-    case 'setex':
-      return { role: command.options.nx ? 'acquire' : 'overwrite', value: command.value };
-    case 'acquireHelper':
-      return { role: 'acquire', value: command.value };
     case 'releaseHelper':
     case 'renewHelper':
-      return command.args[0]
-        ? { role: command.op === 'renewHelper' ? 'renew' : 'release', value: command.args[0], isAtomic: true }
-        : { role: 'unknown' };
-    case 'del':
-      return { role: 'release' };
-    case 'expire':
-      return { role: 'renew' };
+      return command.args[0] ? { role, value: command.args[0], isAtomic: true } : { role: 'unknown' };
     case 'get':
-      return command.callback || command.queued ? { role: 'readValue' } : describeRead(call);
-    case 'mget':
-      return { role: 'readValue' };
+      return command.callback || command.queued ? { role } : describeRead(call);
     case 'delex':
-      return { role: 'release', value: command.args.at(-1), isAtomic: true };
-    case 'releaseLease':
-    case 'renewLease':
-      if (command.call.arguments.length < 3) return { role: 'testExists' };
-      return {
-        role: command.op === 'renewLease' ? 'renew' : 'release',
-        value: command.call.arguments[2],
-        isAtomic: true,
-      };
+      return { role, value: command.args.at(-1), isAtomic: true };
     case 'script':
       return describeScript(command, executed);
     // A lease brings its own token, and depends only on whether the key exists.
+    case 'releaseLease':
+    case 'renewLease': {
+      const value = command.call.arguments[2];
+      return value ? { role, value, isAtomic: true } : { role: 'testExists' };
+    }
     case 'acquireLease':
     case 'withLock':
-    case 'exists':
-    case 'watch':
       return { role: 'testExists' };
     default:
-      return { role: 'unknown' };
+      return { role, value: command.value };
   }
 }
 
