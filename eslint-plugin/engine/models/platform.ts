@@ -21,10 +21,7 @@ import {
 import { memoizeByName } from '../memoize.js';
 import { contains, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
-
-/** Logging and metrics, which never affect control flow. */
-const LOG =
-  /(?:^|[.#])(?:console|_?log|_?logger|logging|winston|pino|sentry|metrics?|statsd|telemetry|tracer|span|debug|newrelic|prometheus)(?:\.|$)|\.(?:log|info|warn|warning|error|debug|trace|verbose|fatal|captureException|captureMessage|inc|observe|increment|addBreadcrumb|setAttribute)$/i;
+import { isReportingPath } from '../knowledge/logging.js';
 
 /** Generators of globally unique values. */
 const UNIQUE =
@@ -67,7 +64,7 @@ const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 /** Classifies a function by its qualified name. */
 const classifyCallee = memoizeByName((path) => ({
   timing: TIMING.exec(path)?.[1] ?? null,
-  isLog: LOG.test(path) && !DATABASE.test(path),
+  isLog: isReportingPath(path) && !DATABASE.test(path),
   isPure: PURE.test(path) && !DATABASE.test(path),
   asserts: ASSERTS.test(path),
   exits: /^(?:node:)?process\.(?:default\.)?exit$/.test(path),

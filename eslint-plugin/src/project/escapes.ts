@@ -8,13 +8,13 @@ import type { Node } from '../support/types.js';
 import { locate } from '../semantic/sources.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
+import { isNamedAsLog } from '../semantic/logging.js';
+
+const FORMATS_TEXT = /^(?:print|format|string|stringify)(?:f|ln)?$/i;
 
 /** Heuristic: logging, errors and conversions send nothing to Redis. */
-const HARMLESS =
-  /^(?:log|trace|debug|verbose|info|warn(?:ing)?|error|fatal|print|format|string|stringify)(?:f|ln)?$/i;
-
 export const isHarmlessCall = (call: Node): boolean =>
-  call.type !== 'CallExpression' || HARMLESS.test(calleeName(call) ?? '');
+  call.type !== 'CallExpression' || isNamedAsLog(call) || FORMATS_TEXT.test(calleeName(call) ?? '');
 
 export function findEscapes(file: OpenFile, { acquire, commands: [first] }: Lock): Gap[] {
   if (!acquire || !first) return [];

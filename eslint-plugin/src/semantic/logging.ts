@@ -1,14 +1,19 @@
 /** Recognises calls that only report their arguments: loggers and error constructors. */
-import { isClass, parentOf } from './ast.js';
+import { calledOn, calleeName, isClass, parentOf } from './ast.js';
 import { replyNode } from './commands.js';
-import type { Node } from '../support/types.js';
+import type { CallExpression, Node } from '../support/types.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { isInvocation } from './functions.js';
 import { fileOf, nodesIn, textOf } from './sources.js';
 import { memoize } from './memoize.js';
+import { isLogMethod } from 'lockproof-engine/logging';
 
-/** Heuristic, for loggers that are injected or come from a package. */
-const LOG_METHOD = /(?:^|\.)(?:log|debug|info|warn(?:ing)?|error|trace|verbose|fatal)$|^log[A-Z]\w+$/;
+/** Heuristic, for loggers that are injected or come from a package: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. */
+export function isNamedAsLog(call: CallExpression): boolean {
+  const name = calleeName(call) ?? '';
+  return isLogMethod(name.replace(/(?:f|ln)$/, '')) || (!calledOn(call) && /^log[A-Z]/.test(name));
+}
+
 const ERROR_NAME = /(?:Error|Exception)$/;
 
 /** The name alone does not decide: a call whose result is used, or whose code sends a command, is no logging. */
@@ -17,7 +22,7 @@ export function isLogCall(node: Node): boolean {
   if (node.type === 'NewExpression') return isErrorClass(node.callee);
   const name = textOf(node.callee);
   const consumer = parentOf(replyNode(node))?.type ?? '';
-  const isReport = ERROR_NAME.test(name) || (LOG_METHOD.test(name) && DROPS_RESULT.has(consumer));
+  const isReport = ERROR_NAME.test(name) || (isNamedAsLog(node) && DROPS_RESULT.has(consumer));
   const fn = isReport && targetOf(node.callee);
   return isReport && !(fn && sendsCommand(fn));
 }

@@ -21,6 +21,7 @@ import {
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
 import { receivesLockKey } from './named-keys.js';
+import { isLogMethod } from '../../knowledge/logging.js';
 
 /** The role that a command can play in a lock. */
 const COMMAND_ROLES: CallRoles = new Map([
@@ -63,7 +64,8 @@ export function roleOfCall(
 ): CallRole {
   if (name === 'fetch') return roleOfFetch(call, program);
   return (
-    roleOfCommand(call, name, own) ?? (!isLogging(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
+    roleOfCommand(call, name, own) ??
+    (!ignoresKey(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
   );
 }
 
@@ -191,7 +193,7 @@ export function renamedBy(
 /** `get` and `delete` are common method names, so the receiver's name must support them. */
 export const isNamedLikeRedis = (call: TSESTree.CallExpression): boolean => isClientName(receiverName(call));
 
-const isLogging = (name: string): boolean => /^(?:require|log|info|warn|error|debug|emit|on)$/.test(name);
+const ignoresKey = (name: string): boolean => isLogMethod(name) || /^(?:require|emit|on)$/.test(name);
 
 /** True for a raw command that locks do not use: `this.send(['HSET', key, field])`. */
 export function sendsDataCommand(call: TSESTree.CallExpression): boolean {
