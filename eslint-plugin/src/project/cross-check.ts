@@ -13,13 +13,17 @@ import type { CallExpression, Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
 import { isHarmlessCall } from './escapes.js';
 import { createUse, describeUses, mergeFragments, patternOfKey } from './fragments.js';
-import { createKeyEvaluator } from '../semantic/key-patterns.js';
-import { findKeyFiles, importedKeysOf, listKeyImports, literalPartsOf } from './key-search.js';
+import { findKeyFiles, listKeyImports, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { Gap, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 import { roleOfCommand } from '../semantic/roles.js';
+import { targetOf } from '../semantic/definitions.js';
+import { resultsOf } from '../semantic/functions.js';
+import { FILE, type Reach } from '../semantic/reach.js';
+import { evaluateString, keyPatternOf } from '../semantic/strings.js';
+import { resolve } from '../semantic/values.js';
 
 /** By key pattern. */
 type References = Map<string, (Use | Gap)[]>;
@@ -59,24 +63,38 @@ export function findReferences(model: ProjectModel, path: string, pattern: strin
   return [createGap('keyMentioned', location, model.settingsFor(path).language)];
 }
 
+const MAY_RE_EXPORT = /\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./;
+
 function listReferences(model: ProjectModel, file: OpenFile, imports: readonly string[]): References {
   const references: References = new Map();
   const locks = model.mayContainLock(file.path) ? file.locks() : null;
   for (const [pattern, commands] of groupBy(locks?.commands ?? [], patternOfKey))
     if (pattern !== null) references.set(pattern, describeUses(file, commands));
   const { calls, commandOf } = file.facts();
-  const evaluate = createKeyEvaluator(importedKeysOf(model, imports));
+  // Parsing every import that an argument comes from would cost more than the analysis.
+  const opens = (path: string): boolean => imports.includes(path) || MAY_RE_EXPORT.test(model.readCode(path));
+  const reach = imports.length > 0 ? { ...FILE, opens } : FILE;
+  const evaluate = (node: Node): string => keyPatternOf(evaluateString(node, [], reach));
   for (const call of calls) {
     if (locks?.isTraced(call) || isHarmlessCall(call)) continue;
     const command = commandOf.get(call);
     for (const argument of call.arguments.flatMap(flattenArgument)) {
-      const pattern = evaluate(argument);
-      if (!/\w/.test(pattern) || evaluate(call) === pattern) continue;
+      const pattern = evaluate(keyYieldedBy(argument, reach));
+      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern) continue;
       for (const each of describeCall(file, call, command?.keys.includes(argument) ? command : null))
         addTo(references, pattern, each);
     }
   }
   return references;
+}
+
+/** For `ids.map(keyOf)` and for a function, the expression that builds each key. */
+function keyYieldedBy(argument: Node, reach: Reach): Node {
+  const node = resolve(argument);
+  const builder = node.type === 'CallExpression' && calleeName(node) === 'map' ? node.arguments[0] : argument;
+  const fn = builder && targetOf(builder, reach);
+  const [result, ...others] = fn ? resultsOf(fn) : [];
+  return result && others.length === 0 ? result : argument;
 }
 
 function flattenArgument(argument: Node | null): Node[] {

@@ -2,7 +2,7 @@
 import { calleeName, stringValue } from '../semantic/ast.js';
 import { attempt } from '../workspace/errors.js';
 import { listReExports } from '../workspace/imports.js';
-import { listKeyDefinitions, type ImportedKeys } from '../semantic/key-patterns.js';
+import { listKeyDefinitions } from '../semantic/key-definitions.js';
 import type { ProjectModel } from './model.js';
 import type { ParsedFile } from '../frontends/parse/index.js';
 import type { TextFilter } from '../workspace/text-index.js';
@@ -79,19 +79,10 @@ export function listKeyImports(model: ProjectModel, path: string, pattern: strin
     : [];
 }
 
-export function importedKeysOf(model: ProjectModel, imports: readonly string[]): ImportedKeys {
-  const tables = imports.map((each) => readDefinitions(model, each));
-  return (name) => {
-    const [pattern = null, another] = new Set(tables.flatMap((table) => table.get(name) ?? []));
-    return another === undefined ? pattern : null;
-  };
-}
-
 const readDefinitions = (model: ProjectModel, path: string): ReadonlyMap<string, string[]> =>
   model.derive('definitions', path, () => {
     const parsed = model.parse(path);
-    const found =
-      parsed instanceof Error ? parsed : attempt(() => listKeyDefinitions(parsed.sourceCode, () => null));
+    const found = parsed instanceof Error ? parsed : attempt(() => listKeyDefinitions(parsed.sourceCode));
     return found instanceof Error ? new Map() : found;
   });
 

@@ -1,13 +1,14 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
 import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { soleValueOf } from './values.js';
+import { resolve, soleValueOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { parametersOf, resultsOf, type Invocation } from './functions.js';
 import { storedIn } from './members.js';
 import { fileOf, textOf } from './sources.js';
 import { bindingOf, isReassigned } from './variables.js';
+import { PROJECT, type Reach } from './reach.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
 export type Part =
@@ -18,9 +19,9 @@ export type CallStack = readonly Invocation[];
 
 const MAX_DEPTH = 14;
 
-export function evaluateString(expression: Node, stack: CallStack = [], depth = 0): Part[] {
+export function evaluateString(expression: Node, stack: CallStack = [], reach = PROJECT, depth = 0): Part[] {
   const node = unwrap(expression);
-  const next = (inner: Node, calls = stack): Part[] => evaluateString(inner, calls, depth + 1);
+  const next = (inner: Node, calls = stack): Part[] => evaluateString(inner, calls, reach, depth + 1);
   if (depth > MAX_DEPTH) return [holeFor(node)];
   if (node.type === 'Literal') return [{ text: String(node.value), node }];
   if (node.type === 'BinaryExpression' && node.operator === '+')
@@ -30,15 +31,15 @@ export function evaluateString(expression: Node, stack: CallStack = [], depth = 
       { text: value.cooked ?? value.raw, node },
       ...(node.expressions[index] ? next(node.expressions[index]) : []),
     ]);
-  const source = stepBack(node, stack, depth);
+  const source = stepBack(node, stack, depth, reach);
   if (source) return next(source.node, source.stack);
-  if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next);
+  if (node.type === 'CallExpression') return evaluateBuiltIn(node, stack, next, reach);
   if (node.type !== 'MemberExpression') return [holeFor(node)];
   return [
-    {
-      hole: `${identityOf(next(node.object))}.${propertyName(node) ?? identityOf(next(node.property))}`,
+    lazyHole(
       node,
-    },
+      () => `${identityOf(next(node.object))}.${propertyName(node) ?? identityOf(next(node.property))}`,
+    ),
   ];
 }
 
@@ -46,12 +47,19 @@ function evaluateBuiltIn(
   call: CallExpression,
   stack: CallStack,
   next: (node: Node, calls?: CallStack) => Part[],
+  reach: Reach,
 ): Part[] {
   const [name, receiver, [first]] = [calleeName(call), calledOn(call), call.arguments];
   if (name === 'String' && first) return next(first);
+  const template = name === 'format' ? stringValue(first && resolve(first)) : null;
+  if (first && template !== null)
+    return template.split(/%[sdv]/).flatMap((text, index) => {
+      const argument = index > 0 ? call.arguments[index] : undefined;
+      return [...(argument ? next(argument) : []), { text, node: resolve(first) }];
+    });
   if (name === 'toString' && receiver && !first) return next(receiver);
   const separator = stringValue(first);
-  const joined = name === 'join' && receiver && listElements(receiver, stack);
+  const joined = name === 'join' && receiver && listElements(receiver, stack, reach);
   if (joined && separator !== null)
     return joined.flatMap((element, index) => [
       { text: index > 0 ? separator : '', node: call },
@@ -64,26 +72,37 @@ function evaluateBuiltIn(
   // A call without inputs, such as `Date.now()`, returns something new each time.
   if (!first && !/^(?:to|trim|get)/.test(name ?? '')) return [holeFor(call)];
   return [
-    {
-      hole: `${name ?? ''}(${[...(receiver ? [receiver] : []), ...call.arguments].map((input) => identityOf(next(input))).join()})`,
-      node: call,
-    },
+    lazyHole(
+      call,
+      () =>
+        `${name ?? ''}(${[...(receiver ? [receiver] : []), ...call.arguments].map((input) => identityOf(next(input))).join()})`,
+    ),
   ];
 }
 
 /** The elements of an array literal, or the arguments that a rest parameter collects. Null for any other list. */
-function listElements(list: Node, stack: CallStack): Source[] | null {
+function listElements(list: Node, stack: CallStack, reach: Reach): Source[] | null {
   if (list.type === 'ArrayExpression')
     return list.elements.flatMap((node) => {
       if (!node) return [];
-      return (node.type === 'SpreadElement' ? listElements(node.argument, stack) : null) ?? { node, stack };
+      return (
+        (node.type === 'SpreadElement' ? listElements(node.argument, stack, reach) : null) ?? { node, stack }
+      );
     });
   const rest = bindingOf(list)?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
-  const level = fn ? stack.findIndex((call) => targetOf(call.callee) === fn) : -1;
+  const level = fn ? stack.findIndex((call) => targetOf(call.callee, reach) === fn) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
+
+/** A key's pattern needs no identity, which would evaluate every operand. */
+const lazyHole = (node: Node, identify: () => string): Part => ({
+  node,
+  get hole() {
+    return identify();
+  },
+});
 
 function holeFor(node: Node): Part {
   const declared =
@@ -101,45 +120,46 @@ interface Source {
 }
 
 /** The one expression that a name, member or call gets its value from. */
-function stepBack(node: Node, stack: CallStack, depth: number): Source | null {
+function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
   if (node.type === 'CallExpression') {
-    const fn = targetOf(node.callee);
+    const fn = targetOf(node.callee, reach);
     return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
   }
   if (node.type === 'ConditionalExpression') return onlyValue([node.consequent, node.alternate], stack);
   if (node.type === 'MemberExpression')
     return (
-      stepBackToProperty({ node: node.object, stack }, propertyName(node), depth) ?? constantOf(node, stack)
+      stepBackToProperty({ node: node.object, stack }, propertyName(node), depth, reach) ??
+      constantOf(node, stack, reach)
     );
   if (node.type !== 'Identifier') return null;
   const variable = bindingOf(node);
   const declared = variable && !isReassigned(variable) ? variable.identifiers[0] : undefined;
-  const bound = declared && sourceOfPattern(declared, stack, depth);
-  if (bound) return isRequire(bound.node) ? constantOf(node, stack) : bound;
+  const bound = declared && sourceOfPattern(declared, stack, depth, reach);
+  if (bound) return isRequire(bound.node) ? constantOf(node, stack, reach) : bound;
   const value = soleValueOf(node);
   if (value) return { node: value, stack };
   const parameter = variable?.identifiers[0]?.parent;
   if (parameter?.type === 'AssignmentPattern' && isFunction(parameter.parent))
     return stack.length > 0 ? { node: parameter.right, stack } : null;
-  return constantOf(node, stack);
+  return constantOf(node, stack, reach);
 }
 
 /** The argument of a parameter, or the property that a name is destructured from. */
-function sourceOfPattern(pattern: Node, stack: CallStack, depth: number): Source | null {
+function sourceOfPattern(pattern: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
   const { parent } = pattern;
-  if (parent?.type === 'AssignmentPattern') return sourceOfPattern(parent, stack, depth);
+  if (parent?.type === 'AssignmentPattern') return sourceOfPattern(parent, stack, depth, reach);
   if (parent?.type === 'VariableDeclarator') return parent.init && { node: parent.init, stack };
   if (parent?.type === 'Property') {
-    const object = sourceOfPattern(parent.parent, stack, depth);
-    return object && stepBackToProperty(object, propertyName(parent), depth);
+    const object = sourceOfPattern(parent.parent, stack, depth, reach);
+    return object && stepBackToProperty(object, propertyName(parent), depth, reach);
   }
   if (!parent || !isFunction(parent)) return null;
-  const level = stack.findIndex((call) => targetOf(call.callee) === parent);
+  const level = stack.findIndex((call) => targetOf(call.callee, reach) === parent);
   const argument = stack[level]?.arguments[parametersOf(parent).indexOf(pattern)];
   return argument ? { node: argument, stack: stack.slice(level + 1) } : null;
 }
 
-function stepBackToProperty(object: Source, name: string | null, depth: number): Source | null {
+function stepBackToProperty(object: Source, name: string | null, depth: number, reach: Reach): Source | null {
   const owner = object.node.type === 'ThisExpression' ? classOf(object.node) : null;
   if (name === null) return null;
   if (owner) return onlyValue(storedIn(owner, name), object.stack);
@@ -148,12 +168,15 @@ function stepBackToProperty(object: Source, name: string | null, depth: number):
     const node = unwrap(holder.node);
     const property = node.type === 'ObjectExpression' && objectProperty(node, name);
     if (property) return { node: property.value, stack: holder.stack };
-    holder = stepBack(node, holder.stack, steps + 1);
+    holder = stepBack(node, holder.stack, steps + 1, reach);
   }
   return null;
 }
 
-const isRequire = (node: Node): boolean => textOf(node).startsWith('require(');
+const isRequire = (node: Node): boolean =>
+  node.type === 'MemberExpression'
+    ? isRequire(node.object)
+    : node.type === 'CallExpression' && calleeName(node) === 'require';
 
 function onlyValue(nodes: readonly Node[], stack: CallStack): Source | null {
   const [node, another] = nodes.filter((one) => !isEmptyValue(one));
@@ -161,12 +184,12 @@ function onlyValue(nodes: readonly Node[], stack: CallStack): Source | null {
 }
 
 /** A module-level constant or a getter, possibly of another file. */
-function constantOf(name: Node, stack: CallStack): Source | null {
+function constantOf(name: Node, stack: CallStack, reach: Reach): Source | null {
   let root = name;
   while (root.type === 'MemberExpression') root = unwrap(root.object);
   const declared = bindingOf(root)?.defs[0]?.name;
   if (root.type !== 'ThisExpression' && (!declared || functionOf(declared))) return null;
-  const [only, another] = valuesOf(name);
+  const [only, another] = valuesOf(name, reach);
   return only?.kind === 'value' && !another ? { node: only.node, stack } : null;
 }
 
