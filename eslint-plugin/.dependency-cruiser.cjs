@@ -1,0 +1,35 @@
+/** The layers of `src/`, top first. A folder imports only those below it, types included. */
+const LAYERS = [
+  'deprecated',
+  'api',
+  'eslint',
+  'languages',
+  'rules',
+  'fixes',
+  'project',
+  'locks',
+  'semantic',
+  'frontends',
+  'workspace',
+  'support',
+];
+
+const inFolders = (names) => `^eslint-plugin/src/(${names.join('|')})/`;
+
+module.exports = {
+  forbidden: [
+    ...LAYERS.map((layer, index) => ({
+      name: `${layer}-imports-higher-layer`,
+      severity: 'error',
+      from: { path: inFolders([layer]) },
+      to: { path: '^eslint-plugin/src/(?!install-folder)', pathNot: inFolders(LAYERS.slice(index)) },
+    })),
+    {
+      name: 'folder-is-no-layer',
+      severity: 'error',
+      from: { path: '^eslint-plugin/src/[^/]+/', pathNot: inFolders(LAYERS) },
+      to: {},
+    },
+  ],
+  options: { tsPreCompilationDeps: true, includeOnly: '^eslint-plugin/src/' },
+};
