@@ -11,10 +11,12 @@ import {
   type KeyContext,
   type Report,
 } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
 import { prescan } from '../explore/prescan/index.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
+import { isElectionName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -52,8 +54,19 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (isDeliberateTakeover(lock)) return 'forcedChange';
   if (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
     return 'releasedInTime';
+  if (isElectedProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
   return isOwnersWrite || needsStableOwner(lock, valueDefectOf(keyState)) ? 'stableOwner' : null;
+}
+
+/** The host name with the process id identifies a process, which is the owner in an election. */
+function isElectedProcess({ keyState }: KeyContext): boolean {
+  const sources = tokenSourcesOf(keyState);
+  return (
+    sources.has('host') &&
+    sources.has('pid') &&
+    [keyState.pattern, ...callerNames(keyState.acquire)].some(isElectionName)
+  );
 }
 
 /** If one request acquires and another releases, the owner has to be a stable id. */

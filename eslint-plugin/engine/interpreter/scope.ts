@@ -91,10 +91,10 @@ export class Activation {
     return (this.request === 'B' ? this.run.secondRequest?.receive(input) : undefined) ?? input;
   }
 
-  /** Notes where B writes to something that A can read. */
-  noteWrite(targetId: string, value: Value, site: Node): void {
+  /** Notes where B writes to something that A can read. `entry` is the key in a Map or Set. */
+  noteWrite(targetId: string, value: Value, site: Node, entry?: Value): void {
     if (this.request === 'B' && !targetId.includes(MARK_OF_B))
-      this.run.secondRequest?.sharedWrites.push({ site, value });
+      this.run.secondRequest?.sharedWrites.push({ site, value, entry });
   }
 }
 

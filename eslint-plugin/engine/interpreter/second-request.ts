@@ -14,7 +14,8 @@ export const withoutMark = (id: string): string => id.replaceAll(MARK_OF_B, '');
 
 export class SecondRequest {
   /** B's writes to variables and objects that it did not create. */
-  readonly sharedWrites: { readonly site: Node; readonly value: Value }[] = [];
+  readonly sharedWrites: { readonly site: Node; readonly value: Value; readonly entry: Value | undefined }[] =
+    [];
   /** True while B is called. Later calls inherit the request from their caller. */
   isStarting = false;
   /** The number of events when B was parked and A went on; null if B never started. */

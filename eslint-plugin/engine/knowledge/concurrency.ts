@@ -8,6 +8,9 @@ export const isRegistrationName = words(
   'schedule(?: job)?|cron|worker|consumer|handler',
 );
 
+/** A registration name that is also used for running one callback, as in `await pool.use(work)`. */
+export const isAmbiguousRegistration = words('^(?:use|handle|work|get|all)$|handler');
+
 /** A function that calls its callback for each item of a list. The items differ, and so do their keys. */
 export const isIterationName = words('each|map|filter|reduce|times|series|parallel|batch');
 

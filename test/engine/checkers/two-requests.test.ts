@@ -60,6 +60,32 @@ expectMarked(TOKEN_DEFECTS, {
       if (isHeld) await redis.eval(UNLOCK, 1, ${FIXED}, token);
       isHeld = false;
     }`,
+  'a refused request that offers its own token for the keys of another': `${START}
+    export async function book(desks) {
+      const token = randomUUID();
+      for (const desk of desks)
+        if (!(await redis.set(${BY_DESK}, token, 'EX', 9, 'NX'))) {
+          for (const desk of desks) await redis.eval(UNLOCK, 1, ${BY_DESK}, token);
+          return;
+        }
+      await print();
+    }`,
+  'a record whose time differs and whose owner does not': `${START}
+    const ME = randomUUID();
+    export async function run(desk) {
+      const record = JSON.stringify({ owner: ME, at: Date.now() });
+      if (!(await redis.set(${BY_DESK}, record, 'EX', 9, 'NX'))) return; // ! sharedToken
+      await print();
+      const stored = await redis.get(${BY_DESK});
+      if (JSON.parse(stored).owner === ME) await redis.eval(UNLOCK, 1, ${BY_DESK}, stored);
+    }`,
+  'a lock object that is cached for its key': `${START}
+    const turns = new Map();
+    const turnFor = (key) => { const id = randomUUID(); return async () => { ${section('key', 'id', 'sharedToken')} }; };
+    export function run(desk) {
+      if (!turns.has(desk)) turns.set(desk, turnFor(${BY_DESK}));
+      return turns.get(desk)();
+    }`,
   'work that only talks to Redis': `${START}
     const ME = randomUUID();
     export async function sell() {
@@ -116,6 +142,22 @@ describe('a lock without a defect of its token rests on', () => {
        export class Press { id = randomUUID(); async run(desk) { ${section(BY_DESK, 'this.id')} } }`,
       'objectPerRequest',
     ],
+    'a table of tokens by request': [
+      `const tokens = new WeakMap();
+       export async function run(job) { tokens.set(job, randomUUID()); ${section("'lock:' + job.desk", 'tokens.get(job)')} }`,
+      'tokenNotShared',
+    ],
+    'a connection that a pool lends to the request': [
+      `export function run(desk) { const token = randomUUID(); return pool.use(async () => { ${section(BY_DESK, 'token')} }); }`,
+      'twoRequests',
+      'calledOnce',
+    ],
+    'a timer that is set again after the work': [
+      `const ME = randomUUID();
+       async function tick() { try { ${section(FIXED, 'ME')} } finally { setTimeout(tick, 1000); } }
+       tick();`,
+      'singleHolder',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',
@@ -128,6 +170,12 @@ describe('a lock without a defect of its token rests on', () => {
       `const ME = randomUUID();
        export const campaign = () => redis.set('leader', ME, 'EX', 9, 'NX');
        export const resign = () => redis.eval(UNLOCK, 1, 'leader', ME);`,
+      'singleHolder',
+    ],
+    'an election among processes that name themselves': [
+      `const ME = os.hostname() + process.pid;
+       export const campaign = (role) => redis.set('leader:' + role, ME, 'EX', 9, 'NX');
+       export const resign = (role) => redis.eval(UNLOCK, 1, 'leader:' + role, ME);`,
       'singleHolder',
     ],
     "a caller's token": [

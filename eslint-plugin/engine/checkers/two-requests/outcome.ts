@@ -3,7 +3,7 @@ import { readsValue } from '../../explore/control-dependence.js';
 import { comparesToken, hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
 import { keyOfRequest, type Overlap } from '../../explore/overlap.js';
 import type { Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf, type Fresh, type Value } from '../../interpreter/values.js';
+import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../interpreter/values.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
@@ -44,19 +44,23 @@ export function runTwoRequests(
   if (!keyOfB || keyOfB.acquire.eventIndex >= parkedAt) return null;
   const result = { trace, keyOfB };
   if (isSameValue(initialValue(keyOfA), initialValue(keyOfB))) return { kind: 'sharedToken', ...result };
-  if (presentsOtherToken(keyOfA, keyOfB, trace)) {
-    const slot = writes.findLast(({ value }) => foreignPartsOf(value, keyOfA).length > 0)?.site;
-    return { kind: 'sharedSlot', ...result, slot };
-  }
+  if (comparesSharedPart(keyOfA, keyOfB, trace)) return { kind: 'sharedToken', ...result };
+  const write = writes.findLast(({ value }) => foreignPartsOf(value, keyOfA).length > 0);
+  const slot = write?.site;
+  // A later call, such as a timer's next tick, generates a token of its own. A can have that one only through a shared slot.
+  const isForeign = (value: Value): boolean =>
+    foreignPartsOf(value, keyOfA).some(({ by }) => by === 'B' || (!!slot && 'depth' in repeats));
+  if (presentsToken(isForeign, keyOfB, trace))
+    return isSameEntry(write?.entry, keyOfB) ? { kind: 'sharedSlot', ...result, slot } : null;
   const isLeftHeld =
     uses.some((use) => hasEffect(use, 'delete')) &&
     server.keyStates.includes(keyOfB) &&
     ofB.every(
       ({ eventIndex, effects }) => eventIndex < parkedAt || effects.some(({ kind }) => kind === 'extend'),
     );
-  return isLeftHeld
-    ? { kind: 'lostRelease', ...result, slot: writes[0]?.site }
-    : { kind: 'separate', ...result };
+  if (!isLeftHeld) return { kind: 'separate', ...result };
+  const [flag] = writes;
+  return isSameEntry(flag?.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag?.site } : null;
 }
 
 const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }: Trace): Command[] =>
@@ -69,6 +73,31 @@ const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }:
 /** A reply, such as that of INCR, is the server's and differs for each request. */
 const isSameValue = (a: Value, b: Value): boolean =>
   a.id === b.id && leavesOf(a).every(({ kind }) => kind !== 'reply');
+
+/** The run gives both requests the same inputs. An entry of a Map is really the same only if its key follows from the lock's key. */
+function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
+  const partsOf = (part: Value): readonly Value[] | null =>
+    part.kind === 'template'
+      ? part.parts
+      : part.kind === 'unknown' && part.origin !== 'member'
+        ? part.from
+        : null;
+  return (entry ? leavesOf(entry) : []).every(
+    (leaf) => leaf.kind !== 'unknown' || somePart(key, ({ id }) => id === leaf.id, partsOf),
+  );
+}
+
+/** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
+function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
+  const isShared = (value: Value): boolean =>
+    value.kind !== 'constant' &&
+    !derivesFrom(keyOfA.key, value) &&
+    [keyOfA, keyOfB].every((keyState) => leavesOf(initialValue(keyState)).some(({ id }) => id === value.id));
+  const isDeleted = commandsOf('A', keyOfB, trace).some(({ effects }) =>
+    effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
+  );
+  return isDeleted && presentsToken(isShared, keyOfB, trace);
+}
 
 /** The parts of a value that were generated for another acquisition than this one. */
 function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
@@ -83,10 +112,9 @@ function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
     );
 }
 
-/** True if A compares B's key with a token that is not A's own, in Redis or after a GET. */
-function presentsOtherToken(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
-  const isForeign = (value: Value): boolean => foreignPartsOf(value, keyOfA).length > 0;
-  const late = commandsOf('A', keyOfA, trace).filter(({ number }) => number > keyOfB.acquire.number);
+/** True if A compares B's key with such a token, in Redis or after a GET. */
+function presentsToken(isForeign: (value: Value) => boolean, keyOfB: KeyState, trace: Trace): boolean {
+  const late = commandsOf('A', keyOfB, trace).filter(({ number }) => number > keyOfB.acquire.number);
   const read = late.find(readsValue);
   if (!read) return late.some((command) => comparesToken(command) && command.args.some(isForeign));
   const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;

@@ -10,9 +10,9 @@ import {
 } from '../../syntax.js';
 
 /** For each name, how often it occurs and how often as a callee. */
-const countNames = memoizeByNode((program: Program) => {
+const countNames = memoizeByNode((root: Node) => {
   const counts = new Map<string, { all: number; calls: number }>();
-  const nodes: Node[] = [program];
+  const nodes: Node[] = [root];
   for (const node of nodes) {
     nodes.push(...childrenOf(node));
     if (node.type !== 'Identifier' && node.type !== 'PrivateIdentifier') continue;
@@ -25,7 +25,7 @@ const countNames = memoizeByNode((program: Program) => {
   return counts;
 });
 
-/** True if the function is private to its file or class, is called there, and is never passed on. */
+/** True if the function is private to its file or class, is called there, and is passed on only by itself, as to `setTimeout`. */
 export function isOnlyCalledDirectly(fn: FunctionNode, program: Program): boolean {
   const { parent } = fn;
   const isPrivate =
@@ -33,6 +33,8 @@ export function isOnlyCalledDirectly(fn: FunctionNode, program: Program): boolea
       ? parent.accessibility === 'private' || parent.key.type === 'PrivateIdentifier'
       : (parent.type === 'Program' || parent.type === 'VariableDeclarator') &&
         !ancestorsOf(fn).some(({ type }) => type.startsWith('Export'));
-  const { all = 0, calls = 0 } = countNames(program).get(functionName(fn)?.replace(/^#/, '') ?? '') ?? {};
-  return isPrivate && calls > 0 && all === calls + 1;
+  const name = functionName(fn)?.replace(/^#/, '') ?? '';
+  const { all = 0, calls = 0 } = countNames(program).get(name) ?? {};
+  const inside = countNames(fn.body).get(name) ?? { all: 0, calls: 0 };
+  return isPrivate && calls > inside.calls && all - inside.all === calls - inside.calls + 1;
 }

@@ -10,6 +10,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { somePart, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import {
+  isAmbiguousRegistration,
   isElectionName,
   isIterationName,
   isPerRequestBase,
@@ -73,6 +74,13 @@ function isHandler({ site, fn }: Activation, key: Value): boolean {
   const name = lastName(unwrapExpression(site.callee));
   const parameters = fn.params.flatMap(boundNames);
   if (ERROR_NAME.test(parameters[0] ?? '')) return false;
+  const isPartOfRequest =
+    isAmbiguousRegistration(name) &&
+    site.arguments[0]?.type !== 'Literal' &&
+    (site.parent.type === 'AwaitExpression' ||
+      site.parent.type === 'ReturnStatement' ||
+      isFunction(site.parent));
+  if (isPartOfRequest) return false;
   if (isRegistrationName(name) || isRegistrationName(functionName(fn))) return true;
   // An argument beside the callback may be what its parameter is looked up by: `loadOrder(id, (order) => …)`.
   const hasOtherInput = site.arguments.some(
@@ -113,9 +121,12 @@ export function findReasonNotToOverlap(
   if (owner && isCreatedPerRequest(owner)) return 'objectPerRequest';
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return 'singleHolder';
   const isParameter = (part: Value): boolean => part.kind === 'unknown' && part.origin === 'parameter';
+  // An object that A cached for this argument has A's copy of it.
+  const isOwnParameter = (part: Value): boolean =>
+    part.kind === 'unknown' && !!call.fn?.params.flatMap(boundNames).includes(part.name);
   const isKeyPassed = somePart(
     keyOfB.key,
-    (part) => isParameter(part) && !!trace.run.secondRequest?.hasReceived(part),
+    (part) => isParameter(part) && (!!trace.run.secondRequest?.hasReceived(part) || isOwnParameter(part)),
     inputsOf,
   );
   const isShared = owner ? decoratorsOf(owner).some(isSingleton) : isReturnedWrapper(call);
@@ -133,7 +144,7 @@ export function findReasonNotToOverlap(
     (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
     inputsOf,
   );
-  if ((isKeyCaptured && !isShared) || (owner && 'step' in repeats)) return 'objectPerRequest';
+  if (!isShared && (isKeyCaptured || (owner && 'step' in repeats))) return 'objectPerRequest';
   if (!release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire))
     return 'singleHolder';
   return runsOnce(call) || acquiresInLoop(acquire, release, call) ? 'singleHolder' : null;

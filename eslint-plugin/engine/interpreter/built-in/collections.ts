@@ -9,7 +9,7 @@ const mutating =
   (self, args, callSite) => {
     const { scope, site } = callSite;
     scope.run.widenings?.push(() => (self.open = true));
-    scope.activation.noteWrite(self.id, args.at(-1) ?? UNDEFINED, site);
+    scope.activation.noteWrite(self.id, args.at(-1) ?? UNDEFINED, site, args[0]);
     // An open collection outlives the request, so the write is observable.
     if (self.open && !scope.run.loading)
       scope.run.record({
