@@ -25,6 +25,9 @@ it('hints at the calls of a wrong helper, with its fix and race and a link to it
   });
   expect(server.statusOf(caller)).toMatchObject({ state: 'inconclusive', findings: 0 });
   expect(await caller.fixAll()).toEqual([]);
+  expect(JSON.stringify(await caller.hover("unlock('cron"))).toContain(
+    `[Open the helper](${uriOf('mutex.js')}#L9)`,
+  );
   const actions = await caller.codeActions(caller.rangeOf("unlock('cron"));
   expect(actions.map(({ title }) => title)).toContain('Show the race');
   expect(actions.filter(({ title }) => title.startsWith('Disable'))).toEqual([]);

@@ -19,6 +19,7 @@ const catalog = {
 
   fix: { en: 'Fix', zh: '修复' },
   showRace: { en: 'Show the race', zh: '显示竞态' },
+  openHelper: { en: 'Open the helper', zh: '打开辅助函数' },
   readMore: { en: 'Read more', zh: '了解更多' },
   showHow: { en: 'Show how', zh: '查看修复方法' },
   open: message({ en: (place: string) => `Open ${place}`, zh: (place) => `打开 ${place}` }),

@@ -25,16 +25,20 @@ export function createHover(uri: string, finding: EditorFinding, { language, isE
     `[${title}](${commandLink(command, uri, range.start, id)})`;
   const readMore = `[${texts.readMore}](${encodeLink(page)})`;
   const harm = race?.steps.find(({ isHarm }) => isHarm);
-  // VS Code shows the message itself, right above.
-  const withoutRace = isExtension ? null : escapeMarkdown(finding.message);
+  // VS Code shows the message itself, right above; for a hint, only on its first two characters.
+  const withoutRace = isExtension && !finding.isInHelper ? null : escapeMarkdown(finding.message);
   const sentence = race && harm ? moment(harm.text, placeOf(harm), race.expiresAfter) : withoutRace;
   // Other editors have neither command links nor the panel, so they get the steps as a list.
   const steps = race?.steps.map(
     (step, index) => `${index + 1}. ${[step.text, placeOf(step)].filter(Boolean).join(' · ')}`,
   );
-  const rest = isExtension
-    ? [`${link(texts.fix, FIX_FINDING)} · ${race ? link(texts.showRace, SHOW_RACE) : readMore}`]
-    : [steps?.join('\n'), readMore];
+  const helpers = finding.related
+    .filter(({ role }) => role === 'helper')
+    .map(
+      ({ uri: file, range: { start } }) => `[${texts.openHelper}](${encodeLink(file)}#L${start.line + 1})`,
+    );
+  const links = [link(texts.fix, FIX_FINDING), race ? link(texts.showRace, SHOW_RACE) : readMore, ...helpers];
+  const rest = isExtension ? [links.join(' · ')] : [steps?.join('\n'), readMore];
   return {
     range,
     contents: { kind: MarkupKind.Markdown, value: [sentence, ...rest].filter(Boolean).join('\n\n') },
