@@ -29,7 +29,8 @@ export const fixOnSave = (server: Server): Disposable =>
     const setting = workspace.getConfiguration('editor', document).get('codeActionsOnSave');
     const isExplicit = reason === TextDocumentSaveReason.Manual;
     if (languages.match(DOCUMENTS, document) > 0 && isDroppedOnSave(setting, isExplicit))
-      event.waitUntil(requestEdits(server.client, document));
+      // VS Code stops calling a listener that has failed a few times.
+      event.waitUntil(requestEdits(server.client, document).catch(() => []));
   });
 
 async function requestEdits(client: LanguageClient, document: TextDocument): Promise<TextEdit[]> {

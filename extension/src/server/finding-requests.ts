@@ -118,14 +118,13 @@ async function fixAll(
 async function fixOnSave(services: Services, uri: string): Promise<CodeAction[]> {
   const { window, documents, mayHaveFindings } = services;
   const source = new CancellationTokenSource();
-  const listener = documents.onDidChangeContent(() => {
-    source.cancel();
-  });
-  const planning = fixAll(services, uri, source.token, true).finally(() => {
-    listener.dispose();
-  });
+  const planning = fixAll(services, uri, source.token, true);
   const actions = await Promise.race([planning, delay(FIX_ON_SAVE_MS, null)]);
   if (actions) return actions;
+  const listener = documents.onDidChangeContent(() => {
+    listener.dispose();
+    source.cancel();
+  });
   const name = decodeURIComponent(posix.basename(uri));
   if (mayHaveFindings(uri)) window.warnOnce(textsIn(window.language).fixOnSaveTimedOut(name));
   return [];
