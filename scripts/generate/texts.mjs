@@ -35,6 +35,8 @@ export const OPTIONS_ZH = {
   checkDetachedWork: '同时报告在锁内启动、释放前却没有等待的任务。',
   checkFloatingRelease: '同时报告既没有 await 也没有捕获错误的释放。',
   checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。`recommended` 会关闭此项。',
+  checkRejection: '同时报告锁库的释放抛出异常、取代任务结果的情况。',
+  checkSecondRelease: '同时报告锁库的释放执行两次的情况。',
   checkSharedWatch: '同时报告在共用连接上执行的 WATCH、GET、MULTI、DEL、EXEC。',
   maxTtlMs: '不续期的锁允许的最长字面量 TTL，单位毫秒。',
   p99Ms: '实测的业务耗时 P99，单位毫秒；没有测过则为 0。',

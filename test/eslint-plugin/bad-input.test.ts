@@ -11,7 +11,7 @@ const WRONG = `export async function run(redis, key, work) {
   try { await work(); } finally { await redis.del(key); }
 }
 `;
-const RULES = ['lockproof/require-unique-token', 'lockproof/no-blind-release'];
+const RULES = ['lockproof/require-renewal', 'lockproof/require-unique-token', 'lockproof/no-blind-release'];
 
 function rulesIn(
   code: string,

@@ -1,13 +1,15 @@
 /** The built plugin on a text, as a user runs it. */
 import { join } from 'node:path';
 import tsParser from '@typescript-eslint/parser';
-import { ESLint } from 'eslint';
+import { ESLint, type Linter } from 'eslint';
 import { plugin } from './plugin.js';
 
 export const root = join(import.meta.dirname, '../..');
 
 export interface LintOptions {
   config?: 'recommended' | 'strict' | 'all';
+  /** Overrides the preset's rules. */
+  rules?: Linter.RulesRecord;
   fix?: boolean;
   settings?: Record<string, unknown>;
   /** A TypeScript program that holds the file: brings type information. */
@@ -39,6 +41,7 @@ export async function lint(
         settings: { lockproof: { tests: true, ...options.settings } },
       },
       { ...rules, files },
+      { files, rules: options.rules ?? {} },
     ],
   });
   const [result] = await eslint.lintText(text, { filePath });

@@ -12,8 +12,8 @@ import { connect, FOLDER, pathOf, repairs, runOf, textOf, type Repair } from './
 
 const TTL_MS = 500;
 
-/** `require-write-guard` and its like have nothing to say of these files. */
-const CONFIG = { config: 'strict' } as const;
+/** `require-write-guard` and its like have nothing to say of these files. Their fixes add no renewal. */
+const CONFIG = { config: 'strict', rules: { 'lockproof/require-renewal': 'off' } } as const;
 
 const comments = (text: string): string[] =>
   (text.match(/\/\*[\s\S]*?\*\/|\/\/.*$/gm) ?? []).map((comment) => comment.trim());

@@ -16,8 +16,8 @@ const linter = new Linter({ cwd: root });
 const config: Linter.Config[] = [
   { files: ['**/*.{js,cjs,ts}'], ...plugin.configs.all },
   { files: ['**/*.ts'], languageOptions: { parser: tsParser } },
-  // It speaks of every correct lock.
-  { files: ['**/*'], rules: { 'lockproof/prefer-runtime': 'off' } },
+  // These speak of nearly every correct lock.
+  { files: ['**/*'], rules: { 'lockproof/prefer-runtime': 'off', 'lockproof/require-renewal': 'off' } },
 ];
 
 interface Section {

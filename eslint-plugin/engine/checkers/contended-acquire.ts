@@ -20,6 +20,7 @@ import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { isReentry } from './non-atomic-acquire.js';
 import {
+  hasOpaqueTest,
   isCalledExternally,
   isTestedExternally,
   isWokenExternally,
@@ -35,6 +36,7 @@ export function checkContendedAcquire(lock: LockContext): void {
     contended.replyEscapes ||
     isCalledExternally(keyState.acquire) ||
     isWokenExternally(lock) ||
+    hasOpaqueTest(keyState.acquire, lock.baselineTrace) ||
     spreadsUnknownOptions(keyState.acquire)
   )
     return;

@@ -36,10 +36,10 @@ const isForRequest = (inside: Pick<Scope, 'activation'>, { acquire }: KeyState):
   entryOf(inside) === entryOf(acquire);
 
 /** The call that receives the acquire's reply and does not return it. */
-function findReplyConsumer(acquire: Command, refused: Trace): string | undefined {
+function findReplyConsumer(acquire: Command, refused: Trace): Activation {
   const refusedAcquire = refused.commands[acquire.number];
   const last = refusedAcquire && callsReturningReply(acquire, refusedAcquire).at(-1);
-  return (last?.caller ?? acquire.activation).callPath;
+  return last?.caller ?? acquire.activation;
 }
 
 /** True for a `lock(key)` function that returns the same whether or not it acquired. */
@@ -122,12 +122,18 @@ export function worksWithoutLock(lock: LockContext): boolean {
     ),
   );
   const helpers = helpersOf(lock);
-  const works = (each: TraceEvent): boolean =>
-    isWork(each) && !helpers.has(each.scope.activation) && !own.has(`${each.kind} ${each.id}`);
   // One request may run several jobs, of which only one depends on this lock.
   const consumer = findReplyConsumer(keyState.acquire, contended.trace);
   const isInConsumer = ({ scope }: TraceEvent): boolean =>
-    callStack(scope).some(({ callPath }) => callPath === consumer);
+    callStack(scope).some(({ callPath }) => callPath === consumer.callPath);
+  // In `items.map(async (item) => …)`, the other calls of the callback work under their own locks.
+  const isForOtherItem = (each: TraceEvent): boolean =>
+    !isInConsumer(each) && callStack(each.scope).some(({ fn }) => fn && fn === consumer.fn);
+  const works = (each: TraceEvent): boolean =>
+    isWork(each) &&
+    !helpers.has(each.scope.activation) &&
+    !own.has(`${each.kind} ${each.id}`) &&
+    !isForOtherItem(each);
   const consumerWorks = done.some((each) => works(each) && isInConsumer(each));
   const work = countOccurrences(
     eventIds(done.filter((each) => works(each) && (!consumerWorks || isInConsumer(each)))),

@@ -34,7 +34,7 @@ function recoversStaleLock({ keyState, replay }: KeyContext): boolean {
     );
     return commands.some(
       ({ name, number, effects }) =>
-        name === 'getset' ||
+        (name === 'getset' && effects.some(({ kind }) => kind === 'write')) ||
         (ttlRead >= 0 &&
           number > ttlRead &&
           effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B')),

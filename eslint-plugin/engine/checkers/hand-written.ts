@@ -12,9 +12,11 @@ const ADVICE: ReadonlySet<Defect> = new Set([
   'floatingRelease',
   'leavesLocked',
   'loggedToken',
+  'neverReleased',
   'throwsLocked',
   'uncheckedRelease',
   'unguardedWrite',
+  'unrenewedLease',
   'wrongUnit',
 ]);
 

@@ -1,4 +1,5 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
+import { isHeartbeat } from '../classify/behaviour.js';
 import { isToken } from '../explore/candidates.js';
 import { eventIds } from '../explore/contended-run.js';
 import {
@@ -18,29 +19,17 @@ import { leavesOf } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { backsOut, isBestEffort, isReleasedWithoutWork } from './inconsequential-loss.js';
+import { hasOpaqueTest } from './opaque-guards.js';
 
-export function checkIgnoredLoss({
-  baselineTrace,
-  keyState,
-  uses,
-  skips,
-  traces,
-  replay,
-  report,
-  clear,
-}: KeyContext): void {
+export function checkIgnoredLoss(lock: KeyContext): void {
+  const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
   for (const use of uses) {
     const { command } = use;
     if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
       continue;
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
-    // After failed work, or none, a loss has no consequence.
-    if (
-      !renews &&
-      (baselineTrace.plan.failingCall || isReleasedWithoutWork(baselineTrace, keyState, command))
-    )
-      continue;
-    if (!renews && (skips.has('uncheckedRelease') || undoesAcquire(command, keyState, traces))) continue;
+    if (!renews && !needsResult(command, lock)) continue;
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
     const refused = lost.commands[command.number];
     if (!refused || !wasRefused(refused)) continue;
@@ -52,17 +41,37 @@ export function checkIgnoredLoss({
       for (const site of sites) clear({ defect: 'droppedRenewal', site });
       continue;
     }
+    // The result is dropped at the outermost call that still returns it.
+    const site = sites.at(-1) ?? command.site;
+    if (hasOpaqueTest(command, baselineTrace)) continue;
+    if (!renews && ((site !== command.site && isBestEffort(site)) || isNoticedByRenewal(lock))) continue;
     report({
       defect: !renews
         ? 'uncheckedRelease'
         : isLogged(baselineTrace, lost, command)
           ? 'swallowedLoss'
           : 'droppedRenewal',
-      // The result is dropped at the outermost call that still returns it.
-      site: sites.at(-1) ?? command.site,
+      site,
       faultTrace: lost,
     });
   }
+}
+
+/** After failed work, or none, a loss has no consequence. */
+const needsResult = (release: Command, { baselineTrace, keyState, skips, traces }: KeyContext): boolean =>
+  !skips.has('uncheckedRelease') &&
+  !baselineTrace.plan.failingCall &&
+  !isReleasedWithoutWork(baselineTrace, keyState, release) &&
+  !backsOut(baselineTrace, keyState, release) &&
+  !undoesAcquire(release, keyState, traces);
+
+/** True if a timer renews the lock and reacts when that is refused, so the loss is on record before the release. */
+function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolean {
+  const renewal = uses.find((use) => isHeartbeat(use) && comparesToken(use.command))?.command;
+  if (!renewal) return false;
+  const usual = new Set(eventIds(baselineTrace.events));
+  const { events } = replay({ interleaving: { at: renewal.number, when: 'reportedLost' } });
+  return eventIds(events).some((id) => !usual.has(id));
 }
 
 /** The release script of a re-entrant lock renews the key while holds remain, and deletes it on another path. */
@@ -73,12 +82,6 @@ const isCountedRelease = ({ name, site, written: [script] }: Command, traces: re
   traces.some(({ commands }) =>
     commands.some((other) => other.site === site && other.effects.some(({ kind }) => kind === 'delete')),
   );
-
-const isReleasedWithoutWork = (baselineTrace: Trace, { acquire }: KeyState, release: Command): boolean =>
-  stepIndexOf(baselineTrace, acquire) === stepIndexOf(baselineTrace, release) &&
-  !baselineTrace.events
-    .slice(acquire.eventIndex + 1, release.eventIndex)
-    .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
 
 /** An acquiring function that normally returns its token releases only to abandon the attempt, before any work. */
 export const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>

@@ -21,12 +21,14 @@ import { checkLoggedToken } from './logged-token.js';
 import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
 import { checkMissingMethod } from './missing-method.js';
 import { checkNonAtomicAcquire } from './non-atomic-acquire.js';
+import { checkRejectingRelease } from './rejecting-release.js';
 import { checkReleaseAfterFailure } from './release-after-failure.js';
 import { checkSharedWatch } from './shared-watch.js';
 import { checkStaleHandle } from './stale-handle.js';
 import { checkTakeover } from './takeover.js';
 import { checkUnguardedWrite } from './unguarded-write.js';
 import { checkUniqueToken } from './unique-token.js';
+import { checkUnrenewedLease } from './unrenewed-lease.js';
 
 const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,
@@ -40,9 +42,11 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkMissingMethod,
   checkStaleHandle,
   checkAbortedRelease,
+  checkRejectingRelease,
   checkEndlessRenewal,
   checkLoopIgnoresLoss,
   checkUnguardedWrite,
+  checkUnrenewedLease,
   checkSharedWatch,
 ];
 

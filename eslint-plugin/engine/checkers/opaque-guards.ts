@@ -1,8 +1,9 @@
 /** Heuristics for unreadable code that may be what stops a refused request. */
 import type { ContendedRun } from '../explore/contended-run.js';
 import { callStack, type LockContext } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import type { Value } from '../interpreter/values.js';
+import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
 import { contains, functionName, type Node } from '../syntax.js';
@@ -66,6 +67,11 @@ export function isTestedExternally({
       baselineTrace.run.branches.some((branch) => branch.id === id),
   );
 }
+
+/** True if a condition on the reply could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. The program does test it. */
+export const hasOpaqueTest = ({ reply, eventIndex }: Command, { run }: Trace): boolean =>
+  reply?.kind === 'reply' &&
+  run.branches.some((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply));
 
 /** In `createGateway({ acquire() { … }, release() { … } })`, external code decides what follows a refusal. */
 export const isCalledExternally = (acquire: Command): boolean =>

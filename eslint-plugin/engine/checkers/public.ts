@@ -2,3 +2,4 @@ export type { DefectDetails } from '../knowledge/defects.js';
 export { findTtlArguments } from './ordering/ttl-arguments.js';
 export { SHORTEST_TTL_MS } from './ordering/ttl-unit.js';
 export { isInErrorHandler } from './ordering/failing-work.js';
+export { mayWrite } from '../knowledge/writes.js';

@@ -1,10 +1,9 @@
 /** Reads a lock's constant TTL. */
 import { expressionOf } from '../explore/expressions.js';
 import type { Trace } from '../explore/trace.js';
+import { MS_PER_UNIT } from '../knowledge/durations.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { TimeToLive } from './findings.js';
-
-export const MS_PER_UNIT: Readonly<Record<string, number>> = { EX: 1000, PX: 1 };
 
 export function timeToLive({ events }: Trace, { expiry, ttl }: KeyState): TimeToLive | null {
   const factor = ttl && MS_PER_UNIT[ttl.unit];

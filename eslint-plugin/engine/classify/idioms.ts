@@ -3,7 +3,7 @@ import { readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
-import { hasLockSegment, isAttemptName, namesLockKey } from '../knowledge/vocabulary.js';
+import { hasLockSegment, isAttemptName, isMarkerWord, namesLockKey } from '../knowledge/vocabulary.js';
 import {
   backsOff,
   hasCall,
@@ -145,7 +145,11 @@ export const isFaultyWithoutRelease = (facts: Facts): boolean =>
   (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
   (isRespectedElsewhere(facts) ||
     ((facts.checksReply || worksAfterAttempt(facts)) && isRefusalInvisible(facts)) ||
-    hasSeparateExpiry(facts.keyState));
+    (hasSeparateExpiry(facts.keyState) && !storesMarker(facts.keyState)));
+
+/** A value such as `'processed'` records finished work. If such a key misses its TTL, no request is blocked. */
+const storesMarker = ({ value }: Facts['keyState']): boolean =>
+  value.kind === 'constant' && isMarkerWord(String(value.value));
 
 const worksAfterAttempt = ({ keyState, contended }: Facts): boolean =>
   callerNames(keyState.acquire).slice(0, -1).some(isAttemptName) && hasCall(contended.eventsIfRefused);

@@ -242,12 +242,21 @@ export function isDocument({ keyState, names }: Facts): boolean {
   );
 }
 
-/** A SETNX without a TTL whose reply is discarded gives a record or a counter its first value. */
-export const isInitialValue = ({ keyState, creation, names }: Facts): boolean =>
-  creation === 'acquire' &&
-  !keyState.expiry &&
-  !names.lock &&
-  !storesFlag(keyState) &&
-  !storesOwner(keyState) &&
-  ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression')?.type ===
-    'ExpressionStatement';
+/** A SET NX whose reply is discarded gives a record, a counter or a setting its first value. */
+export function isInitialValue(facts: Facts): boolean {
+  const { keyState, creation, names } = facts;
+  if (creation !== 'acquire' || storesOwner(keyState)) return false;
+  const user = ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression');
+  const isDiscarded = !keyState.expiry && !names.lock && user?.type === 'ExpressionStatement';
+  return (isDiscarded && !storesFlag(keyState)) || isReadBackByScript(facts);
+}
+
+/** The script goes on with whatever the key holds, and replies the same whether or not it has set it. */
+function isReadBackByScript(facts: Facts): boolean {
+  const { keyState } = facts;
+  const { effects, number, reply } = keyState.acquire;
+  return (
+    effects.some((effect) => effect.kind === 'read' && effect.keyState === keyState) &&
+    facts.contended.trace.commands[number]?.reply?.id === reply?.id
+  );
+}

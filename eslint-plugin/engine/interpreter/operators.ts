@@ -243,7 +243,7 @@ function matches({ variants }: Reply, other: Value, loose: boolean): boolean | n
 const CONVERSIONS = new Set(['JSON.parse', 'Number', 'parseFloat', 'parseInt', 'String', 'toString']);
 
 /** Ignores conversions between strings and numbers, so an id read back from Redis equals the one that was stored. */
-const withoutConversions = (value: Value): Value =>
+export const withoutConversions = (value: Value): Value =>
   value.kind === 'unknown' && value.origin === 'computed' && CONVERSIONS.has(value.name) && value.from[0]
     ? withoutConversions(value.from[0])
     : value;
@@ -323,7 +323,9 @@ function typeOf(value: Value): Value {
     case 'unknown':
     case 'reply':
     case 'fresh':
-      return unknown(`typeof ${value.id}`, 'computed', { from: [value] });
+      return isString(value)
+        ? constant('string')
+        : unknown(`typeof ${value.id}`, 'computed', { from: [value] });
     default:
       return constant('object');
   }

@@ -13,6 +13,11 @@ const ALIASES: Readonly<Record<string, string>> = {
   eval_ro: 'eval',
 };
 
+/** The commands on a field of a hash, each with the command that does the same to a key. */
+export const FIELD_COMMANDS: ReadonlyMap<string, string> = new Map(
+  ['setnx', 'set', 'get', 'exists', 'del', 'expire', 'pexpire'].map((name) => [`h${name}`, name]),
+);
+
 /** Methods that take any command: `call('SET', …)`, `sendCommand(['SET', …])`. */
 const RAW = new Set([
   'call',

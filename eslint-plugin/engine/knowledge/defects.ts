@@ -27,12 +27,15 @@ export type Defect =
   | 'missingExpiry'
   | 'missingMethod'
   | 'nestedAcquire'
+  | 'neverReleased'
   | 'neverSent'
   | 'nonAtomicExpiry'
   | 'outdatedLock'
   | 'privateKey'
+  | 'rejectingRelease'
   | 'releaseBeforeCommit'
   | 'releaseByNonHolder'
+  | 'releasedTwice'
   | 'releaseOfNothing'
   | 'releaseWithoutAcquire'
   | 'setWithoutNx'
@@ -47,6 +50,7 @@ export type Defect =
   | 'uncheckedRelease'
   | 'unguardedScript'
   | 'unguardedWrite'
+  | 'unrenewedLease'
   | 'waitExceedsTtl'
   | 'weakToken'
   | 'wrongUnit';
@@ -76,4 +80,6 @@ export interface DefectDetails {
   readonly ttlMs?: number;
   /** How the lock reads a TTL in the wrong unit: 1000 for seconds, 1 for milliseconds. */
   readonly msPerUnit?: number;
+  /** The unit that was meant, in the same terms. */
+  readonly meantMsPerUnit?: number;
 }

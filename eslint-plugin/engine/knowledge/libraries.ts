@@ -1,15 +1,18 @@
 /** The lock libraries that are modelled, and the behaviour of their methods. */
 
-/** What a refused or lost lock looks like to the caller. */
-export type Failure = 'throws' | 'null' | 'false' | 'nothing' | 'waits';
+/** What a refused or lost lock looks like to the caller. `unsuccessful` is an object whose `success` is false. */
+export type Failure = 'throws' | 'null' | 'false' | 'unsuccessful' | 'nothing' | 'waits';
 
 /** The position of an argument of the call or of its receiver's constructor, or the name of an option of either. */
 export type ArgumentLocation =
   { readonly argument: number } | { readonly made: number } | { readonly option: string };
 
 export interface AcquireMethod {
-  readonly returns: 'handle' | 'callbackResult' | 'success';
+  /** A `disposer` is passed to Bluebird's `using`, which releases the lock after its callback. */
+  readonly returns: 'handle' | 'callbackResult' | 'disposer' | 'success';
   readonly refused: Failure;
+  /** The position of the longest wait. Without that argument, the method waits until it has the lock. */
+  readonly waitLimitAt?: number;
   /** True if the lease is renewed by default. */
   readonly renews: boolean;
 }
@@ -20,6 +23,8 @@ export interface LockLibrary {
   readonly packages: RegExp;
   /** Typical names of fields and parameters that hold it; null if none is distinctive. */
   readonly receiverNames: RegExp | null;
+  /** An acquiring method whose name identifies the library, whatever its receiver is. */
+  readonly distinctiveMethod?: string;
   /** Constructors and factories of the objects that acquire locks. */
   readonly factories: RegExp;
   readonly acquires: Readonly<Record<string, AcquireMethod>>;
@@ -88,7 +93,12 @@ const REDLOCK: LockLibrary = {
   packages: /^redlock$/,
   receiverNames: /redlock/i,
   factories: /redlock|default/i,
-  acquires: { acquire: handle('throws'), lock: handle('throws'), using: SECTION },
+  acquires: {
+    acquire: handle('throws'),
+    lock: handle('throws'),
+    using: SECTION,
+    disposer: { returns: 'disposer', refused: 'throws', renews: false },
+  },
   key: { argument: 0 },
   ttl: { argument: 1 },
   releases: ['release', 'unlock'],
@@ -153,6 +163,23 @@ export const LIBRARIES: readonly LockLibrary[] = [
     extends: ['extend'],
     lost: 'throws',
   },
+  {
+    ...DEFAULTS,
+    name: 'ioredfour',
+    packages: /^ioredfour$/,
+    distinctiveMethod: 'waitAcquireLock',
+    factories: /^$/,
+    acquires: {
+      acquireLock: handle('unsuccessful'),
+      waitAcquireLock: { ...handle('unsuccessful'), waitLimitAt: 2 },
+    },
+    key: { argument: 0 },
+    ttl: { argument: 1 },
+    releases: ['releaseLock'],
+    extends: ['extendLock'],
+    lost: 'unsuccessful',
+    // `reportsLoss` stays on, because releasing an expired lock counts as a success.
+  },
   // Go libraries. The frontend lowers their methods to these names, and their errors to null.
   {
     ...DEFAULTS,
@@ -180,14 +207,14 @@ export const LIBRARIES: readonly LockLibrary[] = [
     lost: 'null',
     // `reportsLoss` stays on, because its documentation defers the release and ignores the result.
   },
-  // The Python frontend lowers `acquire(blocking=False)` to `tryAcquire`.
+  // The Python frontend lowers an `acquire` that does not block, or not for ever, to `tryAcquire`.
   {
     ...DEFAULTS,
     name: 'redis-py',
     packages: /^redis-py\/lock$/,
     factories: /^Lock$/,
     acquires: {
-      acquire: { returns: 'success', refused: 'throws', renews: false },
+      acquire: { returns: 'success', refused: 'waits', renews: false },
       tryAcquire: { returns: 'success', refused: 'false', renews: false },
     },
     key: { made: 0 },

@@ -50,6 +50,9 @@ const FOLLOW_UP_DEFECTS: ReadonlySet<Defect> = new Set<Defect>([
   'throwsLocked',
   'uncheckedRelease',
   'unguardedWrite',
+  'unrenewedLease',
+  'rejectingRelease',
+  'neverReleased',
   'deafLoop',
   'wrongUnit',
 ]);

@@ -8,6 +8,10 @@ export const SUGGESTIONS = {
     zh: '改用 lockproof 的租约加锁和释放',
   },
   useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
+  renewLease: {
+    en: 'Renew the lease, and check it before each write',
+    zh: '为租约续期，并在每次写入前检查它',
+  },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
   whenHeld: { en: 'Release the lock only where it was acquired', zh: '只在拿到锁时释放' },
   cacheLock: { en: 'Use the lock of django-redis', zh: '改用 django-redis 的锁' },
@@ -95,6 +99,14 @@ export const REASONS = {
   otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
+  releaseNotInFinally: {
+    en: 'a renewing lease needs one release, in a `finally` that always runs',
+    zh: '自动续期的租约只能释放一次，且要放在必定执行的 `finally` 里',
+  },
+  replyPassedOn: {
+    en: 'the reply of a command is used for more than a test',
+    zh: '有一条命令的返回值不只用于条件判断',
+  },
   sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
   severalKeys: { en: 'one of its commands acts on several keys', zh: '有一条命令涉及多个键' },
   sharedState: {
@@ -170,7 +182,7 @@ export const CHANGES = {
     en: 'A test mocks the client: its mock needs an `eval` that resolves to 1',
     zh: '有测试模拟了客户端：需要为它添加返回 1 的 `eval`',
   },
-  newTtl: { en: 'The TTL changes by a factor of 1000', zh: 'TTL 会相差 1000 倍' },
+  newTtl: { en: 'The TTL is converted to another unit', zh: 'TTL 会换算成另一种单位' },
   partialSearch: {
     en: 'Not all files could be searched for readers of the value',
     zh: '未能在所有文件中查找读取该值的代码',

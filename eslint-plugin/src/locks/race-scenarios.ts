@@ -53,6 +53,19 @@ const expiresEarly = (en: string, zh: string): Scenario => ({
   ...BOTH_WORK,
 });
 
+const failsAfterWork = (cause: Step): Scenario => ({
+  steps: [
+    acquires('A'),
+    cause,
+    harm('A', 'throws', 'site', null, 'finds no lock to release, and fails', '没有锁可以释放，抛出异常'),
+  ],
+  cost: 'bothWork',
+  costText: {
+    en: 'Finished work counts as failed, and may be repeated.',
+    zh: '已经完成的任务被当作失败，可能重复执行。',
+  },
+});
+
 const CANCELLED = staysHeld(
   harm(
     'A',
@@ -72,6 +85,9 @@ const SCENARIOS = {
   ),
   leavesLocked: staysHeld(
     harm('A', 'leaves', 'site', 'A', 'exits without releasing the lock', '没有释放锁就退出'),
+  ),
+  neverReleased: staysHeld(
+    harm('A', 'leaves', 'site', 'A', 'works and returns without a release', '执行完毕后直接返回，没有释放锁'),
   ),
   throwsLocked: staysHeld(
     harm('A', 'throws', 'counterpart', 'A', 'fails and skips the release', '出错，跳过了释放锁'),
@@ -106,6 +122,10 @@ const SCENARIOS = {
     cost: 'lockedUntilExpiry',
     costText: { en: 'The unhandled rejection ends the process.', zh: '未处理的 rejection 会结束进程。' },
   },
+  rejectingRelease: failsAfterWork(
+    step('A', 'outlives', null, null, 'works past the TTL', '执行时间超过了 TTL'),
+  ),
+  releasedTwice: failsAfterWork(releases('A')),
   unawaitedWork: {
     steps: [
       acquires('A'),

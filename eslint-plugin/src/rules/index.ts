@@ -18,6 +18,7 @@ import noUnguardedScript from './no-unguarded-script.js';
 import preferRuntime from './prefer-runtime.js';
 import requireExpiry from './require-expiry.js';
 import requireRelease from './require-release.js';
+import requireRenewal from './require-renewal.js';
 import requireSharedKey from './require-shared-key.js';
 import requireUniqueToken from './require-unique-token.js';
 import requireWriteGuard from './require-write-guard.js';
@@ -42,6 +43,7 @@ export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
   preferRuntime,
   requireExpiry,
   requireRelease,
+  requireRenewal,
   requireSharedKey,
   requireUniqueToken,
   requireWriteGuard,

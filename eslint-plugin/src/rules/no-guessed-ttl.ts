@@ -122,15 +122,28 @@ const isJavaDuration = (ttl: string, text: string, filename: string): boolean =>
   (ttl.startsWith('Duration.') || [...text.matchAll(/\bDuration\s+(\w+)/g)].some(([, name]) => name === ttl));
 
 /** By their length in milliseconds. */
-const SMALL_UNITS: ReadonlyMap<number, Text> = new Map([
+const UNITS: ReadonlyMap<number | undefined, Text> = new Map([
+  [3_600_000, { en: 'hours', zh: '小时' }],
+  [60_000, { en: 'minutes', zh: '分钟' }],
+  [1000, { en: 'seconds', zh: '秒' }],
+  [1, { en: 'milliseconds', zh: '毫秒' }],
   [1e-3, { en: 'microseconds', zh: '微秒' }],
   [1e-6, { en: 'nanoseconds', zh: '纳秒' }],
 ]);
+
+const EXPIRES_EARLY: Text = { en: 'it expires while the work still runs', zh: '任务还在执行，锁就过期了' };
 
 function describeWrongUnit(
   { details, keyState, site }: Finding,
   filename: string,
 ): { meant: Text; consequence: Text } {
+  const meant = UNITS.get(details?.meantMsPerUnit);
+  const read = UNITS.get(details?.msPerUnit);
+  if (meant && read && Number(details?.meantMsPerUnit) > 1000)
+    return {
+      meant: { en: `${read.en}, not ${meant.en}`, zh: `${read.zh}，而不是${meant.zh}` },
+      consequence: EXPIRES_EARLY,
+    };
   if (details?.msPerUnit !== 1)
     return {
       meant: { en: 'seconds, not milliseconds', zh: '秒，而不是毫秒' },
@@ -145,7 +158,8 @@ function describeWrongUnit(
   // A Java `TimeUnit` is lowered to a product in milliseconds.
   const factor =
     site.type === 'BinaryExpression' && site.right.type === 'Literal' ? Number(site.right.value) : 1;
-  const unit = SMALL_UNITS.get(isGoDuration ? 1e-6 : filename.endsWith('.java') ? factor : 1);
+  const length = isGoDuration ? 1e-6 : filename.endsWith('.java') ? factor : 1;
+  const unit = length < 1 ? UNITS.get(length) : undefined;
   const isRejected =
     keyState.acquire.library === 'lockproof' && (details.ttlMs ?? Infinity) < SHORTEST_TTL_MS;
   return {
@@ -155,6 +169,6 @@ function describeWrongUnit(
           en: 'the runtime rejects so short a TTL, so every acquire fails',
           zh: '运行时不接受这么短的 TTL，每次加锁都会失败',
         }
-      : { en: 'it expires while the work still runs', zh: '任务还在执行，锁就过期了' },
+      : EXPIRES_EARLY,
   };
 }

@@ -2,7 +2,9 @@ import { defineRule } from './define-rule.js';
 import { describeRelease } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
-export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releaseByNonHolder'>({
+export default defineRule<
+  'releaseWithoutAcquire' | 'releaseOfNothing' | 'releaseByNonHolder' | 'releasedTwice'
+>({
   name: 'no-release-without-acquire',
   description: {
     en: 'disallow releasing a lock that was not acquired, as in a `finally`',
@@ -10,7 +12,18 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releas
   },
   preset: 'recommended',
   fix: 'suggestion',
+  options: {
+    checkSecondRelease: {
+      schema: { type: 'boolean', description: "Also report a library's release that runs twice." },
+      default: false,
+      strict: true,
+    },
+  },
   messages: {
+    releasedTwice: {
+      en: 'Line {{line}} has already released {{key}} when this release runs, so it rejects. Release the lock once, in the `finally`.',
+      zh: '执行到这里时，第 {{line}} 行已经释放了 {{key}}，再次释放会抛出异常。请只在 `finally` 中释放一次。',
+    },
     releaseByNonHolder: {
       en: "This deletes {{key}} without having acquired it. The request that acquires it on line {{acquire}} releases it itself, so this can only delete another request's lock.",
       zh: '这里没有加锁就删除 {{key}}。第 {{acquire}} 行加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
@@ -24,7 +37,8 @@ export default defineRule<'releaseWithoutAcquire' | 'releaseOfNothing' | 'releas
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：没有锁可以释放，它会抛出异常。',
     },
   },
-  check({ locks, report }) {
+  check({ locks, language, options, report }) {
+    if (!language && options.checkSecondRelease) orderingProblems(locks, 'releasedTwice').forEach(report);
     orderingProblems(locks, 'releaseByNonHolder').forEach(report);
     for (const { defect, act, lock, finding } of locks.findingsOf(
       'releaseWithoutAcquire',

@@ -1,8 +1,9 @@
 import { defineRule } from './define-rule.js';
 import { describeRelease } from './messages.js';
 import { isReplyTested } from '../semantic/replies.js';
+import { orderingProblems } from './ordering.js';
 
-export default defineRule<'uncheckedRelease'>({
+export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
   name: 'no-unchecked-release',
   description: {
     en: 'require the result of a compare-and-delete to be checked',
@@ -11,13 +12,28 @@ export default defineRule<'uncheckedRelease'>({
   preset: 'recommended',
   level: 'warn',
   fix: 'fix',
+  options: {
+    checkRejection: {
+      schema: {
+        type: 'boolean',
+        description: "Also report a library's release whose rejection replaces the result of the work.",
+      },
+      default: false,
+      strict: true,
+    },
+  },
   messages: {
+    rejectingRelease: {
+      en: 'This release rejects if {{key}} has expired during the work, and its error then replaces the result of work that succeeded. Catch the rejection and record it.',
+      zh: '如果 {{key}} 在执行期间过期，这次释放会抛出异常，已经成功的任务结果会被这个错误取代。请捕获并记录它。',
+    },
     uncheckedRelease: {
       en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost before the work ended, so another request may have worked at the same time. Record it.',
       zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。请把它记录下来。',
     },
   },
-  check({ locks, report }) {
+  check({ locks, language, options, report }) {
+    if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
     for (const { act, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(act.call)) continue;

@@ -4,7 +4,13 @@ import type { Text } from '../support/text.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<
-  'cancellableRelease' | 'exitsLocked' | 'floatingRelease' | 'leavesLocked' | 'neverSent' | 'throwsLocked'
+  | 'cancellableRelease'
+  | 'exitsLocked'
+  | 'floatingRelease'
+  | 'leavesLocked'
+  | 'neverReleased'
+  | 'neverSent'
+  | 'throwsLocked'
 >({
   name: 'require-release',
   description: {
@@ -48,6 +54,10 @@ export default defineRule<
       en: 'This exit skips the release of {{key}} on line {{line}}: {{consequence}}.',
       zh: '从这里退出会跳过第 {{line}} 行对 {{key}} 的释放：{{consequence}}。',
     },
+    neverReleased: {
+      en: 'This function waits for {{key}} but never releases it, as line {{line}} does: {{consequence}}. Release it in a `finally`.',
+      zh: '这个函数等待 {{key}}，却不像第 {{line}} 行那样释放它：{{consequence}}。请在 `finally` 中释放锁。',
+    },
     neverSent: {
       en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}. Give it a context that is still open.',
       zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。请传入仍然有效的 context。',
@@ -65,6 +75,7 @@ export default defineRule<
       'leavesLocked',
       'neverSent',
       'throwsLocked',
+      ...(language ? [] : (['neverReleased'] as const)),
     );
     for (const leak of leaks)
       if (options.checkBackOff || !mayBeBackOff(leak.finding))

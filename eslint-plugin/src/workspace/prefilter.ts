@@ -30,8 +30,8 @@ const guardsWithFlag = (text: string): boolean =>
 const mayAcquire = (text: string): boolean =>
   LOCK.test(text) || (CONDITIONAL.test(text) && !IS_CLIENT.test(text)) || guardsWithFlag(text);
 
-const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|redis-semaphore|redisson|lockproof';
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:]|\W(?:nx\b|m?setnx|onlyIfDoesNotExist|${LIBRARY})`;
+const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(

@@ -62,7 +62,10 @@ function section({ name, issue, ...texts }, language) {
   );
   const found = lint(before, language, 'recommended');
   if (found.messages.length === 0) throw new Error(`nothing is found in ${name}/before.js`);
-  const [left] = lint(after, language, 'strict').messages;
+  // Each example mends one accident, and only some of them are about renewal.
+  const left = lint(after, language, 'strict').messages.find(
+    ({ ruleId }) => ruleId !== 'lockproof/require-renewal',
+  );
   if (left) throw new Error(`${name}/after.js is still wrong: ${left.message}`);
   const [title, text] = texts[language];
   const words = WORDS[language];

@@ -122,3 +122,51 @@ expectMarked(['leavesLocked', 'throwsLocked'], {
       }
     }`,
 });
+
+const withNeighbour = (code: string): string => `${START}
+  const tryLock = (id, token) => redis.set('till:' + id, token, 'PX', 30000, 'NX');
+  const unlock = (id, token) => redis.eval(UNLOCK, 1, 'till:' + id, token);
+  export async function count(id) {
+    const token = randomUUID();
+    if (!(await tryLock(id, token))) return;
+    try { await countCash(id); } finally { await unlock(id, token); }
+  }
+  ${code}`;
+
+expectMarked(['neverReleased'], {
+  'a function waits for the lock and never releases it': withNeighbour(`
+    export async function sell(id) {
+      while (!(await tryLock(id, randomUUID()))) await new Promise((done) => setTimeout(done, 50)); // ! neverReleased
+      await ringUp(id);
+    }`),
+  'one attempt may start a cooldown': withNeighbour(`
+    export async function sell(id) {
+      if (await tryLock(id, randomUUID())) await ringUp(id);
+    }`),
+  'a job gets the token': withNeighbour(`
+    export async function sell(id) {
+      const token = randomUUID();
+      while (!(await tryLock(id, token))) await new Promise((done) => setTimeout(done, 50));
+      await queue.add('sale', { id, token });
+    }`),
+  'another function ends what this one starts': withNeighbour(`
+    export async function open(id, cashier) {
+      while (!(await tryLock(id, cashier))) await new Promise((done) => setTimeout(done, 50));
+      await unlatch(id);
+    }
+    export const close = (id) => redis.del('till:' + id);`),
+});
+
+expectMarked(['leavesLocked'], {
+  'a token that is a number as text is never empty': `${START}
+    async function take(key) {
+      const token = \`\${Date.now() + offset}\`;
+      return (await redis.set(key, token, 'PX', 30000, 'NX')) ? token : null;
+    }
+    export async function pay(key) {
+      const token = await take(key);
+      if (!token) return;
+      if (await isPaid(key)) return; // ! leavesLocked
+      try { await charge(key); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }`,
+});

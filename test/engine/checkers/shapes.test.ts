@@ -197,12 +197,16 @@ const SHAPES: Readonly<Record<string, (parts: Parts) => string>> = {
     });`,
 };
 
+/** Their renewal reacts to a lost lock, so their release need not. */
+const NOTICE_LOSS = ['a middleware', 'a watchdog that aborts the work'];
+
 describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
   test.each(VARIANTS)('%j: %s', (parts, defect) => {
     const { findings } = judged(`${START} const ONCE = randomUUID(); ${write({ ...RIGHT, ...parts })}`);
     // Requests that cannot overlap may share a token.
     const expected = defect === 'sharedToken' && shape.includes('one request') ? null : defect;
     const found = findings.map((finding) => finding.defect).filter((one) => one !== 'handWritten');
-    expect(found).toEqual(expected ? [expected] : []);
+    const isNoticed = defect === 'uncheckedRelease' && NOTICE_LOSS.includes(shape);
+    expect(found).toEqual(expected && !isNoticed ? [expected] : []);
   });
 });

@@ -156,6 +156,7 @@ test('Math.random() is a likely finding on a confirmed lock', () => {
   const body = `${ACQUIRE.replace("'1'", 'String(Math.random())')} try { await pack(id); } finally { await redis.del(key); }`;
   expect(judged(START + request(body)).findings).toMatchObject([
     { defect: 'weakToken', confidence: 'likely' },
+    { defect: 'unrenewedLease', confidence: 'confirmed' },
     { defect: 'blindDelete', confidence: 'confirmed' },
   ]);
 });

@@ -13,13 +13,15 @@ const linter = new Linter({ cwd: root });
 /** No such file is needed: its folder tells what is installed. */
 const filenameOf = ({ file }: Block): string => join(root, file);
 
-/** Advice to replace a correct lock is for its own page alone. */
-const ADVICE = 'prefer-runtime';
+/** Advice that applies to nearly every lock is for its own page alone. */
+const ADVICE = ['prefer-runtime', 'require-renewal'];
 
 const PARSERS: Readonly<Record<string, Linter.Parser>> = { ts: tsParser, go, java };
 
 function configOf(block: Block, rule: string): Linter.Config[] {
-  const names = block.only ? [rule] : Object.keys(plugin.rules).filter((n) => n !== ADVICE || n === rule);
+  const names = block.only
+    ? [rule]
+    : Object.keys(plugin.rules).filter((n) => !ADVICE.includes(n) || n === rule);
   const files = [`**/*.${block.language}`];
   const parser = PARSERS[block.language];
   return [

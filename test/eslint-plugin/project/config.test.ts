@@ -97,7 +97,7 @@ test("the nearest file applies, with comments, and the host's settings override 
     {
       'lockproof.config.json': '{ "exclude": ["*"] }',
       'api/lockproof.config.json': `\uFEFF{ "preset": "strict", "language": "zh-CN", "ignoreKeys": ["dock"], // ours
-        "rules": { "no-guessed-ttl": ["warn", { "maxTtlMs": 500 }], } }`,
+        "rules": { "no-guessed-ttl": ["warn", { "maxTtlMs": 500 }], "require-renewal": "off", } }`,
       'api/a.js': CORRECT,
     },
     { configFor: () => ({ settings: { ignoreKeys: [] } }) },

@@ -21,13 +21,18 @@ export function checkFloatingRelease(section: Section): void {
 
 const hasCallback = ({ written }: Command): boolean => written.at(-1)?.kind === 'function';
 
-/** A queued command and one with a callback return no promise, and the runtime's release resolves with an outcome. */
+/**
+ * A queued command and one with a callback return no promise. The runtime's release resolves with an outcome, and `using`
+ * catches the failure of its own.
+ */
 function mayReject(release: Command): boolean {
-  const { site, library, transaction } = release;
+  const { site, library, transaction, name: method } = release;
   if (site.type !== 'CallExpression' || transaction !== null || hasCallback(release)) return false;
   return (
     !/pipe|batch|multi/i.test(receiverName(site)) &&
-    !LIBRARIES.some(({ name, outcome }) => name === library && outcome)
+    !LIBRARIES.some(
+      ({ name, outcome, releases }) => name === library && (outcome ?? !releases.includes(method)),
+    )
   );
 }
 

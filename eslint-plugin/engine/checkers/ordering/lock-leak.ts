@@ -6,15 +6,19 @@ import { catchAround } from '../../explore/failures.js';
 import { callStack, hasEffect } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import { withoutConversions } from '../../interpreter/operators.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
+import { concat, isUndefined, truth } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
+import { isOwnershipPassedOn } from './handover.js';
 import { isAcquiredInside } from './nested-acquire.js';
+import { checkNeverReleased } from './never-released.js';
 import { isUnderLock, locate, reportOrder, siteIn, type Section } from './section.js';
 
 export function checkLockLeaks(sections: readonly Section[]): void {
+  checkNeverReleased(sections);
   const checked = new Set<Node>();
   const released = new Set(
     sections.flatMap(({ release, keyState }) => (release ? keyState.acquire.site : [])),
@@ -52,9 +56,7 @@ function checkEarlyExits(section: Section, owner: Activation, paths: readonly Tr
   const { keyState } = section;
   const leaks = paths.flatMap((faultTrace) => {
     const held = !faultTrace.stopped && !faultTrace.run.exit && stillHeldIn(faultTrace, keyState);
-    // A generated token is never empty, although a path may assume so.
-    const site =
-      held && faultTrace.run.truthOf(held.value) !== false && findOtherExit(faultTrace, held, owner);
+    const site = held && !assumesEmptyToken(faultTrace, held) && findOtherExit(faultTrace, held, owner);
     const isLeak =
       site &&
       !isKeptOnSuccess(faultTrace, site, section) &&
@@ -65,6 +67,12 @@ function checkEarlyExits(section: Section, owner: Activation, paths: readonly Tr
   });
   for (const leak of leaks) reportOrder(section, { defect: 'leavesLocked', ...leak });
   return leaks.length > 0;
+}
+
+/** A token is never empty, as a number or as text, although a path may assume so at `if (!token) return`. */
+function assumesEmptyToken({ run }: Trace, { value }: KeyState): boolean {
+  const token = withoutConversions(value);
+  return [value, token, concat([token])].some((form) => run.truthOf(form) === false);
 }
 
 /** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */
@@ -144,19 +152,6 @@ function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean
     !isUndefined(refused.result) &&
     released?.result.id === refused.result.id;
   return signalsOwnership || isOwnershipPassedOn(trace, left);
-}
-
-/** True if the token or a release function is returned or stored. */
-function isOwnershipPassedOn({ events, run }: Trace, { acquire, value }: KeyState): boolean {
-  const releases = (given: Value): boolean =>
-    leavesOf(given).some(
-      (leaf) =>
-        (value.kind !== 'constant' && leaf.id === value.id) ||
-        (leaf.kind === 'function' && run.externals.reachesLock(leaf)),
-    );
-  return events
-    .slice(acquire.eventIndex)
-    .some(({ kind, values }) => (kind === 'return' || kind === 'write') && values.some(releases));
 }
 
 const MAX_FAILING_CALLS = 4;

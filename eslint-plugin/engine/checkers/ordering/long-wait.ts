@@ -123,7 +123,7 @@ function timeoutsOf({ kind, name, site, values, self }: TraceEvent): readonly Va
 const timeoutOption = (options: Value): Value | [] =>
   propertyIn(options, 'timeout') ?? propertyIn(options, 'timeoutMs') ?? [];
 
-const isRenewed = ({ traces, keyState: { pattern, acquire } }: Section): boolean =>
+export const isRenewed = ({ traces, keyState: { pattern, acquire } }: Section): boolean =>
   tracesWithKey(traces, pattern).some(({ commands }) =>
     commands.some((command) =>
       command.effects.some(

@@ -2,10 +2,10 @@
 import { argumentNode } from '../../explore/arguments.js';
 import { callStack } from '../../explore/key-context.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
+import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
-import { MS_PER_UNIT } from '../time-to-live.js';
 
 interface Duration {
   readonly value: Value;

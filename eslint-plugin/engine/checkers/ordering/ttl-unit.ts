@@ -1,6 +1,7 @@
-/** Reports seconds that a lock reads as milliseconds, and the reverse. The evidence is the TTL's name or its size. */
+/** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name or its size. */
 import { creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
+import { unitInName } from '../../knowledge/durations.js';
 import { contains, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
 import { reportOrder, type Section } from './section.js';
@@ -37,23 +38,25 @@ function checkArguments(
   outermost: TtlArgument | undefined,
 ): void {
   const { keyState, clear } = section;
-  const misnamed = found.filter(
-    (argument) =>
-      (sourcesOf(argument.site).map(unitInName).find(Boolean) ?? argument.msPerUnit) !== argument.msPerUnit,
-  );
+  const misnamed = found.filter(({ site, msPerUnit }) => (namedUnitOf(site) ?? msPerUnit) !== msPerUnit);
   // A caller that passes 30000 as `ttlSeconds` to PX shows that only the name is wrong.
-  for (const { site } of misnamed.filter(fitsUnit)) clear({ defect: 'wrongUnit', site });
+  for (const { site } of misnamed.filter(isOnlyMisnamed)) clear({ defect: 'wrongUnit', site });
   const wrong =
-    misnamed.findLast((argument) => !fitsUnit(argument)) ??
+    misnamed.findLast((argument) => !isOnlyMisnamed(argument)) ??
     (outermost && hasWrongSize(outermost) ? outermost : null);
   if (!wrong) return;
   // The wrappers in between only pass the mistake on.
   for (const inner of found.slice(found.indexOf(wrong) + 1)) clear({ defect: 'wrongUnit', site: inner.site });
   const { site, amount, msPerUnit } = wrong;
+  const meant = misnamed.includes(wrong) ? namedUnitOf(site) : undefined;
   reportOrder(
     section,
     { defect: 'wrongUnit', site, related: keyState.expiry },
-    { msPerUnit, ...(amount > 0 && { ttlMs: amount * msPerUnit }) },
+    {
+      msPerUnit,
+      meantMsPerUnit: meant ?? 1000 / msPerUnit,
+      ...(amount > 0 && { ttlMs: amount * msPerUnit }),
+    },
   );
 }
 
@@ -64,11 +67,20 @@ function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | un
   return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
 }
 
-/** `THIRTY_SECONDS` names a duration, not a unit. */
-function unitInName(node: Node): number | null {
-  const name = node.type === 'CallExpression' ? '' : lastName(node).replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
-  if (/(?:^|_)(?:ms|msecs?|millis|milli_?seconds?)$/i.test(name)) return 1;
-  return /(?:^|(?<!\d|one|two|three|five|ten|teen|ty)_)(?:secs?|seconds)$|_s$/i.test(name) ? 1000 : null;
+/** The length in milliseconds of the unit that a TTL, or else the constant behind it, is named after. */
+const namedUnitOf = (site: Node): number | undefined =>
+  sourcesOf(site)
+    .map((node) => (node.type === 'CallExpression' ? undefined : unitInName(lastName(node))))
+    .find(Boolean);
+
+/** Few minutes look like few seconds, so there the amount has to be a whole number of the named unit, and large or a product. */
+function isOnlyMisnamed(argument: TtlArgument): boolean {
+  const { site, amount, msPerUnit } = argument;
+  const named = namedUnitOf(site) ?? msPerUnit;
+  if (named <= 1000) return fitsUnit(argument);
+  const isProduct = sourcesOf(site).some(({ type }) => type === 'BinaryExpression');
+  if (Number.isNaN(amount)) return isProduct;
+  return (amount * msPerUnit) % named === 0 && (isProduct || amount >= 300);
 }
 
 /** True if the amount is typical of the unit that it is read in. */

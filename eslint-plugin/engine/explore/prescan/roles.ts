@@ -7,6 +7,7 @@ import { hasLockWord, isClientName, isWrapperAcquireName } from '../../knowledge
 import { delegatedMethod } from '../../models/redis/arguments.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import {
+  ancestorsOf,
   calledName,
   childrenOf,
   inferredName,
@@ -63,11 +64,16 @@ export function roleOfCall(
   { program, own, keys }: Bindings,
 ): CallRole {
   if (name === 'fetch') return roleOfFetch(call, program);
+  if (canonicalName(name) === 'hdel' && setsFieldOnce(program)) return 'release';
   return (
     roleOfCommand(call, name, own) ??
     (!ignoresKey(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
   );
 }
+
+/** Only beside HSETNX can an HDEL release a lock. */
+const setsFieldOnce = (program: Program): boolean =>
+  [...identifiersIn(program)].some((name) => canonicalName(name) === 'hsetnx');
 
 function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRoles): CallRole {
   const named = own.get(name);
@@ -100,8 +106,11 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
 
   switch (plain) {
     case 'set':
-      // Two arguments suggest a Map; a further option suggests Redis.
-      return length > 2 || first?.type === 'ArrayExpression' || first?.type === 'SpreadElement'
+      // Two arguments suggest a Map; a further option or an EXPIRE suggests Redis.
+      return length > 2 ||
+        first?.type === 'ArrayExpression' ||
+        first?.type === 'SpreadElement' ||
+        precedesExpire(call)
         ? 'acquire'
         : null;
     case 'del':
@@ -109,6 +118,17 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
     default:
       return roleOfName(name);
   }
+}
+
+/** True if the next statement sets a TTL. */
+function precedesExpire(call: Node): boolean {
+  const statement = ancestorsOf(call).find(({ parent }) => parent?.type === 'BlockStatement');
+  const siblings = statement?.parent ? childrenOf(statement.parent) : [];
+  const next = statement && siblings[siblings.indexOf(statement) + 1];
+  return (
+    next?.type === 'ExpressionStatement' &&
+    [...identifiersIn(next)].some((name) => commandSpec(canonicalName(name))?.kind === 'expire')
+  );
 }
 
 /** Redis REST APIs take the command in the URL or in the body. */

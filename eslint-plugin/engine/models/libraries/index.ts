@@ -51,6 +51,8 @@ export class Libraries {
   readonly leases = new Map<string, Lease>();
   /** The key of each object whose acquire was refused, by the object's id. */
   private readonly refused = new Map<string, Value>();
+  /** The ids of the promises that a `disposer` returned. */
+  private readonly disposers = new Set<string>();
   private readonly server: Server;
   private readonly majors: Readonly<Record<string, number>>;
 
@@ -64,7 +66,12 @@ export class Libraries {
   call(call: ExternalCall): Value | undefined {
     const { callee, name, isNew, self, scope, site, args } = call;
     if (callee.kind !== 'unknown' || (self && !METHODS.has(name))) return undefined;
-    const library = libraryOf(callee, self);
+    const [first] = args;
+    if (name === 'using' && first?.kind === 'promise' && this.disposers.has(first.id)) {
+      const lease = this.leases.get(first.value.id);
+      return lease ? this.section(lease, call, 'disposer') : first;
+    }
+    const library = libraryOf(callee, self, name) ?? (first && this.libraryOfHandle(first, name));
     if (!library) return undefined;
     if (isNew || (library.factories.test(name) && !self))
       return {
@@ -76,6 +83,11 @@ export class Libraries {
       };
     const method = library.acquires[name];
     const callback = args.at(-1);
+    if (method?.returns === 'disposer') {
+      const disposer = this.acquire(library, method, call);
+      this.disposers.add(disposer.id);
+      return disposer;
+    }
     if (method && method.returns !== 'callbackResult' && callback?.kind === 'function')
       return invokeCallback(
         callback,
@@ -128,7 +140,7 @@ export class Libraries {
     if (held) {
       server.recordEffect(command, 'refused', key, server.find(key), null);
       if (self) this.refused.set(self.id, key);
-      return fail(method.refused, call);
+      return fail(waitsForEver(method, call) ? 'waits' : method.refused, call);
     }
     const keyState = server.put(command, key, token);
     const ttl = read(library.ttl, library, call);
@@ -143,6 +155,12 @@ export class Libraries {
     this.leases.set(handle.id, lease);
     if (method.returns === 'callbackResult') return this.section(lease, call);
     return fulfilled(scope.activation.idAt(site), method.returns === 'success' ? TRUE : lease.handle);
+  }
+
+  /** The library of a handle that is passed to one of that library's methods, on whatever receiver. */
+  private libraryOfHandle({ id }: Value, name: string): LockLibrary | undefined {
+    const library = this.leases.get(id)?.library;
+    return library && [...library.releases, ...library.extends].includes(name) ? library : undefined;
   }
 
   /** A's lease on a key. */
@@ -173,14 +191,25 @@ export class Libraries {
     return operationResult(library, 'delete', false, call);
   }
 
-  /** Runs the callback under the lock, then releases it. */
-  private section(lease: Lease, call: ExternalCall): Value {
+  /** Runs the callback under the lock, then releases it. A disposer passes on the handle, and catches a failed release. */
+  private section(
+    lease: Lease,
+    call: ExternalCall,
+    kind: AcquireMethod['returns'] = 'callbackResult',
+  ): Value {
+    const isDisposer = kind === 'disposer';
     const { scope, site, args } = call;
     const { run } = scope;
     const end = pending(scope.activation.idAt(site));
     let work: Value;
     try {
-      work = callValue(args.at(-1) ?? UNDEFINED, null, [lease.forWork], site, scope);
+      work = callValue(
+        args.at(-1) ?? UNDEFINED,
+        null,
+        [isDisposer ? lease.handle : lease.forWork],
+        site,
+        scope,
+      );
     } catch (error) {
       if (!(error instanceof Thrown)) throw error;
       work = rejected('work', error.value);
@@ -190,7 +219,7 @@ export class Libraries {
       // The last argument is the work, which must not be taken for a Node-style callback.
       const released = lease.perform('delete', { ...call, args: [] });
       if (state === 'rejected') reject(run, end, value);
-      else if (lease.isLost) resolve(run, end, fail('throws', call));
+      else if (lease.isLost && !isDisposer) resolve(run, end, fail('throws', call));
       else
         whenReady(run, released, () => {
           resolve(run, end, value);
@@ -223,12 +252,18 @@ export class Libraries {
   }
 }
 
-function libraryOf(callee: Unknown, self: Value | null): LockLibrary | undefined {
+function libraryOf(callee: Unknown, self: Value | null, method: string): LockLibrary | undefined {
   const { module } = callee;
   const library = module === null ? undefined : LIBRARIES.find(({ packages }) => packages.test(module));
   if (library || self?.kind !== 'unknown') return library;
-  return LIBRARIES.find(({ receiverNames }) => receiverNames?.test(calleePath(self, self.name)));
+  return LIBRARIES.find(
+    ({ receiverNames, distinctiveMethod }) =>
+      distinctiveMethod === method || receiverNames?.test(calleePath(self, self.name)),
+  );
 }
+
+const waitsForEver = ({ waitLimitAt }: AcquireMethod, { args }: ExternalCall): boolean =>
+  waitLimitAt !== undefined && truth(args[waitLimitAt] ?? UNDEFINED) === false;
 
 /** Reads an argument or option of the call, or of its receiver's constructor. */
 function read(

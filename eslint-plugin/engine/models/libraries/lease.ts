@@ -11,6 +11,7 @@ import {
   leavesOf,
   NULL,
   plainObject,
+  TRUE,
   UNDEFINED,
   unknown,
   type Instance,
@@ -27,12 +28,12 @@ export type LeaseOperation = 'delete' | 'extend';
 const ZERO = constant(0);
 
 export class Lease {
+  readonly library: LockLibrary;
   readonly handle: Instance;
   /** Aborted when the lock is lost. */
   readonly signal: Unknown;
 
   private readonly server: Server;
-  private readonly library: LockLibrary;
   private readonly keyState: KeyState;
   private readonly acquireCall: ExternalCall;
   private readonly major: number | undefined;
@@ -182,6 +183,7 @@ export class Lease {
           this.perform(kind, { ...acquireCall, scope, self, site, args, written: args, name }),
       },
     ];
+    if (library.lost === 'unsuccessful') yield ['success', TRUE];
     if (library.token) yield [library.token, keyState.value];
     for (const name of library.releases) yield act(name, 'delete');
     for (const name of library.extends) yield act(name, 'extend');
@@ -243,8 +245,14 @@ export function operationResult(
   const id = call.scope.activation.idAt(call.site);
   if (kind === 'delete' && library.outcome)
     return fulfilled(id, plainObject(`outcome:${id}`, [[library.outcome, bool(success)]]));
-  return success ? fulfilled(id, clientReply(true, [true])) : fail(library.lost, call);
+  if (!success) return fail(library.lost, call);
+  return fulfilled(id, library.lost === 'unsuccessful' ? withSuccess(id, true) : clientReply(true, [true]));
 }
+
+const withSuccess = (id: string, success: boolean): Instance => ({
+  ...plainObject(`result:${id}`, [['success', bool(success)]]),
+  open: true,
+});
 
 /** The result when Redis is unreachable. */
 export const outageResult = (library: LockLibrary, kind: LeaseOperation, call: ExternalCall): Value =>
@@ -270,6 +278,8 @@ export function fail(how: Failure, call: ExternalCall): Value {
       return fulfilled(id, NULL);
     case 'false':
       return fulfilled(id, clientReply(false, [false]));
+    case 'unsuccessful':
+      return fulfilled(id, withSuccess(id, false));
     case 'nothing':
       return fulfilled(id, UNDEFINED);
     case 'waits':

@@ -19,6 +19,7 @@ import {
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand } from './commands.js';
+import { FieldLocks } from './field-lock.js';
 import { isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT } from './rest.js';
@@ -48,6 +49,7 @@ export class Clients {
   private readonly batches = new Map<string, Batch>();
   /** Receivers that have sent SET NX, and so are clients whatever their name. */
   private readonly proven = new Set<string>();
+  private readonly fieldLocks = new FieldLocks();
   private readonly server: Server;
   private readonly scripts: Scripts;
   /** The qualified names of the configured clients. */
@@ -203,6 +205,8 @@ export class Clients {
         ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
         : undefined;
     }
+    const onField = this.fieldLocks.asKeyCommand(name, args);
+    if (onField) return () => this.dispatch(onField.name, onField.args, call);
     if (!isModelledCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
     if (

@@ -17,6 +17,7 @@ import {
   TTL_OPTIONS,
   type ModelledCommand,
 } from '../../knowledge/commands.js';
+import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
 import { patternOf } from './keys.js';
@@ -137,7 +138,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
 const IMMEDIATE_MS = 10;
 
 export const isImmediate = ({ unit, value }: Ttl): boolean =>
-  unit === 'PX' && value.kind === 'constant' && Number(value.value) <= IMMEDIATE_MS;
+  value.kind === 'constant' && Number(value.value) * (MS_PER_UNIT[unit] ?? NaN) <= IMMEDIATE_MS;
 
 /** Recognises `SET key 'free' PX 1`, which lets a lock that this run acquired expire at once. */
 function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Value, ttl: Ttl | null): boolean {
@@ -283,6 +284,15 @@ const withExpiry =
   ([key = NULL, length = NULL, value = NULL], context) =>
     set(key, value, { ...readOptions([]), expiry: { unit, value: length } }, context);
 
+/** GETSET. With a fixed flag it is a test-and-set: every request stores the same, so only the first one changes the key. */
+const swap: Handler = ([key = NULL, value = NULL], context) => {
+  const isFlag = value.kind === 'constant' && !['', '0'].includes(String(value.value));
+  const own = context.server.find(key);
+  if (!isFlag || (own && own.value.id !== stored(value).id && own.holder === 'A'))
+    return set(key, value, { ...readOptions([]), get: true }, context);
+  return set(key, value, { ...readOptions([]), condition: 'nx' }, context) === OK ? NULL : stored(value);
+};
+
 function exists(key: Value, context: CommandContext): Value {
   const { server, command, range } = context;
   const keyState = server.findContended(command, key, ONE);
@@ -303,8 +313,7 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   },
   setex: withExpiry('EX'),
   psetex: withExpiry('PX'),
-  getset: ([key = NULL, value = NULL], context) =>
-    set(key, value, { ...readOptions([]), get: true }, context),
+  getset: swap,
   get,
   getex: ([key = NULL, ...words], context) => {
     const value = get([key], context);

@@ -1,6 +1,6 @@
 /** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
 import type { Lock } from '../../../locks/index.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { attempt, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
@@ -9,7 +9,7 @@ import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import { identifyClient } from './client.js';
 import { JavaScriptEmitter } from './emitter.js';
-import { carryInLease, findSection, isValuePrivate, wrapInWithLock, type Section } from './lease.js';
+import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
 import { makeAtomic } from './make-atomic.js';
 import { existingRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
@@ -114,7 +114,7 @@ export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'us
   if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
   const emitter = lock.acquire && createEmitter(file, lock, lock.acquire.call, PROJECT);
   const section = emitter && findSection(emitter.sites);
-  if (!section || !isValuePrivate(section) || !onlyDeletes(section)) return null;
+  if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;
   const plan = form === 'useLease' ? carryInLease(section) : wrapInWithLock(section);
   const draft = plan && rewriteLock(emitter, plan);
@@ -122,5 +122,5 @@ export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'us
 }
 
 /** A script that does more than GET and DEL has to stay. */
-const onlyDeletes = ({ release: { command } }: Section): boolean =>
+export const onlyDeletes = (command: RedisCommand): boolean =>
   command.op !== 'script' || outlineScript(command.script?.text ?? '')?.commands.length === 2;

@@ -8,6 +8,7 @@ import type { FixRequest } from '../../request.js';
 import { textOf } from '../../../semantic/sources.js';
 import { awaitWork } from '../local/control-flow.js';
 import { swapInRuntime } from '../lock/index.js';
+import { addRenewal } from '../renewal/index.js';
 import { append, operandText, prepend, replace } from '../text/edits.js';
 import { releaseAfterCommit } from './release-after-commit.js';
 import { releaseInFinally } from './release-in-finally.js';
@@ -16,10 +17,12 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
   floatingRelease: awaitRelease,
   leavesLocked: releaseInFinally,
   privateKey: () => new Obstacle('whichKey'),
+  rejectingRelease: catchRejection,
   releaseBeforeCommit: releaseAfterCommit,
   staleRead: () => new Obstacle('yourData'),
   throwsLocked: releaseInFinally,
   unawaitedWork: (request) => (canAwait(request) ? awaitWork(request.node) : null),
+  unrenewedLease: addRenewal,
   waitExceedsTtl: ({ file, lock }) =>
     (lock && swapInRuntime(file, lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
   wrongUnit: correctUnit,
@@ -49,16 +52,30 @@ function awaitRelease(request: FixRequest): Candidate {
   };
 }
 
+/** Only for the library's own call: its result is a promise, and nothing reads it. */
+function catchRejection({ node, finding }: FixRequest): Candidate {
+  const call = node.parent?.type === 'ChainExpression' ? node.parent : node;
+  const isDropped =
+    call.parent?.type === 'AwaitExpression' && call.parent.parent.type === 'ExpressionStatement';
+  if (!isDropped || finding?.related?.site !== node) return null;
+  return {
+    title: 'awaitRelease',
+    edits: [append(node, '.catch(console.warn)')],
+    caveats: [{ change: 'behaviour' }],
+  };
+}
+
 function correctUnit({ node, finding }: FixRequest): Candidate {
   const ttl = unwrap(node);
   if (ttl.type === 'CallExpression') return null;
-  const wantsMs = finding?.details?.msPerUnit === 1;
+  const { msPerUnit = 1, meantMsPerUnit = 1 } = finding?.details ?? {};
+  const factor = meantMsPerUnit / msPerUnit;
   const amount = ttl.type === 'Literal' ? ttl.value : null;
   if (typeof amount === 'string') return null;
   const isScaled =
     ttl.type === 'BinaryExpression' && ttl.operator === '*' && /^1_?000$/.test(textOf(ttl.right));
   const inSeconds = isScaled ? textOf(ttl.left) : `Math.ceil(${operandText(node)} / 1000)`;
-  const converted = wantsMs ? `${operandText(node)} * 1000` : inSeconds;
-  const code = typeof amount === 'number' ? String(wantsMs ? amount * 1000 : amount / 1000) : converted;
+  const converted = factor > 1 ? `${operandText(node)} * ${factor}` : inSeconds;
+  const code = typeof amount === 'number' ? String((amount * meantMsPerUnit) / msPerUnit) : converted;
   return { title: 'rightUnit', edits: [replace(node, code)], caveats: [{ change: 'newTtl' }] };
 }

@@ -1,0 +1,23 @@
+/** Heuristic: which calls under a lock may change what the lock protects. A call may, unless its name or SQL shows otherwise. */
+import { commandSpec } from './commands.js';
+import { isBookkeepingName, operationOfMethod, operationOfSql, type Operation } from './orms.js';
+
+const HARMLESS: ReadonlySet<Operation | undefined> = new Set(['read', 'reload', 'lockRow', 'rollback']);
+
+/** Calls that wait, test or parse. */
+const PASSIVE = /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text)(?![a-z])/;
+
+/** @param sql the call's first argument, if that is a known string */
+export function mayWrite(method: string, sql: string | null): boolean {
+  const statement = sql ? operationOfSql(sql) : undefined;
+  if (statement) return !HARMLESS.has(statement);
+  // Their arguments decide what these do.
+  if (method === 'query' || method === 'fetch') return true;
+  const reply = commandSpec(method.toLowerCase())?.reply;
+  return (
+    !HARMLESS.has(operationOfMethod(method)) &&
+    reply !== 'values' &&
+    !PASSIVE.test(method) &&
+    !isBookkeepingName(method)
+  );
+}

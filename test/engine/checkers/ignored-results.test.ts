@@ -1,0 +1,82 @@
+/** When the result of an acquire or a release counts as ignored. */
+import { expectMarked, START } from './analyzed.js';
+
+const underLock = (body: string): string => `${START}
+  const unlock = async (key, token) => (await redis.eval(UNLOCK, 1, key, token)) === 1;
+  export async function ship(key) {
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 30000, 'NX'))) return;
+    ${body}
+  }`;
+
+const renewedBy = (renewal: string, marker = ''): string =>
+  underLock(`
+    const timer = setInterval(async () => { ${renewal} }, 10000);
+    try { await pack(key); } finally {
+      clearInterval(timer);
+      await unlock(key, token); ${marker}
+    }`);
+
+expectMarked(['uncheckedRelease'], {
+  'only the release after the work is reported': underLock(`
+    if (await isShipped(key)) {
+      await unlock(key, token);
+      return;
+    }
+    await pack(key);
+    await unlock(key, token); // ! uncheckedRelease`),
+  'an early exit after a write does not back out': underLock(`
+    if (await db.parcels.update(key)) {
+      await unlock(key, token); // ! uncheckedRelease
+      return;
+    }
+    if (!(await unlock(key, token))) console.warn('lost');`),
+  "a helper's call with its own handler is best effort": underLock(`
+    try { await pack(key); } finally { await unlock(key, token).catch(() => {}); }`),
+  'also with try and catch': underLock(`
+    try { await pack(key); } finally {
+      try { await unlock(key, token); } catch (error) { console.warn(error); }
+    }`),
+  'a handler around the work says nothing about the release': underLock(`
+    try {
+      await pack(key);
+      await unlock(key, token); // ! uncheckedRelease
+    } catch (error) { console.warn(error); }`),
+  'the renewal records the loss': renewedBy(
+    "if (!(await redis.eval(EXTEND, 1, key, token, 30000))) console.warn('lost');",
+  ),
+  'the renewal ignores it too': renewedBy(
+    'await redis.eval(EXTEND, 1, key, token, 30000);',
+    '// ! uncheckedRelease',
+  ),
+});
+
+expectMarked(['cannotFail', 'uncheckedAcquire'], {
+  'a test that cannot be evaluated is still a test': `${START}
+    async function tryLock(key, token) {
+      const reply = await redis.set(key, token, 'PX', 30000, 'NX');
+      return reply !== null && reply.matchesLoosely('ok') ? true : false;
+    }
+    export async function ship(key) {
+      const token = randomUUID();
+      if (!(await tryLock(key, token))) return;
+      try { await pack(key); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }`,
+  'parallel items work under their own locks': `${START}
+    async function pack(key, token, step) {
+      await step();
+      if (!(await redis.eval(EXTEND, 1, key, token, 30000))) throw new Error('lost');
+      await step();
+    }
+    export const shipAll = (keys, step) => Promise.all(keys.map(async (key) => {
+      const token = randomUUID();
+      if (!(await redis.set(key, token, 'PX', 30000, 'NX'))) return;
+      try { await pack(key, token, step); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }));`,
+  'parallel items that ignore the reply': `${START}
+    export const shipAll = (keys, step) => Promise.all(keys.map(async (key) => {
+      const token = randomUUID();
+      await redis.set(key, token, 'PX', 30000, 'NX'); // ! uncheckedAcquire
+      try { await step(); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }));`,
+});

@@ -1,0 +1,93 @@
+/** Locks that are not a SET NX and a DEL on a key of their own. */
+import { expectMarked, START } from './analyzed.js';
+
+expectMarked(
+  ['missingExpiry', 'nonAtomicExpiry', 'uncheckedAcquire', 'setWithoutNx', 'releaseWithoutAcquire'],
+  {
+    'a GETSET flag stays for ever after a crash': `${START}
+    export async function print(id) {
+      if ((await redis.getset('printer:' + id, 'busy')) === 'busy') return; // ! missingExpiry
+      try { await spool(id); } finally { await redis.del('printer:' + id); }
+    }`,
+    'a key named as a lock records that a message was seen': `${START}
+    export async function receive(id) {
+      if (!(await redis.setnx('inbox:lock:' + id, 'seen'))) return;
+      await redis.expire('inbox:lock:' + id, 3600);
+      await deliver(id);
+    }`,
+    'GETSET resets a counter': `${START}
+    export async function flush(id) {
+      const hits = await redis.getset('hits:' + id, 0);
+      if (hits) return;
+      await report(id);
+      await redis.del('hits:' + id);
+    }`,
+    'a field of a hash stays for ever after a crash': `${START}
+    export async function print(id) {
+      if (!(await redis.hsetnx('printers', id, randomUUID()))) return; // ! missingExpiry
+      try { await spool(id); } finally { await redis.hdel('printers', id); }
+    }`,
+    'a field gets its TTL in a second command': `${START}
+    export async function print(id) {
+      if (!(await redis.hsetnx('printer:' + id, 'owner', randomUUID()))) return; // ! nonAtomicExpiry
+      await redis.hexpire('printer:' + id, 30, 'FIELDS', 1, 'owner');
+      try { await spool(id); } finally { await redis.hdel('printer:' + id, 'owner'); }
+    }`,
+    'a refused request deletes the field': `${START}
+    export async function print(id) {
+      try {
+        const [[, isSet]] = await redis.multi().hsetnx('printer:' + id, 'owner', randomUUID()).expire('printer:' + id, 30).exec();
+        if (isSet) await spool(id);
+      } finally {
+        await redis.hdel('printer:' + id, 'owner'); // ! releaseWithoutAcquire
+      }
+    }`,
+    'two functions lock and unlock a field': `${START}
+    export const lockPrinter = (id) => redis.hsetnx('printers', id, randomUUID()); // ! missingExpiry
+    export const unlockPrinter = (id) => redis.hdel('printers', id);`,
+    'HSETNX reserves a user name, which a failure frees': `${START}
+    export async function signUp(name, id) {
+      if (!(await redis.hsetnx('names', name, id))) throw new Error('taken');
+      try { await createAccount(id); } catch (error) { await redis.hdel('names', name); throw error; }
+    }`,
+  },
+);
+
+expectMarked(['blindDelete', 'cannotFail', 'checkThenSet', 'compareInClient', 'unguardedScript'], {
+  'the owner is a field of the stored JSON': `${START}
+    const ownerOf = (text) => {
+      const { owner } = JSON.parse(text);
+      return typeof owner === 'string' ? owner : null;
+    };
+    export async function print(id) {
+      const owner = randomUUID();
+      if (!(await redis.set(id, JSON.stringify({ owner, since: Date.now() }), 'PX', 8000, 'NX'))) return;
+      try { await spool(id); } finally {
+        const text = await redis.get(id);
+        if (text && ownerOf(text) === owner) await redis.del(id); // ! compareInClient
+      }
+    }`,
+  'a release by a TTL of a fraction of a second': `${START}
+    export async function print(id) {
+      if (!(await redis.set(id, randomUUID(), 'EX', 30, 'NX'))) return;
+      try { await spool(id); } finally { await redis.set(id, '', 'EX', 1 / 1000); } // ! blindDelete
+    }`,
+  'GET, SET and EXPIRE behind a search': `${START}
+    export async function print(job, printed) {
+      let isPrinted = false;
+      for (const id of printed) if (id === job.id) isPrinted = true;
+      if (!isPrinted) {
+        const locked = await redis.get('printing:' + job.id);
+        if (locked) return;
+        await redis.set('printing:' + job.id, 'yes'); // ! checkThenSet
+        await redis.pexpire('printing:' + job.id, 8000);
+        await spool(job);
+      }
+    }`,
+  'a script stores its limit with NX and reads it back': `${START}
+    const ENTER = \`redis.call('set', KEYS[2], ARGV[1], 'PX', 60000, 'NX')
+      if redis.call('scard', KEYS[1]) >= tonumber(redis.call('get', KEYS[2])) then return 0 end
+      return redis.call('sadd', KEYS[1], ARGV[2]) and 1\`;
+    export const acquire = async (room, limit, guest) => (await redis.eval(ENTER, 2, room, room + ':limit', limit, guest)) === 1;
+    export const release = (room) => redis.del(room + ':limit');`,
+});
