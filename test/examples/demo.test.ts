@@ -46,12 +46,13 @@ async function sourceLine(place: { file: string; line: number }): Promise<string
   return text.split('\n')[place.line - 1] ?? '';
 }
 
-test('starts a Redis of its own, shows everything, and ends with the two lines', async () => {
+test('starts a Redis of its own, shows everything, and ends with a line for each stage', async () => {
   const { code, lines, text, errors } = await runDemo();
   expect(errors).toBe('');
-  expect(lines.slice(-2)).toEqual([
+  expect(lines.slice(-3)).toEqual([
     "before: A's release deleted B's lock",
     "after: A's release returned 0, B's lock is kept",
+    "renewed: A's payment outlasted the TTL and succeeded, nothing is oversold",
   ]);
   expect(code).toBe(0);
   expect(text).toMatch(/src\/before\/place-order\.ts:\d+:\d+ {2}error {2}lockproof\/require-unique-token/);

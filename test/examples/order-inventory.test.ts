@@ -5,6 +5,7 @@ import parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
 import { Redis } from 'ioredis';
+import { LeaseLostError } from 'lockproof';
 import { startRedisServer, type RedisServer } from 'lockproof/testing';
 import * as afterOrder from 'order-inventory/after/place-order.js';
 import * as afterStock from 'order-inventory/after/stock.js';
@@ -14,6 +15,7 @@ import { openDatabase, stockUp, type Database } from 'order-inventory/database/d
 import { openRedis } from 'order-inventory/demo/demo-redis.js';
 import { factsOf } from 'order-inventory/demo/facts.js';
 import { race } from 'order-inventory/demo/race.js';
+import * as renewedOrder from 'order-inventory/renewed/place-order.js';
 import type { Order } from 'order-inventory/shop.js';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from '../support/until.js';
@@ -125,6 +127,23 @@ describe('a payment that outlasts the lock', () => {
     expect(await sold(AFTER)).toEqual({ orders: 1, units: 0 });
   });
 
+  test('renewed: A is paused past its lease, and stops before its write', async () => {
+    const { placeOrder, LOCK_TTL_MS } = renewedOrder;
+    await stockUp(db, BEFORE.TABLES, ORDER.sku, 1);
+    const pay = async (): Promise<boolean> => {
+      // Blocks the thread, and with it the renewal, as a long garbage collection does.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOCK_TTL_MS + 50);
+      const b = await placeOrder(
+        redis,
+        { db, pay: () => Promise.resolve(true) },
+        { ...ORDER, id: 'order-B' },
+      );
+      return b === 'placed';
+    };
+    await expect(placeOrder(redis, { db, pay }, ORDER)).rejects.toBeInstanceOf(LeaseLostError);
+    expect(await sold(BEFORE)).toEqual({ orders: 1, units: 0 });
+  });
+
   async function factsOnOwnRedis(version: 'before' | 'after'): Promise<ReturnType<typeof factsOf>> {
     const demoRedis = await openRedis(server.url);
     if (!demoRedis) throw new Error('there is a server');
@@ -176,4 +195,22 @@ test('the lock of after/place-order.ts is what eslint --fix makes of before/plac
   const [fixed] = await eslint.lintFiles(['before/place-order.ts']);
   expect(fixed?.messages).toEqual([]);
   expect(fixed?.output).toBe(await readFile(`${SERVICE}after/place-order.ts`, 'utf8'));
+});
+
+test('renewed/place-order.ts is what the fix of require-renewal makes of after/place-order.ts', async () => {
+  const eslint = new ESLint({
+    cwd: SERVICE,
+    overrideConfigFile: true,
+    overrideConfig: [
+      { files: ['**/*.ts'], languageOptions: { parser } },
+      { files: ['**/*.ts'], ...lockproof.configs.strict },
+    ],
+  });
+  const [linted] = await eslint.lintFiles(['after/place-order.ts']);
+  const report = linted?.messages.find(({ ruleId }) => ruleId === 'lockproof/require-renewal');
+  const { range, text } = report?.suggestions?.[0]?.fix ?? expect.fail('no fix');
+  const source = linted?.source ?? '';
+  expect(source.slice(0, range[0]) + text + source.slice(range[1])).toBe(
+    await readFile(`${SERVICE}renewed/place-order.ts`, 'utf8'),
+  );
 });

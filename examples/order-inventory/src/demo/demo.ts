@@ -1,10 +1,11 @@
-/** The demo: lints the service, and races it before and after the fix. */
+/** The demo: lints the service, and races it before the fix, after it, and with a renewing lease. */
 import { openDatabase } from '../database/database.js';
 import { openRedis, type DemoRedis } from './demo-redis.js';
 import { factsOf, verdictOf, type Facts } from './facts.js';
 import { lint, type Finding } from './lint.js';
-import { findingText, raceText, stockText, title } from './print.js';
+import { findingText, raceText, slowPaymentText, stockText, title } from './print.js';
 import { race, type Version } from './race.js';
+import { paySlowly, type SlowPayment } from './slow-payment.js';
 
 export interface Result {
   /** True if every expected result was observed. */
@@ -12,6 +13,7 @@ export interface Result {
   readonly findings: Readonly<Record<Version, readonly Finding[]>>;
   /** Null without a Redis. */
   readonly races: Readonly<Record<Version, Facts>> | null;
+  readonly renewed: SlowPayment | null;
   /** The lines that the demo ends with. */
   readonly lines: readonly string[];
 }
@@ -30,16 +32,16 @@ export async function demo(env: NodeJS.ProcessEnv, say: Say): Promise<Result> {
   const findings = { before: await lint('before'), after: await lint('after') };
   sayFindings(findings, say);
   const redis = await openRedis(env.REDIS_URL);
-  if (!redis) return { ok: false, findings, races: null, lines: [NO_REDIS] };
+  if (!redis) return { ok: false, findings, races: null, renewed: null, lines: [NO_REDIS] };
   try {
-    const races = await runRaces(redis, env.DATABASE_URL, say);
-    const { shown, missing } = verdictOf(races.before, races.after);
+    const { races, renewed } = await runRaces(redis, env.DATABASE_URL, say);
+    const { shown, missing } = verdictOf(races.before, races.after, renewed);
     const reported = EXPECTED.filter((rule) => findings.before.some((finding) => finding.rule === rule));
     const linted = reported.length === EXPECTED.length && findings.after.length === 0;
     const failed = linted
       ? missing
       : ['not shown: the linter reports src/before and not src/after', ...missing];
-    return { ok: failed.length === 0, findings, races, lines: [...failed, ...shown] };
+    return { ok: failed.length === 0, findings, races, renewed, lines: [...failed, ...shown] };
   } finally {
     await redis.close();
   }
@@ -55,7 +57,7 @@ async function runRaces(
   redis: DemoRedis,
   databaseUrl: string | undefined,
   say: Say,
-): Promise<Record<Version, Facts>> {
+): Promise<{ races: Record<Version, Facts>; renewed: SlowPayment }> {
   const db = await openDatabase(databaseUrl);
   try {
     say(title(`The race, on ${redis.where}, keys below ${redis.prefix}`));
@@ -66,10 +68,11 @@ async function runRaces(
       return facts;
     };
     const races = { before: await run('before'), after: await run('after') };
+    const renewed = await paySlowly(redis, db);
     say(title(`The last unit, as read from ${db.name}`));
     for (const facts of [races.before, races.after]) say(stockText(facts));
-    say('');
-    return races;
+    say(`${slowPaymentText(renewed)}\n`);
+    return { races, renewed };
   } finally {
     await db.close();
   }

@@ -2,6 +2,7 @@
 import type { Outcome } from '../shop.js';
 import { callsOf, maskToken, type Call } from './calls.js';
 import type { Buyer, Race, Version } from './race.js';
+import type { SlowPayment } from './slow-payment.js';
 
 export interface Facts {
   readonly version: Version;
@@ -59,45 +60,50 @@ export interface Verdict {
 
 interface Claim {
   readonly line: string;
-  readonly facts: Facts;
+  readonly observed: string;
   readonly seen: boolean;
 }
 
-/** Checks each claim against the observations of both races. */
-export function verdictOf(before: Facts, after: Facts): Verdict {
+/** Checks each claim against the observations of the three stages. */
+export function verdictOf(before: Facts, after: Facts, renewed: SlowPayment): Verdict {
   const sales: Claim[] = [
     {
       line: 'before: two orders for the last unit',
-      facts: before,
+      observed: describe(before),
       seen: before.orders === 2 && before.unitsLeft === -1,
     },
     {
       line: 'after: one order for the last unit',
-      facts: after,
+      observed: describe(after),
       seen: after.orders === 1 && after.unitsLeft === 0,
     },
   ];
   const locks: Claim[] = [
     {
       line: "before: A's release deleted B's lock",
-      facts: before,
+      observed: describe(before),
       seen: before.bHeldTheLock && before.release?.reply === 1 && before.keyAfterRelease === null,
     },
     {
       line: "after: A's release returned 0, B's lock is kept",
-      facts: after,
+      observed: describe(after),
       seen: after.bHeldTheLock && after.release?.reply === 0 && after.keyIsBs && after.loss !== null,
+    },
+    {
+      line: "renewed: A's payment outlasted the TTL and succeeded, nothing is oversold",
+      observed: JSON.stringify(renewed),
+      seen: renewed.outcomes.A === 'placed' && renewed.outcomes.B === 'busy' && renewed.unitsLeft === 0,
     },
   ];
   return {
     shown: locks.filter(({ seen }) => seen).map(({ line }) => line),
     missing: [...sales, ...locks]
       .filter(({ seen }) => !seen)
-      .map(({ line, facts }) => `not shown: "${line}"; observed: ${observed(facts)}`),
+      .map(({ line, observed }) => `not shown: "${line}"; observed: ${observed}`),
   };
 }
 
-function observed({ bHeldTheLock, release, keyAfterRelease, unitsLeft, orders }: Facts): string {
+function describe({ bHeldTheLock, release, keyAfterRelease, unitsLeft, orders }: Facts): string {
   const answer = release ? `returned ${String(release.reply)}` : 'sent nothing';
   return [
     `B ${bHeldTheLock ? 'held' : 'did not hold'} the lock`,

@@ -3,6 +3,7 @@ import { drawTimeline, type ObservedStep, type TimelineReport } from 'lockproof/
 import type { Call } from './calls.js';
 import { valueText, type Facts } from './facts.js';
 import type { Finding } from './lint.js';
+import type { SlowPayment } from './slow-payment.js';
 import { styled } from './style.js';
 
 export const title = (text: string): string => `\n${styled('bold', text)}\n`;
@@ -44,15 +45,23 @@ function callText(call: Call | null | undefined): string | null {
 }
 
 /** Formats the three outcomes, the stock, and the reply to C's acquire. */
-export function stockText({ version, calls, outcomes, orders, unitsLeft }: Facts): string {
+export function stockText(facts: Facts): string {
+  const { version, calls } = facts;
+  const third = callText(calls.find(({ who }) => who === 'C')) ?? 'C sent nothing';
+  return [saleText(version, facts), `    while B paid: ${third}`].join('\n');
+}
+
+export const slowPaymentText = (payment: SlowPayment): string =>
+  [
+    saleText('renewed', payment),
+    `    B came after A had paid for ${String(payment.paymentMs)} ms, with a TTL of ${String(payment.ttlMs)} ms`,
+  ].join('\n');
+
+function saleText(folder: string, { outcomes, orders, unitsLeft }: Facts | SlowPayment): string {
   const each = Object.entries(outcomes)
     .sort()
     .map(([buyer, outcome]) => `${buyer} ${outcome}`)
     .join(', ');
   const sold = `${String(orders)} ${orders === 1 ? 'order' : 'orders'}, stock ${String(unitsLeft)}`;
-  const third = callText(calls.find(({ who }) => who === 'C')) ?? 'C sent nothing';
-  return [
-    `  src/${version}: ${each}: ${orders > 1 ? styled('red', sold) : sold}`,
-    `    while B paid: ${third}`,
-  ].join('\n');
+  return `  src/${folder}: ${each}: ${orders > 1 ? styled('red', sold) : sold}`;
 }

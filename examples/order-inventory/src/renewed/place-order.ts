@@ -1,0 +1,22 @@
+import { Redis } from 'ioredis';
+import { releaseLease, tryAcquireLease } from 'lockproof';
+import type { Order, Outcome, Shop } from '../shop.js';
+import { unitsLeft, writeOrder } from './stock.js';
+
+export const LOCK_TTL_MS = 1_500;
+
+/** Places an order while holding the lock of its stock item. */
+export async function placeOrder(redis: Redis, shop: Shop, order: Order): Promise<Outcome> {
+  const key = `inventory:lock:${order.sku}`;
+  const lease = await tryAcquireLease(redis, key, { ttlMs: LOCK_TTL_MS, renew: true });
+  if (!lease) return 'busy';
+  try {
+    if ((await unitsLeft(shop.db, order.sku)) < order.units) return 'sold out';
+    lease.throwIfLost();
+    if (!(await shop.pay(order))) return 'declined';
+    lease.throwIfLost();
+    return (await writeOrder(shop.db, order)) ? 'placed' : 'sold out';
+  } finally {
+    await releaseLease(lease);
+  }
+}

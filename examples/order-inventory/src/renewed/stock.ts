@@ -1,0 +1,2 @@
+/** The unguarded writes, so that the lock alone has to prevent overselling. */
+export * from '../before/stock.js';
