@@ -65,7 +65,8 @@ export function describeStep({ step, observed, ok }: ObservedStep): string {
   const broken = ok ? '' : ` (expected: ${step.expected})`;
   switch (step.what) {
     case 'acquire':
-      return `${step.who} tries to acquire: ${observed}${broken}`;
+      // Elsewhere, `taken` means that somebody else holds the lock.
+      return `${step.who} tries to acquire: ${(observed + broken).replace('taken', 'acquired')}`;
     case 'pause':
       return `${step.who} pauses past its TTL: the key ${observed === 'expired' ? 'has expired' : 'remains'}${broken}`;
     case 'release':

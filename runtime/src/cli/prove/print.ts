@@ -102,7 +102,7 @@ export function printSummary(
   if (unproven.length > 0) terminal.say(terminal.styled('yellow', prove.incomplete(unproven)));
   else if (broken === 0) terminal.say(terminal.styled('green', prove.held(held)));
   if (broken > 0)
-    terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.repair}`);
+    terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.nextStep}`);
 }
 
 /** Omits the stored values, which may be tokens. */

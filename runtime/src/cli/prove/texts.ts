@@ -248,5 +248,5 @@ export const catalog = {
     en: (names: readonly string[]) => `Not proven: could not run ${names.join(', ')}.`,
     zh: (names) => `验证不完整：未能运行 ${names.join('、')}。`,
   }),
-  repair: { en: 'lockproof check finds the lines.', zh: '可运行 lockproof check 定位代码。' },
+  nextStep: { en: 'lockproof check finds the lines.', zh: '可运行 lockproof check 定位代码。' },
 };
