@@ -365,7 +365,7 @@ export async function report(day: string, work: () => Promise<void>) {
 `;
   expect(reportsOn('src/report.ts', report)).toEqual(['5 fixedValue', '6 blindDelete']);
   const [token] = messagesOn('src/report.ts', report);
-  expect(token?.message).toContain('in `key`');
+  expect(token?.message).toContain('in `report-lock:*`');
 });
 
 test("a house's own client is followed whatever its methods are called, also through a CommonJS index", () => {

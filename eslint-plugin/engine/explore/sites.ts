@@ -2,7 +2,7 @@
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
-import { isModelledCommand } from '../knowledge/commands.js';
+import { commandSpec, isModelledCommand } from '../knowledge/commands.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -29,7 +29,7 @@ export function blameSite(command: Command, key: Value): Node {
     else if (isOutside || !at.fn || functionName(at.fn) !== null) break;
     isHere ||= !isOutside;
   }
-  if (!last?.site) return site;
+  if (!last?.site || ownsLock(last, command)) return site;
   const name = last.site.type === 'CallExpression' ? calledName(last.site) : '';
   // `store.drop(key)` is no lock helper; `locks.release(key, token)` and `unlock(key)` are.
   const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
@@ -39,7 +39,7 @@ export function blameSite(command: Command, key: Value): Node {
   const isPlain =
     isGenericName(name) ||
     isModelledCommand(canonicalName(name)) ||
-    endsInCommand(name) ||
+    endsInCommand(name, command) ||
     isStoringName(name);
   const forwardsKey = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
@@ -47,9 +47,21 @@ export function blameSite(command: Command, key: Value): Node {
   return forwardsKey && !isHelper ? last.site : site;
 }
 
-/** `cacheDel(prefix, key)`, `cacheSetNx(prefix, key)` */
-const endsInCommand = (name: string): boolean =>
-  [...name.matchAll(/[A-Z]/g)].some(({ index }) => isModelledCommand(name.slice(index).toLowerCase()));
+/** `cacheDel(prefix, key)` for a DEL, `cacheSetNx(prefix, key)` for a SET; not `loadOrExpire(id)` for either. */
+const endsInCommand = (name: string, command: Command): boolean =>
+  [...name.matchAll(/[A-Z]/g)].some(({ index }) => {
+    const ending = name.slice(index).toLowerCase();
+    const sent = commandSpec(command.name)?.kind;
+    return isModelledCommand(ending) && (sent === 'script' || commandSpec(ending)?.kind === sent);
+  });
+
+/** True if the call that releases a key has also acquired it: it owns that lock, and forwards nothing. */
+function ownsLock(call: Activation, command: Command): boolean {
+  const acquire = command.effects[0]?.keyState?.acquire;
+  if (!acquire || acquire.site === command.site) return false;
+  for (let at: Activation | null = acquire.activation; at; at = at.caller) if (at === call) return true;
+  return false;
+}
 
 /** True for a forwarder such as `const delKey = (client, key) => client.del(key)`. */
 function isForwarder({ fn, args }: Activation, { name: command }: Command, key: Value): boolean {

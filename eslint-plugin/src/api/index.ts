@@ -11,6 +11,7 @@ export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.j
 export { annotationFor, type Annotation } from '../semantic/annotations.js';
 export { CONFIG_FILE } from '../workspace/config.js';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
+export { groupDefects, type Defect } from './defects.js';
 export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.js';
 export { CancelledError, ConfigError, ParseError } from '../workspace/errors.js';
 export { foldersAbove } from '../workspace/files.js';

@@ -7,12 +7,13 @@ import { REASONS } from '../fixes/texts.js';
 import { groupBy } from '../support/groups.js';
 import installFolder from '../install-folder.cjs';
 import { once } from '../support/once.js';
-import { presetRules, presetSettings } from '../rules/presets.js';
+import { presetSettings } from '../rules/presets.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { readSettings, type LockproofSettings, type Preset } from '../workspace/settings.js';
 import type { Text } from '../support/text.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
+import { describeChange } from '../project/dependents.js';
 import type { FileContent } from '../workspace/encoding.js';
 import { attempt, CancelledError, Interruption } from '../workspace/errors.js';
 import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
@@ -21,6 +22,7 @@ import { languageOfFile, needsFrontend, type FrontendId, type LanguageId } from 
 import { ProjectModel } from '../project/model.js';
 import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
+import { layerRules } from './rule-layers.js';
 import type { FileSummary, Finding, Lock } from '../project/records.js';
 import { listReports, summarizeFile, type SummaryRequest } from './summarize.js';
 import { Workspace } from '../workspace/workspace.js';
@@ -39,6 +41,8 @@ export interface ProjectOptions {
   readonly folders?: readonly string[] | undefined;
   /** Overrides the preset of `lockproof.config.json`. */
   readonly preset?: Preset | undefined;
+  /** Runs these rules, whatever their preset, and no others. Names have no prefix. */
+  readonly onlyRules?: readonly string[] | undefined;
   readonly language?: keyof Text | undefined;
   /** Asked for every file, because settings widen the prefilter. Create a new project when its answers change. */
   readonly configFor?: ((path: string) => HostConfig | undefined) | undefined;
@@ -125,6 +129,17 @@ export class Project {
       if (lock) locks.push(lock);
     }
     return omitHelpers(locks);
+  }
+
+  /** The other files whose result depends on one of the paths, which may have been deleted. `among` defaults to their repository. */
+  async dependentsOf(
+    paths: readonly string[],
+    options: RequestOptions & { readonly among?: readonly string[] | undefined } = {},
+  ): Promise<string[]> {
+    const { candidates, affects } = describeChange(this.workspace, paths, options.among);
+    const dependents: string[] = [];
+    for (const path of candidates) if (affects(await this.summarize(path, options))) dependents.push(path);
+    return dependents;
   }
 
   /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
@@ -250,10 +265,8 @@ export class Project {
   private requestFor(path: string, explicit = false): SummaryRequest {
     const rules = (): RuleEntries[] => {
       const config = this.workspace.configOf(path);
-      const { preset = config.preset, configFor } = this.options;
-      const hosted = configFor?.(path)?.rules ?? {};
-      // The host's entry is complete, so a preset's options must not show through it.
-      return [{ ...presetRules(preset), ...hosted }, config.rules, hosted];
+      const { preset = config.preset, configFor, onlyRules } = this.options;
+      return layerRules(preset, config.rules, configFor?.(path)?.rules ?? {}, onlyRules);
     };
     return { model: this.model, path, explicit, rules };
   }

@@ -12,9 +12,11 @@ import { groupBy } from '../support/groups.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
+import { keyPatternOf } from '../rules/messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import { resolveRule, RULE_PREFIX } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
+import { placeOf } from '../semantic/place.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { listAssumptions } from '../project/assumptions.js';
 import type { RuleEntries } from '../workspace/config.js';
@@ -143,7 +145,7 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
   const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
     const fragment = describeLock(file, lock);
     const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
-      createGap('unconfirmed', finding, file.settings.language),
+      createGap('unconfirmed', finding, file.settings.language, finding.rule.slice(RULE_PREFIX.length)),
     );
     return { ...fragment, gaps: [...fragment.gaps, ...doubts, ...listAssumptions(file, lock)] };
   });
@@ -173,9 +175,17 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);
-  if (!lock) return { ...finding, race: report.race ?? null };
+  const within = placeOf(report.node).names[0] ?? null;
+  if (!lock) return { ...finding, within, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
-  return { ...finding, lockId: idOfLock(file, lock), outline: outlineOf(lock), race };
+  return {
+    ...finding,
+    within,
+    keyPattern: keyPatternOf(lock),
+    lockId: idOfLock(file, lock),
+    outline: outlineOf(lock),
+    race,
+  };
 }
 
 interface Reported<Kind extends Message> {
@@ -195,6 +205,22 @@ export function listReports(request: SummaryRequest, file: OpenFile): Reported<R
     runRules(request, text, ast.comments, (rule, options) => runRule(rule, file, options));
   reportsByFile.set(file, reported);
   return reported;
+}
+
+/** The first clause of a message, and the rest. Punctuation inside backticks belongs to code. */
+const CLAUSES = /^((?:`[^`]*`|[^`])*?)(?:[:.] |\.$|[：。])(.*)$/s;
+
+/** The template is split, not the message, because the user's code may hold any punctuation. */
+function wordMessage(
+  template: string,
+  data: Readonly<Record<string, string>>,
+): Pick<Finding, 'harm' | 'headline' | 'message'> {
+  const [, headline = template, harm = ''] = CLAUSES.exec(template) ?? [];
+  return {
+    message: fill(template, data),
+    headline: fill(headline, data),
+    harm: fill(harm, data).replace(/^[a-z]/, (letter) => letter.toUpperCase()),
+  };
 }
 
 function runRules<Kind extends Message>(
@@ -220,7 +246,9 @@ function runRules<Kind extends Message>(
         rule: RULE_PREFIX + rule.name,
         messageId: report.messageId,
         severity,
-        message: fill(rule.messages[report.messageId]?.[language] ?? '', inLanguage(report.data, language)),
+        ...wordMessage(rule.messages[report.messageId]?.[language] ?? '', inLanguage(report.data, language)),
+        keyPattern: null,
+        within: null,
         lockId: null,
         outline: null,
         race: null,

@@ -4,7 +4,7 @@ import { fill, type Text } from '../support/text.js';
 import type { Declined } from './result.js';
 import { REASONS, type Reason } from './texts.js';
 
-const BY_HAND: Text = { en: 'Repair it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
+const BY_HAND: Text = { en: 'Fix it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
 const BY_CLI: Text = {
   en: 'Run `lockproof check --fix`, because {{reason}}',
   zh: '请运行 `lockproof check --fix`，因为{{reason}}',
@@ -25,7 +25,7 @@ export function byHand(declined: Declined | Reason, rule: string): Text {
 }
 
 export interface ByHand {
-  /** "Repair it by hand, because …" */
+  /** "Fix it by hand, because …" */
   readonly advice: string;
   readonly reason: string;
   /** The section of the rule's page that shows how. */

@@ -1,4 +1,5 @@
 /** Converts a file's analysis, which holds syntax nodes and traces, to plain data. */
+import { relative, sep } from 'node:path';
 import {
   blameSite,
   comparesToken,
@@ -76,8 +77,10 @@ const firstCall = ({ acquire, releases, renewals, reads }: Lock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];
 
 /** A key without a literal part is identified by its release, which several acquires may share. */
-export const idOfLock = ({ path }: OpenFile, lock: Lock): string =>
-  firstCall(lock)?.pattern ?? `${path}:${(lock.releases[0] ?? firstCall(lock))?.call.range[0] ?? 0}`;
+export function idOfLock({ path, root }: OpenFile, lock: Lock): string {
+  const { line = 0, column = 0 } = (lock.releases[0] ?? firstCall(lock))?.call.loc.start ?? {};
+  return firstCall(lock)?.pattern ?? `${relative(root, path).replaceAll(sep, '/')}:${line}:${column + 1}`;
+}
 
 export const describeLock = (file: OpenFile, lock: Lock): LockFragment =>
   mergeFragments({

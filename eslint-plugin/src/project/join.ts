@@ -69,9 +69,12 @@ function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: S
 
 /** A helper's findings and gaps are recorded in its own file, but they affect every lock that goes through it. */
 function inheritFromHelpers(
-  { uses }: LockFragment,
+  { uses, confidence }: LockFragment,
   summaryOf: SummaryOf,
 ): Pick<Lock, 'findings' | 'gaps' | 'suppressed'> {
+  // A cooldown or a marker may use a lock helper too, and is not harmed by its defects.
+  if (confidence === 'undecided' && uses.some(({ role }) => role === 'acquire'))
+    return { findings: [], gaps: [], suppressed: [] };
   const calls = uses.flatMap(({ path, callStack }) => callStack.filter((call) => call.path !== path));
   const helpers = distinct(calls, idOfLocation).flatMap((call) => {
     const { byUse, findings, suppressed } = indexOf(summaryOf(call.path));
@@ -92,8 +95,8 @@ const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) =
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');
 
 /**
- * Counts a lock once, however many layers of helpers it goes through. A record without a key pattern is dropped if other records
- * have its commands and its findings, and it has no gap to show.
+ * Counts a lock once, however many layers of helpers it goes through. A record is dropped if other records have its commands, its
+ * findings and its gaps. It has either no key pattern, or only the prefix that the helper adds to its callers' keys.
  */
 export function omitHelpers(locks: readonly Lock[]): Lock[] {
   const byCall = groupBy(
@@ -106,11 +109,16 @@ export function omitHelpers(locks: readonly Lock[]): Lock[] {
       other !== lock &&
       kept.has(other) &&
       (other.keyPattern !== null || lock.verdict !== 'undecided') &&
-      lock.findings.every((finding) => other.findings.includes(finding));
+      (lock.keyPattern === null ||
+        other.uses.some(({ path }) => calls.every((call) => call.path !== path))) &&
+      lock.findings.every((finding) => other.findings.includes(finding)) &&
+      lock.gaps.every(
+        (gap) => isAdvisory(gap.kind) || other.gaps.some((each) => idOfLocation(each) === idOfLocation(gap)),
+      );
     if (calls.every((call) => byCall.get(idOfLocation(call))?.some(covers))) kept.delete(lock);
   };
   const candidates = locks.filter(
-    ({ keyPattern, gaps }) => keyPattern === null && gaps.every(({ kind }) => isAdvisory(kind)),
+    (lock) => lock.keyPattern === null || (lock.keyPattern.includes('*') && listAcquires(lock).length > 0),
   );
   // A caller that only releases is covered by the helper, and the helper then by the callers that acquire.
   for (const lock of candidates.filter((each) => listAcquires(each).length === 0))

@@ -16,6 +16,8 @@ import type { Program } from '../support/types.js';
 import type { SourceFile } from '../semantic/sources.js';
 
 export interface OpenFile extends SourceFile {
+  /** The project's root folder. */
+  readonly root: string;
   /** Analyses another file, whatever the prefilter says. Null if it cannot be read or parsed. */
   readonly open: (path: string) => OpenFile | null;
   /** Null for JavaScript. */
@@ -53,6 +55,7 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
   const parse = (text: string): Program | null => model.parseEdited(path, text);
   const file: OpenFile = {
     ...source,
+    root: model.workspace.root,
     open: (other) => model.open(other),
     language: traits.language,
     localLocks,

@@ -30,6 +30,14 @@ export interface Finding extends Location {
   readonly severity: 'error' | 'warning';
   /** Without advice on fixing, which depends on a fix plan. */
   readonly message: string;
+  /** The message's first clause, which says what is wrong. */
+  readonly headline: string;
+  /** The rest of the message, as sentences of their own; may be empty. */
+  readonly harm: string;
+  /** Null if the lock's key has no literal part, or its code serves several keys. */
+  readonly keyPattern: string | null;
+  /** The name of the enclosing function. */
+  readonly within: string | null;
   /** Null for a finding about a single command or script. */
   readonly lockId: string | null;
   /** The lock's commands in this file. */
@@ -83,7 +91,7 @@ export interface Basis extends Location {
 
 /** One file's share of a lock. */
 export interface LockFragment {
-  /** Equal for the same key in every file. */
+  /** Equal for the same key in every file, and in every checkout. */
   readonly id: string;
   /** Such as `order:lock:*`; null if the key has no literal part. */
   readonly keyPattern: string | null;

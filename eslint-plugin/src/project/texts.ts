@@ -60,8 +60,8 @@ const GAPS = {
     zh: '无法确定这段 Lua 脚本的内容，因此未作检查',
   },
   unconfirmed: {
-    en: 'This is a defect if the key is a lock; `strict` reports it',
-    zh: '如果该键是锁，这里就有缺陷；`strict` 会报告它',
+    en: '`{{detail}}` may apply here; only `strict` reports it',
+    zh: '这里可能违反了 `{{detail}}`；只有 `strict` 会报告它',
   },
   unreachedAcquire: { en: 'No analysed path reaches this acquire', zh: '分析过的路径都没有执行到这次加锁' },
   unresolvedImport: {

@@ -1,4 +1,5 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
+import { keyNamesOf } from 'lockproof-engine';
 import type { LockCall, Lock } from '../locks/index.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
@@ -14,6 +15,15 @@ export function quote(text: string): string {
   const code = /^`[^`]*`$/.test(line) ? line.slice(1, -1) : line;
   const shown = code.length > MAX_QUOTE_LENGTH ? `${code.slice(0, MAX_QUOTE_LENGTH - 1)}…` : code;
   return code.includes('`') ? shown : `\`${shown}\``;
+}
+
+/** Such as `order:lock:*`; null if the key has no literal part, or a helper serves several keys. */
+export function keyPatternOf({ commands }: Lock): string | null {
+  const patterns = new Set(
+    commands.map(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern),
+  );
+  patterns.delete(null);
+  return patterns.size === 1 ? ([...patterns][0] ?? null) : null;
 }
 
 export const lineOf = (node: Node): string => String(node.loc.start.line);

@@ -4,7 +4,7 @@ import { releaseIn } from '../locks/race.js';
 import { describeAcquire, describeSite, quote } from './messages.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
-import { TOKEN_DEFECTS, tokenOf, type Finding, type KeyState, type Token } from 'lockproof-engine';
+import { TOKEN_DEFECTS, tokenOf, type Finding, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
 
 type MessageId = (typeof TOKEN_DEFECTS)[number];
@@ -17,9 +17,12 @@ const SOURCE: Texts<NonNullable<Token['weak']>> = {
   counter: { en: 'a counter', zh: '计数器' },
 };
 
-/** A value that a script or a counter stores has no argument to quote. */
-const valueInScript = (value: KeyState['value']): string | Text =>
-  value.kind === 'constant' ? quote(String(value.value) || "''") : { en: 'The token', zh: '令牌' };
+/** A constant is named by what Redis stores. A value that a script or a counter stores has no argument to quote. */
+function describeValue({ keyState: { value } }: Finding, written: string | null | undefined): string | Text {
+  if (value.kind === 'constant' && typeof value.value === 'string') return quote(`'${value.value}'`);
+  if (value.kind === 'constant' && typeof value.value === 'number') return quote(String(value.value));
+  return written ? quote(written) : { en: 'The token', zh: '令牌' };
+}
 
 /** A defect that a helper has whoever calls it belongs to the helper's file. */
 const isReportedIn = (helper: Locks | null, { keyState: { acquire }, part }: Finding): boolean =>
@@ -83,7 +86,7 @@ export default defineRule<MessageId>({
             lock,
             lock.releases.find(({ call }) => call === release),
           ),
-          value: value ? quote(sourceCode.getText(unwrap(value))) : valueInScript(finding.keyState.value),
+          value: describeValue(finding, value && sourceCode.getText(unwrap(value))),
           origin: describeSite(finding.origin ?? value ?? act.call, sourceCode),
           source: weak ? SOURCE[weak] : '',
         },

@@ -42,7 +42,7 @@ test('a fixed value, and a release that deletes whatever is there', () => {
   const fixed = lockedBy(TAKEN.replace('token', '"1"'));
   expect(found(fixed)).toEqual(['redis.setIfAbsent: require-unique-token', 'redis.delete: no-blind-release']);
   const [, late] = lintJava(fixed);
-  expect(late?.message).toMatch(/^This deletes `key` without checking who owns it/);
+  expect(late?.message).toMatch(/^This deletes `lock:order:\*` without checking who owns it/);
 });
 
 describe('an answer', () => {

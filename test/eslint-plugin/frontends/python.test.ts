@@ -53,7 +53,7 @@ test('a fixed value, and a release that deletes whatever is there', () => {
   const fixed = lockedBy(TAKEN.replace('token', '"1"'));
   expect(found(fixed)).toEqual(['r.set: require-unique-token', 'r.delete: no-blind-release']);
   const [, late] = lintPython(fixed);
-  expect(late?.message).toMatch(/^This deletes `key` without checking who owns it/);
+  expect(late?.message).toMatch(/^This deletes `lock:order:\*` without checking who owns it/);
   expect(fixed.split('\n')[(late?.line ?? 0) - 1]?.slice((late?.column ?? 0) - 1)).toBe('r.delete(key)');
 });
 
@@ -540,7 +540,7 @@ describe('bytes never equal a str', () => {
     '%s',
     (release) => {
       const [first] = lintPython(releasedBy(release));
-      expect(first?.message).toMatch(/^`key` is never released here/);
+      expect(first?.message).toMatch(/^`lock:order:\*` is never released here/);
       expect(first?.fix?.text).toContain('_release_owned_lock(r, key, token)');
       expect(lintPython(releasedBy(release), { language: 'zh-CN' })[0]?.message).toContain('永远不等于');
     },

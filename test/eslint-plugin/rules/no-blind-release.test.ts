@@ -273,12 +273,11 @@ export async function pay(id: string, charge: () => Promise<void>) {
       errors: blind(11, 1),
     },
     {
-      name: 'names a key that is a template in one pair of backticks',
+      name: 'names a key that is a template by its pattern',
       code: "import { redis } from './redis';\nexport async function lock(id: string) { return redis.set(`lock:${id}`, crypto.randomUUID(), 'PX', 8000, 'NX'); }\nexport async function unlock(id: string) { await redis.del(`lock:${id}`); }",
       errors: [
         {
-          message:
-            /^This deletes `lock:\$\{id\}` without checking who owns it: .* the lock acquired on line 2 /,
+          message: /^This deletes `lock:\*` without checking who owns it: .* the lock acquired on line 2 /,
           line: 3,
           suggestions: 1,
         },
@@ -294,7 +293,7 @@ export async function pay(id: string, charge: () => Promise<void>) {
   await charge();
   await delKey(redis, lockKey);
 }`),
-      errors: [{ message: /^This deletes `lockKey` without checking/ }],
+      errors: [{ message: /^This deletes `order:lock:\*` without checking/ }],
     },
   ],
 });

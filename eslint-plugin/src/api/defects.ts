@@ -1,0 +1,75 @@
+/** Groups findings by the change that removes them, so that every view shows one entry per defect. */
+import { groupBy } from '../support/groups.js';
+import { RULE_PREFIX } from '../rules/presets.js';
+import { compareLocations, idOfLocation } from '../project/fragments.js';
+import type { Finding, Location, Lock } from '../project/records.js';
+
+export interface Defect<Item extends Finding = Finding> {
+  /** The first names the defect. */
+  readonly findings: readonly [Item, ...Item[]];
+  /** The locks that it makes wrong. */
+  readonly locks: readonly Lock[];
+  /** For a defect of a helper: where each lock of another file calls it. */
+  readonly callers: readonly Location[];
+}
+
+/** The rules that one rewrite of a lock settles together. The earliest names the defect. */
+const OWNERSHIP_RULES = ['no-blind-release', 'no-get-then-del', 'no-blind-renew', 'require-unique-token'].map(
+  (name) => RULE_PREFIX + name,
+);
+
+const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
+const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
+const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
+
+/** Two critical sections on one key are two places to change, so the acquire is part of the group. */
+function groupOf(finding: Finding): string {
+  const { lockId, path, outline } = finding;
+  if (lockId === null || rankOf(finding) < 0) return idOf(finding);
+  return [lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
+}
+
+/** @param findings may be a part of the locks' findings, such as those that a baseline lacks */
+export function groupDefects<Item extends Finding>(
+  findings: readonly Item[],
+  locks: readonly Lock[],
+): Defect<Item>[] {
+  const groups = new Set(groupBy(findings, groupOf).values());
+  const byLock = groupBy([...groups], ([{ lockId }]) => lockId);
+  // The token is at the acquire, which may be apart from the release: in another file, or one of several.
+  for (const tokens of [...groups].filter((group) => group[0].lockId !== null && group.every(isAboutToken))) {
+    const [{ lockId, path }] = tokens;
+    const release = byLock
+      .get(lockId)
+      ?.find(
+        (group) =>
+          group.some((each) => rankOf(each) >= 0 && !isAboutToken(each)) &&
+          (group[0].path === path || !group.some(isAboutToken)),
+      );
+    release?.push(...tokens);
+    if (release) groups.delete(tokens);
+  }
+  const affected = groupBy(
+    locks.flatMap((lock) => lock.findings.map((finding) => ({ finding, lock }))),
+    ({ finding }) => idOf(finding),
+  );
+  return [...groups]
+    .map((group) => {
+      const [first] = group.sort(
+        (a, b) =>
+          Number(b.severity === 'error') - Number(a.severity === 'error') ||
+          rankOf(a) - rankOf(b) ||
+          compareLocations(a, b),
+      );
+      const wrong = affected.get(idOf(first))?.map(({ lock }) => lock) ?? [];
+      return {
+        findings: group,
+        locks: wrong,
+        callers: wrong.flatMap((lock) => findCaller(lock, first.path) ?? []),
+      };
+    })
+    .sort((a, b) => compareLocations(a.findings[0], b.findings[0]));
+}
+
+const findCaller = ({ uses }: Lock, helper: string): Location | undefined =>
+  uses.find(({ path, callStack }) => path !== helper && callStack.some((call) => call.path === helper));

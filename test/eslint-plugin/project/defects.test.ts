@@ -1,0 +1,102 @@
+/** One entry per defect, at the place to change, and one record per lock. */
+import { basename, join } from 'node:path';
+import { createProject, groupDefects, type Defect, type Lock } from 'eslint-plugin-lockproof/project';
+import { expect, test } from 'vitest';
+import { writeProject } from '../frontends/lint-package.js';
+
+async function analyze(
+  files: Readonly<Record<string, string>>,
+): Promise<{ locks: Lock[]; defects: Defect[] }> {
+  const root = writeProject({ '.git/HEAD': '', ...files });
+  const project = createProject({ root });
+  const summaries = [];
+  for (const name of Object.keys(files)) summaries.push(await project.summarize(join(root, name)));
+  const locks = await project.locks(summaries);
+  return {
+    locks,
+    defects: groupDefects(
+      summaries.flatMap(({ findings }) => findings),
+      locks,
+    ),
+  };
+}
+
+const placesOf = (defects: readonly Defect[]): string[][] =>
+  defects.map(({ findings }) => findings.map(({ path, line }) => `${basename(path)}:${line}`));
+
+const CLIENT = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+const HELPER = `${CLIENT}export const lock = (key) => redis.set(key, 'held', 'EX', 60, 'NX');
+export const unlock = (key) => redis.del(key);
+`;
+const section = (name: string): string => `export async function ${name}(id, work) {
+  const OWNER = 'cron';
+  const key = 'report:lock:' + id;
+  if (!(await redis.set(key, OWNER, 'EX', 60, 'NX'))) return;
+  try { await work(); } finally { await redis.del(key); }
+}
+`;
+
+test('two critical sections on one key are two defects, which name the pattern and the stored value', async () => {
+  const { defects } = await analyze({ 'a.js': CLIENT + section('build') + section('mail') });
+  expect(placesOf(defects)).toEqual([
+    ['a.js:7', 'a.js:6'],
+    ['a.js:13', 'a.js:12'],
+  ]);
+  expect(defects[0]?.findings.map(({ headline }) => headline)).toEqual([
+    'This deletes `report:lock:*` without checking who owns it',
+    "Every request stores the same value `'cron'` in `report:lock:*`",
+  ]);
+  expect(defects[0]?.findings[0].harm).toMatch(/^If request A outlives the TTL .*\.$/);
+});
+
+test('a fixed value and its blind DEL in another file are one defect', async () => {
+  const { defects } = await analyze({
+    'start.js': `${CLIENT}export const start = (id) => redis.set('seat:lock:' + id, 1, 'EX', 8, 'NX');\n`,
+    'end.js': `${CLIENT}export const end = (id) => redis.del('seat:lock:' + id);\n`,
+  });
+  expect(placesOf(defects)).toEqual([['end.js:3', 'start.js:3']]);
+});
+
+test("a cooldown does not inherit its helper's defect, and the helper's id is the same in every checkout", async () => {
+  const { locks, defects } = await analyze({
+    'lib/lock.js': HELPER,
+    'ping.js': `import { lock } from './lib/lock.js';
+export async function ping(user, notify) {
+  if (await lock('pinged:' + user)) await notify();
+}
+`,
+  });
+  expect(locks.filter(({ verdict }) => verdict === 'wrong').map(({ id }) => id)).toEqual([
+    'lib/lock.js:4:32',
+  ]);
+  expect(defects).toMatchObject([{ callers: [] }]);
+});
+
+test.each(['loadOrExpire', 'loadAndDel'])(
+  '%s, which holds a lock of its own, is not reported at its caller',
+  async (name) => {
+    const { defects } = await analyze({
+      'cache.js': `${CLIENT}export const cache = {
+  async ${name}(id, load) {
+    if (!(await redis.set('fill:lock:' + id, 1, 'EX', 9, 'NX'))) return;
+    try { await load(); } finally { await redis.del('fill:lock:' + id); }
+  },
+};
+`,
+      'page.js': `import { cache } from './cache.js';\n${CLIENT}export const show = (id, load) => cache.${name}(id, load);
+export const visit = (id) => redis.set('seen:' + id, 1, 'EX', 9, 'NX');
+`,
+    });
+    expect(placesOf(defects)).toEqual([['cache.js:6', 'cache.js:5']]);
+  },
+);
+
+test('a lock that only `strict` would report names the rule', async () => {
+  const release = `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, OWNER))) console.warn('lost')`;
+  const text = section('build')
+    .replace("'cron'", 'Math.random().toString(36)')
+    .replace('await redis.del(key)', release);
+  expect((await analyze({ 'a.js': CLIENT + text })).locks).toMatchObject([
+    { gaps: [{ message: expect.stringContaining('`require-unique-token`') as string }] },
+  ]);
+});
