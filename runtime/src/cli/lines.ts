@@ -27,9 +27,17 @@ export function runsBetween(before: readonly string[], after: readonly string[])
   return runs;
 }
 
+/** Git's notation for a path with control characters: in double quotes, with octal escapes. */
+function quotePath(path: string): string {
+  const escape = (character: string): string =>
+    [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+  const escaped = path.replace(/[\p{Cc}"\\]/gu, escape);
+  return escaped === path ? path : `"${escaped}"`;
+}
+
 /** A patch that `git apply` accepts. */
 export const unifiedDiff = (file: string, before: string, after: string): string =>
-  createTwoFilesPatch(`a/${file}`, `b/${file}`, before, after, undefined, undefined, {
+  createTwoFilesPatch(quotePath(`a/${file}`), quotePath(`b/${file}`), before, after, undefined, undefined, {
     context: 3,
     headerOptions: FILE_HEADERS_ONLY,
   });

@@ -16,17 +16,18 @@ export interface Trust {
 }
 
 /** Prefers a trusted project's plugin, so that `check` and ESLint agree. An install from git has the plugin in a sibling folder. */
-export function findModel(texts: Texts, { trustsProject }: Trust): string {
+export async function findModel(texts: Texts, { trustsProject }: Trust): Promise<string> {
   const installation = [join(packageFolder, '../eslint-plugin'), packageFolder];
   for (const folder of trustsProject ? [process.cwd(), ...installation] : installation) {
     const url = findPackage(`${PLUGIN}/project`, folder);
-    if (url !== null) return url;
+    // The plugin of an earlier release lacks parts of the model that this command needs.
+    if (url !== null && 'groupDefects' in ((await import(url)) as object)) return url;
   }
   throw new Problem(texts.missingPackage(PLUGIN, INSTALL_GUIDE));
 }
 
-export function loadModel(texts: Texts, trust: Trust = { trustsProject: true }): Promise<Model> {
+export async function loadModel(texts: Texts, trust: Trust = { trustsProject: true }): Promise<Model> {
   // From version 22, Node can keep the compiled analyser between runs, in its temporary folder.
   (process.getBuiltinModule('node:module') as { enableCompileCache?: () => void }).enableCompileCache?.();
-  return import(findModel(texts, trust)) as Promise<Model>;
+  return (await import(await findModel(texts, trust))) as Model;
 }

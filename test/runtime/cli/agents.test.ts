@@ -6,14 +6,14 @@ import { expect, test } from 'vitest';
 import { lockproofHere, root } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
-test('--format agent prints a line for each finding, with its repair', async () => {
+test('--format agent prints a line for each finding, with its fix', async () => {
   const wrong = WRONG.replace('set(key', "set('a: b'").replace('del(key', "del('a: b'");
   const folder = project([...LINTER, 'lockproof'], { 'a.js': wrong });
   const { code, stdout } = await lockproofHere(['check', '--format', 'agent'], { cwd: folder });
   expect(stdout.split('\n')).toEqual([
-    expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `'a: b'` → lockproof check --fix/),
-    expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `'a: b'` without .* owns it → /),
-    '2 findings in 1 file. --fix repairs up to 2 of them. 1 lock: 0 pass, 1 wrong, 0 undecided',
+    expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `a: b` → lockproof check --fix/),
+    expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `a: b` without .* owns it → /),
+    '--fix fixes up to 1 problem. Checked 1 file: 1 problem (2 findings); 1 lock: 0 pass, 1 wrong, 0 undecided.',
     '',
   ]);
   expect(code).toBe(1);

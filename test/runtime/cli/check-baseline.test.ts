@@ -24,8 +24,30 @@ const VERSION_1 = JSON.stringify({
   ],
 });
 
+/** As the third release wrote it: without the lock of each entry. */
+const VERSION_2 = JSON.stringify({
+  version: 2,
+  findings: [
+    {
+      file: '../api/a.js',
+      rule: 'lockproof/no-blind-release',
+      code: 'try { await work(); } finally { await redis.del(key); }',
+      expression: 'redis.delkey',
+      count: 1,
+    },
+    {
+      file: '../api/a.js',
+      rule: 'lockproof/require-unique-token',
+      code: "const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');",
+      expression: 'redis.setkeylockedPX8000NX',
+      count: 1,
+    },
+  ],
+});
+
 describe.each([
   ['a new baseline', {}],
+  ['version 2', { 'ci/known.json': VERSION_2 }],
   ['version 1', { 'ci/known.json': VERSION_1 }],
   ['version 1 in UTF-16', { 'ci/known.json': Buffer.from(`\uFEFF${VERSION_1}`, 'utf16le') }],
 ])('%s', (_name, files) => {
@@ -62,3 +84,24 @@ test('a mistyped path creates no baseline', async () => {
   expect(await check(folder, 'scr', '--baseline', 'known.json')).toMatchObject({ code: 2 });
   expect(existsSync(join(folder, 'known.json'))).toBe(false);
 });
+
+test.each([
+  [
+    'its key',
+    WRONG.replace('(key, work) {', "(id, work) {\n  const key = 'seat:lock:' + id;"),
+    'seat',
+    'room',
+  ],
+  ['its function, where the key has no literal part', WRONG, 'run', 'book'],
+])(
+  'an entry does not hide the same code for another lock, which differs in %s',
+  async (_, text, name, other) => {
+    const folder = project(LINTER, { 'a.js': text });
+    await check(folder, '--baseline', 'known.json');
+    writeFileSync(join(folder, 'a.js'), text.replace(name, other));
+    expect(await checkJson(folder, '--baseline', 'known.json')).toMatchObject({
+      code: 1,
+      baseline: { old: 0, repaired: 2 },
+    });
+  },
+);

@@ -63,7 +63,9 @@ test('every file has an outcome, and a failure gives exit code 2 after the other
     'link.js': 'skipped',
   });
   const { code, stdout } = await check(folder);
-  expect(stdout).toMatch(/no-blind-release[^]*\n! broken\.js:8: not analysed: [^]*; 1 file not analysed\n$/);
+  expect(stdout).toMatch(
+    /no-blind-release[^]*\n! broken\.js:8: not analysed: [^]*; 1 file not analysed\.\n$/,
+  );
   expect(code).toBe(2);
 });
 
@@ -86,7 +88,7 @@ test('a named folder without a source file fails, unless another argument has on
 
 test('a skipped file does not count as checked', async () => {
   const { stdout } = await check(project(LINTER, wrongAt('a.test.js')), 'a.test.js');
-  expect(stdout).toMatch(/\n1 file skipped .*\nNo file to check\.\n$/);
+  expect(stdout).toMatch(/^1 file skipped .*\nNo file to check\.\n$/);
 });
 
 test('a lock is found in files with unusual headers', async () => {
@@ -126,7 +128,7 @@ test('--since reports changed and new files, and the unchanged half of their loc
     `${client}export const start = (id) => redis.set('seat:lock:' + id, crypto.randomUUID(), 'EX', 8, 'NX');\n`,
   );
   expect(await checkJson(folder, '--since', 'HEAD')).toMatchObject({
-    files: 2,
+    files: 3,
     wrongFiles: ['edited.js', 'end.js'],
   });
 });

@@ -39,7 +39,7 @@ const read = (folder: string, file: string): string => readFileSync(join(folder,
 test('the runtime moves to the production dependencies, and nothing is installed', async () => {
   const folder = project(LINTER, { 'package.json': MANIFEST, 'pnpm-lock.yaml': '', 'src/a.js': WRONG });
   const { code, stdout } = await check(folder, '--fix');
-  expect(stdout).toContain('1 file was repaired.\n');
+  expect(stdout).toContain('Fixed 1 file.\n');
   expect(stdout).toContain('lockproof was added to the dependencies in package.json.');
   expect(stdout).toContain('pnpm install\n');
   expect(code).toBe(0);
@@ -105,6 +105,8 @@ export async function book(id, work) {
 test('Ctrl-C writes nothing', async () => {
   const names = Array.from({ length: 200 }, (_, index) => `job${index}.js`);
   const folder = project([...LINTER, 'lockproof'], Object.fromEntries(names.map((name) => [name, WRONG])));
+  // The configuration prints when the run has started.
+  writeFileSync(join(folder, 'eslint.config.js'), "console.log('lockproof');\nexport default [{}];\n");
   const run = await lockproof(['check', '--fix'], { cwd: folder, onOutput: (child) => child.kill('SIGINT') });
   expect(run).toMatchObject({
     code: 130,

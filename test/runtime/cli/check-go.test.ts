@@ -25,10 +25,10 @@ test('findings are printed with their places and the command that shows the righ
   const folder = goProject({ 'order/order.go': WRONG });
   const english = await check(folder);
   expect(english).toMatchObject({ code: 1, stderr: '' });
-  expect(english.stdout).toMatch(/^order\/order\.go:5:6 {2}error {2}lockproof\/require-unique-token$/m);
+  expect(english.stdout).toMatch(/^ +5 \| .*SetNX[^]*\(require-unique-token\)$/m);
   expect(english.stdout).toMatch(/^order\/order\.go:8:8 {2}error {2}lockproof\/no-blind-release$/m);
   expect(english.stdout).toContain('no-blind-release go');
-  expect(english.stdout).toContain('2 findings in 1 file.');
+  expect(english.stdout).toContain('Checked 1 file: 1 problem (2 findings)');
   const chinese = await check(folder, '--lang', 'zh-CN');
   expect(chinese.stdout).toContain('no-blind-release go');
 });

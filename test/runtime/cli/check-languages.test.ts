@@ -78,10 +78,12 @@ test.each([
       env: { CI: '' },
     });
     expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
+    expect(stdout).toMatch(
+      new RegExp(`^ +${parseInt(taken ?? '')} \\| [^]*\\(require-unique-token\\)$`, 'm'),
+    );
     const places = stdout.split('\n').filter((line) => /^\S+:\d+:\d+ {2}/.test(line));
     expect(places).toEqual([
       expect.stringMatching(/^end\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/),
-      `${service}:${taken}  error  lockproof/require-unique-token`,
       `${service}:${released}  error  lockproof/no-blind-release`,
     ]);
     // The Node service has no token to release with, so the lock can be repaired only without it.
@@ -95,12 +97,12 @@ test('all languages are read, unless --languages leaves some out: then the outpu
   const cwd = folderWith({ 'OrderService.java': JAVA, 'orders.py': PYTHON });
   const check = (...args: string[]) => lockproofHere(['check', ...args], { cwd, env: { CI: '' } });
   const usual = await check();
-  expect(usual.stdout).toContain('\nOrderService.java:');
-  expect(usual.stdout).toContain('\norders.py:');
+  expect(usual.stdout).toMatch(/^OrderService\.java:/m);
+  expect(usual.stdout).toMatch(/^orders\.py:/m);
 
   const asked = await check('--languages', 'go,python');
-  expect(asked.stdout).toContain('\norders.py:');
-  expect(asked.stdout).not.toContain('\nOrderService.java:');
+  expect(asked.stdout).toMatch(/^orders\.py:/m);
+  expect(asked.stdout).not.toMatch(/^OrderService\.java:/m);
   expect(asked.stdout).toContain('(OrderService.java): --languages leaves out java');
 
   expect(await check('--languages', 'pascal')).toMatchObject({

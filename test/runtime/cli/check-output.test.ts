@@ -1,4 +1,4 @@
-/** The report by lock, and the other formats. */
+/** The report by defect, and the other formats. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -18,39 +18,93 @@ export async function finish(id) {
 `;
 const FILES = { 'a.js': WRONG, 'passing.js': PASSING, 'undecided.js': UNDECIDED };
 
-test('a wrong lock is one entry, with frames for its acquire and release and one next step', async () => {
+test('a fixed value and its blind DEL are one entry, and an undecided lock is one line', async () => {
   const { stdout } = await check(project([...LINTER, 'lockproof'], FILES));
-  expect(stdout).toContain(`Wrong lock  key  TTL 8000 ms
-  acquire  a.js:4:20
-     4 | const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');
-       |                  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-  release  a.js:6:41
-     6 | try { await work(); } finally { await redis.del(key); }
-       |                                       ^^^^^^^^^^^^^^
-`);
-  expect(stdout.match(/--fix repairs it/g)).toHaveLength(1);
-  expect(stdout).not.toContain('passing.js');
-  expect(stdout).toMatch(/\n3 locks: 1 pass, 1 wrong, 1 undecided\n$/);
+  expect(stdout).toMatchInlineSnapshot(`
+    "a.js:6:41  error  lockproof/no-blind-release
+      This deletes \`key\` without checking who owns it
+         4 | const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');
+           |                  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+           |                  acquire: Every request stores the same value \`'locked'\` in \`key\`
+           |                  (require-unique-token)
+         6 | try { await work(); } finally { await redis.del(key); }
+           |                                       ^^^^^^^^^^^^^^ release
+      If request A outlives the TTL of the lock acquired on line 4 and B acquires it, A deletes B's lock here.
+      Fix with --fix: Give each request a token of its own
+         + | import { releaseLease, tryAcquireLease } from 'lockproof';
+         - |   const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');
+         - |   if (!ok) return;
+         - |   try { await work(); } finally { await redis.del(key); }
+         + |   const lease = await tryAcquireLease(redis, key, { ttlMs: 8000 });
+         + |   if (!lease) return;
+         + |   try { await work(); } finally { await releaseLease(lease); }
+
+    undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock
+      --locks gives the details, and how to settle an undecided lock.
+
+    --fix fixes up to 1 problem.
+    Checked 3 files: 1 problem (2 findings); 3 locks: 1 pass, 1 wrong, 1 undecided.
+    "
+  `);
 });
 
-test('a finding in a helper is shown with its code, under the lock of its caller', async () => {
+const HELPER = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export const lock = (name) => redis.set('lock:' + name, 'on', 'EX', 9, 'NX');
+export const unlock = (name) => redis.del('lock:' + name);
+`;
+const caller = (name: string): string => `import { lock, unlock } from './lock.js';
+export async function ${name}(id, work) {
+  if (!(await lock('${name}:' + id))) return;
+  try { await work(); } finally { await unlock('${name}:' + id); }
+}
+`;
+
+test("a helper's defect is one entry, with the locks that use it", async () => {
+  const callers = ['bill', 'pack', 'pay', 'ship'];
   const folder = project(LINTER, {
-    'lock.js': WRONG.replace('run', 'withLock'),
-    'ship.js':
-      "import { withLock } from './lock.js';\nexport const ship = (work) => withLock('ship:lock', work);",
+    'lock.js': HELPER,
+    ...Object.fromEntries(callers.map((name) => [`${name}.js`, caller(name)])),
   });
-  expect((await check(folder)).stdout).toMatch(/no-blind-release\n +6 \| .*redis\.del[^]*\n1 lock: /);
-  expect((await checkJson(folder)).findings.map(({ lockId }) => lockId)).toEqual(['ship:lock', 'ship:lock']);
+  const { stdout } = await check(folder);
+  expect(stdout.match(/^\S+ {2}error .*/gm)).toEqual(['lock.js:4:33  error  lockproof/no-blind-release']);
+  expect(stdout).toContain('\n  Used by 4 locks: bill.js:3, pack.js:3, pay.js:3, …\n');
+  expect(stdout).toContain('4 locks: 0 pass, 4 wrong');
+  expect((await checkJson(folder)).findings.map(({ lockId }) => lockId)).toEqual([
+    'lock:bill:*',
+    'lock:bill:*',
+  ]);
+});
+
+test('--rule runs only the named rules, also one outside the preset', async () => {
+  const folder = project(LINTER, {
+    'a.js': WRONG.replace("'locked'", 'token').replace(
+      '  const ok',
+      '  const token = crypto.randomUUID();\n  console.log(token);\n$&',
+    ),
+  });
+  const rulesOf = async (...names: string[]): Promise<string[]> =>
+    (await checkJson(folder, ...names.flatMap((name) => ['--rule', name]))).findings.map(({ rule }) => rule);
+  expect(await rulesOf()).toEqual(['lockproof/no-blind-release']);
+  expect(await rulesOf('lockproof/no-token-in-logs', 'require-expiry')).toEqual([
+    'lockproof/no-token-in-logs',
+  ]);
+  expect((await check(folder, '--rule', 'require-expiry')).stdout).toBe('Checked 1 file: no problems.\n');
+});
+
+test.each([[[]], [['--fix-dry-run']]])('no file name starts a workflow command with %j', async (flags) => {
+  const folder = project([...LINTER, 'lockproof'], { 'a\n::notice::a.js': WRONG, '::notice::b.js': WRONG });
+  expect((await check(folder, ...flags)).stdout).not.toMatch(/^\s*::/m);
 });
 
 test('--locks and --json list every lock with its evidence', async () => {
   const folder = project([...LINTER, 'lockproof'], FILES);
   expect((await check(folder, '--locks')).stdout).toMatch(
-    /^Passing lock {2}seat:\* .*\n {2}acquire {2}passing\.js:4:\d+\n(?:.+\n)* {2}· \S/m,
+    /^Passing lock {2}seat:\* .*\n {2}acquire {2}passing\.js:4:\d+\n(?:.+\n)* {2}· \S.*\n(?:.+\n)* {2}~ \S/m,
   );
   expect((await checkJson(folder)).locks).toMatchObject([
     { verdict: 'wrong', ttlMs: 8000, findings: [0, 1], uses: [{ role: 'acquire' }, { role: 'release' }] },
-    { verdict: 'pass', keyPattern: 'seat:*' },
+    { verdict: 'pass', keyPattern: 'seat:*', basis: [{ file: 'passing.js', isAssumption: true }] },
     { verdict: 'undecided' },
   ]);
 });
@@ -68,8 +122,8 @@ test('an undecided lock fails only on request, and shows the comment that settle
 test('a lock whose findings are disabled by a comment does not count as passing', async () => {
   const folder = project(LINTER, { 'a.js': `/* eslint-disable */\n${WRONG}` });
   const { code, stdout } = await check(folder, '--locks', '--fail-on', 'undecided');
-  expect(stdout).toContain('! a.js:7:41: a comment disables lockproof/no-blind-release');
-  expect(stdout).toMatch(/\n1 lock: 0 pass, 0 wrong, 0 undecided, 1 suppressed\n$/);
+  expect(stdout).toContain('! a.js:7:41: a comment or an exclusion hides lockproof/no-blind-release');
+  expect(stdout).toMatch(/ 1 lock: 0 pass, 0 wrong, 0 undecided, 1 suppressed\.\n$/);
   expect(code).toBe(0);
 });
 
@@ -113,7 +167,7 @@ test.each([['--locks'], ['--json'], ['--fix-dry-run'], ['--format=agent'], ['--f
 test('a long line is cut around the call', async () => {
   const text = WRONG.replace('work();', `work('${'x'.repeat(5000)}');`);
   const { stdout } = await check(project(LINTER, { 'a.js': text }), 'a.js');
-  expect(stdout).toMatch(/^ +6 \| ….{20}redis\.del\(key\); \}\n +\| {22}\^{14}$/m);
+  expect(stdout).toMatch(/^ +6 \| ….{20}redis\.del\(key\); \}\n +\| {22}\^{14} release$/m);
 });
 
 test('threads give the result of one thread, and a pipe receives all of it', async () => {

@@ -29,19 +29,18 @@ const FOUND = ['4 lockproof/require-unique-token', '6 lockproof/no-blind-release
 const found = (stdout: string): string[] =>
   (JSON.parse(stdout) as CheckJson).findings.map(({ line, rule }) => `${line} ${rule}`);
 
-test('findings are printed with their place, and --fix repairs them', async () => {
+test('findings are printed with their place, and --fix fixes them', async () => {
   const folder = project([...LINTER, 'lockproof'], {
     'src/a.js': WRONG,
     'src/b.js': 'export const b = 1;\n',
   });
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
-  expect(before.stdout).toMatch(/^src\/a\.js:4:\d+ {2}error {2}lockproof\/require-unique-token$/m);
-  expect(before.stdout).toContain('2 findings in 2 files. --fix repairs up to 2 of them.');
+  expect(before.stdout).toMatch(/^src\/a\.js:6:\d+ {2}error {2}lockproof\/no-blind-release\n/);
+  expect(before.stdout).toContain('--fix fixes up to 1 problem.\nChecked 2 files: 1 problem (2 findings); ');
   const fixed = await check(folder, 'src', '--fix');
-  expect(fixed.stdout).toMatch(/^ {2}writes {2}the files that it repairs$/m);
   expect(fixed.stdout).toMatch(
-    /\n\n1 file was repaired\.\nNothing to report in 2 files\.\n1 lock: 1 pass, 0 wrong, 0 undecided\n$/,
+    /^Fixed 1 file\.\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
   );
   expect(fixed.code).toBe(0);
   expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(lease)');
@@ -57,7 +56,7 @@ test('a lock that one file takes and another releases is checked as one, also af
   for (const args of [[], ['--fix']]) {
     const { stdout } = await check(folder, ...args);
     expect(stdout).toMatch(/^finish\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/m);
-    expect(stdout).toContain('acquired in `start.js`');
+    expect(stdout).toMatch(/--> app\/\[id\]\/start\.js\n +3 \| .*redis\.set/);
   }
 });
 
@@ -165,7 +164,7 @@ test('a folder without code hides nothing of the others', async () => {
 
 test.each([
   ['without code', {}, 'No file to check.'],
-  ['without a lock', { 'a.js': 'export const a = 1;\n' }, 'Nothing to report in 1 file.'],
+  ['without a lock', { 'a.js': 'export const a = 1;\n' }, 'Checked 1 file: no Redis lock found.'],
 ])('a project %s gets a closing line', async (_name, files, line) => {
   const { code, stdout } = await check(project(LINTER, files));
   expect(stdout.trimEnd().split('\n').at(-1)).toBe(line);
@@ -176,7 +175,7 @@ test('SARIF fits its schema, with paths from the root of the repository', async 
   const folder = project(LINTER, { '.git/HEAD': '', 'packages/shop/src/a b.js': WRONG });
   await check(join(folder, 'packages/shop'), '--sarif', 'reports/out.sarif');
   const sarif = JSON.parse(readFileSync(join(folder, 'packages/shop/reports/out.sarif'), 'utf8')) as {
-    runs: { results: { ruleId: string; locations: unknown[] }[] }[];
+    runs: { tool: object; results: { ruleId: string; locations: unknown[] }[] }[];
   };
 
   const schemas = join(await unpacked('@microsoft/jest-sarif@1.0.0-beta.0'), 'lib/schemas');
@@ -184,6 +183,7 @@ test('SARIF fits its schema, with paths from the root of the repository', async 
   const ajv = new Ajv({ schemaId: 'id', meta: false }).addMetaSchema(draft04);
   expect(ajv.validate(schema, sarif) || ajv.errors).toBe(true);
 
+  expect(JSON.stringify(sarif.runs[0]?.tool)).not.toMatch(/file:|\]\(/);
   expect(sarif.runs[0]?.results).toMatchObject([
     {
       ruleId: 'lockproof/require-unique-token',
@@ -197,6 +197,8 @@ test.each([
   [['nowhere.js'], /no source file matches nowhere\.js/],
   [['--preset', 'loud'], /--preset does not accept loud; choose from recommended, strict, all/],
   [['--fail-on', 'info'], /choose from error, warning, undecided/],
+  [['--rule', 'no-lock'], /--rule does not accept no-lock; choose from no-blind-release, /],
+  [['--baseline', 'gone.json', '--rule', 'require-expiry'], /Run once without --rule/],
   [['--threads', '0'], /--threads does not accept 0/],
   [['--unsafe-fixes'], /--unsafe-fixes needs --fix/],
   [['--since', 'main'], /--since cannot compare with main/],

@@ -116,7 +116,7 @@ test('a project without a configuration gets one, and its first check', async ()
   const folder = project(PACKAGES, { 'package.json': manifest, 'src/a.js': WRONG });
   const { code, stdout } = await lockproof(['init', '--yes'], { cwd: folder });
   expect(stdout).toContain('  +   lockproof.configs.recommended,');
-  expect(stdout).toContain('2 findings in 2 files.');
+  expect(stdout).toContain('Checked 2 files: 1 problem (2 findings)');
   expect(code).toBe(1);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
@@ -138,6 +138,6 @@ test.each([
   const { code, stdout, stderr } = await lockproofHere(['init', '--yes'], { cwd: folder });
   expect(code).toBe(2);
   expect(stderr).toMatch(message);
-  expect(stdout).toContain('2 findings in 2 files.');
+  expect(stdout).toContain('Checked 2 files: 1 problem (2 findings)');
   expect(readFileSync(join(folder, 'eslint.config.js'), 'utf8')).toBe(config['eslint.config.js']);
 });

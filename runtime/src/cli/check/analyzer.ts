@@ -1,14 +1,7 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type {
-  FileSummary,
-  Finding,
-  HostConfig,
-  Location,
-  Project,
-  Rewrite,
-} from 'eslint-plugin-lockproof/project';
+import type { FileSummary, Finding, HostConfig, Project, Rewrite } from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
 import { findRuntimeSpec, manifestFor } from '../manifest.js';
 import { ancestorsOf } from '../paths.js';
@@ -18,7 +11,7 @@ import type { CheckOptions } from './options.js';
 import type { FixDescription, ReportedFinding } from './result.js';
 
 /** Plain data, which workers receive too. */
-export interface AnalyzerSetup extends Pick<CheckOptions, 'preset'> {
+export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {
   readonly root: string;
   readonly language: keyof Text;
   readonly configs: ReadonlyMap<string, HostConfig>;
@@ -36,12 +29,13 @@ export class Analyzer {
   readonly #canAddRuntime = new Map<string, boolean>();
 
   constructor(model: Model, setup: AnalyzerSetup) {
-    const { root, language, preset } = setup;
+    const { root, language, preset, rules } = setup;
     this.setup = setup;
     this.project = model.createProject({
       root,
       language,
       preset,
+      onlyRules: rules,
       configFor: (path) => this.#configFor(path),
     });
   }
@@ -58,20 +52,14 @@ export class Analyzer {
     return { kind, title: localize(title), changes: changes.map(localize), notes: notes.map(localize) };
   }
 
-  /** The whole lines that a location touches. */
-  readLines({ path, range: [start, end], column }: Location): string[] {
-    const text = this.project.read(path)?.text ?? '';
-    const rest = /.*/.exec(text.slice(end))?.[0] ?? '';
-    return (text.slice(start - column + 1, end) + rest).split(/\r\n|[\r\n\u2028\u2029]/);
-  }
-
   async #describeFinding(finding: Finding): Promise<ReportedFinding> {
     const { language, verifiesFixes } = this.setup;
     const fix = await this.project.planFix(finding, { verify: verifiesFixes });
+    const text = this.project.read(finding.path)?.text ?? '';
     return {
       ...finding,
-      code: this.readLines(finding)[0]?.trim() ?? '',
-      expression: this.project.read(finding.path)?.text.slice(...finding.range) ?? '',
+      code: /.*/.exec(text.slice(finding.range[0] - finding.column + 1))?.[0].trim() ?? '',
+      expression: text.slice(...finding.range),
       fix:
         fix.kind === 'declined' ? { kind: fix.kind, reason: fix.message[language] } : this.describeFix(fix),
     };

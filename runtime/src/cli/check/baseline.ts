@@ -2,7 +2,7 @@
  * Baselines hold accepted findings by their code, so that they survive moved lines and formatters.
  *
  * Version 1 stores a finding's line, with paths from the folder where `check` ran. Version 2 adds the reported expression, and its
- * paths start at the baseline file.
+ * paths start at the baseline file. Its entries may also name the lock, so that `redis.del(key)` does not stand for every lock of a file.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -20,7 +20,15 @@ interface Code {
   readonly expression?: string;
 }
 
-interface Entry extends Code {
+/** Absent in entries of earlier releases. */
+interface LockName {
+  /** The key's pattern; null if it has none. */
+  readonly key?: string | null;
+  /** The function around the finding. */
+  readonly within?: string | null;
+}
+
+interface Entry extends Code, LockName {
   readonly file: string;
   readonly rule: string;
   count: number;
@@ -29,6 +37,12 @@ interface Entry extends Code {
 /** Drops what formatters change: white space, quotes, parentheses, separators and the case of numbers. */
 const normalize = (code: string): string =>
   code.replace(/[\s'"`\\(),;]/g, '').replace(/\b\d\w*/g, (number) => number.toLowerCase());
+
+/** The key survives renamed functions, so the function counts only where a key is unknown. */
+function isSameLock({ key, within }: LockName, finding: ReportedFinding): boolean {
+  if (key && finding.keyPattern) return key === finding.keyPattern;
+  return within === undefined || within === finding.within;
+}
 
 /** From strict to lenient, so that an unchanged finding claims its entry before a similar new one can. */
 const MATCHERS: readonly ((entry: Code, finding: Required<Code>) => boolean)[] = [
@@ -87,8 +101,15 @@ function inferBase(entries: readonly Entry[], folder: string): string {
 export function writeBaseline(file: string, findings: readonly ReportedFinding[]): BaselineSummary {
   const base = folderOf(file);
   const entries = new Map<string, Entry>();
-  for (const { path, rule, code, expression } of findings) {
-    const entry = { file: relativePath(path, base), rule, code, expression: normalize(expression) };
+  for (const { path, rule, code, expression, keyPattern: key, within } of findings) {
+    const entry = {
+      file: relativePath(path, base),
+      rule,
+      code,
+      expression: normalize(expression),
+      key,
+      within,
+    };
     const id = JSON.stringify(entry);
     entries.set(id, { ...entry, count: (entries.get(id)?.count ?? 0) + 1 });
   }
@@ -111,9 +132,12 @@ export function subtractBaseline(
   }
   let fresh = findings;
   for (const matches of MATCHERS) {
-    fresh = fresh.filter(({ path, rule, code, expression }) => {
+    fresh = fresh.filter((finding) => {
+      const { path, rule, code, expression } = finding;
       const normalized = { code: normalize(code), expression: normalize(expression) };
-      const entry = groups.get(rule + path)?.find((each) => each.count > 0 && matches(each, normalized));
+      const entry = groups
+        .get(rule + path)
+        ?.find((each) => each.count > 0 && isSameLock(each, finding) && matches(each, normalized));
       if (entry) entry.count -= 1;
       return !entry;
     });

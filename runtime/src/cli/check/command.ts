@@ -1,4 +1,4 @@
-/** `lockproof check`: finds, and with `--fix` repairs, the wrong locks of a project. */
+/** `lockproof check`: finds, and with `--fix` fixes, the wrong locks of a project. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
@@ -15,7 +15,6 @@ import { FLAGS, readOptions, type CheckOptions } from './options.js';
 import type { Session } from './progress.js';
 import { exitCodeOf } from './result.js';
 import { runCheck } from './run.js';
-import { selectLanguages } from './select.js';
 
 const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub };
 
@@ -27,10 +26,9 @@ export const command = defineCommand(FLAGS, async (given) => {
   const call = { ...given, texts };
   assertWritable(model, options, texts);
   tuneCompiler();
-  if (options.format === 'text') printHeader(model, options, call);
   const run = await runCheck(model, options, call);
   if (terminal.json) terminal.result(toJson(run));
-  else PRINTERS[options.format](run);
+  else await PRINTERS[options.format](run);
   if (options.sarif !== undefined)
     writeJson(options.sarif, (await import('./formats/sarif.js')).toSarif(run));
   if (options.gitlab !== undefined)
@@ -66,17 +64,6 @@ function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts:
  */
 function tuneCompiler(): void {
   if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1500000');
-}
-
-function printHeader(model: Model, options: CheckOptions, { terminal, texts }: Session): void {
-  const { paths, fix, baseline, requiresBaseline, sarif, gitlab } = options;
-  const languages = selectLanguages(model, options, texts).map((id) => model.LANGUAGES[id].name);
-  const createsBaseline = baseline !== undefined && !requiresBaseline && !existsSync(baseline);
-  const written = [fix === 'write' && texts.check.repairedFiles, createsBaseline && baseline, sarif, gitlab];
-  terminal.sayFirst([
-    [texts.reads, texts.check.files(paths, languages)],
-    [texts.writes, written.filter(Boolean).join(', ') || texts.nothing],
-  ]);
 }
 
 function writeJson(file: string, report: object): void {

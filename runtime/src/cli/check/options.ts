@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { Problem, type Call, type Options } from '../command.js';
 import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
+import { ruleName } from './result.js';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
 const FORMATS = ['text', 'agent', 'github'] as const;
@@ -20,6 +21,7 @@ export const FLAGS = {
   exclude: { type: 'string', value: 'PATTERN', multiple: true },
   languages: { type: 'string', value: 'go,java,python' },
   preset: { type: 'string', value: PRESETS.join('|') },
+  rule: { type: 'string', value: 'NAME', multiple: true },
   'no-eslint-config': { type: 'boolean' },
   'fail-on': { type: 'string', value: THRESHOLDS.join('|') },
   format: { type: 'string', value: FORMATS.join('|') },
@@ -39,6 +41,8 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly languages: readonly string[] | undefined;
   /** Undefined leaves the choice to the configuration. */
   readonly preset: (typeof PRESETS)[number] | undefined;
+  /** The only rules to run, without their prefix. Undefined leaves the choice to the preset. */
+  readonly rules: readonly string[] | undefined;
   readonly format: (typeof FORMATS)[number];
   readonly failOn: (typeof THRESHOLDS)[number];
   readonly fix: 'write' | 'preview' | null;
@@ -71,6 +75,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     exclude: (flags.exclude ?? []).map((pattern) => pattern.replace(/^\.\//, '/')),
     languages: flags.languages?.toLowerCase().split(/\s*,\s*/),
     preset: choose('preset', PRESETS),
+    rules: flags.rule?.map((rule) => ruleName({ rule })),
     format: choose('format', FORMATS) ?? 'text',
     failOn: choose('fail-on', THRESHOLDS) ?? 'warning',
     unsafeFixes: flags['unsafe-fixes'] ?? false,

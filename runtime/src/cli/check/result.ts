@@ -63,6 +63,8 @@ export interface CheckResult {
   readonly outcomes: readonly FileOutcome[];
   /** The arguments that matched no file. */
   readonly unmatched: readonly string[];
+  /** True for `--since` and for named files, which may rightly select nothing. */
+  readonly isNarrowed: boolean;
   readonly baseline: BaselineSummary | null;
   readonly plan: FixPlan | null;
 }
@@ -88,7 +90,7 @@ export const countChecked = ({ analysed, outcomes }: CheckResult): number =>
 
 export type Verdict = Lock['verdict'] | 'suppressed';
 
-/** A lock whose findings are all disabled by comments fails no run, but it has not passed either. */
+/** A lock whose findings are all disabled by comments or excluded fails no run, but it has not passed either. */
 export const verdictOf = ({ verdict, suppressed }: Lock): Verdict =>
   verdict === 'pass' && suppressed.length > 0 ? 'suppressed' : verdict;
 
@@ -101,9 +103,16 @@ export function countLocks({ locks }: CheckResult): Record<Verdict, number> {
 export const hasFailed = ({ outcomes, unmatched }: CheckResult): boolean =>
   unmatched.length > 0 || outcomes.some(({ status }) => status === 'failed');
 
+/** Present if the repository has more files than are searched for the other uses of a lock. */
+export const findSearchLimit = ({ locks }: CheckResult): Gap | undefined =>
+  locks.flatMap(({ gaps }) => gaps).find(({ kind }) => kind === 'indexIncomplete');
+
 export function exitCodeOf(result: CheckResult, { failOn }: CheckOptions): Exit {
   if (hasFailed(result)) return EXIT.failed;
   if (result.findings.some(({ severity }) => severity === 'error' || failOn !== 'error')) return EXIT.found;
-  const isUndecided = listUndecided(result).length + listIncomplete(result).length > 0;
+  const isUndecided =
+    listUndecided(result).length + listIncomplete(result).length > 0 ||
+    findSearchLimit(result) !== undefined ||
+    (!result.isNarrowed && countChecked(result) === 0);
   return failOn === 'undecided' && isUndecided ? EXIT.found : EXIT.fine;
 }

@@ -4,15 +4,18 @@ import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
 import { findRepository, relativePath } from '../paths.js';
 import { findModel, type Model } from '../plugin.js';
+import type { Texts } from '../texts/index.js';
 import { Analyzer, type FileReport } from './analyzer.js';
 import { readBaseline, subtractBaseline, writeBaseline } from './baseline.js';
+import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { createFixPlan, writeReplacements } from './fix-plan.js';
 import { Fixer } from './fixer.js';
 import type { CheckOptions } from './options.js';
 import { analyzeFiles, type Pool } from './pool.js';
 import { Progress, type Session } from './progress.js';
-import { findingId, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
+import { findDependents, findOutsideFindings, suppressLeftOut } from './related.js';
+import { findingId, ruleName, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 
 /** A finished run, with everything that the output formats need. */
@@ -25,33 +28,36 @@ export interface Run extends Session {
 
 export async function runCheck(model: Model, options: CheckOptions, session: Session): Promise<Run> {
   const { terminal, texts } = session;
-  const { baseline, fix, preset } = options;
+  const { baseline, fix } = options;
+  assertKnownRules(model, options, texts);
   const entries = baseline === undefined ? null : readBaseline(baseline, model, texts);
   if (baseline !== undefined && !entries) {
     if (options.requiresBaseline) throw new Problem(texts.check.missingBaseline(baseline));
-    if (options.since !== undefined) throw new Problem(texts.check.partialBaseline(baseline));
+    const partial = options.since === undefined ? options.rules && '--rule' : '--since';
+    if (partial) throw new Problem(texts.check.partialBaseline(baseline, partial));
   }
 
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
-  const paths = options.trustsProject
-    ? [...selection.files, ...selection.unchanged].map(({ path }) => path)
-    : [];
-  const { configs, failures } = await readEslintConfigs(paths, texts);
-  for (const mistake of listSettingMistakes(configs, model, texts)) terminal.aside(`lockproof: ${mistake}`);
+  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, texts);
+  for (const mistake of listSettingMistakes(analyzer.setup.configs, model, texts))
+    terminal.aside(`lockproof: ${mistake}`);
   // The unread settings may forbid a fix.
   if (fix && failures[0]) throw new Problem(`${relativePath(failures[0].path)}: ${failures[0].message}`);
 
-  const language = languageOf(texts.language);
-  const analyzer = new Analyzer(model, { root, language, preset, configs, verifiesFixes: fix !== null });
   const progress = new Progress(session);
   // Workers would not see the fixed texts.
   const threads = fix ? { count: 1, isForced: false } : options.threads;
-  const pool = { analyzer, progress, threads, modelUrl: findModel(texts, options) };
+  const pool = { analyzer, progress, threads, modelUrl: await findModel(texts, options) };
   const plan = fix && createFixPlan(await fixInMemory(selection, options, pool), model, texts);
-  const result = { ...(await analyzeSelection(selection, failures, pool)), plan, baseline: null };
+  const result = {
+    ...(await analyzeSelection({ ...selection, files }, failures, pool)),
+    plan,
+    baseline: null,
+  };
 
+  const isRun = (entry: { rule: string }): boolean => options.rules?.includes(ruleName(entry)) ?? true;
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
   return {
@@ -59,8 +65,56 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
     model,
     options,
     analyzer,
-    result: baseline ? applyBaseline(result, baseline, entries) : result,
+    result: baseline ? applyBaseline(result, baseline, entries?.filter(isRun) ?? null) : result,
   };
+}
+
+function assertKnownRules({ RULES }: Model, { rules }: CheckOptions, texts: Texts): void {
+  const unknown = rules?.find((rule) => !Object.hasOwn(RULES, rule));
+  if (unknown !== undefined)
+    throw new Problem(texts.invalidChoice('--rule', unknown, Object.keys(RULES).sort().join(', ')));
+}
+
+interface Prepared {
+  readonly analyzer: Analyzer;
+  /** The selected files and their dependents. */
+  readonly files: readonly SourceFile[];
+  readonly failures: readonly FileOutcome[];
+}
+
+async function prepareAnalyzer(
+  model: Model,
+  root: string,
+  selection: Selection,
+  options: CheckOptions,
+  texts: Texts,
+): Promise<Prepared> {
+  const { preset, rules, fix, trustsProject } = options;
+  const configure = async (paths: readonly string[]): Promise<Omit<Prepared, 'files'>> => {
+    const { configs, failures } = await readEslintConfigs(trustsProject ? paths : [], texts);
+    const setup = {
+      root,
+      language: languageOf(texts.language),
+      preset,
+      rules,
+      configs,
+      verifiesFixes: fix !== null,
+    };
+    return { analyzer: new Analyzer(model, setup), failures };
+  };
+  const first = await configure(selection.files.map(({ path }) => path));
+  const { project, setup } = first.analyzer;
+  const files = [...selection.files, ...(await findDependents(selection, project))].sort(byPath);
+  if (selection.narrowedTo === null || setup.configs.size === 0) return { ...first, files };
+  // ESLint may have other levels for the further files of the locks, which only an analysis can name.
+  const summaries = [];
+  for (const { path, explicit } of files) summaries.push(await project.summarize(path, { explicit }));
+  const uses = (await project.locks(summaries)).flatMap((lock) => [
+    ...lock.uses,
+    ...lock.uses.flatMap(({ callStack }) => callStack),
+  ]);
+  const paths = [...new Set([...files, ...uses].map(({ path }) => path))];
+  return { ...(paths.length > selection.files.length ? await configure(paths) : first), files };
 }
 
 async function fixInMemory(
@@ -81,22 +135,11 @@ async function analyzeSelection(
   pool: Pool,
 ): Promise<Omit<CheckResult, 'baseline' | 'plan'>> {
   const reports = await analyzeFiles(selection.files, pool);
-  const locks = await pool.analyzer.project.locks(reports);
-  // A changed acquire can make the release in an unchanged file wrong.
-  const ofLocks = locks.flatMap(({ findings }) => findings);
-  const [ids, paths] = [new Set(ofLocks.map(findingId)), new Set(ofLocks.map(({ path }) => path))];
-  const related = await analyzeFiles(
-    selection.unchanged.filter(({ path }) => paths.has(path)),
-    pool,
-  );
-  const relatedFindings = related.flatMap(({ findings }) =>
-    findings.filter((finding) => ids.has(findingId(finding))),
-  );
+  const locks = (await pool.analyzer.project.locks(reports)).map((lock) => suppressLeftOut(lock, selection));
+  const outside = await findOutsideFindings(locks, reports, pool);
   return {
     locks,
-    findings: assignLocks([...reports.flatMap(({ findings }) => findings), ...relatedFindings], locks).sort(
-      byPath,
-    ),
+    findings: assignLocks([...reports.flatMap(({ findings }) => findings), ...outside], locks).sort(byPath),
     gaps: reports.flatMap(({ gaps }) => gaps),
     analysed: reports.filter(({ outcome }) => outcome.status === 'analysed').map(({ path }) => path),
     outcomes: [
@@ -105,6 +148,7 @@ async function analyzeSelection(
       ...reports.flatMap((report) => toOutcome(report, pool) ?? []),
     ].sort(byPath),
     unmatched: selection.unmatched,
+    isNarrowed: selection.narrowedTo !== null,
   };
 }
 

@@ -12,20 +12,24 @@ import { listChangedPaths } from './since.js';
 
 export interface Selection {
   readonly files: readonly SourceFile[];
-  /** The files that only `--since` left out. */
-  readonly unchanged: readonly SourceFile[];
+  /** The named files, or with `--since` the changed paths, deleted ones included. Null for a run over whole folders. */
+  readonly narrowedTo: readonly string[] | null;
+  /** The files among which `--since` looks for dependents. Those of named files may be anywhere in the repository. */
+  readonly scope: readonly string[] | undefined;
   readonly outcomes: readonly FileOutcome[];
   readonly unmatched: readonly string[];
   /** Named folders without a source file, beside arguments that have some. */
   readonly emptyFolders: readonly string[];
   readonly isExcluded: (path: string) => boolean;
+  /** True for an excluded file, and for one in a language that `--languages` leaves out. */
+  readonly isLeftOut: (path: string) => boolean;
 }
 
 export const byPath = (a: { path: string }, b: { path: string }): number =>
   Number(a.path > b.path) - Number(a.path < b.path);
 
 /** `--languages` chooses among Go, Java and Python; the others are always read. */
-export function selectLanguages(
+function selectLanguages(
   { LANGUAGES, needsFrontend }: Model,
   { languages }: CheckOptions,
   texts: Texts,
@@ -42,7 +46,10 @@ export function selectFiles(model: Model, root: string, options: CheckOptions, t
   const isExcluded = compileExcludes(model, root, options.exclude);
   const changed = options.since === undefined ? null : listChangedPaths(options.since, root, options, texts);
   const isChanged = ({ path }: { path: string }): boolean =>
-    !changed || ancestorsOf(path, root).some((each) => changed.has(each));
+    !changed ||
+    ancestorsOf(path, root).some((each) => changed.has(each) || changed.has(join(each, model.CONFIG_FILE)));
+  const isOff = (language: LanguageId | null): language is LanguageId =>
+    language !== null && !languages.includes(language);
 
   const discovery = new Discovery(model, isExcluded, texts);
   const unmatched = (options.paths.length > 0 ? options.paths : ['.']).filter((path) => !discovery.add(path));
@@ -51,15 +58,28 @@ export function selectFiles(model: Model, root: string, options: CheckOptions, t
   // An empty mount or submodule must not pass as a clean project.
   if (discovery.files.size === 0) unmatched.push(...emptyFolders.splice(0));
   const files: SourceFile[] = [];
-  const unchanged: SourceFile[] = [];
   for (const file of [...discovery.files.values()].sort(byPath)) {
     const { path, language } = file;
     if (isExcluded(path)) outcomes.push(outcomeOf(path, 'skipped', 'excluded', texts.check.excluded));
-    else if (language !== null && !languages.includes(language)) {
+    else if (isOff(language)) {
       outcomes.push(outcomeOf(path, 'skipped', 'language', texts.check.languageOff(language)));
-    } else (isChanged(file) ? files : unchanged).push(file);
+    } else if (isChanged(file)) files.push(file);
   }
-  return { files, unchanged, outcomes: outcomes.filter(isChanged), unmatched, emptyFolders, isExcluded };
+  const named = [...discovery.files.values()].filter(({ explicit }) => explicit).map(({ path }) => path);
+  return {
+    files,
+    narrowedTo: changed
+      ? [...new Set([...changed, ...files.map(({ path }) => path)])]
+      : named.length > 0
+        ? named
+        : null,
+    scope: named.length > 0 ? undefined : [...discovery.files.keys()],
+    outcomes: outcomes.filter(isChanged),
+    unmatched,
+    emptyFolders,
+    isExcluded,
+    isLeftOut: (path) => isExcluded(path) || isOff(model.languageOfFile(path)),
+  };
 }
 
 /** Joins `--exclude` and the configuration's `exclude`. Patterns start at the working folder, or at its common ancestor with the file. */

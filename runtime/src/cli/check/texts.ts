@@ -4,7 +4,7 @@ import { message } from 'eslint-plugin-lockproof/text';
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export const catalog = {
-  summary: { en: 'find wrong Redis locks, and repair them', zh: '查找并修复错误的 Redis 锁' },
+  summary: { en: 'find wrong Redis locks, and fix them', zh: '查找并修复错误的 Redis 锁' },
   usage: { en: 'lockproof check [PATH…] [options]', zh: 'lockproof check [PATH…] [选项]' },
   about: {
     en: 'Checks the JavaScript, TypeScript, Go, Java, Python and Lua files in this folder, or in the given paths and globs. It needs no configuration, and honours lockproof.config.json and the Lockproof settings of your ESLint configuration.',
@@ -37,6 +37,10 @@ export const catalog = {
       zh: '除 JavaScript、TypeScript 和 Lua 之外检查哪些语言；默认全部',
     },
     preset: { en: 'which rules to use; recommended by default', zh: '使用哪组规则；默认 recommended' },
+    rule: {
+      en: 'run only this rule, in any preset; repeatable',
+      zh: '只运行这条规则，不论它属于哪个预设；可多次指定',
+    },
     'no-eslint-config': {
       en: 'run no code of the project, not even its ESLint configuration',
       zh: '不执行项目的任何代码，包括 ESLint 配置',
@@ -71,13 +75,6 @@ export const catalog = {
     'lockproof check --since origin/main --format github',
   ],
 
-  files: message({
-    en: (paths: readonly string[], languages: readonly string[]) =>
-      `${languages.join(', ')} in ${paths.join(', ') || 'this folder'}`,
-    zh: (paths, languages) =>
-      `${paths.length > 0 ? `${paths.join('、')} ` : '当前目录'}中的 ${languages.join('、')} 文件`,
-  }),
-  repairedFiles: { en: 'the files that it repairs', zh: '自动修复的文件' },
   needsFlag: message({
     en: (flag: string, needed: string) => `${flag} needs ${needed}`,
     zh: (flag, needed) => `${flag} 需要与 ${needed} 一起使用`,
@@ -111,7 +108,29 @@ export const catalog = {
   levels: {
     error: { en: 'error', zh: '错误' },
     warning: { en: 'warning', zh: '警告' },
+    undecided: { en: 'undecided', zh: '待确认' },
   },
+  comma: { en: ', ', zh: '，' },
+  colon: { en: ': ', zh: '：' },
+  withRule: message({
+    en: (text: string, rule: string) => `${text} (${rule})`,
+    zh: (text, rule) => `${text}（${rule}）`,
+  }),
+  alsoAt: message({
+    en: (places: readonly string[]) => `Also at ${places.join(', ')}`,
+    zh: (places) => `同样的问题还出现在 ${places.join('、')}`,
+  }),
+  usedBy: message({
+    en: (locks: number, first: readonly string[]) =>
+      `Used by ${plural(locks, 'lock')}: ${first.join(', ')}${locks > first.length ? ', …' : ''}`,
+    zh: (locks, first) => `有 ${locks} 把锁用到这里：${first.join('、')}${locks > first.length ? ' 等' : ''}`,
+  }),
+  moreLines: message({
+    en: (lines: number, files: number) =>
+      `… and ${plural(lines, 'more line')}${files > 1 ? `, in ${files} files` : ''}; --fix-dry-run shows all`,
+    zh: (lines, files) =>
+      `……另有 ${lines} 行${files > 1 ? `，共涉及 ${files} 个文件` : ''}；--fix-dry-run 可显示全部`,
+  }),
   verdicts: {
     pass: { en: 'Passing lock', zh: '通过的锁' },
     wrong: { en: 'Wrong lock', zh: '错误的锁' },
@@ -119,8 +138,8 @@ export const catalog = {
     suppressed: { en: 'Suppressed', zh: '已忽略' },
   },
   disabledRule: message({
-    en: (rule: string) => `a comment disables ${rule}`,
-    zh: (rule) => `${rule} 已被注释禁用`,
+    en: (rule: string) => `a comment or an exclusion hides ${rule}`,
+    zh: (rule) => `${rule} 已被注释或排除规则隐藏`,
   }),
   confidence: {
     confirmed: { en: 'not fully checked', zh: '未能完整检查' },
@@ -144,10 +163,26 @@ export const catalog = {
     unknown: { en: 'other use', zh: '其他用法' },
   },
   next: {
-    fix: { en: 'lockproof check --fix repairs it', zh: 'lockproof check --fix 可以自动修复' },
+    fix: { en: 'lockproof check --fix fixes it', zh: 'lockproof check --fix 可以自动修复' },
     unverifiedFix: {
-      en: 'lockproof check --fix repairs it, if the fix passes verification',
+      en: 'lockproof check --fix fixes it, if the fix passes verification',
       zh: '运行 lockproof check --fix，修复通过验证后会自动应用',
+    },
+    offer: message({
+      en: (title: string) => `Fix with --fix: ${title}`,
+      zh: (title) => `用 --fix 修复：${title}`,
+    }),
+    offerUnsafe: message({
+      en: (title: string) => `Fix with --fix --unsafe-fixes: ${title}`,
+      zh: (title) => `用 --fix --unsafe-fixes 修复：${title}`,
+    }),
+    useStrict: {
+      en: '--preset strict shows the finding and its fix',
+      zh: '加上 --preset strict 可查看该问题及其修复',
+    },
+    seeLocks: {
+      en: '--locks gives the details, and how to settle an undecided lock.',
+      zh: '加上 --locks 可查看详情，以及如何确认这些锁。',
     },
     unsafeFix: message({
       en: (title: string) => `${title} (--fix --unsafe-fixes)`,
@@ -165,10 +200,6 @@ export const catalog = {
       en: 'the fix was not applied: it also edits a file that this run leaves out',
       zh: '未应用修复：它还需要修改本次检查范围之外的文件',
     },
-    seeAbove: message({
-      en: (places: string) => `see above: ${places}`,
-      zh: (places) => `见上文：${places}`,
-    }),
     settle: message({
       en: (isLock: string, isNotLock: string) =>
         `settle it with a comment above the acquire: \`${isLock}\` or \`${isNotLock}\``,
@@ -190,7 +221,7 @@ export const catalog = {
     }),
   },
   byHandAdvice: message({
-    en: (reason: string) => `Repair it by hand, because ${reason}`,
+    en: (reason: string) => `Fix it by hand, because ${reason}`,
     zh: (reason) => `请手动修复，因为${reason}`,
   }),
 
@@ -210,10 +241,6 @@ export const catalog = {
     en: (files: number, first: string, reason: string) =>
       `${plural(files, 'file')} skipped (${first}${files > 1 ? ', …' : ''}): ${reason}`,
     zh: (files, first, reason) => `跳过 ${files} 个文件（${first}${files > 1 ? ' 等' : ''}）：${reason}`,
-  }),
-  findingsOutside: message({
-    en: (files: string) => `These locks also have findings outside the checked paths: ${files}`,
-    zh: (files) => `这些锁在检查范围之外还有问题：${files}`,
   }),
 
   noBaseline: message({
@@ -236,8 +263,9 @@ export const catalog = {
     zh: (file) => `基线文件 ${file} 不存在。去掉 --require-baseline 运行一次即可创建`,
   }),
   partialBaseline: message({
-    en: (file: string) => `the baseline ${file} does not exist. Run once without --since to create it`,
-    zh: (file) => `基线文件 ${file} 不存在。去掉 --since 运行一次即可创建`,
+    en: (file: string, flag: string) =>
+      `the baseline ${file} does not exist. Run once without ${flag} to create it`,
+    zh: (file, flag) => `基线文件 ${file} 不存在。去掉 ${flag} 运行一次即可创建`,
   }),
   reportOverInput: message({
     en: (flag: string, path: string) =>
@@ -260,7 +288,7 @@ export const catalog = {
       `${plural(count, 'known finding')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
     zh: (file, count) => `已隐藏 ${file} 中记录的 ${count} 个问题。`,
   }),
-  baselineRepaired: message({
+  baselineFixed: message({
     en: (file: string, count: number) =>
       `${plural(count, 'known finding')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and run again to update it.`,
     zh: (file, count) => `基线中的 ${count} 个问题已不再出现：删除 ${file} 后重新运行，即可更新基线。`,
@@ -270,10 +298,6 @@ export const catalog = {
     safe: { en: 'fix', zh: '修复' },
     unsafe: { en: 'unsafe fix', zh: '需复核的修复' },
   },
-  repaired: message({
-    en: (files: number) => `${files} ${files === 1 ? 'file was' : 'files were'} repaired.`,
-    zh: (files) => `已修复 ${files} 个文件。`,
-  }),
   runtimeAdded: message({
     en: (manifests: readonly string[], install: string) =>
       `lockproof was added to the dependencies in ${manifests.join(', ')}. Install it before you run the code: ${install}`,
@@ -304,27 +328,33 @@ export const catalog = {
     zh: (cause) => `无法写入修改：${cause}`,
   }),
 
-  found: message({
-    en: (count: number, files: number) => {
-      if (files === 0) return 'No file to check.';
-      if (count === 0) return `Nothing to report in ${plural(files, 'file')}.`;
-      return `${plural(count, 'finding')} in ${plural(files, 'file')}.`;
-    },
-    zh: (count, files) => {
-      if (files === 0) return '没有可检查的文件。';
-      if (count === 0) return `检查了 ${files} 个文件，没有发现问题。`;
-      return `检查了 ${files} 个文件，发现 ${count} 个问题。`;
-    },
+  fixed: message({
+    en: (files: number) => `Fixed ${plural(files, 'file')}.`,
+    zh: (files) => `已修复 ${files} 个文件。`,
   }),
   fixable: message({
-    en: (count: number) => ` --fix repairs ${count} of them.`,
-    zh: (count) => `--fix 可以修复其中 ${count} 个。`,
+    en: (count: number) => `--fix fixes ${plural(count, 'problem')}.`,
+    zh: (count) => `--fix 可以修复 ${count} 个问题。`,
   }),
   maybeFixable: message({
-    en: (count: number) => ` --fix repairs up to ${count} of them.`,
-    zh: (count) => `--fix 最多可以修复其中 ${count} 个。`,
+    en: (count: number) => `--fix fixes up to ${plural(count, 'problem')}.`,
+    zh: (count) => `--fix 最多可以修复 ${count} 个问题。`,
   }),
-  noLocks: { en: 'No Redis lock was found.', zh: '没有找到 Redis 锁。' },
+  noFiles: { en: 'No file to check.', zh: '没有可检查的文件。' },
+  checked: message({
+    en: (files: number, counts: readonly string[]) =>
+      `Checked ${plural(files, 'file')}: ${counts.join('; ')}.`,
+    zh: (files, counts) => `检查了 ${files} 个文件：${counts.join('；')}。`,
+  }),
+  noLocks: { en: 'no Redis lock found', zh: '没有找到 Redis 锁' },
+  defectCount: message({
+    en: (defects: number, findings: number) =>
+      (defects === 0 ? 'no problems' : plural(defects, 'problem')) +
+      (findings > defects ? ` (${findings} findings)` : ''),
+    zh: (defects, findings) =>
+      (defects === 0 ? '没有发现问题' : `发现 ${defects} 个问题`) +
+      (findings > defects ? `（${findings} 处报告）` : ''),
+  }),
   lockCount: message({
     en: (pass: number, wrong: number, undecided: number, suppressed: number) =>
       `${plural(pass + wrong + undecided + suppressed, 'lock')}: ${pass} pass, ${wrong} wrong, ${undecided} undecided` +
@@ -333,11 +363,12 @@ export const catalog = {
       `共 ${pass + wrong + undecided + suppressed} 把锁：${pass} 把通过，${wrong} 把有错误，${undecided} 把待确认` +
       (suppressed > 0 ? `，${suppressed} 把已忽略` : ''),
   }),
-  incompleteCount: message({
-    en: (failed: number, partial: number) =>
-      (failed > 0 ? `; ${plural(failed, 'file')} not analysed` : '') +
-      (partial > 0 ? `; ${plural(partial, 'file')} partly analysed` : ''),
-    zh: (failed, partial) =>
-      (failed > 0 ? `；${failed} 个文件未能分析` : '') + (partial > 0 ? `；${partial} 个文件仅部分分析` : ''),
+  failedCount: message({
+    en: (files: number) => `${plural(files, 'file')} not analysed`,
+    zh: (files) => `${files} 个文件未能分析`,
+  }),
+  partialCount: message({
+    en: (files: number) => `${plural(files, 'file')} partly analysed`,
+    zh: (files) => `${files} 个文件仅部分分析`,
   }),
 };

@@ -28,7 +28,8 @@ export function parseExplanation(page: string): Explanation {
   return {
     rule: text(PARTS.rule),
     description: text(PARTS.description),
-    why: text(PARTS.why),
+    // Links lead to files beside the page.
+    why: text(PARTS.why).replace(/\[([^\]]+)\]\([^)]+\)/g, '$1'),
     right: text(PARTS.right) || text(PARTS.fixed),
   };
 }

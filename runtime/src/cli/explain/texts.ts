@@ -24,7 +24,7 @@ export const catalog = {
   }),
   right: { en: 'Correct code:', zh: '正确写法：' },
   more: message({
-    en: (page: string) => `Details, and how to repair it by hand: ${page}`,
+    en: (page: string) => `Details, and how to fix it by hand: ${page}`,
     zh: (page) => `详细说明和手动修复方法：${page}`,
   }),
 };

@@ -43,7 +43,7 @@ export const command = defineCommand({ yes: { type: 'boolean', short: 'y' } }, a
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
   const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
   if (terminal.json) terminal.result({ config, changed, problem, install, check: toJson(run) });
-  else printText(run);
+  else await printText(run);
   return problem === null ? exitCodeOf(run.result, run.options) : EXIT.failed;
 });
 

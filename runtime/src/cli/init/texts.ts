@@ -40,7 +40,7 @@ export const catalog = {
   }),
   broken: message({
     en: (file: string, reason: string) =>
-      `${file} was not changed, because ESLint cannot load it (${reason}). Repair that first, then run lockproof init again.`,
+      `${file} was not changed, because ESLint cannot load it (${reason}). Fix that first, then run lockproof init again.`,
     zh: (file, reason) =>
       `ESLint 无法加载 ${file}（${reason}），因此未作修改。请先修复，再运行 lockproof init。`,
   }),

@@ -11,10 +11,6 @@ import {
   nameLock,
 } from './wording.js';
 
-/** A message names the defect, then its consequence. A colon inside backticks belongs to code. */
-const firstClause = (message: string): string =>
-  /^(?:`[^`]*`|[^`])*?(?=: |\. |\.$|[：。])/.exec(message)?.[0] ?? message;
-
 export function printForAgent(run: Run): void {
   const { result, options, terminal } = run;
   const printLine = (text: string): void => {
@@ -22,7 +18,7 @@ export function printForAgent(run: Run): void {
   };
   for (const finding of options.fix === 'preview' ? [] : result.findings) {
     printLine(
-      `${formatPosition(finding)} ${ruleName(finding)}: ${firstClause(finding.message)} → ${describeNextStep(finding, run)}`,
+      `${formatPosition(finding)} ${ruleName(finding)}: ${finding.headline} → ${describeNextStep(finding, run)}`,
     );
   }
   for (const lock of result.locks) {

@@ -45,7 +45,7 @@ export function printFixes(plan: FixPlan, run: Run): void {
     terminal.say(patch + check.notWritten(diffs.length));
     return;
   }
-  if (sources.length > 0) terminal.say(check.repaired(sources.length));
+  if (sources.length > 0) terminal.say(check.fixed(sources.length));
   const install = installCommandOf(plan);
   if (install !== null) terminal.say(check.runtimeAdded(manifests.map(formatPosition), install));
 }

@@ -1,37 +1,89 @@
-/** Code frames: the source lines of a location. */
+/** A code frame: source lines, with a label under each marked call. */
 import type { Location } from 'eslint-plugin-lockproof/project';
-import { widthOf } from '../../terminal.js';
+import { groupBy } from '../../groups.js';
+import { widthOf, wrapped } from '../../terminal.js';
 import type { Run } from '../run.js';
+import { formatPosition } from './wording.js';
 
-const MAX_LINES = 8;
+export interface Label extends Pick<Location, 'path' | 'range'> {
+  readonly text: string;
+  /** False for a call that is shown only as context. */
+  readonly isReported: boolean;
+}
+
+/** A label with the line on which its call starts. */
+interface Marked extends Label {
+  readonly line: number;
+  readonly before: string;
+  readonly marked: string;
+  readonly after: string;
+}
+
 const GUTTER = 6;
-/** The characters kept before the location when a long line is cut. */
+/** The characters kept before the call when a long line is cut. */
 const LEAD = 20;
+const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/;
 
-const expandTabs = (text: string): string => text.replaceAll('\t', '  ');
+export const expandTabs = (text: string): string => text.replaceAll('\t', '  ');
 
-/** A location within one line is underlined. */
-export function drawFrame(location: Location, { analyzer, terminal }: Run): string[] {
-  const lines = analyzer.readLines(location);
-  const room = terminal.width - GUTTER - 4;
-  const clip = (text: string): string => expandTabs(text.length > room ? `${text.slice(0, room)}…` : text);
-  const row = (label: number | string, text: string): string =>
-    `${terminal.styled('dim', `${String(label).padStart(GUTTER)} |`)} ${text}`.trimEnd();
+export const commonIndent = (lines: readonly string[]): number =>
+  Math.min(...lines.map((line) => line.search(/\S|$/)));
 
-  const [first = ''] = lines;
-  const indent = /^\s*/.exec(first)?.[0] ?? '';
-  if (lines.length > 1) {
-    const shown = lines
-      .slice(0, MAX_LINES)
-      .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line));
-    const rows = shown.map((line, index) => row(location.line + index, clip(line)));
-    return lines.length > MAX_LINES ? [...rows, row('', '…')] : rows;
-  }
-  const start = location.column - 1;
-  const whole = first.slice(indent.length, start);
-  const lead = whole.length > room - LEAD ? `…${whole.slice(-LEAD)}` : whole;
-  const offset = widthOf(expandTabs(lead));
-  const length = widthOf(clip(lead + first.slice(start, location.endColumn - 1))) - offset;
-  const underline = terminal.styled('cyan', '^'.repeat(Math.max(1, length)));
-  return [row(location.line, clip(lead + first.slice(start))), row('', ' '.repeat(offset) + underline)];
+export const formatRow = (label: number | string, text: string, { terminal }: Run): string =>
+  `${terminal.styled('dim', `${String(label).padStart(GUTTER)} |`)} ${text}`.trimEnd();
+
+const roomOf = ({ terminal }: Run): number => terminal.width - GUTTER - 4;
+
+export const clip = (text: string, run: Run): string =>
+  text.length > roomOf(run) ? `${text.slice(0, roomOf(run))}…` : text;
+
+/** @param home the file that the entry names already; any other is named in the frame */
+export function drawFrame(labels: readonly Label[], home: string, run: Run): string[] {
+  const files = groupBy(labels, ({ path }) => path);
+  return [...files].flatMap(([path, inFile]) => {
+    const source = run.analyzer.project.read(path)?.text ?? '';
+    const marks = inFile.map((label) => markLine(label, source)).sort((a, b) => a.range[0] - b.range[0]);
+    const indent = commonIndent(marks.map(({ before }) => before));
+    const name =
+      files.size > 1 || path !== home
+        ? [run.terminal.styled('dim', `${'-->'.padStart(GUTTER + 2)} ${formatPosition({ path })}`)]
+        : [];
+    return [
+      ...name,
+      ...marks.flatMap((mark) => drawMark({ ...mark, before: mark.before.slice(indent) }, run)),
+    ];
+  });
+}
+
+function markLine(label: Label, source: string): Marked {
+  const [start, end] = label.range;
+  const above = source.slice(0, start).split(LINE_BREAK);
+  const [rest = ''] = source.slice(start).split(LINE_BREAK, 1);
+  return {
+    ...label,
+    line: above.length,
+    before: expandTabs(above.at(-1) ?? ''),
+    marked: expandTabs(rest.slice(0, end - start)),
+    after: expandTabs(rest.slice(end - start)),
+  };
+}
+
+function drawMark({ line, before, marked, after, text, isReported }: Marked, run: Run): string[] {
+  const room = roomOf(run);
+  const lead = before.length > room - LEAD ? `…${before.slice(-LEAD)}` : before;
+  const margin = ' '.repeat(widthOf(lead));
+  const underline = (isReported ? '^' : '-').repeat(
+    Math.max(1, widthOf(clip(lead + marked, run)) - margin.length),
+  );
+  const note = `${margin}${underline} ${text}`;
+  const notes =
+    widthOf(note) <= room || !text.includes(' ')
+      ? [note]
+      : [margin + underline, ...wrapped(text, margin.slice(0, LEAD), room).split('\n')];
+  return [
+    formatRow(line, clip(lead + marked + after, run), run),
+    ...notes.map((each) =>
+      formatRow('', run.terminal.styled(isReported ? 'red' : 'cyan', each.trimEnd()), run),
+    ),
+  ];
 }

@@ -82,6 +82,7 @@ function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
       ...rest,
       location: location && toLocation(location),
     })),
+    basis: lock.basis.map((basis) => ({ ...toGap(basis), isAssumption: basis.isAssumption })),
     gaps: lock.gaps.map(toGap),
     findings: lock.findings.flatMap((finding) => indexes.get(findingId(finding)) ?? []),
     suppressed: lock.suppressed.map((finding) => ({ ...toLocation(finding), rule: finding.rule })),

@@ -1,7 +1,9 @@
 /** SARIF 2.1.0 for code scanning: https://docs.oasis-open.org/sarif/sarif/v2.1.0/sarif-v2.1.0.html */
+import { readFileSync } from 'node:fs';
 import { isAbsolute, join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import { parseExplanation } from '../../explain/page.js';
 import { relativePath } from '../../paths.js';
 import { version } from '../../installation.js';
 import { countLocks, hasFailed, listIncomplete, listUndecided, ruleName } from '../result.js';
@@ -13,12 +15,7 @@ const MAX_RELATED_LOCATIONS = 20;
 
 export function toSarif(run: Run): object {
   const { model, result, analyzer } = run;
-  const rules = Object.entries(model.RULES).map(([name, { description, url }]) => ({
-    id: `lockproof/${name}`,
-    shortDescription: { text: description.en },
-    help: { text: `npx --no lockproof explain ${name}` },
-    helpUri: url,
-  }));
+  const rules = Object.entries(model.RULES).map(([name, rule]) => toRule(name, rule));
   return {
     $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
     version: '2.1.0',
@@ -34,6 +31,21 @@ export function toSarif(run: Run): object {
         properties: { locks: countLocks(result) },
       },
     ],
+  };
+}
+
+/** The rule's page is a file of this machine, so the report carries its text instead of a link. */
+function toRule(name: string, { description, url }: Run['model']['RULES'][string]): object {
+  const { why, right } = parseExplanation(readFileSync(new URL(url), 'utf8'));
+  const command = `npx --no lockproof explain ${name}`;
+  return {
+    id: `lockproof/${name}`,
+    shortDescription: { text: description.en },
+    fullDescription: { text: why },
+    help: {
+      text: `${why}\n\n${right}\n${command}`,
+      markdown: `${why}\n\n\`\`\`\n${right}\`\`\`\n\n\`${command}\``,
+    },
   };
 }
 

@@ -1,56 +1,60 @@
 /** The end of every text format: the files that were not analysed, the baseline, the fixes and the counts. */
+import type { Defect } from 'eslint-plugin-lockproof/project';
 import { EXIT } from '../../command.js';
-import { countChecked, countLocks, exitCodeOf, listIncomplete, type FileOutcome } from '../result.js';
+import { groupBy } from '../../groups.js';
+import {
+  countChecked,
+  countLocks,
+  exitCodeOf,
+  findSearchLimit,
+  listIncomplete,
+  type ReportedFinding,
+} from '../result.js';
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
 import { formatPosition } from './wording.js';
 
-/** @param separator stands between the count of findings and the count of locks */
+/** @param separator stands between the offer to fix and the counts */
 export function printSummary(run: Run, separator: string): void {
-  const {
-    result,
-    terminal,
-    texts: { check },
-  } = run;
-  const { findings, baseline, plan } = result;
+  const { model, result, options, terminal } = run;
   printSkipped(run);
-  const incomplete = listIncomplete(result);
-  for (const outcome of incomplete) {
-    terminal.say(
-      `${terminal.styled('yellow', '!')} ${formatPosition(outcome)}: ${check.statuses[outcome.status]}: ${outcome.message}`,
-    );
-  }
-  const unreached = incomplete.find(({ reason }) => reason === 'unreachedAcquire');
-  if (unreached)
-    terminal.say(`  → ${check.next.dismiss(run.model.annotationFor(unreached.path, 'not-a-lock'))}`);
-  if (baseline) {
-    const { file, written, old, repaired } = baseline;
-    if (written !== null) terminal.say(check.baselineWritten(file, written));
-    else if (old > 0) terminal.say(check.baselineKnows(file, old));
-    if (repaired > 0) terminal.say(check.baselineRepaired(file, repaired));
-  } else printOutside(run);
-  if (plan) printFixes(plan, run);
+  printIncomplete(run);
+  printBaseline(run);
+  if (result.plan) printFixes(result.plan, run);
 
-  const files = countChecked(result);
-  const failed = incomplete.filter(({ status }) => status === 'failed').length;
-  const { pass, wrong, undecided, suppressed } = countLocks(result);
-  const isClean = incomplete.length + wrong + undecided === 0;
-  const hasLocks = result.locks.length + incomplete.length > 0;
-  if (!hasLocks && files > 0 && findings.length === 0 && run.options.format === 'text')
-    terminal.say(check.noLocks);
-  const counts = [
-    (findings.length > 0 || isClean) && check.found(findings.length, files) + describeFixable(run),
-    hasLocks &&
-      check.lockCount(pass, wrong, undecided, suppressed) +
-        check.incompleteCount(failed, incomplete.length - failed),
-  ];
-  const isFine = exitCodeOf(result, run.options) === EXIT.fine;
-  const color = !isFine ? 'red' : isClean && files > 0 ? 'green' : 'yellow';
-  terminal.say(terminal.styled(color, counts.filter(Boolean).join(separator)));
+  const defects = model.groupDefects(result.findings, result.locks);
+  const { wrong, undecided } = countLocks(result);
+  const isClean = listIncomplete(result).length + wrong + undecided === 0 && countChecked(result) > 0;
+  const color = exitCodeOf(result, options) !== EXIT.fine ? 'red' : isClean ? 'green' : 'yellow';
+  const counts = terminal.styled(color, describeCounts(defects.length, run));
+  terminal.say([describeFixable(defects, run), counts].filter(Boolean).join(separator));
 }
 
-function describeFixable({ result: { findings }, options, texts: { check } }: Run): string {
-  const fixable = findings.filter(({ fix }) => fix.kind === 'safe').length;
+function describeCounts(defects: number, { result, options, texts: { check } }: Run): string {
+  const { findings, locks } = result;
+  const files = countChecked(result);
+  const incomplete = listIncomplete(result);
+  if (files + incomplete.length === 0) return check.noFiles;
+  const failed = incomplete.filter(({ status }) => status === 'failed').length;
+  const { pass, wrong, undecided, suppressed } = countLocks(result);
+  const hasNoLocks = locks.length + findings.length + incomplete.length === 0;
+  return check.checked(
+    files,
+    [
+      hasNoLocks ? check.noLocks : check.defectCount(defects, findings.length),
+      // With `--rule`, a lock without a finding has not passed.
+      locks.length > 0 && !options.rules ? check.lockCount(pass, wrong, undecided, suppressed) : '',
+      failed > 0 ? check.failedCount(failed) : '',
+      incomplete.length > failed ? check.partialCount(incomplete.length - failed) : '',
+    ].filter(Boolean),
+  );
+}
+
+function describeFixable(
+  defects: readonly Defect<ReportedFinding>[],
+  { options, texts: { check } }: Run,
+): string {
+  const fixable = defects.filter(({ findings }) => findings[0].fix.kind === 'safe').length;
   // The fixes that `--fix` has left edit an excluded file.
   if (fixable === 0 || options.fix === 'write') return '';
   return options.fix === 'preview' ? check.fixable(fixable) : check.maybeFixable(fixable);
@@ -58,20 +62,28 @@ function describeFixable({ result: { findings }, options, texts: { check } }: Ru
 
 /** One line for each reason. */
 function printSkipped({ result, terminal, texts }: Run): void {
-  const groups = new Map<string, { first: FileOutcome; count: number }>();
-  for (const outcome of result.outcomes.filter(({ status }) => status === 'skipped')) {
-    const { first = outcome, count = 0 } = groups.get(outcome.message) ?? {};
-    groups.set(outcome.message, { first, count: count + 1 });
-  }
-  for (const [reason, { first, count }] of groups) {
-    terminal.say(terminal.styled('dim', texts.check.skipped(count, formatPosition(first), reason)));
-  }
+  const skipped = result.outcomes.filter(({ status }) => status === 'skipped');
+  for (const [reason, files] of groupBy(skipped, ({ message }) => message))
+    terminal.say(terminal.styled('dim', texts.check.skipped(files.length, formatPosition(files[0]), reason)));
 }
 
-/** Explains a lock that counts as wrong although the checked files have no finding for it. */
-function printOutside({ result, terminal, texts }: Run): void {
-  const reported = new Set(result.findings.map(({ path }) => path));
-  const outside = result.locks.flatMap(({ findings }) => findings.filter(({ path }) => !reported.has(path)));
-  const files = new Set(outside.map(({ path }) => formatPosition({ path })));
-  if (files.size > 0) terminal.say(texts.check.findingsOutside([...files].join(', ')));
+function printIncomplete({ model, result, terminal, texts: { check } }: Run): void {
+  const warn = (text: string): void => {
+    terminal.say(`${terminal.styled('yellow', '!')} ${text}`);
+  };
+  const incomplete = listIncomplete(result);
+  for (const outcome of incomplete)
+    warn(`${formatPosition(outcome)}: ${check.statuses[outcome.status]}: ${outcome.message}`);
+  const unreached = incomplete.find(({ reason }) => reason === 'unreachedAcquire');
+  if (unreached) terminal.say(`  → ${check.next.dismiss(model.annotationFor(unreached.path, 'not-a-lock'))}`);
+  const limit = findSearchLimit(result);
+  if (limit) warn(limit.message);
+}
+
+function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {
+  if (!baseline) return;
+  const { file, written, old, repaired } = baseline;
+  if (written !== null) terminal.say(check.baselineWritten(file, written));
+  else if (old > 0) terminal.say(check.baselineKnows(file, old));
+  if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
 }

@@ -1,7 +1,7 @@
 /** Phrases that several output formats share. */
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
 import { relativePath } from '../../paths.js';
-import { singleLine } from '../../terminal.js';
+import { singleLine, wrapped } from '../../terminal.js';
 import { ruleName, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 
@@ -11,14 +11,17 @@ export interface Position {
   readonly column?: number;
 }
 
+/** GitHub Actions would run a line that starts with `::` as a command. */
 export const formatPosition = ({ path, line, column }: Position): string =>
-  [singleLine(relativePath(path)) || '.', line, column].filter(Boolean).join(':');
+  [singleLine(relativePath(path)).replace(/^(?=\s*::)/, './') || '.', line, column].filter(Boolean).join(':');
+
+export const paragraph = (text: string, { terminal }: Run): string => wrapped(text, '  ', terminal.width);
 
 export const nameLock = ({ keyPattern, key }: Lock): string => (keyPattern ?? key).replace(/\s+/g, ' ');
 
 export const locateLock = ({ uses, gaps }: Lock): Location | undefined => uses[0] ?? gaps[0];
 
-export function describeFix({ fix }: ReportedFinding, { texts, options }: Run): string {
+function describeFix({ fix }: ReportedFinding, { texts, options }: Run): string {
   const { next } = texts.check;
   if (fix.kind === 'declined') return next.byHand(fix.reason);
   if (fix.kind === 'unsafe') return next.unsafeFix(fix.title);
@@ -44,6 +47,7 @@ export function describeSettling(lock: Lock, { model, texts: { check } }: Run): 
   const path = locateLock(lock)?.path ?? '';
   const [isLock, isNotLock] = [model.annotationFor(path, 'lock'), model.annotationFor(path, 'not-a-lock')];
   if (lock.confidence !== 'confirmed') return check.next.settle(isLock, isNotLock);
+  if (lock.gaps.some(({ kind }) => kind === 'unconfirmed')) return check.next.useStrict;
   return lock.gaps.every(({ kind }) => model.isAssumption(kind) || model.isAdvisory(kind))
     ? check.next.confirm(isLock)
     : check.next.review(isNotLock);

@@ -1,0 +1,108 @@
+/** One entry of the default output: a defect at the place to change, its harm and its fix. */
+import type { Defect, Finding, Role } from 'eslint-plugin-lockproof/project';
+import { wrapped } from '../../terminal.js';
+import { ruleName, type ReportedFinding } from '../result.js';
+import type { Run } from '../run.js';
+import { drawFrame, type Label } from './frame.js';
+import { drawPreview } from './preview.js';
+import { formatExplainCommand, formatPosition, paragraph } from './wording.js';
+
+type Entry = Defect<ReportedFinding>;
+type Step = NonNullable<Finding['outline']>['steps'][number];
+
+const COLORS = { error: 'red', warning: 'yellow' } as const;
+const STEP_ROLES: Partial<Record<Step['role'], Role>> = {
+  acquire: 'acquire',
+  check: 'compareOwner',
+  release: 'release',
+  renewal: 'renew',
+};
+const MAX_FRAMED_FINDINGS = 3;
+const MAX_CALLERS = 3;
+
+/** The first line is `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. */
+export async function formatDefect(defect: Entry, showsPreview: boolean, run: Run): Promise<string[]> {
+  const { terminal, texts } = run;
+  const { findings, callers } = defect;
+  const [finding] = findings;
+  const { severity, rule, headline, harm } = finding;
+  const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
+  const unframed = findings.slice(MAX_FRAMED_FINDINGS).map(formatPosition);
+  const firstCallers = callers.slice(0, MAX_CALLERS).map(({ path, line }) => formatPosition({ path, line }));
+  const sentences = [
+    harm,
+    unframed.length > 0 && texts.check.alsoAt(unframed),
+    callers.length > 0 && texts.check.usedBy(callers.length, firstCallers),
+  ];
+  return [
+    `${formatPosition(finding)}  ${level}  ${rule}`,
+    terminal.styled('bold', paragraph(headline, run)),
+    ...drawFrame(listLabels(defect, run), finding.path, run),
+    ...sentences.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
+    ...formatRace(finding, run),
+    ...formatFix(finding, run),
+    ...(showsPreview ? await formatPreview(defect, run) : []),
+  ];
+}
+
+const startsAt = (
+  call: Pick<Label, 'path' | 'range'>,
+  { path, range }: Pick<Label, 'path' | 'range'>,
+): boolean => call.path === path && call.range[0] === range[0];
+
+/** The findings, and as their context the acquire, the release and an owner check that a finding is about. */
+function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Label[] {
+  const [first] = findings;
+  const calls = [
+    ...findings.flatMap(({ path, outline }) =>
+      (outline?.steps ?? []).map(({ role, range }) => ({ path, range, role: STEP_ROLES[role] })),
+    ),
+    // The other half of a lock that one file acquires and another releases.
+    ...(locks.length === 1 ? (locks[0]?.uses ?? []) : []),
+  ];
+  const reported = findings.slice(0, MAX_FRAMED_FINDINGS).map((finding) => {
+    const role = calls.find((call) => startsAt(call, finding))?.role;
+    const remark = finding.rule !== first.rule && check.withRule(finding.headline, ruleName(finding));
+    const text = [role && check.roles[role], remark].filter(Boolean).join(check.colon);
+    return { path: finding.path, range: finding.range, role, text, isReported: true };
+  });
+  const wanted: Role[] = ['acquire', 'release'];
+  if (ruleName(first) === 'no-get-then-del') wanted.push('compareOwner');
+  const context = wanted.flatMap((role) => {
+    const call = calls.find((each) => each.role === role);
+    return !call || reported.some((label) => label.role === role || startsAt(label, call))
+      ? []
+      : { path: call.path, range: call.range, text: check.roles[role], isReported: false };
+  });
+  return [...reported, ...context];
+}
+
+function formatFix(finding: ReportedFinding, run: Run): string[] {
+  const { fix } = finding;
+  const { next } = run.texts.check;
+  const lines =
+    fix.kind === 'declined'
+      ? [next.withHelp(run.texts.check.byHandAdvice(fix.reason), formatExplainCommand(finding, run))]
+      : fix.kind === 'unsafe'
+        ? [next.offerUnsafe(fix.title), ...fix.changes.map((change) => `! ${change}`)]
+        : [run.options.fix === 'write' ? `→ ${next.notApplied}` : next.offer(fix.title)];
+  return lines.map((line) => paragraph(line, run));
+}
+
+async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
+  const { project, setup } = run.analyzer;
+  const fix = await project.planFix(findings[0], { verify: setup.verifiesFixes });
+  return fix.kind === 'declined' ? [] : drawPreview(fix, findings, run);
+}
+
+/** The steps of a race that the finding's one sentence cannot spell out. */
+function formatRace({ race, path }: ReportedFinding, { analyzer, terminal, texts }: Run): string[] {
+  if (!race?.costText) return [];
+  const { language } = analyzer.setup;
+  const source = analyzer.project.read(path)?.text ?? '';
+  const steps = race.steps.map(({ who, text, range }, index) => {
+    const place = range ? texts.check.atLine(source.slice(0, range[0]).split('\n').length) : '';
+    return `${index + 1}. ${who} ${text?.[language] ?? ''}${place}`;
+  });
+  return [...steps, race.costText[language]].map((line) => wrapped(line, '    ', terminal.width));
+}

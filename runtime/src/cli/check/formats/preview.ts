@@ -1,0 +1,59 @@
+/** The first lines of a fix, as a diff without context. */
+import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
+import { linesOf, runsBetween } from '../../lines.js';
+import type { Run } from '../run.js';
+import { clip, commonIndent, expandTabs, formatRow } from './frame.js';
+
+const MAX_ROWS = 8;
+
+interface Row {
+  readonly sign: '+' | '-';
+  readonly text: string;
+}
+
+interface Hunk {
+  /** In the text before the fix. */
+  readonly line: number;
+  readonly rows: readonly Row[];
+}
+
+function listHunks({ before, after }: Rewrite['files'][number]): Hunk[] {
+  const [oldLines, newLines] = [linesOf(before), linesOf(after)];
+  const toRows = (sign: Row['sign'], lines: readonly string[]): Row[] =>
+    lines.map((line) => ({ sign, text: expandTabs(line.trimEnd()) })).filter(({ text }) => text !== '');
+  return runsBetween(oldLines, newLines).map((run) => ({
+    line: run.before[0] + 1,
+    rows: [...toRows('-', oldLines.slice(...run.before)), ...toRows('+', newLines.slice(...run.after))],
+  }));
+}
+
+/** Imports and added helpers would fill the preview, so the changes nearest to a finding come first. */
+export function drawPreview(
+  { files }: Rewrite,
+  findings: readonly [Finding, ...Finding[]],
+  run: Run,
+): string[] {
+  const [{ path }] = findings;
+  const hunks = files.filter((file) => file.path === path).flatMap(listHunks);
+  const distance = ({ line }: Hunk): number =>
+    Math.min(...findings.filter((each) => each.path === path).map((each) => Math.abs(each.line - line)));
+  const shown = new Set<Hunk>();
+  let room = MAX_ROWS;
+  for (const hunk of hunks.toSorted((a, b) => distance(a) - distance(b))) {
+    if (hunk.rows.length > room && shown.size > 0) break;
+    shown.add(hunk);
+    room -= hunk.rows.length;
+  }
+  const rows = hunks.flatMap((hunk) => (shown.has(hunk) ? hunk.rows : [])).slice(0, MAX_ROWS);
+  const indent = commonIndent(rows.map(({ text }) => text));
+  const hidden = files.flatMap(listHunks).flatMap((hunk) => hunk.rows).length - rows.length;
+  const { terminal, texts } = run;
+  return [
+    ...rows.map(({ sign, text }) =>
+      formatRow(sign, terminal.styled(sign === '+' ? 'green' : 'red', clip(text.slice(indent), run)), run),
+    ),
+    ...(hidden > 0
+      ? [formatRow('', terminal.styled('dim', texts.check.moreLines(hidden, files.length)), run)]
+      : []),
+  ];
+}

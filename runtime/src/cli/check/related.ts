@@ -1,0 +1,43 @@
+/** A lock spans files. A run over some of them reports the whole lock, so that it agrees with a run over all. */
+import type { Lock, Project } from 'eslint-plugin-lockproof/project';
+import type { SourceFile } from './discover.js';
+import type { FileReport } from './analyzer.js';
+import { analyzeFiles, type Pool } from './pool.js';
+import { findingId, type ReportedFinding } from './result.js';
+import type { Selection } from './select.js';
+
+const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
+
+/** The unselected files whose result depends on a named or changed file. */
+export async function findDependents(selection: Selection, project: Project): Promise<SourceFile[]> {
+  const { files, narrowedTo, scope, isLeftOut } = selection;
+  const selected = new Set(files.map(({ path }) => path));
+  const dependents = narrowedTo ? await project.dependentsOf(narrowedTo, { among: scope }) : [];
+  return dependents.filter((path) => !selected.has(path) && !isLeftOut(path)).map(toSourceFile);
+}
+
+/** A finding in a file that the user has left out counts as one that a comment disables. */
+export function suppressLeftOut(lock: Lock, { isLeftOut }: Selection): Lock {
+  const hidden = lock.findings.filter(({ path }) => isLeftOut(path));
+  if (hidden.length === 0) return lock;
+  const findings = lock.findings.filter((finding) => !hidden.includes(finding));
+  return {
+    ...lock,
+    findings,
+    suppressed: [...lock.suppressed, ...hidden],
+    verdict: findings.length > 0 ? 'wrong' : 'pass',
+  };
+}
+
+/** The findings that the locks have outside the analysed files, as in a helper. */
+export async function findOutsideFindings(
+  locks: readonly Lock[],
+  reports: readonly FileReport[],
+  pool: Pool,
+): Promise<ReportedFinding[]> {
+  const analysed = new Set(reports.map(({ path }) => path));
+  const outside = locks.flatMap(({ findings }) => findings).filter(({ path }) => !analysed.has(path));
+  const ids = new Set(outside.map(findingId));
+  const others = await analyzeFiles([...new Set(outside.map(({ path }) => path))].map(toSourceFile), pool);
+  return others.flatMap(({ findings }) => findings.filter((finding) => ids.has(findingId(finding))));
+}
