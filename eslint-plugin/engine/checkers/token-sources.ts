@@ -87,7 +87,11 @@ export type TokenMaker = 'request' | 'caller' | 'process' | 'key' | 'unknown';
 export function makerOf(keyState: KeyState): TokenMaker {
   const makers = leavesOf(initialValue(keyState)).map((leaf): TokenMaker | 'clock' => {
     if (leaf.kind === 'reply') return 'request';
-    if (leaf.kind === 'unknown') return derivesFrom(keyState.key, leaf) ? 'key' : makerOfUnknown(leaf);
+    if (leaf.kind === 'unknown') {
+      if (derivesFrom(keyState.key, leaf)) return 'key';
+      // An argument of a constructor is a field that derives from nothing.
+      return leaf.origin === 'field' && leaf.from.length === 0 ? 'caller' : makerOfUnknown(leaf);
+    }
     if (leaf.kind !== 'fresh') return 'key';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
     return RANDOM_SOURCES.has(leaf.source) ? 'request' : 'clock';

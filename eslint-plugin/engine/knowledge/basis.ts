@@ -75,6 +75,11 @@ export const BASES = {
     en: 'The options of this command are not known here, so its NX and TTL were not checked',
     zh: '无法确定这条命令的选项，因此未检查 NX 和 TTL',
   },
+  callerNotFollowed: {
+    kind: 'gap',
+    en: 'Whether the token is unique depends on a caller that could not be followed',
+    zh: '令牌是否唯一取决于调用方，而分析未能追踪该调用方',
+  },
   tokenNotFollowed: {
     kind: 'gap',
     en: 'The source of the token could not be followed, so two requests may store the same value',

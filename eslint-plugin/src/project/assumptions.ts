@@ -1,7 +1,10 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
-import { localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
+import { BASES, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
+import { listCallerFiles } from '../locks/caller-files.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
+import type { Node } from '../support/types.js';
+import { basename } from '../workspace/files.js';
 import { namesIn } from '../workspace/prefilter.js';
 import { calleeName } from '../semantic/ast.js';
 import { findAnnotation } from '../semantic/annotations.js';
@@ -17,8 +20,31 @@ const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['
   !(command.site.type === 'CallExpression' && namesIn(settings).includes(calleeName(command.site) ?? ''));
 
 /** `// lockproof: lock` on the acquire accepts the assumptions. */
-export function listAssumptions({ settings }: OpenFile, { acquire, commands }: Lock): Gap[] {
-  if (acquire && findAnnotation(acquire.call) === 'lock') return [];
+export function listAssumptions(file: OpenFile, lock: Lock): Gap[] {
+  if (lock.acquire && findAnnotation(lock.acquire.call) === 'lock') return [];
+  return [...listUnreadCode(file, lock), ...listUnfollowedCaller(file, lock)];
+}
+
+/** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
+function listUnfollowedCaller(file: OpenFile, lock: Lock): Gap[] {
+  const location = lock.acquire && locate(lock.acquire.call);
+  const isUpToCallers = lock.bases.some(({ name }) => name === 'callerToken' || name === 'objectPerRequest');
+  if (!location || !isUpToCallers || !file.settings.imports) return [];
+  const isAcquire = (call: Node): boolean =>
+    call.range[0] === location.range[0] && locate(call)?.path === location.path;
+  const isFollowed = (path: string): boolean =>
+    file.project.isChecked(path) &&
+    !!file
+      .open(path)
+      ?.localLocks()
+      .commands.some(({ command }) => command.callStack.some(isAcquire));
+  const caller = listCallerFiles(file, lock).find((path) => !isFollowed(path));
+  if (caller === undefined) return [];
+  const message = `${BASES.callerNotFollowed[file.settings.language]} (${basename(caller)})`;
+  return [{ ...location, kind: 'callerNotFollowed', message }];
+}
+
+function listUnreadCode({ settings }: OpenFile, { commands }: Lock): Gap[] {
   return commands.flatMap((traced) => {
     const { command } = traced;
     const isHelper = command.library === OPAQUE_WRAPPER;
