@@ -42,7 +42,7 @@ interface Ended {
 }
 
 /** The test has no terminal to answer in. */
-const ANSWERED = { 'npx lockproof init': 'npx lockproof init --yes' } as Readonly<Record<string, string>>;
+const answered = (command: string): string => command.replace(/ init$/, ' init --yes');
 
 /** Runs a command as it is typed, with the packages and the server of this test. */
 function run(cwd: string, command: string): Promise<Ended> {
@@ -90,7 +90,7 @@ test('the pages show installs, and commands of every kind', () => {
 test.each(commands)('$command', async ({ command, output }) => {
   // An earlier command may have repaired the sources.
   cpSync(join(root, 'test/full/fixtures/shop'), shop, { recursive: true });
-  const { code, stdout, stderr } = await run(shop, ANSWERED[command] ?? command);
+  const { code, stdout, stderr } = await run(shop, answered(command));
   expect(stderr).toMatch(command.includes(' report ') ? /false-alarm issue/ : /^$/);
   expect([0, 1]).toContain(code);
   if (output === null) expect(stdout).not.toBe('');
