@@ -40,7 +40,7 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   expect(before.stdout).toContain('--fix fixes up to 1 problem.\nChecked 2 files: 1 problem (2 findings); ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
-    /^Fixed 1 file\.\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
+    /^Fixed 1 file\.\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
   );
   expect(fixed.code).toBe(0);
   expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(lease)');

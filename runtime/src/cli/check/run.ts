@@ -15,6 +15,7 @@ import type { CheckOptions } from './options.js';
 import { analyzeFiles, type Pool } from './pool.js';
 import { Progress, type Session } from './progress.js';
 import { findDependents, findOutsideFindings, suppressLeftOut } from './related.js';
+import { countUnrenewed } from './renewal.js';
 import { findingId, ruleName, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 
@@ -24,6 +25,8 @@ export interface Run extends Session {
   readonly options: CheckOptions;
   readonly analyzer: Analyzer;
   readonly result: CheckResult;
+  /** After `--fix`, the number of locks that do not renew their lease; otherwise 0. */
+  readonly unrenewed: number;
 }
 
 export async function runCheck(model: Model, options: CheckOptions, session: Session): Promise<Run> {
@@ -60,11 +63,13 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const isRun = (entry: { rule: string }): boolean => options.rules?.includes(ruleName(entry)) ?? true;
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
+  const advisesRenewal = fix === 'write' && !options.rules && !terminal.json;
   return {
     ...session,
     model,
     options,
     analyzer,
+    unrenewed: advisesRenewal ? await countUnrenewed(result.locks, model, analyzer.setup) : 0,
     result: baseline ? applyBaseline(result, baseline, entries?.filter(isRun) ?? null) : result,
   };
 }

@@ -332,6 +332,11 @@ export const catalog = {
     en: (files: number) => `Fixed ${plural(files, 'file')}.`,
     zh: (files) => `已修复 ${files} 个文件。`,
   }),
+  unrenewed: message({
+    en: (locks: number, command: string) =>
+      `${plural(locks, 'lock')} still ${locks === 1 ? 'does' : 'do'} not renew, so work can outlast the TTL. Run: ${command}`,
+    zh: (locks, command) => `仍有 ${locks} 把锁不会续期，任务可能超过 TTL。请运行：${command}`,
+  }),
   fixable: message({
     en: (count: number) => `--fix fixes ${plural(count, 'problem')}.`,
     zh: (count) => `--fix 可以修复 ${count} 个问题。`,

@@ -10,6 +10,7 @@ import {
   listIncomplete,
   type ReportedFinding,
 } from '../result.js';
+import { RENEWAL_RULE } from '../renewal.js';
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
 import { formatPosition } from './wording.js';
@@ -21,6 +22,10 @@ export function printSummary(run: Run, separator: string): void {
   printIncomplete(run);
   printBaseline(run);
   if (result.plan) printFixes(result.plan, run);
+  if (run.unrenewed > 0)
+    terminal.say(
+      run.texts.check.unrenewed(run.unrenewed, `lockproof check --rule ${RENEWAL_RULE} --fix --unsafe-fixes`),
+    );
 
   const defects = model.groupDefects(result.findings, result.locks);
   const { wrong, undecided } = countLocks(result);

@@ -1,0 +1,21 @@
+/** A safe fix stops a late request from deleting another's lock, but its work may still outlast the lease. */
+import type { Lock } from 'eslint-plugin-lockproof/project';
+import type { Model } from '../plugin.js';
+import { Analyzer, type AnalyzerSetup } from './analyzer.js';
+
+export const RENEWAL_RULE = 'require-renewal';
+
+/** Runs the rule alone on the files of the locks, as they are on disk. */
+export async function countUnrenewed(
+  locks: readonly Lock[],
+  model: Model,
+  setup: AnalyzerSetup,
+): Promise<number> {
+  const { project } = new Analyzer(model, { ...setup, rules: [RENEWAL_RULE] });
+  const paths = new Set(
+    locks.flatMap(({ uses }) => uses.flatMap(({ role, path }) => (role === 'acquire' ? path : []))),
+  );
+  const summaries = [];
+  for (const path of paths) summaries.push(await project.summarize(path));
+  return (await project.locks(summaries)).filter(({ verdict }) => verdict === 'wrong').length;
+}
