@@ -40,17 +40,6 @@ export const classOf = (node: Node): ClassNode | null => ancestor(node, isClass)
 /** Innermost first. */
 export const functionsAround = (node: Node): FunctionNode[] => ancestorsOf(node).filter(isFunction);
 
-/** The property of an object pattern that ends up in a variable: `a` and `b` of `{ a, b: c = 1 }` for `a` and `c`. */
-export function propertyInto(pattern: Node, variable: string): TSESTree.Property | null {
-  if (pattern.type !== 'ObjectPattern') return null;
-  for (const property of pattern.properties) {
-    if (property.type !== 'Property') continue;
-    const target = property.value.type === 'AssignmentPattern' ? property.value.left : property.value;
-    if (target.type === 'Identifier' && target.name === variable) return property;
-  }
-  return null;
-}
-
 /** The property of an object literal by name. */
 export function objectProperty(object: TSESTree.ObjectExpression, name: string): TSESTree.Property | null {
   for (const property of object.properties) {

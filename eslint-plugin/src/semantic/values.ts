@@ -20,6 +20,8 @@ function listAssigned(name: Node): readonly (Node | null)[] {
   if (name.type === 'MemberExpression') {
     const [holder, ...others] = valuesOf(name.object, FILE);
     const member = propertyName(name);
+    // An object's methods may write to its properties, and only a class's writes are collected.
+    if (name.object.type === 'ThisExpression' && holder?.node?.type === 'ObjectExpression') return [];
     return holder?.node && others.length === 0 && member !== null ? storedIn(holder.node, member) : [];
   }
   const variable = bindingOf(name);
