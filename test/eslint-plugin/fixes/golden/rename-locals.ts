@@ -1,6 +1,6 @@
 /** Gives meaningless names to the variables, parameters and functions that no other file can see. */
-import { analyze, type Variable } from '@typescript-eslint/scope-manager';
-import type { TSESTree } from '@typescript-eslint/utils';
+import { analyze, DefinitionType, type Variable } from '@typescript-eslint/scope-manager';
+import { AST_NODE_TYPES, type TSESTree } from '@typescript-eslint/utils';
 import { parse } from 'eslint-plugin-lockproof/project';
 
 /** Lines stay where they are. */
@@ -25,23 +25,26 @@ export function renameLocals(path: string, text: string, keep: readonly string[]
 const isLocal = ({ defs }: Variable): boolean =>
   defs.length > 0 &&
   defs.every(({ type, node, name }) => {
-    const kind: string = type;
-    if (kind === 'Parameter') return !isWithin(withoutDefault(name), 'TSParameterProperty');
-    const declaration = kind === 'Variable' ? node.parent : node;
+    if (type === DefinitionType.Parameter)
+      return !isWithin(withoutDefault(name), AST_NODE_TYPES.TSParameterProperty);
+    const declaration = type === DefinitionType.Variable ? node.parent : node;
     return (
-      (kind === 'Variable' || kind === 'FunctionName') && !isWithin(declaration, 'ExportNamedDeclaration')
+      (type === DefinitionType.Variable || type === DefinitionType.FunctionName) &&
+      !isWithin(declaration, AST_NODE_TYPES.ExportNamedDeclaration)
     );
   });
 
 /** `{ key }` and `export { key }` keep the name that others see. */
 function respell(node: TSESTree.Node, name: string, newName: string): string {
   const { parent } = withoutDefault(node);
-  if (parent?.type === 'Property' && parent.shorthand) return `${name}: ${newName}`;
-  const isBareExport = parent?.type === 'ExportSpecifier' && parent.exported.range[0] === node.range[0];
+  if (parent?.type === AST_NODE_TYPES.Property && parent.shorthand) return `${name}: ${newName}`;
+  const isBareExport =
+    parent?.type === AST_NODE_TYPES.ExportSpecifier && parent.exported.range[0] === node.range[0];
   return isBareExport ? `${newName} as ${name}` : newName;
 }
 
 const withoutDefault = (node: TSESTree.Node): TSESTree.Node =>
-  node.parent?.type === 'AssignmentPattern' && node.parent.left === node ? node.parent : node;
+  node.parent?.type === AST_NODE_TYPES.AssignmentPattern && node.parent.left === node ? node.parent : node;
 
-const isWithin = (node: TSESTree.Node | undefined, type: string): boolean => node?.parent?.type === type;
+const isWithin = (node: TSESTree.Node | undefined, type: AST_NODE_TYPES): boolean =>
+  node?.parent?.type === type;
