@@ -42,6 +42,7 @@ export const SUGGESTIONS = {
   },
   awaitRelease: { en: 'Wait for the release and log its failure', zh: '等待释放完成，失败时写日志' },
   releaseAfterCommit: { en: 'Release the lock after the commit', zh: '提交事务后再释放锁' },
+  awaitAcquire: { en: 'Wait for the reply of the acquire', zh: '等待加锁的结果' },
   awaitWork: { en: 'Wait for the work before the release', zh: '等工作结束再释放锁' },
   stopWhenLost: { en: 'Throw when the lease is lost', zh: '租约丢失时抛出错误' },
   warnWhenLost: {
@@ -83,10 +84,24 @@ export const REASONS = {
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
+  fixedSignature: {
+    en: 'a helper is passed on or declared a second time, so its signature cannot change',
+    zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名',
+  },
+  importClash: { en: 'the import that it needs cannot be added', zh: '无法添加所需的导入' },
   inPipeline: { en: 'one of its commands is queued in a pipeline', zh: '有一条命令在 pipeline 里排队' },
+  invalidEdit: {
+    en: 'lockproof could not write valid code for this layout',
+    zh: 'lockproof 无法为这种写法生成有效的代码',
+  },
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
   newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
+  noCommonScope: {
+    en: 'the acquire and its release share no block that could hold a token',
+    zh: '加锁和释放锁没有共同的代码块来保存令牌',
+  },
+  notAwaited: { en: 'the call has to be awaited first', zh: '要先用 await 等待这次调用' },
   onTimer: {
     en: 'an error thrown in a timer would not reach the work',
     zh: '定时器里抛出的错误无法传给业务代码',
@@ -97,6 +112,10 @@ export const REASONS = {
     zh: 'lockproof 不会改写其中的一条命令',
   },
   otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
+  otherReleaser: {
+    en: 'code that does not acquire the lock calls its helper too, and has no token to pass',
+    zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传',
+  },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
   releaseNotInFinally: {
@@ -116,6 +135,10 @@ export const REASONS = {
   skipsCleanUp: {
     en: 'an error for the lost lock would skip the code after the release',
     zh: '锁丢失时报错会跳过释放之后的代码',
+  },
+  sideEffect: {
+    en: 'computing the value may have side effects, so it has to go into a variable first',
+    zh: '计算这个值可能有副作用，要先把它存入变量',
   },
   takenUnknown: {
     en: 'the release has to know whether the lock was acquired',

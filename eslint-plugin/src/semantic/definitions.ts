@@ -43,7 +43,7 @@ export const definitionsOf = (node: Node, reach = PROJECT): readonly Definition[
   evaluateOnce(node, reach);
 
 const evaluateOnce = memoizeByReach(
-  (node: Node, reach): readonly Definition[] => [...new Set(evaluate(unwrap(node), reach))],
+  (node: Node, reach): readonly Definition[] => [...new Set(evaluateCast(node, reach))],
   [],
 );
 
@@ -57,6 +57,16 @@ export function targetOf(callee: Node, reach = PROJECT): FunctionNode | null {
   if (!isClass(node)) return isFunction(node) ? node : null;
   const member = node.body.body.find((one) => one.type === 'MethodDefinition' && one.kind === 'constructor');
   return member?.type === 'MethodDefinition' && isFunction(member.value) ? member.value : null;
+}
+
+/** In `this.gate as Gate`, the type stands in for a value that is unknown. */
+function evaluateCast(node: Node, reach: Reach): readonly Definition[] {
+  const found = evaluate(unwrap(node), reach);
+  const isUnknown = node.type === 'TSAsExpression' && found.every(({ kind }) => kind === 'unknown');
+  const declared = isUnknown
+    ? evaluateType(node.typeAnnotation, reach).filter(({ kind }) => kind === 'instance')
+    : [];
+  return declared.length > 0 ? declared : found;
 }
 
 function evaluate(node: Node, reach: Reach): readonly Definition[] {

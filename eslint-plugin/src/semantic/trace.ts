@@ -36,7 +36,7 @@ export function traceValue(starts: readonly Node[], follows: (built: Flow) => bo
   for (const flow of pending) {
     const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
     const contexts = seen.get(flow.node) ?? new Set();
-    if (contexts.has(context) || isLogged(flow.node)) continue;
+    if (contexts.has(context) || logCallAround(flow.node)) continue;
     seen.set(flow.node, contexts.add(context));
     if (pending.length > MAX_STEPS) throw new SearchTooLarge(spanOf(flow.node));
     if (isConcatenation(flow.node) && !follows(flow)) continue;
@@ -50,12 +50,12 @@ export function traceValue(starts: readonly Node[], follows: (built: Flow) => bo
 export const isConcatenation = (node: Node): boolean =>
   node.type === 'TemplateLiteral' || (node.type === 'BinaryExpression' && node.operator === '+');
 
-/** True if the node only becomes part of a message. */
-function isLogged(node: Node): boolean {
+/** The log call or error of whose message the node only becomes a part. */
+export function logCallAround(node: Node): Node | null {
   const consumer = ancestorsOf(node).find(
     (one) => !isConcatenation(one) && one.type !== 'Property' && one.type !== 'ObjectExpression',
   );
-  return !!consumer && isLogCall(consumer);
+  return consumer && isLogCall(consumer) ? consumer : null;
 }
 
 /** Null where the value is consumed. */

@@ -6,7 +6,13 @@ import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import { attempt, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
-import { acquireBeforeTry, awaitWork, removeDelete, throwWhenBusy } from './local/control-flow.js';
+import {
+  acquireBeforeTry,
+  awaitAcquire,
+  awaitWork,
+  removeDelete,
+  throwWhenBusy,
+} from './local/control-flow.js';
 import { addExpiry, mergeExpiry } from './local/expiry.js';
 import {
   checkLeaseInLoop,
@@ -58,7 +64,7 @@ const fixExpiry = ({ act, other }: Located): Candidate =>
   other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
 
 const FROM_TRACE: Fixers<Located> = {
-  cannotFail: askAboutBusy,
+  cannotFail: ({ act }) => awaitAcquire(act) ?? askAboutBusy(),
   checkThenSet: ({ act, other }) => other && mergeCheckIntoSet(act, other),
   deafLoop: ({ act, finding }) => checkLeaseInLoop(act.call, finding.keyState.acquire.library),
   deleteAfterLost: ({ act }) => removeDelete(act),
@@ -76,7 +82,7 @@ const FROM_TRACE: Fixers<Located> = {
   swallowedLoss: ({ act }) => rethrowLoss(act.call),
   // A lock that only expires is still held by the same worker's previous call.
   uncheckedAcquire: ({ act, file, lock }) =>
-    (isEverReleased(file, lock) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
+    awaitAcquire(act) ?? (isEverReleased(file, lock) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
   uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
 };
 

@@ -30,15 +30,15 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed') caveats.push({ change: 'unconfirmed' });
-  const changes = new Map(
-    caveats.map(({ change, at }) => withLocation(CHANGES[change], file, at)).map((text) => [text.en, text]),
+  const changes = [...groupBy(caveats, ({ change }) => change).values()].map(([{ change, at }]) =>
+    withLocation(CHANGES[change], file, at),
   );
   return {
     kind: caveats.length > 0 ? 'unsafe' : 'safe',
     id: draft.title,
     title: SUGGESTIONS[draft.title],
     files,
-    changes: [...changes.values()],
+    changes,
     notes: describeMocks([...new Set(draft.mocks)]),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
@@ -58,7 +58,7 @@ function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
   const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
     const before = readText(file, path);
     const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));
-    if (!edits) throw new Obstacle('largerEdit');
+    if (!edits) throw new Obstacle('invalidEdit');
     return edits.length > 0 ? [{ path, before, edits, after: applyEdits(before, edits) }] : [];
   });
   if (changes.length === 0) throw new Obstacle('wholeLock');

@@ -75,7 +75,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   if (!change) return sourceCode.ast;
   const program = file.parse(change.after);
   const parsed = program && findFile(program);
-  if (!parsed) throw new Obstacle('largerEdit');
+  if (!parsed) throw new Obstacle('invalidEdit');
   const mapBack = mapOffsetsBack(change.before, change.edits);
   const unbound = file.language
     ? undefined
@@ -103,6 +103,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
 const GLOBALS = [
   'Boolean',
   'Error',
+  'JSON',
   'Math',
   'Number',
   'Promise',

@@ -1,13 +1,15 @@
 /** Fixes for when the work and the release run. */
 import type { LockCall } from '../../../locks/index.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { variableNamed } from '../../../semantic/variables.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { holderOf, isCondition, outcomeAt, readsOfReply, widenTest } from '../../../semantic/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import {
+  append,
   ifStatement,
   indentOf,
   lines,
@@ -43,6 +45,21 @@ export function throwWhenBusy({ call, command }: LockCall): Draft | null {
     edits: [replaceStatement(reply.parent, code)],
     caveats: [{ change: 'stopsWhenBusy' }],
   };
+}
+
+/** A promise is always truthy, so the branch for a busy lock runs only once the reply is awaited. */
+export function awaitAcquire({ call }: LockCall): Draft | null {
+  const reads = readsOfReply(call);
+  const isOnlyTested = reads.length > 0 && reads.every((read) => isCondition(widenTest(read).node));
+  if (
+    replyNode(call) !== call ||
+    !functionOf(call)?.async ||
+    !isOnlyTested ||
+    holderOf(call)?.identifiers[0]?.typeAnnotation
+  )
+    return null;
+  const edits = holderOf(call) ? [prepend(call, 'await ')] : [prepend(call, '(await '), append(call, ')')];
+  return { title: 'awaitAcquire', edits, caveats: [{ change: 'stopsWhenBusy' }] };
 }
 
 export const awaitWork = (work: Node): Draft => ({

@@ -20,7 +20,7 @@ import { findMocks } from './mocks.js';
 import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
 import { placeOf } from '../../../semantic/place.js';
 import { sharesValue } from './shared-state.js';
-import { assertValueFits, hasTextValue } from './stored-value.js';
+import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { Threading } from './threading.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
@@ -104,8 +104,15 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   rewrite(use: LockUse | Use, plan: TokenPlan): DraftEdit[] {
-    const token = 'call' in use && plan.refs.get(use);
-    if (!token) return [];
+    const ref = 'call' in use && plan.refs.get(use);
+    if (!ref) return [];
+    const token =
+      use.role === 'acquire'
+        ? ref
+        : asStored(
+            ref,
+            this.sites.map((site) => site.use),
+          );
     const sendsOwnCommand =
       use.role === 'acquire' || use.role === 'compareOwner' || (use.isAtomic && !token.isLease);
     if (!sendsOwnCommand) return makeAtomic(plan, use, token, this);

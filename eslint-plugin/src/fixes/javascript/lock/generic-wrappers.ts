@@ -3,7 +3,9 @@ import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import { functionOf } from '../../../semantic/ast.js';
 import { functionName } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
+import { resolve } from '../../../semantic/values.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
@@ -62,3 +64,13 @@ const PASSES_ON = new Set([
   'LogicalExpression',
   'ReturnStatement',
 ]);
+
+/** The `value` of a wrapper that stores `JSON.stringify(value)`. */
+export function serialisedOperandOf({
+  command: { value },
+  wrappers,
+}: Pick<Use, 'command' | 'wrappers'>): Node | null {
+  const node = value && wrappers.length > 0 ? resolve(value) : null;
+  const isJson = node?.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify';
+  return isJson && node.arguments.length === 1 ? (node.arguments[0] ?? null) : null;
+}

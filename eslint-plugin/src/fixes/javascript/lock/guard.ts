@@ -16,6 +16,7 @@ import {
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
+import { findPlainCheck } from './rewrite.js';
 import type { Use } from './uses.js';
 
 export interface Guard {
@@ -38,16 +39,18 @@ export function findGuard(read: Use, command: CallExpression): Guard | null {
     : reads.filter((node) => isEquality(node.parent) && !testsPresence(node));
   if (!subject || another) return null;
   const comparison = !isExistence && isEquality(subject.parent) ? subject.parent : null;
-  const direct = absorbPresence(
+  const strict = absorbPresence(
     comparison ? widenTest(comparison, comparison.operator.startsWith('=')) : widenTest(subject),
     reads,
   );
+  const direct = absorbPresence(strict, reads, false);
   const test = throughVariable(direct);
   const conditions = [command, ...ancestorsOf(command)].flatMap(conditionsOf);
   const [condition] =
     conditions.find(([node, isTrue]) => isTrue === test.isPositive && isTermOf(test, node)) ?? [];
   const branch = condition && parentOf(condition);
-  if (!branch) return null;
+  // A missing key passes `!value || value === token`, which only the command itself does not notice.
+  if (!branch || (direct !== strict && !findPlainCheck(branch, replyNode(command)))) return null;
   const declarations = [replyNode(read.call), direct.node].flatMap((node) =>
     holderOf(node) ? (node.parent?.parent ?? []) : [],
   );
@@ -66,18 +69,19 @@ export function findGuard(read: Use, command: CallExpression): Guard | null {
   };
 }
 
-/** `value && value === token` says no more than its second half. */
-function absorbPresence(test: Test, reads: readonly Node[]): Test {
+/** Widens `value === token` to `value && value === token`, or without `isRequired` to `!value || value === token`. */
+function absorbPresence(test: Test, reads: readonly Node[], isRequired = true): Test {
+  const isConjunction = test.isPositive === isRequired;
   const { parent } = test.node;
   if (
     parent?.type !== 'LogicalExpression' ||
     parent.right !== test.node ||
-    parent.operator !== (test.isPositive ? '&&' : '||')
+    parent.operator !== (isConjunction ? '&&' : '||')
   )
     return test;
   const isPresence = reads
     .map((read) => widenTest(read))
-    .some(({ node, isPositive }) => node === parent.left && isPositive === test.isPositive);
+    .some(({ node, isPositive }) => node === parent.left && isPositive === isConjunction);
   return isPresence ? { ...test, node: parent } : test;
 }
 

@@ -2,6 +2,7 @@
 import { calleeName, functionOf, parentOf, stringValue } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../../support/types.js';
+import { asParameter, invocationOf, isInCleanup } from '../../../semantic/functions.js';
 import { referencesTo } from '../../../semantic/references.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
@@ -58,17 +59,34 @@ export function isReleasedAgain(site: Site): boolean {
     .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
   const events = new Set(releases.flatMap(({ call }) => listUnguardedEvents(call)));
   // A stream emits `close` after its `finish`, `end` or `error`.
-  return (events.has('close') && events.size > 1) || isRepeatedInFinally(site, releases);
+  return (
+    (events.has('close') && events.size > 1) ||
+    isRepeatedInFinally(site, releases) ||
+    isHandedToWork(site.call)
+  );
 }
 
-/** The events whose listeners run the release, unless a condition may skip it. */
-function listUnguardedEvents(release: Node): string[] {
+/** The references to the function that sends the release, unless a condition in it may skip that. */
+function listUnguardedSenders(release: Node): Node[] {
   const fn = functionOf(release);
   const isGuarded = [release, ...ancestorsOf(release)].some(
     (node) => fn && contains(fn.body, node) && conditionsOf(node).length > 0,
   );
-  if (!fn || isGuarded) return [];
-  return [fn, ...referencesTo(fn)].flatMap((listener) => {
+  return !fn || isGuarded ? [] : [fn, ...referencesTo(fn)];
+}
+
+/** True if the work gets the release function, which a `finally` calls as well. */
+function isHandedToWork(release: Node): boolean {
+  const senders =
+    functionOf(release)?.parent.type === 'VariableDeclarator' ? listUnguardedSenders(release) : [];
+  const isPassedToParameter = ({ parent }: Node): boolean =>
+    parent?.type === 'CallExpression' && !!asParameter(parent.callee);
+  return senders.some(isPassedToParameter) && senders.some((one) => invocationOf(one) && isInCleanup(one));
+}
+
+/** The events whose listeners run the release. */
+function listUnguardedEvents(release: Node): string[] {
+  return listUnguardedSenders(release).flatMap((listener) => {
     const call = parentOf(listener);
     return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
       ? (stringValue(call.arguments[0]) ?? [])

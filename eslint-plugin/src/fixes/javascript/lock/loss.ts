@@ -1,13 +1,8 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
-import { once } from '../../../support/once.js';
-import { calledOn, calleeName, classOf, functionOf, functionsAround } from '../../../semantic/ast.js';
-import { variableNamed } from '../../../semantic/variables.js';
+import { calleeName, functionOf, functionsAround } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains, functionName } from 'lockproof-engine/syntax';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isOptional, parametersOf } from '../../../semantic/functions.js';
-import { hasType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import {
   firstCommonStatement,
@@ -17,6 +12,7 @@ import {
   quote,
   replaceRange,
 } from '../text/edits.js';
+import { writeWarning } from '../text/logger.js';
 import type { Names } from '../text/names.js';
 
 export function writeLossWarning(
@@ -30,41 +26,10 @@ export function writeLossWarning(
     : key && /^['"`][\w:${}. -]+['"`]$/.test(textOf(key)) && key.type === 'TemplateLiteral'
       ? textOf(key).slice(1, -1)
       : null;
-  return `${findLogger(at)}.warn(${name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`)});`;
-}
-
-/** A logger in scope that the file already warns through, if a message alone is enough for it; otherwise `console`. */
-function findLogger(at: Node): string {
-  const source = sourceOf(at);
-  const method = functionsAround(at).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
-  const isInScope = (logger: Node): boolean =>
-    logger.type === 'Identifier'
-      ? variableNamed(at, logger.name) === variableNamed(logger, logger.name)
-      : classOf(logger) === classOf(at) && method?.type === 'MethodDefinition' && !method.static;
-  const call = listWarnCalls(source.ast).find(
-    (one) => isInScope(calledOn(one) ?? one) && takesPlainMessage(one),
+  return writeWarning(
+    at,
+    name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`),
   );
-  return call ? textOf(calledOn(call) ?? call) : 'console';
-}
-
-const listWarnCalls = once((program: Node) =>
-  nodesIn(program).filter(
-    (node): node is CallExpression =>
-      node.type === 'CallExpression' &&
-      calleeName(node) === 'warn' &&
-      /^(?:this\.)?_?log(?:ger)?\.warn$/.test(textOf(node.callee)),
-  ),
-);
-
-const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
-
-/** Some loggers require a tag or a context before the message. */
-function takesPlainMessage({ callee, arguments: [first, second] }: CallExpression): boolean {
-  const isMessage = !!first && hasType(first, 'string');
-  if (!second) return isMessage;
-  const own = targetOf(callee);
-  if (own) return isMessage && parametersOf(own).filter((one) => !isOptional(one)).length <= 1;
-  return valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
 }
 
 export interface LossHandler {

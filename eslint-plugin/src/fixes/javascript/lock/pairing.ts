@@ -1,8 +1,8 @@
 /** Pairs each release and renewal with the acquires of its own request, climbing through helper functions to their callers. */
-import { calledOn, classOf, functionOf, functionsAround } from '../../../semantic/ast.js';
+import { calledOn, classOf, functionOf, functionsAround, unwrap, wrapped } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { isEmptyValue, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
 import { readsOfReply, outcomeAt } from '../../../semantic/reply-uses.js';
@@ -168,7 +168,26 @@ export function hasSameKey(acquire: Site, other: Site): boolean {
 /** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */
 function receivesHandle({ call }: Site, acquire: Site): boolean {
   const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
-  return !!operand && readsOfReply(acquire.call).includes(operand);
+  const reads = readsOfReply(acquire.call);
+  // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.
+  return !!operand && (reads.includes(operand) || (isInCleanup(call) && derivesFrom(operand, reads)));
+}
+
+const MAX_ALIASES = 4;
+
+/** True for one of the reads, its property, or a variable that holds either. */
+function derivesFrom(expression: Node, reads: readonly Node[], depth = 0): boolean {
+  const node = unwrap(expression);
+  if (reads.includes(wrapped(node))) return true;
+  if (node.type === 'MemberExpression') return derivesFrom(node.object, reads, depth);
+  const written = (bindingOf(node)?.references ?? []).flatMap(({ writeExpr }) =>
+    writeExpr && !isEmptyValue(writeExpr) ? writeExpr : [],
+  );
+  return (
+    depth < MAX_ALIASES &&
+    written.length > 0 &&
+    written.every((value) => reads.includes(value) || derivesFrom(value, reads, depth + 1))
+  );
 }
 
 /** Keys that one loop acquires and another releases cannot be matched one by one, but may share the request's token. */

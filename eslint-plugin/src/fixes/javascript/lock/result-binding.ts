@@ -40,7 +40,7 @@ export function bindResult(
   const statement = statementStartingWith(test.node);
   const scope: Node | undefined = variable ? variable.scope.block : (statement ?? statementOf(first))?.parent;
   if (!scope || !contains(activationOf(first), scope) || (!variable && calls.length > 1))
-    decline('largerEdit', first);
+    decline('noCommonScope', first);
   // A reader outside the scope, as in `finally`, needs the variable declared further out.
   const outer =
     (variable ?? statement) && readers.every((reader) => contains(scope, reader))
@@ -64,7 +64,7 @@ export function bindResult(
 
 function awaitedReply(call: CallExpression): Node {
   const reply = replyNode(call);
-  return reply.type === 'AwaitExpression' ? reply : decline('largerEdit', call);
+  return reply.type === 'AwaitExpression' ? reply : decline('notAwaited', call);
 }
 
 /** The same truth value as `test` had, as a boolean unless only its truthiness matters. */
@@ -84,7 +84,7 @@ function hoist(reply: Node, statement: Node, name: string, target: string): Draf
 
 /** For a test that cannot move, as in `while` or `else if`. */
 function assignInPlace(reply: Node, name: string): DraftEdit[] {
-  if (!isCondition(reply)) decline('largerEdit', reply);
+  if (!isCondition(reply)) decline('resultUsed', reply);
   return withParentheses(reply) === reply.range
     ? [prepend(reply, `(${name} = `), append(reply, ')')]
     : [prepend(reply, `${name} = `)];
@@ -95,12 +95,12 @@ function redeclare(
   name: string,
   isDeclaredOutside: boolean,
 ): DraftEdit {
-  if (declared?.parent.type !== 'VariableDeclarator') throw new Obstacle('largerEdit');
+  if (declared?.parent.type !== 'VariableDeclarator') throw new Obstacle('resultUsed');
   const { init, parent: declaration } = declared.parent;
   if (isDeclaredOutside)
     return init && declaration.declarations.length === 1
       ? replaceRange(declared, [declaration.range[0], declared.range[1]], name)
-      : decline('largerEdit', declared);
+      : decline('resultUsed', declared);
   return replace(
     declared,
     isTypeScript(declared) && declaration.kind !== 'const'
@@ -117,7 +117,7 @@ function rebindVariable(
 ): DraftEdit[] {
   const tests = calls.map((call) => ({ reply: awaitedReply(call), ...widenTest(awaitedReply(call)) }));
   const stray = tests.find(({ node, isPositive }) => !isPositive || holderOf(node) !== variable);
-  if (stray) decline('largerEdit', stray.node);
+  if (stray) decline('resultUsed', stray.node);
   // `(ok = await acquire()) === true` also reads the assignment.
   const read = tests
     .map(({ node }) => node.parent)
@@ -127,7 +127,7 @@ function rebindVariable(
         write.parent.type !== 'ExpressionStatement' &&
         !isCondition(write),
     );
-  if (read) decline('largerEdit', read);
+  if (read) decline('resultUsed', read);
   const writes = variable.references
     .filter((reference) => reference.isWrite())
     .flatMap(({ identifier, writeExpr, init }) => {
@@ -149,7 +149,7 @@ function rebindVariable(
         );
       return writeExpr && isEmptyValue(writeExpr) && !clearsEarly
         ? [...renamed, replace(writeExpr, 'null')]
-        : decline('largerEdit', identifier);
+        : decline('resultUsed', identifier);
     });
   const reads = readsOf(variable)
     .map((read) => widenTest(read))

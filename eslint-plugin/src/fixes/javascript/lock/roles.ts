@@ -6,6 +6,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
 import { isEquality, otherOperand, readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
@@ -48,8 +49,13 @@ export function describeCommand(
   }
 }
 
+/** True for a part of a log line. The message of an error does not count, because callers see it. */
+function isOnlyLogged(node: Node): boolean {
+  return logCallAround(node)?.parent?.type === 'ExpressionStatement';
+}
+
 function describeRead(call: CallExpression): Description {
-  const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node));
+  const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node) && !isOnlyLogged(node));
   if (!read) return { role: 'testExists' };
   return !another && isEquality(read.parent)
     ? { role: 'compareOwner', value: otherOperand(read.parent, read) }

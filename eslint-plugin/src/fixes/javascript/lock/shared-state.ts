@@ -61,8 +61,14 @@ const RUNS_CALLBACK_ONCE = /^(?:then|catch|finally)$/;
 export function isSharedByIterations(expression: Node, site: Site): boolean {
   const declared = bindingOf(unwrap(expression))?.identifiers[0];
   if (!declared || !isAcquire(site)) return false;
+  // Whether a value of the module names a leader or is shared by requests, only the engine's verdict says.
+  const isOfModule = !functionOf(declared);
   return ancestorsOf(site.call)
-    .filter((region) => !contains(region, declared))
+    .filter(
+      (region) =>
+        !contains(region, declared) &&
+        !(isOfModule && isFunction(region) && region.parent.type !== 'CallExpression'),
+    )
     .some((region) =>
       site.partners.some(
         ({ call, use }) => use.role === 'release' && contains(region, call) && mayOverlap(region, call),
@@ -83,10 +89,10 @@ const isStored = (argument: Node, site: Site): boolean =>
 
 function mayOverlap(region: Node, release: Node): boolean {
   if (isLoop(region)) return functionOf(release) !== functionOf(region);
+  if (!isFunction(region)) return false;
+  const { parent } = region;
   return (
-    isFunction(region) &&
-    region.parent.type === 'CallExpression' &&
-    region.parent.callee !== region &&
-    !RUNS_CALLBACK_ONCE.test(calleeName(region.parent) ?? '')
+    parent.type !== 'CallExpression' ||
+    (parent.callee !== region && !RUNS_CALLBACK_ONCE.test(calleeName(parent) ?? ''))
   );
 }

@@ -1,14 +1,14 @@
 /** Finds what else depends on a lock helper's signature: declarations, other implementations, tests and unseen callers. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { escapeRegExp } from '../../../support/regexp.js';
-import { classOf, parentOf, wrapped } from '../../../semantic/ast.js';
+import { classOf, functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import { isPublished } from '../../manifest.js';
 import { decline, Obstacle } from '../../plan/draft.js';
 import { listContracts, listInterfaces, signaturesOf } from '../../../semantic/contracts.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { invocationOf } from '../../../semantic/functions.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { invocationOf, type Invocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import {
   callersOf,
@@ -47,15 +47,18 @@ export function openSignature(
 ): void {
   const { escape, isExported, calls } = findCallers(fn, reach, true);
   const missed = calls.find((call) => !callersOf(fn, reach).calls.includes(call));
-  if (missed) decline('callersToken', missed);
-  if (escape) throw new Obstacle('callersToken', escape);
+  if (missed) decline('fixedSignature', missed);
+  if (escape) throw new Obstacle('fixedSignature', escape);
   if (
     fn.generator ||
     hasDeclarationFile(fn) ||
-    hasOtherDeclaration(fn) ||
+    hasOtherDeclaration(
+      fn,
+      changed === 'parameters' ? calls.flatMap((call) => overrideAround(call) ?? []) : [],
+    ) ||
     sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length
   )
-    decline('callersToken', fn);
+    decline('fixedSignature', fn);
   plan.signatures.push(spanOf(fn));
   if (!isExported) return;
   const outsider =
@@ -75,6 +78,18 @@ export function openSignature(
     const offset = project.textOf(path)?.search(usage) ?? -1;
     if (offset >= 0) plan.caveats.push({ change: 'testsSignature', at: { path, range: [offset, offset] } });
   }
+}
+
+/** For `super.unlock(id)`, the `unlock` around it, if nothing calls that by its own class. It can pass a new parameter on. */
+export function overrideAround(call: Invocation): FunctionNode | null {
+  const fn = functionOf(call);
+  const { callee } = call;
+  if (fn?.parent.type !== 'MethodDefinition' || callee.type !== 'MemberExpression') return null;
+  if (callee.object.type !== 'Super' || propertyName(callee) !== functionName(fn)) return null;
+  const { calls, escape } = findCallers(fn, true);
+  return calls.length === 0 && !escape && !hasOtherImplementation(fn.parent, [targetOf(callee) ?? fn])
+    ? fn
+    : null;
 }
 
 /** A stand-in for the function in a test. Any one has the old result; one that names a later parameter would get the token there. */
@@ -101,11 +116,15 @@ function findFake(fn: FunctionNode, changed: 'parameters' | 'result'): Node | un
 }
 
 /** Overloads, a declared function type, decorators and subclasses all repeat or depend on the signature. */
-function hasOtherDeclaration(fn: FunctionNode): boolean {
+function hasOtherDeclaration(fn: FunctionNode, overrides: readonly Node[]): boolean {
   const { parent } = fn;
   if (parent.type === 'VariableDeclarator') return !!parent.id.typeAnnotation;
   if (parent.type === 'Property')
-    return parent.parent.parent.type === 'VariableDeclarator' && !!parent.parent.parent.id.typeAnnotation;
+    return (
+      parent.parent.parent.type === 'VariableDeclarator' &&
+      !!parent.parent.parent.id.typeAnnotation &&
+      signaturesOf(fn).length === 0
+    );
   if (parent.type !== 'MethodDefinition')
     return sourceOf(fn)
       .getDeclaredVariables(fn)
@@ -116,7 +135,7 @@ function hasOtherDeclaration(fn: FunctionNode): boolean {
   return (
     namesakes.length > 1 ||
     (parent.override && signaturesOf(fn).length === 0) ||
-    hasOtherImplementation(parent) ||
+    hasOtherImplementation(parent, overrides) ||
     nodesIn(parent).some(({ type }) => type === 'Decorator')
   );
 }
@@ -134,7 +153,7 @@ function hasDeclarationFile(fn: FunctionNode): boolean {
 }
 
 /** Heuristic: a subclass, a class that implements this one, or an object literal of its type has a member of the same name. */
-function hasOtherImplementation(method: TSESTree.MethodDefinition): boolean {
+function hasOtherImplementation(method: TSESTree.MethodDefinition, overrides: readonly Node[]): boolean {
   const owner = method.parent.parent;
   const name = propertyName(method) ?? '';
   const typeName = owner.id?.name;
@@ -144,7 +163,8 @@ function hasOtherImplementation(method: TSESTree.MethodDefinition): boolean {
   return searchPrograms(method, name)
     .flatMap(nodesIn)
     .some((node) => {
-      if (node === method || propertyName(node) !== name) return false;
+      if (node === method || overrides.some(({ parent }) => parent === node) || propertyName(node) !== name)
+        return false;
       if (node.type === 'Property')
         return isFunction(node.value) && types.some((type) => sourceOf(node).text.includes(type));
       const other = node.parent?.type === 'ClassBody' ? node.parent.parent : null;

@@ -70,7 +70,8 @@ export function insertIntoList(items: readonly Node[], position: number, text: s
 function docCommentOf(fn: Declaration): TSESTree.Comment | undefined {
   const declaration = [fn, ...ancestorsOf(fn)].find(
     ({ parent }) =>
-      statementsIn(parent) ?? /^(?:ClassBody|ObjectExpression|TSInterfaceBody)$/.test(parent?.type ?? ''),
+      statementsIn(parent) ??
+      /^(?:ClassBody|ObjectExpression|TSInterfaceBody|TSTypeLiteral)$/.test(parent?.type ?? ''),
   );
   return sourceOf(fn)
     .getCommentsBefore(declaration ?? fn)

@@ -8,14 +8,15 @@ import { isEquality } from '../../../semantic/reply-uses.js';
 import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
-import { liftOperand } from './generic-wrappers.js';
-import type { TokenPlan } from './token.js';
+import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
+import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
 export function hasTextValue(uses: readonly Use[]): boolean {
   const values = uses.flatMap(({ value }) => value ?? []);
-  if (values.some((value) => mayHaveType(value, 'bytes', 'object'))) return false;
+  if (uses.some(serialisedOperandOf) || values.some((value) => mayHaveType(value, 'bytes', 'object')))
+    return false;
   const stored = uses.flatMap(({ role, value }) => (role === 'acquire' ? (value ?? []) : []));
   return (
     values.some(isStrictlyCompared) ||
@@ -34,16 +35,27 @@ export function assertValueFits({ changesValue, comparesReply }: TokenPlan, uses
     decline('valueType', first.value ?? first.call);
 }
 
+/** The token as Redis holds it: in quotes, if the acquire's wrapper stores JSON. */
+export function asStored(token: TokenRef, uses: readonly Use[]): TokenRef {
+  const json = uses.find(serialisedOperandOf);
+  if (!json) return token;
+  const isPlain = (use: Use): boolean =>
+    use.role === 'acquire' ? !!serialisedOperandOf(use) : !use.value && !use.isAtomic;
+  if (token.isNullable || !uses.every(isPlain)) decline('sentElsewhere', json.call);
+  return stringRef(`JSON.stringify(${token.text})`);
+}
+
 /** GET decodes its reply, which then differs from the bytes. */
 const storesBytes = ({ value }: Use): boolean => !!value && mayHaveType(value, 'bytes');
 
-function assertTakesToken({ call, command, wrappers, guard }: Use): void {
+function assertTakesToken(use: Use): void {
+  const { call, command, wrappers, guard } = use;
   for (const { typeArguments } of [call, guard?.read.call ?? call]) {
     const [type] = typeArguments?.params ?? [];
     if (type && !includesString(type)) decline('valueType', type);
   }
   for (const depth of wrappers.keys()) {
-    const operand = liftOperand(command.value, wrappers.slice(0, depth));
+    const operand = liftOperand(serialisedOperandOf(use) ?? command.value, wrappers.slice(0, depth));
     const declared = operand && asParameter(operand)?.variable.identifiers[0];
     if (declared && isTypeScript(declared) && !acceptsString(declared)) decline('valueType', declared);
   }

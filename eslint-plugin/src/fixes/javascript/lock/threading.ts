@@ -10,11 +10,11 @@ import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../../.
 import { acceptsString } from '../../../semantic/types.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { contains } from 'lockproof-engine/syntax';
-import { append, firstCommonStatement, insertBefore, prepend, replace } from '../text/edits.js';
+import { append, declareBefore, firstCommonStatement, prepend, replace } from '../text/edits.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
-import { openSignature } from './signature-users.js';
-import { addArgument, addParameter, declareTokenResult } from './signatures.js';
+import { openSignature, overrideAround } from './signature-users.js';
+import { addArgument, addParameter, declareTokenResult, tokenPosition } from './signatures.js';
 import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
 import type { Reach } from '../../../semantic/reach.js';
 
@@ -63,9 +63,10 @@ export class Threading {
       ...sites.flatMap(({ call, use, inner }) => (inner ? [call] : [call, use.guard?.read.call ?? call])),
       ...readers,
     ];
-    const statement = firstCommonStatement(places);
-    if (!acquire || !statement?.parent || !contains(activationOf(acquire.call), statement))
-      throw new Obstacle('largerEdit', acquire?.use);
+    const statement = acquire && findHome(places, activationOf(acquire.call));
+    // A result that is rewritten too would end where the new block does.
+    if (!acquire || !statement?.parent || readers.includes(statement))
+      throw new Obstacle('noCommonScope', acquire?.use);
     const value = operandAt(acquire);
     let ref =
       value &&
@@ -91,7 +92,7 @@ export class Threading {
               acquire.use.key,
               isMovable ? value : statement,
             );
-      this.plan.edits.push(insertBefore(statement, `const ${ref.text} = ${made};`));
+      this.plan.edits.push(...declareBefore(statement, `const ${ref.text} = ${made};`));
       this.plan.changesValue ||= !value || made !== textOf(value);
     }
     for (const site of sites) this.supplied.set(site, ref);
@@ -106,7 +107,7 @@ export class Threading {
       !acquire ||
       !acquires.every((one) => one.inner && one.partners.every((partner) => hasSameKey(one, partner)))
     )
-      throw new Obstacle('largerEdit');
+      throw new Obstacle('severalKeys');
     const others = sites.filter((site) => !isAcquire(site)).map(({ call }) => call);
     const calls = [...new Set(acquires.map(({ call }) => call))];
     const holder = holderOf(replyNode(acquire.call));
@@ -137,17 +138,17 @@ export class Threading {
   private returnToken(site: Site): void {
     const { helper, call, inner } = site;
     if (!helper?.fn.async || functionOf(call) !== helper.fn || this.returning.has(helper.fn) || slotOf(site))
-      decline('largerEdit', call);
+      decline('callersToken', call);
     const { fn, callers } = helper;
     this.returning.add(fn);
     if (returnsStoredValue(site)) {
       if (!site.use.value || this.declareToken([site]).text !== textOf(site.use.value))
-        decline('largerEdit', call);
+        decline('callersToken', call);
       return;
     }
     const results = resultsOf(fn);
     const successes = results.filter((result) => !isEmptyValue(result));
-    if (successes.length === 0) decline('largerEdit', call);
+    if (successes.length === 0) decline('callersToken', call);
     openSignature(this.plan, fn, this.reach, 'result');
     this.plan.edits.push(
       ...declareTokenResult(fn),
@@ -179,7 +180,7 @@ export class Threading {
     // `true` without Redis fails open and may return any token. After a refusal it means re-entry, which needs the holder's token.
     if (isTrue ? (outcomeAt(result, call) ?? !inner) : isTest && inner)
       this.plan.edits.push(replace(result, token));
-    else if (!isTest || (result === call && isErrorHandled(call))) decline('largerEdit', result);
+    else if (!isTest || (result === call && isErrorHandled(call))) decline('resultUsed', result);
     else if (unwrap(result) === call)
       this.plan.edits.push(
         prepend(result, result === call ? '(await ' : '('),
@@ -191,11 +192,13 @@ export class Threading {
   /** The token at a site. A helper gets it from all its callers, through the parameter that held the old value or through a new one. */
   private tokenAt(site: Site): TokenRef {
     const known = this.supplied.get(site);
+    const override = site.inner && overrideAround(site.call);
+    if (override) return known ? decline('fixedSignature', override) : this.passThrough(override, site);
     if (known) return known;
     if (site.inner && pairedSitesOf(site).length === 0)
       return isAcquire(site) && !contains(site.inner.helper?.fn ?? site.call, site.call)
         ? this.declareToken([site])
-        : decline('callersToken', site.call);
+        : decline('otherReleaser', site.call);
     const { fn, callers } = site.helper ?? decline('callersToken', site.call);
     const slot = slotOf(site);
     if (slot) {
@@ -234,6 +237,29 @@ export class Threading {
     this.plan.edits.push(...addParameter(fn, ref.text, ref.isNullable), ...edits);
     return ref;
   }
+
+  /** The callers of the base method reach its override too, so both get the same parameter. */
+  private passThrough(override: FunctionNode, { call, inner }: Site): TokenRef {
+    const base = inner?.helper;
+    if (!base || tokenPosition(override) !== tokenPosition(base.fn)) decline('fixedSignature', call);
+    const isNullable = base.callers.some(
+      (caller) => this.supplied.get(caller)?.isNullable !== false && !overrideAround(caller.call),
+    );
+    const ref =
+      this.parameters.get(override) ?? stringRef(this.plan.names.declare(override, ...NAMES), isNullable);
+    this.parameters.set(override, ref);
+    this.plan.signatures.push(spanOf(override));
+    this.plan.edits.push(...addParameter(override, ref.text, isNullable));
+    return ref;
+  }
+}
+
+/** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
+function findHome(places: readonly Node[], request: Node): Node | null {
+  const statement = firstCommonStatement(places);
+  if (statement && contains(request, statement)) return statement;
+  const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
+  return body && places.every((place) => contains(body, place)) ? body : null;
 }
 
 /** `orderLockAcquired` becomes `orderLockToken`. */

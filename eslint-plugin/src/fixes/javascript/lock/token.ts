@@ -75,7 +75,10 @@ export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): bool
 
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
-  if (!isPure(value)) decline('largerEdit', value);
+  // A call such as `nextId()` still runs once, as a part of the token.
+  const isKeptCall =
+    !isPure(value) && at === value && value.type === 'CallExpression' && value.arguments.length === 0;
+  if (!isPure(value) && !isKeptCall) decline('sideEffect', value);
   const random = names.randomToken(at);
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
   const node = unwrap(value);
@@ -99,7 +102,7 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
       !inKey.includes(part.hole) &&
       !/\bDate\b|random|uuid|nanoid|hrtime|\bnow\b|ttl|timeout|expir/i.test(textOf(part.node)),
   );
-  if (!namesHolder || mayHaveType(value, 'bytes')) return random;
+  if (!isKeptCall && (!namesHolder || mayHaveType(value, 'bytes'))) return random;
   return `${node.type === 'TemplateLiteral' ? textOf(node).slice(0, -1) : `\`\${${textOf(node).replace(/\.toString\(\)$/, '')}}`}:\${${random}}\``;
 }
 

@@ -12,7 +12,7 @@ import { activationOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import type { Flow } from '../../../semantic/trace.js';
 import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { isWrapper, liftOperand } from './generic-wrappers.js';
+import { isWrapper, liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import { traceKey, type KeySink } from './key-uses.js';
 import { describeCommand, refineRole } from './roles.js';
@@ -156,6 +156,7 @@ function readSink(
   let key = command?.keys.find((one) => contains(node, one)) ?? null;
   if (!command || !key)
     return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
+  if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
   let call = sender;
   const wrappers: CallExpression[] = [];
   while (isWrapper(functionOf(call), key)) {
@@ -183,7 +184,13 @@ function readSink(
     key,
     isAtomic,
     guard: null,
-    value: command.op === 'get' ? value : liftOperand(value, wrappers),
+    value:
+      command.op === 'get'
+        ? value
+        : liftOperand(
+            (role === 'acquire' ? serialisedOperandOf({ command, wrappers }) : null) ?? value,
+            wrappers,
+          ),
   };
 }
 

@@ -97,7 +97,9 @@ function makeRoom(edit: DraftEdit, all: readonly DraftEdit[]): DraftEdit {
 }
 
 const mentions = (code: string, node: Node): boolean =>
-  code.split(/[^\w$.#]+/).some((word) => `${word}.`.startsWith(`${sourceOf(node).getText(node)}.`));
+  code
+    .split(/[^\p{ID_Continue}$.#]+/u)
+    .some((word) => `${word}.`.startsWith(`${sourceOf(node).getText(node)}.`));
 
 interface Binding {
   readonly declarations: readonly Node[];

@@ -129,6 +129,20 @@ export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
 export const insertBefore = (statement: Node, code: string): DraftEdit =>
   insertAt(statement, startWithComments(sourceOf(statement), statement), lines(code, ''));
 
+/** Inserts above a statement. The body of an arrow function gets a block first. */
+export function declareBefore(node: Node, code: string): DraftEdit[] {
+  const fn = node.parent;
+  if (fn?.type !== 'ArrowFunctionExpression') return [insertBefore(node, code)];
+  const arrow = sourceOf(fn).getTokenBefore(node, ({ value }) => value === '=>');
+  const first = arrow && sourceOf(fn).getTokenAfter(arrow);
+  const gap: Range = [arrow?.range[1] ?? node.range[0], first?.range[0] ?? node.range[0]];
+  return [
+    replaceRange(fn, gap, lines(' {', indent(code), '\treturn ')),
+    ...(arrow?.loc.end.line === first?.loc.start.line ? indentRange(fn, node.range) : []),
+    insertAt(fn, fn.range[1], lines(';', '}')),
+  ];
+}
+
 export const insertAfter = (statement: Node, code: string): DraftEdit =>
   insertAt(
     statement,

@@ -157,7 +157,7 @@ function resolveImport({ at, source, names }: Import): ImportedNames {
     at: [...at, ...shadowing.map(({ block }) => block)],
     filename: fileOf(at[0]).path,
   };
-  return ensureImport(sourceCode, request) ?? decline('largerEdit', at[0]);
+  return ensureImport(sourceCode, request) ?? decline('importClash', at[0]);
 }
 
 function isPropertyName(node: Node): boolean {
