@@ -48,6 +48,10 @@ const useObject = (make: string): string =>
   `const mutex = ${make};\nif (!(await mutex.acquire())) return 'busy';\n${guarded(WORK, 'await mutex.release();')}`;
 const useHandle = (cleanup: string): string =>
   `const handle = await lock(id);\nif (!handle) return 'busy';\n${guarded(WORK, cleanup)}`;
+const mutexClass = ({ declare, value, acquire, release }: Parts): string =>
+  `class Mutex {\nconstructor(id) {\n${declare}\nthis.key = ${INLINE_KEY};\nthis.value = ${value};\n}\nasync acquire() {\nreturn (await ${acquire('this.key', 'this.value')}) === 'OK';\n}\nasync release() {\n${release('this.key', 'this.value')}\n}\n}`;
+const mutexFactory = ({ declare, acquire, release }: Parts): string =>
+  `function createMutex(id) {\n${KEY}\n${declare}\nreturn {\nacquire: async () => (await ${acquire()}) === 'OK',\nrelease: async () => {\n${release()}\n},\n};\n}`;
 
 export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
   finally: (parts) => ({ body: `${opening(parts)}\n${guarded(parts.work, parts.release())}` }),
@@ -140,8 +144,8 @@ export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
     helpers: `class Locks {\n${helperPair(parts, method)}\n}\nclass Jobs {\nconstructor(locks) {\nthis.locks = locks;\n}\nasync run(id, work) {\n${callPair(parts, 'this.locks.')}\n}\n}\nconst jobs = new Jobs(new Locks());`,
     body: 'return jobs.run(id, work);',
   }),
-  'object per request': ({ declare, value, acquire, release }) => ({
-    helpers: `class Mutex {\nconstructor(id) {\n${declare}\nthis.key = ${INLINE_KEY};\nthis.value = ${value};\n}\nasync acquire() {\nreturn (await ${acquire('this.key', 'this.value')}) === 'OK';\n}\nasync release() {\n${release('this.key', 'this.value')}\n}\n}`,
+  'object per request': (parts) => ({
+    helpers: mutexClass(parts),
     body: useObject('new Mutex(id)'),
   }),
   'field set by acquire': ({ declare, value, acquire, release }) => ({
@@ -152,9 +156,21 @@ export const LAYOUTS: Readonly<Record<string, (parts: Parts) => Layout>> = {
     helpers: `class Handle {\nconstructor(key, value) {\nthis.key = key;\nthis.value = value;\n}\nasync release() {\n${parts.release('this.key', 'this.value')}\n}\n}\nasync function lock(id) {\n${opening(parts, 'null')}\nreturn new Handle(key, ${parts.value});\n}`,
     body: useHandle('await handle.release();'),
   }),
-  factory: ({ declare, acquire, release }) => ({
-    helpers: `function createMutex(id) {\n${KEY}\n${declare}\nreturn {\nacquire: async () => (await ${acquire()}) === 'OK',\nrelease: async () => {\n${release()}\n},\n};\n}`,
+  factory: (parts) => ({
+    helpers: mutexFactory(parts),
     body: useObject('createMutex(id)'),
+  }),
+  'object for all requests': (parts) => ({
+    helpers: `${mutexClass(parts)}\nconst shared = new Mutex('7');`,
+    body: useObject('shared'),
+  }),
+  'factory that is called once': (parts) => ({
+    helpers: `${mutexFactory(parts)}\nconst shared = createMutex('7');`,
+    body: useObject('shared'),
+  }),
+  decorator: (parts) => ({
+    helpers: `function exclusive(id) {\n${parts.declare}\nreturn async (work) => {\n${opening({ ...parts, declare: '' })}\n${guarded(parts.work, parts.release())}\n};\n}\nconst decorated = exclusive('7');`,
+    body: 'return decorated(work);',
   }),
   'else branch': ({ declare, acquire, release, work }) => ({
     body: `${KEY}\n${declare}\nconst reply = await ${acquire()};\nif (reply !== 'OK') {\nreturn 'busy';\n} else {\n${guarded(work, release())}\n}`,

@@ -116,14 +116,14 @@ class Program {
   }
 }
 
-/** Throws if the fixes change behaviour, or silence the findings while the race remains. */
+/** Throws if the fixes change behaviour, or no finding is left while the race remains. */
 export async function checkFixes(
   chosen: Traits,
   before: Files,
   { files, applied, left }: Fixed,
   clients: Clients,
 ): Promise<void> {
-  if (applied.length === 0) return;
+  if (applied.length === 0 && left.length > 0) return;
   const expected = await new Program(before, clients).observe();
   const fixed = new Program(files, clients);
   subscribe(LOST_CHANNEL, fixed.countLoss);
@@ -134,8 +134,7 @@ export async function checkFixes(
     if (!isOverwritten || !applied.some(({ fix }) => fix.id === 'stopWhenLost'))
       deepStrictEqual(seen, expected);
     ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
-    // Checking a script's result changes no command, so that alone promises nothing about the race.
-    if (left.length === 0 && applied.some(({ fix }) => fix.id !== 'warnWhenLost')) await fixed.race();
+    if (left.length === 0) await fixed.race();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);
   }

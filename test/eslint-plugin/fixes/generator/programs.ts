@@ -5,19 +5,27 @@ import { LAYOUTS, type Parts } from './layouts.js';
 
 const CLIENTS = {
   ioredis: {
-    create: "import { Redis } from 'ioredis';\nconst redis = new Redis();",
+    create: "import { Redis } from 'ioredis';\nconst client = new Redis();",
     options: "'EX', 600, 'NX'",
     setex: 'setex',
     keepTtl: "'KEEPTTL'",
     script: '1, KEY, VALUE',
   },
   'node-redis': {
-    create: "import { createClient } from 'redis';\nconst redis = createClient();",
+    create: "import { createClient } from 'redis';\nconst client = createClient();",
     options: '{ NX: true, PX: 600000 }',
     setex: 'setEx',
     keepTtl: '{ KEEPTTL: true }',
     script: '{ keys: [KEY], arguments: [VALUE] }',
   },
+};
+
+/** What stands between the code and its client. */
+const WRAPPINGS = {
+  none: 'const redis = client;',
+  proxy:
+    "const redis = new Proxy({}, { get: (_, name) => typeof client[name] === 'function' ? client[name].bind(client) : client[name] });",
+  getter: 'const connect = () => client;\nconst redis = connect();',
 };
 
 /** A leading `=` gives the value a variable. */
@@ -28,6 +36,10 @@ const VALUES = {
   clock: '=String(Date.now())',
   pid: '=`${process.pid}`',
   uuid: '=randomUUID()',
+  number: '=Math.random()',
+  bytes: '=randomBytes(16)',
+  'uuid of the module': 'INSTANCE',
+  'memoised uuid': '=instanceId()',
 };
 
 const RELEASES = {
@@ -60,9 +72,10 @@ const READERS = {
 const oneOf = <Table extends object>(table: Table, ...more: (keyof Table)[]) =>
   fc.constantFrom(...(Object.keys(table) as (keyof Table)[]), ...more);
 
-export const traits = fc.record({
+const anyTraits = fc.record({
   layout: oneOf(LAYOUTS),
   client: oneOf(CLIENTS),
+  wrapping: oneOf(WRAPPINGS, 'none', 'none'),
   value: oneOf(VALUES),
   release: oneOf(RELEASES),
   renewal: oneOf(RENEWALS, 'none', 'none'),
@@ -73,10 +86,18 @@ export const traits = fc.record({
   suggestions: fc.boolean(),
 });
 
+/** Leaves out programs that never release: node-redis takes no number in a script, and no reply equals a number or a Buffer. */
+export const traits = anyTraits.filter(
+  ({ value, release, renewal }) =>
+    (value !== 'bytes' && value !== 'number') || (/^(?:del|exists)/.test(release) && renewal !== 'compared'),
+);
+
 export type Traits = typeof traits extends fc.Arbitrary<infer Value> ? Value : never;
 
 const CONSTANTS = {
   OWNER: "const OWNER = 'jobs';",
+  INSTANCE: 'const INSTANCE = randomUUID();',
+  'instanceId(': 'let memo;\nconst instanceId = () => (memo ??= randomUUID());',
   UNLOCK: `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`,
 };
 
@@ -107,7 +128,7 @@ export function writeProject(chosen: Traits): Files {
     .join(', ');
   const reader = READERS[chosen.reader];
   const modules = {
-    'client.js': `${client.create}\nexport { redis };\n`,
+    'client.js': `${client.create}\n${WRAPPINGS[chosen.wrapping]}\nexport { redis };\n`,
     ...(chosen.isSplit && helpers
       ? {
           'lock.js': writeModule(helpers, shared),
@@ -133,10 +154,12 @@ export function writeProject(chosen: Traits): Files {
 function writeModule(code: string, exported: string): string {
   const head = Object.entries({
     randomUUID: "import { randomUUID } from 'node:crypto';",
+    randomBytes: "import { randomBytes } from 'node:crypto';",
     'redis.': "import { redis } from './client.js';",
     ...CONSTANTS,
   });
-  return `${head.flatMap(([name, line]) => (code.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
+  const needed = code.replaceAll(/INSTANCE|instanceId\(/g, '$& randomUUID');
+  return `${head.flatMap(([name, line]) => (needed.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
 }
 
 function indent(code: string): string {
