@@ -1,5 +1,5 @@
 /** Which fixes JavaScript and TypeScript have for each message. */
-import type { Finding } from 'lockproof-engine';
+import { TOKEN_DEFECTS, type Finding } from 'lockproof-engine';
 import type { LockCall, Lock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
@@ -28,17 +28,14 @@ import { ORDERING_FIXERS } from './ordering/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 
 /** Messages whose fix rewrites the whole lock. */
-const OWNERSHIP = new Set([
+const OWNERSHIP = new Set<string>([
   'blindDelete',
   'blindRenew',
-  'businessValue',
   'compareInClient',
   'compareThenRenew',
-  'fixedValue',
   'releaseWithoutAcquire',
-  'sharedToken',
   'unguardedScript',
-  'weakToken',
+  ...TOKEN_DEFECTS,
 ]);
 
 /** An engine finding with the calls that it is about. */

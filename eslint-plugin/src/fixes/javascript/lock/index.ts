@@ -1,4 +1,5 @@
 /** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
+import { TOKEN_DEFECTS } from 'lockproof-engine';
 import type { Lock } from '../../../locks/index.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -20,7 +21,7 @@ import { outlineScript } from 'lockproof-engine/lua';
 const hasValueFinding = (file: OpenFile, lock: Lock): boolean =>
   file
     .locks()
-    .findingsOf('fixedValue', 'businessValue', 'weakToken', 'sharedToken')
+    .findingsOf(...TOKEN_DEFECTS)
     .some((one) => one.lock === lock);
 
 function createEmitter(file: OpenFile, lock: Lock, reported: Node, reach: Reach): JavaScriptEmitter {

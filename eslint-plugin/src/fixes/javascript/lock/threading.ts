@@ -13,6 +13,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { append, declareBefore, firstCommonStatement, prepend, replace } from '../text/edits.js';
 import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
 import { bindResult } from './result-binding.js';
+import { isKeptPerProcess } from './shared-state.js';
 import { openSignature, overrideAround } from './signature-users.js';
 import { addArgument, addParameter, declareTokenResult, tokenPosition } from './signatures.js';
 import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
@@ -195,6 +196,9 @@ export class Threading {
     const override = site.inner && overrideAround(site.call);
     if (override) return known ? decline('fixedSignature', override) : this.passThrough(override, site);
     if (known) return known;
+    const { value, key } = site.use;
+    if (site.inner && pairedSitesOf(site).length === 0 && value && isKeptPerProcess(value, key))
+      decline('sharedState', value);
     if (site.inner && pairedSitesOf(site).length === 0)
       return isAcquire(site) && !contains(site.inner.helper?.fn ?? site.call, site.call)
         ? this.declareToken([site])
