@@ -4,6 +4,7 @@ import { classOf, functionOf, isClass } from './ast.js';
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { instantiate, valuesOf } from './definitions.js';
+import { PROJECT } from './reach.js';
 import { nodesIn, searchPrograms, textOf } from './sources.js';
 import { memoize } from './memoize.js';
 
@@ -68,7 +69,8 @@ function signaturesInShape(method: TSESTree.Property): Signature[] {
       ? holder.id.typeAnnotation
       : isResult && functionOf(method)?.returnType;
   const type = annotation ? annotation.typeAnnotation : null;
-  const [shape, another] = type?.type === 'TSTypeReference' ? instantiate(valuesOf(type.typeName)) : [];
+  const [shape, another] =
+    type?.type === 'TSTypeReference' ? instantiate(valuesOf(type.typeName), PROJECT) : [];
   if (type?.type !== 'TSTypeReference' || shape?.kind !== 'shape' || another) return [];
   const name = propertyName(method);
   const hasRival = searchPrograms(method, textOf(type.typeName))

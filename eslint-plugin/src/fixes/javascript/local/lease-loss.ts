@@ -38,7 +38,7 @@ function checkReply(
   const reply = replyNode(call);
   const statement = reply.parent;
   if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
-    if (!isDropped(call)) decline('resultUsed', call);
+    if (!isDropped(call)) decline('replyPassedOn', call);
     return [
       append(
         call,

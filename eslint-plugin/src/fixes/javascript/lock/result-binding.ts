@@ -84,7 +84,7 @@ function hoist(reply: Node, statement: Node, name: string, target: string): Draf
 
 /** For a test that cannot move, as in `while` or `else if`. */
 function assignInPlace(reply: Node, name: string): DraftEdit[] {
-  if (!isCondition(reply)) decline('resultUsed', reply);
+  if (!isCondition(reply)) decline('replyPassedOn', reply);
   return withParentheses(reply) === reply.range
     ? [prepend(reply, `(${name} = `), append(reply, ')')]
     : [prepend(reply, `${name} = `)];
@@ -95,12 +95,12 @@ function redeclare(
   name: string,
   isDeclaredOutside: boolean,
 ): DraftEdit {
-  if (declared?.parent.type !== 'VariableDeclarator') throw new Obstacle('resultUsed');
+  if (declared?.parent.type !== 'VariableDeclarator') throw new Obstacle('replyPassedOn');
   const { init, parent: declaration } = declared.parent;
   if (isDeclaredOutside)
     return init && declaration.declarations.length === 1
       ? replaceRange(declared, [declaration.range[0], declared.range[1]], name)
-      : decline('resultUsed', declared);
+      : decline('replyPassedOn', declared);
   return replace(
     declared,
     isTypeScript(declared) && declaration.kind !== 'const'
@@ -117,7 +117,7 @@ function rebindVariable(
 ): DraftEdit[] {
   const tests = calls.map((call) => ({ reply: awaitedReply(call), ...widenTest(awaitedReply(call)) }));
   const stray = tests.find(({ node, isPositive }) => !isPositive || holderOf(node) !== variable);
-  if (stray) decline('resultUsed', stray.node);
+  if (stray) decline('replyPassedOn', stray.node);
   // `(ok = await acquire()) === true` also reads the assignment.
   const read = tests
     .map(({ node }) => node.parent)
@@ -127,7 +127,7 @@ function rebindVariable(
         write.parent.type !== 'ExpressionStatement' &&
         !isCondition(write),
     );
-  if (read) decline('resultUsed', read);
+  if (read) decline('replyPassedOn', read);
   const writes = variable.references
     .filter((reference) => reference.isWrite())
     .flatMap(({ identifier, writeExpr, init }) => {
@@ -149,7 +149,7 @@ function rebindVariable(
         );
       return writeExpr && isEmptyValue(writeExpr) && !clearsEarly
         ? [...renamed, replace(writeExpr, 'null')]
-        : decline('resultUsed', identifier);
+        : decline('replyPassedOn', identifier);
     });
   const reads = readsOf(variable)
     .map((read) => widenTest(read))

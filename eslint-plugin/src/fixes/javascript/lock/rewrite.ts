@@ -147,7 +147,7 @@ function rewritePromise({ call, atomic, onLoss, flag, replies }: Rewriting): Dra
     statement?.type !== 'ExpressionStatement' ||
     !/^(?:await |void )?$/.test(sourceOf(call).text.slice(statement.range[0], call.range[0]))
   )
-    decline('resultUsed', call);
+    decline('replyPassedOn', call);
   return [prepend(statement, `if (${atomic.precondition}) `), edit];
 }
 

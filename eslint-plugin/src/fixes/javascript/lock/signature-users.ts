@@ -54,7 +54,7 @@ export function openSignature(
     hasDeclarationFile(fn) ||
     hasOtherDeclaration(
       fn,
-      changed === 'parameters' ? calls.flatMap((call) => overrideAround(call) ?? []) : [],
+      changed === 'parameters' ? calls.flatMap((call) => overrideAround(call, reach) ?? []) : [],
     ) ||
     sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length
   )
@@ -81,12 +81,12 @@ export function openSignature(
 }
 
 /** For `super.unlock(id)`, the `unlock` around it, if nothing calls that by its own class. It can pass a new parameter on. */
-export function overrideAround(call: Invocation): FunctionNode | null {
+export function overrideAround(call: Invocation, reach: Reach): FunctionNode | null {
   const fn = functionOf(call);
   const { callee } = call;
   if (fn?.parent.type !== 'MethodDefinition' || callee.type !== 'MemberExpression') return null;
   if (callee.object.type !== 'Super' || propertyName(callee) !== functionName(fn)) return null;
-  const { calls, escape } = findCallers(fn, true);
+  const { calls, escape } = findCallers(fn, reach, true);
   return calls.length === 0 && !escape && !hasOtherImplementation(fn.parent, [targetOf(callee) ?? fn])
     ? fn
     : null;

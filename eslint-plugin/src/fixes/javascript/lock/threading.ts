@@ -181,7 +181,7 @@ export class Threading {
     // `true` without Redis fails open and may return any token. After a refusal it means re-entry, which needs the holder's token.
     if (isTrue ? (outcomeAt(result, call) ?? !inner) : isTest && inner)
       this.plan.edits.push(replace(result, token));
-    else if (!isTest || (result === call && isErrorHandled(call))) decline('resultUsed', result);
+    else if (!isTest || (result === call && isErrorHandled(call))) decline('replyPassedOn', result);
     else if (unwrap(result) === call)
       this.plan.edits.push(
         prepend(result, result === call ? '(await ' : '('),
@@ -193,7 +193,7 @@ export class Threading {
   /** The token at a site. A helper gets it from all its callers, through the parameter that held the old value or through a new one. */
   private tokenAt(site: Site): TokenRef {
     const known = this.supplied.get(site);
-    const override = site.inner && overrideAround(site.call);
+    const override = site.inner && overrideAround(site.call, this.reach);
     if (override) return known ? decline('fixedSignature', override) : this.passThrough(override, site);
     if (known) return known;
     const { value, key } = site.use;
@@ -247,7 +247,7 @@ export class Threading {
     const base = inner?.helper;
     if (!base || tokenPosition(override) !== tokenPosition(base.fn)) decline('fixedSignature', call);
     const isNullable = base.callers.some(
-      (caller) => this.supplied.get(caller)?.isNullable !== false && !overrideAround(caller.call),
+      (caller) => this.supplied.get(caller)?.isNullable !== false && !overrideAround(caller.call, this.reach),
     );
     const ref =
       this.parameters.get(override) ?? stringRef(this.plan.names.declare(override, ...NAMES), isNullable);

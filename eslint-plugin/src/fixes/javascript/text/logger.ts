@@ -1,11 +1,12 @@
 /** Writes a warning through the logger that the file or the class already uses, in the form of one of its calls. */
+import { PROJECT } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
 import { calledOn, calleeName, classOf, functionsAround } from '../../../semantic/ast.js';
 import { variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
-import { hasType } from '../../../semantic/types.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
 
@@ -15,7 +16,9 @@ const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/
 
 /** @param message an expression */
 export function writeWarning(at: Node, message: string): string {
-  const calls = listLogCalls(sourceOf(at).ast).filter((call) => isInScope(calledOn(call), at));
+  const calls = listLogCalls(sourceOf(at).ast).filter(
+    (call) => isInScope(calledOn(call), at) && !mayHaveType(calledOn(call) ?? call, 'empty'),
+  );
   const [own] = calls.flatMap((model) => {
     const [method, context] = [findMethod(model), listContext(model)];
     return method && context
@@ -56,7 +59,7 @@ const isPlainLogger = ({ callee }: CallExpression): boolean =>
 /** `warn` if the logger is shown to have it, else the model's own `error`. */
 function findMethod(model: CallExpression): string | null {
   const level = calleeName(model);
-  const members = select(valuesOf(calledOn(model) ?? model), 'warn');
+  const members = select(valuesOf(calledOn(model) ?? model), 'warn', PROJECT);
   const hasTwin = members.every(({ node }) => {
     const own = targetOf(model.callee);
     return !!own && !!node && 'params' in node && node.params.length === own.params.length;
@@ -78,5 +81,5 @@ function listContext(model: CallExpression): string[] | null {
     return !second || isEnough ? [] : null;
   }
   const takesFields = first.type === 'ObjectExpression' && !!second && !third && hasType(second, 'string');
-  return takesFields && !(own && isTypeScript(own)) ? ['{}'] : null;
+  return takesFields && !isTypeScript(model) ? ['{}'] : null;
 }
