@@ -14,6 +14,7 @@ import { replySites } from '../explore/reply-flow.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import { derivesFrom } from '../interpreter/values.js';
+import type { BasisName } from '../knowledge/basis.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
@@ -30,16 +31,13 @@ import {
 import { findBrokenReplyTest } from './reply-tests.js';
 
 export function checkContendedAcquire(lock: LockContext): void {
-  const { keyState, contended, report } = lock;
-  if (
-    isReentry(lock) ||
-    contended.replyEscapes ||
-    isCalledExternally(keyState.acquire) ||
-    isWokenExternally(lock) ||
-    hasOpaqueTest(keyState.acquire, lock.baselineTrace) ||
-    spreadsUnknownOptions(keyState.acquire)
-  )
+  const { keyState, contended, report, restOn } = lock;
+  if (isReentry(lock)) return;
+  const unknown = findUnknownPart(lock);
+  if (unknown) {
+    restOn(unknown);
     return;
+  }
   const { acquire } = keyState;
   const isPlain = acquire.effects.some(({ kind, range }) => kind === 'write' && !range);
   const broken = findBrokenReplyTest(lock);
@@ -52,17 +50,20 @@ export function checkContendedAcquire(lock: LockContext): void {
     return;
   }
   const damage = findDamage(lock);
-  const isWorking =
-    worksWithoutLock(lock) &&
-    !acquiresLater(lock) &&
-    !branchesOnHolder(lock) &&
-    !fallsBackAfterCacheMiss(lock) &&
-    !dependsOnGuess(lock, worksWithoutLock);
+  const works = worksWithoutLock(lock) && !acquiresLater(lock);
+  const excuse = works ? findExcuseForWork(lock) : null;
+  if (excuse) restOn(excuse);
+  const isWorking = works && !excuse;
   const throwingRelease = findThrowingRelease(lock);
-  if ((!isWorking && damage.length === 0 && !throwingRelease) || isTestedExternally(lock)) return;
-  if (!isWorking && dependsOnGuess(lock, hasDefect)) return;
-  if ((isWorking && mayBeStopped(contended)) || ((isWorking || throwingRelease) && passesReplyOn(contended)))
+  if (!isWorking && damage.length === 0 && !throwingRelease) return;
+  if (
+    isTestedExternally(lock) ||
+    (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
+    ((isWorking || throwingRelease) && passesReplyOn(contended))
+  ) {
+    restOn('refusalHandled');
     return;
+  }
   const faultTrace = contended.trace;
   if (isWorking) {
     const refused = faultTrace.commands[acquire.number];
@@ -87,6 +88,25 @@ export function checkContendedAcquire(lock: LockContext): void {
       if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
     } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
   }
+}
+
+/** What keeps the run from showing how a refusal is handled, if anything does. */
+function findUnknownPart(lock: LockContext): BasisName | null {
+  const { acquire } = lock.keyState;
+  if (spreadsUnknownOptions(acquire)) return 'optionsNotRead';
+  const isHandledElsewhere =
+    lock.contended.replyEscapes ||
+    isCalledExternally(acquire) ||
+    isWokenExternally(lock) ||
+    hasOpaqueTest(acquire, lock.baselineTrace);
+  return isHandledElsewhere ? 'refusalHandled' : null;
+}
+
+/** The assumption under which a refused request may do the work. */
+function findExcuseForWork(lock: LockContext): BasisName | null {
+  if (branchesOnHolder(lock)) return 'refusalHandled';
+  if (fallsBackAfterCacheMiss(lock)) return 'fallbackIntended';
+  return dependsOnGuess(lock, worksWithoutLock) ? 'refusalHandled' : null;
 }
 
 /** True if A goes on to acquire the next item's lock, or takes this one over. */

@@ -16,6 +16,7 @@ import { checkContendedAcquire } from './contended-acquire.js';
 import { checkEndlessRenewal } from './endless-renewal.js';
 import { checkExpiredLease } from './expired-lease.js';
 import { checkExpiry } from './expiry.js';
+import { checkIgnoredFailure } from './ignored-failure.js';
 import { checkIgnoredLoss } from './ignored-loss.js';
 import { checkLoggedToken } from './logged-token.js';
 import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
@@ -34,6 +35,7 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,
   checkReleaseAfterFailure,
   checkContendedAcquire,
+  checkIgnoredFailure,
   checkTakeover,
   checkNonAtomicAcquire,
   checkExpiry,
@@ -92,6 +94,7 @@ function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {
     if (defect === 'unguardedScript' || defect === 'setWithoutNx' || (writes && defect === 'blindRenew'))
       return;
     if (isKeyKnown || (defect !== 'blindDelete' && defect !== 'blindRenew')) key.report(finding);
+    else key.restOn('otherKeys');
   };
   for (const check of [checkExpiredLease, checkIgnoredLoss, checkSharedWatch]) check({ ...key, report });
 }

@@ -75,6 +75,11 @@ export const BASES = {
     en: 'The options of this command are not known here, so its NX and TTL were not checked',
     zh: '无法确定这条命令的选项，因此未检查 NX 和 TTL',
   },
+  failureIgnored: {
+    kind: 'gap',
+    en: 'If Redis fails, the caller ignores the result of this acquire and works without the lock',
+    zh: 'Redis 出错时，调用方会忽略这次加锁的结果，不持锁继续执行',
+  },
   callerNotFollowed: {
     kind: 'gap',
     en: 'Whether the token is unique depends on a caller that could not be followed',

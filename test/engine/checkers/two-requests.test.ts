@@ -9,6 +9,7 @@ const section = (key: string, token: string, mark = '', released = token): strin
   try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${key}, ${released}))) console.warn('lost'); }
 `;
 
+const ADVICE = new Set(['handWritten', 'unrenewedLease']);
 const FIXED = "'lock:press'";
 const BY_DESK = "'lock:' + desk";
 
@@ -158,6 +159,30 @@ describe('a lock without a defect of its token rests on', () => {
        tick();`,
       'singleHolder',
     ],
+    'a refusal that other code turns into an error': [
+      `export async function run(desk) {
+         const token = randomUUID();
+         if (!(await redis.set(${BY_DESK}, token, 'EX', 9, 'NX'))) errors.conflict('busy');
+         try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${BY_DESK}, token))) console.warn('lost'); }
+       }`,
+      'refusalHandled',
+      'twoRequests',
+    ],
+    'a wait whose failure nobody reads': [
+      `async function wait(key, token) {
+         for (;;) {
+           try { if (await redis.set(key, token, 'EX', 9, 'NX')) return true; } catch { return false; }
+           await sleep(50);
+         }
+       }
+       export async function run(desk) {
+         const token = randomUUID();
+         await wait(${BY_DESK}, token);
+         try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${BY_DESK}, token))) console.warn('lost'); }
+       }`,
+      'failureIgnored',
+      'twoRequests',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',
@@ -191,7 +216,7 @@ describe('a lock without a defect of its token rests on', () => {
 
   test.each(Object.entries(CASES))('%s', (_, [code, ...expected]) => {
     const { findings, bases } = judged(START + code);
-    expect(findings.map(({ defect }) => defect).filter((defect) => defect !== 'handWritten')).toEqual([]);
+    expect(findings.map(({ defect }) => defect).filter((defect) => !ADVICE.has(defect))).toEqual([]);
     expect([...new Set(bases.map(({ name }) => name))].filter((name) => name !== 'releaseOnly')).toEqual(
       expected,
     );
