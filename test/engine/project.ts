@@ -1,6 +1,12 @@
 /** Analyses a project that exists only in memory. */
 import { parseForESLint } from '@typescript-eslint/parser';
-import { analyze, type AnalysisResult, type Host } from '../../eslint-plugin/engine/dist/index.js';
+import {
+  analyze,
+  listExportedHelpers,
+  type AnalysisResult,
+  type Helper,
+  type Host,
+} from '../../eslint-plugin/engine/dist/index.js';
 import { NO_NAMES } from '../../eslint-plugin/engine/dist/models/index.js';
 import type { Node, Program } from '../../eslint-plugin/engine/dist/syntax.js';
 import { linkParents } from './parents.js';
@@ -16,11 +22,19 @@ export function analyzeFiles(
   const files = new Map(
     Object.entries(others).map(([path, text]) => [`./${path}`, { path, program: parse(text) }]),
   );
+  const summaries = new Map<string, Helper[]>();
+  const helpersOf = (_: string, source: string): Helper[] => {
+    const file = files.get(source);
+    // The empty entry ends a cycle of imports.
+    if (file && !summaries.has(source))
+      summaries.set(source, []).set(source, listExportedHelpers(file, { names: NO_NAMES, helpersOf }));
+    return summaries.get(source) ?? [];
+  };
   return analyze(parse(main), {
     path: 'main',
     names: NO_NAMES,
     resolve: (_, source) => files.get(source) ?? null,
-    mayProvideLock: () => true,
+    helpersOf,
     ...host,
   });
 }

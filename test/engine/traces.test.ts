@@ -154,7 +154,7 @@ test('the file of an injected dependency is read only if the lock uses it', () =
     resolved.push(source);
     return null;
   };
-  analyzeFiles({ main }, { resolve, mayProvideLock: () => false });
+  analyzeFiles({ main }, { resolve });
   expect(resolved).toEqual(['./stock']);
 });
 

@@ -142,7 +142,13 @@ function classifyReleaseOnly(
   return [...findPreheldKeys(traces, isKnownLock)]
     .filter(({ keyState: { pattern } }) => confirmed.has(pattern) || !excluded.has(pattern))
     .map(({ baselineTrace, keyState }) => keyOnPath(baselineTrace, keyState, traces))
-    .map((key) => classifyKey(key, isKnownLock(key.keyState.pattern) && targetsSameLock(key)));
+    .map((key) =>
+      classifyKey(
+        key,
+        (isKnownLock(key.keyState.pattern) && targetsSameLock(key)) ||
+          key.uses.some(({ command }) => context.isConfirmedByCaller?.(command.site)),
+      ),
+    );
 }
 
 function classifyAcquireOnly(
@@ -156,7 +162,10 @@ function classifyAcquireOnly(
     const { acquire, pattern } = key.keyState;
     const id = acquireId(key);
     if (covered.has(acquire.site) || results.has(id) || mutationsOf(key).length > 0) continue;
-    results.set(id, classifyKey(key, fileWithPattern(context.crossFile?.released, pattern) !== null));
+    const isReleasedElsewhere =
+      fileWithPattern(context.crossFile?.released, pattern) !== null ||
+      !!context.isConfirmedByCaller?.(acquire.site);
+    results.set(id, classifyKey(key, isReleasedElsewhere));
   }
   const confirmed = confirmedPatterns([...paired, ...results.values()]);
   return [...results.values()].map((key) => {

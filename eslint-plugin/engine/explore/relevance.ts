@@ -1,9 +1,12 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
 import { writesOnlyLocals } from '../interpreter/call-budget.js';
+import { callMethod } from '../interpreter/calls.js';
 import { identifiersIn } from '../interpreter/facts.js';
-import type { Module } from '../interpreter/module.js';
+import { propertyOf } from '../interpreter/members.js';
+import { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
+import { serviceOf } from '../interpreter/services.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
 import { Environment, type EnvironmentOptions } from '../models/index.js';
@@ -20,13 +23,16 @@ import {
   isFunction,
   nodesBetween,
   nodesWithin,
+  unwrapExpression,
   type ClassNode,
   type FunctionNode,
   type Node,
   type Program,
 } from '../syntax.js';
+import type { DeclaredTypes } from './declared-types.js';
 import { callStack } from './key-context.js';
 import { prescan } from './prescan/index.js';
+import { haveSameClass } from './returned.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
 export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
@@ -37,13 +43,50 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];
   private readonly isolated: boolean;
+  private readonly types: DeclaredTypes;
 
-  constructor(options: EnvironmentOptions & { readonly isolated: boolean }) {
+  constructor(options: EnvironmentOptions & { readonly isolated: boolean; readonly types: DeclaredTypes }) {
     super(options);
     this.isolated = options.isolated;
+    this.types = options.types;
   }
 
   override call(call: ExternalCall): Value | undefined {
+    return this.callByDeclaredType(call) ?? this.callModel(call);
+  }
+
+  /** Sends a lock operation on an unknown receiver to the class or library that its declared type names. */
+  private callByDeclaredType(call: ExternalCall): Value | undefined {
+    const { self, callee, name, args, site, scope } = call;
+    if (self?.kind !== 'unknown' || callee.kind !== 'unknown' || site.type !== 'CallExpression')
+      return undefined;
+    const { run, activation } = scope;
+    const { module } = activation;
+    const method = unwrapExpression(site.callee);
+    if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
+    if (!prescan(module.program).relevantCalls.has(site)) return undefined;
+    const receiver = this.types.receiverOf(module, method.object);
+    if (!receiver) return undefined;
+    if ('library' in receiver) {
+      const typed = { module: receiver.library };
+      return this.callModel({ ...call, self: { ...self, ...typed }, callee: { ...callee, ...typed } });
+    }
+    const { path, program } = receiver.file;
+    if (this.isolated && path !== module.path) return undefined;
+    const service = run.untraced(() => {
+      const owner = (run.modules.get(path) ?? new Module(run, path, program, module.files)).read(
+        receiver.name,
+      );
+      return owner.kind === 'class' ? serviceOf(owner, activation) : null;
+    });
+    // A decorator that implements the interface of its own delegate would call itself.
+    if (service?.kind !== 'object' || haveSameClass(service, activation.self)) return undefined;
+    return propertyOf(service, name, scope).kind === 'function'
+      ? callMethod(service, name, args, site, scope)
+      : undefined;
+  }
+
+  private callModel(call: ExternalCall): Value | undefined {
     const { length } = this.server.commands;
     const result = super.call(call);
     const {

@@ -23,7 +23,7 @@ export function returnedBy(
 }
 
 /** True if both are instances of one class. */
-const haveSameClass = (a: Value, b: Value | undefined): boolean =>
+export const haveSameClass = (a: Value, b: Value | undefined): boolean =>
   a.kind === 'object' && b?.kind === 'object' && a.proto !== null && a.proto === b.proto;
 
 function lockFunctionsIn(

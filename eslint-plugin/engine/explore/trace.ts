@@ -8,9 +8,10 @@ import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
+import { DeclaredTypes, type TypeHost } from './declared-types.js';
 import type { Entry } from './entries.js';
 import type { Overlap } from './overlap.js';
-import { createLinker } from './prescan/imports.js';
+import { linkFile, type Helper } from './prescan/imported-helpers.js';
 import { prescan } from './prescan/index.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
 import { runSteps, type StepResult } from './steps.js';
@@ -66,6 +67,7 @@ export interface AnalysisContext extends Omit<Host, 'resolve'> {
   readonly budget: Budget;
   readonly program: Program;
   readonly files: Files;
+  readonly declaredTypes: DeclaredTypes;
   /** The traces so far, by their first step. Many checks ask for the same run. */
   readonly runs: Map<object | undefined, Trace[]>;
 }
@@ -80,8 +82,11 @@ export interface Host {
   readonly resolve: Resolve;
   /** True if a specifier should name a file of the project, but none was found or it could not be parsed. */
   readonly isUnresolved?: (from: string, source: string) => boolean;
-  /** True if an import may provide a lock helper. Only these imports are parsed before a run needs them. */
-  readonly mayProvideLock?: (from: string, source: string) => boolean;
+  /** The lock helpers that an imported module exports; see `listExportedHelpers`. */
+  readonly helpersOf?: (from: string, source: string) => readonly Helper[];
+  /** False if an imported module surely lacks an export. It is then not parsed in the search for that name. */
+  readonly mayExport?: (from: string, source: string, name: string) => boolean;
+  readonly types?: TypeHost;
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
@@ -89,8 +94,8 @@ export interface Host {
   readonly hasThreads?: boolean;
   /** Returns the `lockproof:` comment that applies to a call, in any file. */
   readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
-  /** True if a caller in another file uses this acquire as a lock. */
-  readonly isConfirmedByCaller?: (acquireSite: Node) => boolean;
+  /** True if a caller in another file uses this acquire or release as part of a lock. */
+  readonly isConfirmedByCaller?: (site: Node) => boolean;
   /** Called before each run. It cancels the analysis by throwing. */
   readonly checkCancelled?: () => void;
 }
@@ -103,18 +108,19 @@ export interface CrossFileFacts {
 }
 
 export function createContext(program: Program, host: Host): AnalysisContext {
-  const link = createLinker(host);
-  link({ path: host.path, program });
-  const files = new Files((from, source) => {
+  linkFile({ path: host.path, program }, host);
+  const resolve: Resolve = (from, source) => {
     const file = isLibrary(source) ? null : host.resolve(from, source);
-    if (file) link(file);
+    if (file) linkFile(file, host);
     return file;
-  });
-  return { ...host, program, files, budget: new Budget(), runs: new Map() };
+  };
+  const files = new Files(resolve, host.mayExport);
+  const declaredTypes = new DeclaredTypes(files, host.types);
+  return { ...host, program, files, declaredTypes, budget: new Budget(), runs: new Map() };
 }
 
 export function startRun(
-  { path, program, files, majors = {}, names }: AnalysisContext,
+  { path, program, files, declaredTypes, majors = {}, names }: AnalysisContext,
   plan: Plan,
 ): { module: Module; environment: GuidedEnvironment; run: Run } {
   const environment = new GuidedEnvironment({
@@ -122,6 +128,7 @@ export function startRun(
     preheld: plan.preheld ?? null,
     outage: plan.outage ?? null,
     isolated: plan.isolated ?? false,
+    types: declaredTypes,
     scripts: prescan(program).scripts,
     majors,
     names,

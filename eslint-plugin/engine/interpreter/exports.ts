@@ -1,17 +1,55 @@
 /** Resolves the ES module exports of a file. */
+import { memoizeByNode } from '../memoize.js';
 import type { Node, Program } from '../syntax.js';
 import { keyName } from './classes.js';
 import { declaredBy } from './definitions.js';
 import type { Module } from './module.js';
 import { plainObject, type Value } from './values.js';
 
+interface ExportTable {
+  /** The statement that exports each name. */
+  readonly named: ReadonlyMap<string, Node>;
+  /** The specifiers of `export * from`. */
+  readonly stars: readonly string[];
+  readonly isEsModule: boolean;
+}
+
+const tableOf = memoizeByNode(({ body }: Program): ExportTable => ({
+  named: new Map(
+    body.toReversed().flatMap((statement) => namesExportedBy(statement).map((name) => [name, statement])),
+  ),
+  stars: body.flatMap((each) =>
+    each.type === 'ExportAllDeclaration' && !each.exported ? each.source.value : [],
+  ),
+  isEsModule: body.some(({ type }) => type.startsWith('Export')),
+}));
+
+function namesExportedBy(statement: Node): string[] {
+  switch (statement.type) {
+    case 'ExportDefaultDeclaration':
+      return ['default'];
+    case 'TSExportAssignment':
+      return ['default', '*'];
+    case 'ExportNamedDeclaration':
+      return statement.declaration
+        ? declaredBy(statement.declaration)
+        : statement.specifiers.map(({ exported }) => keyName(exported));
+    case 'ExportAllDeclaration':
+      return statement.exported ? [statement.exported.name] : [];
+    default:
+      return [];
+  }
+}
+
 /** An export by its name, `*` for all of them; null where there is none. */
 export function exportOf(module: Module, name: string): Value | null {
-  const { body } = module.program;
-  if (name === '*' && body.some(({ type }) => /^Export(?:All|Named|Default)/.test(type)))
+  const { named, stars, isEsModule } = tableOf(module.program);
+  if (name === '*' && isEsModule)
     return { ...plainObject(`${module.tag}*`), properties: new Namespace(module) };
-  for (const statement of body) {
-    const found = exportIn(module, statement, name);
+  const statement = named.get(name);
+  if (statement) return exportIn(module, statement, name);
+  for (const source of name === 'default' ? [] : module.files.findStars(module.path, stars, name)) {
+    const found = module.open(source)?.exported(name);
     if (found) return found;
   }
   return null;
@@ -26,25 +64,20 @@ export const hasOnlyDefault = ({ body }: Program): boolean => {
 function exportIn(module: Module, statement: Node, name: string): Value | null {
   switch (statement.type) {
     case 'ExportDefaultDeclaration': {
-      if (name !== 'default') return null;
       const { declaration } = statement;
       const named = 'id' in declaration && declaration.id?.type === 'Identifier' ? declaration.id.name : null;
       return named ? module.read(named) : module.evaluate(declaration);
     }
     case 'TSExportAssignment':
-      return name === 'default' || name === '*' ? module.evaluate(statement.expression) : null;
+      return module.evaluate(statement.expression);
     case 'ExportNamedDeclaration': {
-      if (statement.declaration)
-        return declaredBy(statement.declaration).includes(name) ? module.read(name) : null;
       const specifier = statement.specifiers.find((each) => keyName(each.exported) === name);
-      if (!specifier) return null;
+      if (!specifier) return module.read(name);
       const local = keyName(specifier.local);
       return statement.source ? module.import(statement.source.value, local) : module.read(local);
     }
     case 'ExportAllDeclaration':
-      if (statement.exported)
-        return statement.exported.name === name ? module.import(statement.source.value, '*') : null;
-      return name === 'default' ? null : (module.open(statement.source.value)?.exported(name) ?? null);
+      return module.import(statement.source.value, '*');
     default:
       return null;
   }

@@ -19,11 +19,17 @@ export class Files {
   private readonly exports = new Map<string, Value>();
   /** For each specifier that led to no file, the files that import it. */
   private readonly importers = new Map<string, string[]>();
+  private readonly stars = new Map<string, readonly string[]>();
   private loading = false;
   private readonly resolve: Resolve;
+  private readonly mayExport: (from: string, source: string, name: string) => boolean;
 
-  constructor(resolve: Resolve) {
+  constructor(
+    resolve: Resolve,
+    mayExport: (from: string, source: string, name: string) => boolean = () => true,
+  ) {
     this.resolve = resolve;
+    this.mayExport = mayExport;
   }
 
   find(from: string, source: string): SourceFile | null {
@@ -33,6 +39,14 @@ export class Files {
     this.found.set(id, (file = this.resolve(from, source)));
     if (!file) this.importers.set(source, [...this.importersOf(source), from]);
     return file;
+  }
+
+  /** The specifiers of a file's `export *` that may supply a name. */
+  findStars(path: string, stars: readonly string[], name: string): readonly string[] {
+    const id = `${path} ${name}`;
+    let found = this.stars.get(id);
+    if (!found) this.stars.set(id, (found = stars.filter((source) => this.mayExport(path, source, name))));
+    return found;
   }
 
   importersOf(source: string): readonly string[] {

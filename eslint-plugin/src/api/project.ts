@@ -224,6 +224,7 @@ export class Project {
         if (path !== this.lastPath) this.model.trim();
         this.lastPath = path;
         this.model.checkCancelled();
+        this.model.helpers.refresh();
         return compute();
       } catch (error) {
         if (!(error instanceof FrontendNeeded)) throw error;

@@ -72,15 +72,18 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const settings = mergeSettings(config, context.settings.lockproof);
   if ('isLua' in sourceCode) return { config, settings, file: null, listeners: {}, hasFailed: false };
   // Other languages, such as JSON and CSS, have no scopes.
-  if (!workspace.passesPrefilter(path, sourceCode.text, settings) || !sourceCode.scopeManager) return null;
-  if (!settings.tests && workspace.isTest(path)) return null;
+  if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path))) return null;
+  const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
+  const model = findModel(session, context, traits);
+  const { text } = sourceCode;
+  if (!model.isRelevant(path, text, () => workspace.index.importsIn(path, text))) return null;
 
-  setBuffer(session, path, sourceCode.text);
+  setBuffer(session, path, text);
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
-  const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
-  const parsed = { path, sourceCode, calls, traits, lines: new LineMap(sourceCode.text) };
-  const file = findModel(session, context, traits).adopt(parsed);
+  const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
+  const file = model.adopt(parsed);
+  model.helpers.refresh();
   const listeners = { CallExpression: collect, NewExpression: collect };
   return { config, settings, file, listeners, hasFailed: false };
 }
@@ -119,6 +122,7 @@ function findModel(current: Session, context: Rule.RuleContext, traits: Traits):
   };
   current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
   entry.model.trim();
+  entry.model.helpers.refresh();
   return entry.model;
 }
 

@@ -1,5 +1,7 @@
 /** A helper's own file may not show that its key is a lock. A caller that acquires, works and releases through it does. */
 import { blameSite } from 'lockproof-engine';
+import { hasLockWord, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
+import type { LockCall, Locks } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
@@ -7,30 +9,58 @@ import { idOfLocation } from './fragments.js';
 import type { ProjectModel } from './model.js';
 import { locate } from '../semantic/sources.js';
 
-/** Maximum files analysed per helper. */
-const MAX_CALLERS = 4;
-
-/** Returns the acquires of the file's unconfirmed locks that a caller in another file confirms. */
+/** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
 export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set<Node> {
-  const { locks, undecided } = file.localLocks();
+  const candidates = file.settings.imports ? listCandidates(file.localLocks()) : [];
+  const isConfirmed = ({ calls }: Candidate): boolean => {
+    const names = calls.flatMap(({ names: [name] }) => name ?? []);
+    const blamed = calls.at(-1);
+    const location = blamed && locate(blamed.call);
+    if (!location || names.length < calls.length) return false;
+    if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
+    return model.workspace
+      .search(file.path, names)
+      .some(
+        (path) =>
+          path !== file.path &&
+          mayCall(model, path, file.path) &&
+          listConfirmedSites(model, path).includes(idOfLocation(location)),
+      );
+  };
+  return new Set(candidates.filter(isConfirmed).map(({ site }) => site));
+}
+
+interface Candidate {
+  /** The command to confirm. */
+  readonly site: Node;
+  /** The acquire and the release, or the one of them that this file has. */
+  readonly calls: readonly LockCall[];
+}
+
+function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
   const doubtful = [...locks, ...undecided].filter(({ confidence }) => confidence !== 'confirmed');
-  const confirmed = new Set<Node>();
-  for (const {
-    acquire,
-    releases: [release],
-    commands,
-  } of file.settings.imports ? doubtful : []) {
-    const [acquirer, releaser] = [acquire?.names[0], release?.names[0]];
-    const location = release && locate(release.call);
-    if (!acquirer || !releaser || !location || !commands[0]) continue;
-    const isConfirmed = model.workspace
-      .search(file.path, [acquirer, releaser])
-      .filter((path) => path !== file.path && model.isApplicationCode(path) && model.mayContainLock(path))
-      .slice(0, MAX_CALLERS)
-      .some((path) => listConfirmedSites(model, path).includes(idOfLocation(location)));
-    if (isConfirmed) confirmed.add(commands[0].command.site);
-  }
-  return confirmed;
+  return [
+    ...doubtful.flatMap(({ acquire, releases, commands: [first] }) => {
+      const calls = [acquire, releases[0]].flatMap((call) => call ?? []);
+      // A half that spells its key is paired by that key.
+      const needsCaller = calls.length === 2 || calls[0]?.pattern === null;
+      return first && needsCaller ? { site: first.command.site, calls } : [];
+    }),
+    // The DEL of a function that is not named as a release is reported at its caller.
+    ...unpaired.deletes.flatMap(({ command, act }) =>
+      act.pattern === null && isReleaseName(act.names[0]) ? { site: command.site, calls: [act] } : [],
+    ),
+  ];
+}
+
+function mayCall(model: ProjectModel, caller: string, helper: string): boolean {
+  const { index } = model.workspace;
+  return (
+    model.isApplicationCode(caller) &&
+    model.mayContainLock(caller) &&
+    (index.mayImport(caller, helper) ||
+      model.helpers.isUsedIn(model.readCode(caller), index.importsOf(caller)))
+  );
 }
 
 /** Where a defect of each command of a file's confirmed locks would be reported. */

@@ -1,11 +1,9 @@
 /** Finds the files that may name a key: by its literal text, and by the constants and functions that build it. */
-import { calleeName, stringValue } from '../semantic/ast.js';
+import type { TextFilter } from '../workspace/source-index.js';
 import { attempt } from '../workspace/errors.js';
-import { listReExports } from '../workspace/imports.js';
 import { listKeyDefinitions } from '../semantic/key-definitions.js';
+import { isScript } from '../workspace/languages.js';
 import type { ProjectModel } from './model.js';
-import type { ParsedFile } from '../frontends/parse/index.js';
-import type { TextFilter } from '../workspace/text-index.js';
 
 export const literalPartsOf = (pattern: string): string[] =>
   pattern.split('*').filter((part) => /\w/.test(part));
@@ -33,22 +31,16 @@ export function findLiteralFiles(
 }
 
 /** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
-export function findKeyFiles(
-  model: ProjectModel,
-  pattern: string,
-  from: string,
-  literalFiles = findLiteralFiles(model, pattern, from),
-): string[] {
+export function findKeyFiles(model: ProjectModel, pattern: string, from: string): string[] {
+  const literalFiles = findLiteralFiles(model, pattern, from);
   const files = new Set([from, ...literalFiles.filter((path) => model.isApplicationCode(path))]);
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
   for (const definer of definers)
     for (const name of findNamesOfKey(model, definer, pattern))
       for (const path of model.workspace.search(from, [name])) {
-        if (files.has(path) || !model.isApplicationCode(path)) continue;
-        if (
-          path !== definer &&
-          (declares(model.readCode(path), name) || !listImports(model, path).includes(definer))
-        )
+        if (files.has(path) || (path !== definer && !model.workspace.index.mayImport(path, definer)))
+          continue;
+        if (!model.isApplicationCode(path) || (path !== definer && declares(model.readCode(path), name)))
           continue;
         files.add(path);
         definers.add(path);
@@ -75,7 +67,9 @@ export function listKeyImports(model: ProjectModel, path: string, pattern: strin
   const word = pattern.match(/[\p{L}\d]+/gu)?.at(-1) ?? '';
   const inKey = new RegExp(`['"\`:_.}-]${word}[:_.-]*['"\`$%{]`);
   return model.settingsFor(path).imports
-    ? listImports(model, path).filter((each) => inKey.test(model.readCode(each)))
+    ? listImports(model, path).filter(
+        (each) => model.workspace.index.mayMention(each, word) && inKey.test(model.readCode(each)),
+      )
     : [];
 }
 
@@ -87,25 +81,12 @@ const readDefinitions = (model: ProjectModel, path: string): ReadonlyMap<string,
   });
 
 /** The files that a file imports, also through modules that re-export them. */
-const listImports = (model: ProjectModel, path: string): string[] =>
-  model.derive('imports', path, () => {
-    const { resolver } = model.workspace;
-    const imports = new Set(
-      listSpecifiers(model.parse(path)).flatMap((each) => resolver.resolve(path, each) ?? []),
-    );
-    for (const barrel of imports)
-      for (const specifier of model.derive('reExports', barrel, () => listReExports(model.readCode(barrel))))
-        imports.add(resolver.resolve(barrel, specifier) ?? barrel);
-    return [...imports];
-  });
-
-function listSpecifiers(parsed: ParsedFile | Error): string[] {
-  if (parsed instanceof Error) return [];
-  const required = parsed.calls.filter(
-    (call) => call.type === 'CallExpression' && calleeName(call) === 'require',
+function listImports(model: ProjectModel, path: string): string[] {
+  const { index, resolver } = model.workspace;
+  if (isScript(path))
+    return [...new Set(index.importsOf(path).flatMap((each) => [...index.modulesBehind(each)]))];
+  const imports = (model.parseModule(path)?.program.body ?? []).flatMap((node) =>
+    node.type === 'ImportDeclaration' ? (resolver.resolve(path, node.source.value) ?? []) : [],
   );
-  return [
-    ...parsed.sourceCode.ast.body.map((node) => ('source' in node ? node.source : null)),
-    ...required.map((call) => call.arguments[0]),
-  ].flatMap((node) => stringValue(node) ?? []);
+  return [...new Set(imports)];
 }

@@ -1,11 +1,16 @@
 /** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
+import { dirname } from 'node:path';
+import type { SourceFile as Module } from 'lockproof-engine';
 import { createOpenFile, type OpenFile } from './open-file.js';
+import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../workspace/prefilter.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
+import { mayDependOnRedis } from '../workspace/dependencies.js';
 import { Cache } from '../workspace/cache.js';
 import { attempt } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
-import { languageOfFile, type LanguageId } from '../workspace/languages.js';
+import { HelperGraph } from './helpers.js';
+import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
 import { LAYOUT } from '../workspace/store.js';
@@ -41,6 +46,7 @@ interface ModelOptions {
 
 export class ProjectModel {
   readonly workspace: Workspace;
+  readonly helpers = new HelperGraph(this);
   readonly settingsFor: ModelOptions['settingsFor'];
   readonly checkCancelled: () => void;
   private readonly frontendFor: ModelOptions['frontendFor'];
@@ -100,18 +106,22 @@ export class ProjectModel {
     });
   }
 
-  importModule(from: string, specifier: string): { path: string; program: Program } | null {
+  /** The module behind an import, if it is worth executing. */
+  importModule(from: string, specifier: string): Module | null {
     const path = this.workspace.resolver.resolve(from, specifier);
     if (path === null) return null;
     const isRelevant = this.derive('relevant', path, () => {
       const code = this.readCode(path);
       if (code.length <= MAX_BUILDER_CHARS && BUILDS_STRING.test(code)) return true;
-      return (
-        code.length <= MAX_IMPORTED_CHARS &&
-        (RELEVANT_IMPORT.test(code) || this.workspace.providers.mayProvideLock(from, specifier))
-      );
+      return RELEVANT_IMPORT.test(code) || this.helpers.exportedBy(path).length > 0;
     });
-    const parsed = isRelevant ? this.parse(path) : null;
+    return isRelevant ? this.parseModule(path) : null;
+  }
+
+  /** Null if the file is too large to import, or does not parse. */
+  parseModule(path: string): Module | null {
+    const isSmall = this.derive('importable', path, () => this.readCode(path).length <= MAX_IMPORTED_CHARS);
+    const parsed = isSmall ? this.parse(path) : null;
     return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
   }
 
@@ -119,7 +129,7 @@ export class ProjectModel {
   isUnresolved(from: string, specifier: string): boolean {
     const path = this.workspace.resolver.resolve(from, specifier);
     if (path === null) return /^(?:[.#~$]|@\/|src\/)/.test(specifier) && !/\.(?:json|lua)$/.test(specifier);
-    return this.readCode(path).length > MAX_IMPORTED_CHARS || this.parse(path) instanceof Error;
+    return this.parseModule(path) === null;
   }
 
   /** Caches plain data, which outlives the trees that it came from. Each `kind` has one type. */
@@ -135,7 +145,21 @@ export class ProjectModel {
 
   mayContainLock(path: string): boolean {
     return this.derive('prefilter', path, () =>
-      this.workspace.passesPrefilter(path, this.readCode(path), this.settingsFor(path)),
+      this.isRelevant(path, this.readCode(path), () => this.workspace.index.importsOf(path)),
+    );
+  }
+
+  /** True if a file's text shows a lock, the user has declared one, or its imports lead to a helper that it may call. */
+  isRelevant(path: string, text: string, listImports: () => readonly string[]): boolean {
+    const settings = this.settingsFor(path);
+    return (
+      mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
+      (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
+      hasAnnotation(text) ||
+      (settings.imports &&
+        isScript(path) &&
+        this.mayReachRedis(path) &&
+        this.helpers.isUsedIn(text, listImports()))
     );
   }
 
@@ -158,6 +182,10 @@ export class ProjectModel {
     }
     this.opened.trim();
     this.derived.trim();
+  }
+
+  private mayReachRedis(path: string): boolean {
+    return this.derive('redis', dirname(path), () => mayDependOnRedis(this.workspace.store, path));
   }
 
   private parseText(path: string, text: string | null): SourceFile | Error {

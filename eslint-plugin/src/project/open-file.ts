@@ -1,4 +1,5 @@
 /** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
+import { dirname, relative } from 'node:path';
 import type { Host } from 'lockproof-engine';
 import type { Language } from '../frontends/traits.js';
 import { findLocks, type Lock, type Locks } from '../locks/index.js';
@@ -8,6 +9,7 @@ import { findConfirmedByCallers } from './callers.js';
 import { crossCheck } from './cross-check.js';
 import { foldersAbove, join } from '../workspace/files.js';
 import { describeLock } from './fragments.js';
+import { isScript } from '../workspace/languages.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { ProjectModel } from './model.js';
 import { findCrossFileFacts } from './partners.js';
@@ -68,19 +70,42 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
 }
 
 function createHost(model: ProjectModel, { path, traits, settings }: SourceFile): Host {
+  const { index, resolver } = model.workspace;
   // Client versions come from the manifests, so a change to one must invalidate the analysis.
   for (const folder of foldersAbove(path)) model.workspace.store.exists(join(folder, 'package.json'));
   return {
     path,
     resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),
     isUnresolved: (from, specifier) => settings.imports && model.isUnresolved(from, specifier),
-    mayProvideLock: (from, specifier) =>
-      settings.imports && model.workspace.providers.mayProvideLock(from, specifier),
+    helpersOf(from, specifier) {
+      const module = settings.imports ? resolver.resolve(from, specifier) : null;
+      return module === null ? [] : model.helpers.exportedBy(module);
+    },
+    mayExport(from, specifier, name) {
+      const module = resolver.resolve(from, specifier);
+      return module !== null && (!isScript(module) || index.mayExport(module, name));
+    },
+    ...(settings.imports && !traits.language && { types: createTypeHost(model) }),
     names: settings,
     throws: traits.throws,
     hasThreads: traits.language !== null,
     majors: traits.language ? {} : majorsFor(path),
     annotationAt: findAnnotation,
     checkCancelled: model.checkCancelled,
+  };
+}
+
+function createTypeHost(model: ProjectModel): NonNullable<Host['types']> {
+  const { workspace } = model;
+  return {
+    resolve(from, specifier) {
+      const module = workspace.resolver.resolve(from, specifier);
+      return module === null ? null : model.parseModule(module);
+    },
+    implementersOf: (from, name) =>
+      workspace.index
+        .subtypesOf(workspace.list(from), name)
+        .filter((path) => path !== from && model.isApplicationCode(path))
+        .map((path) => `./${relative(dirname(from), path)}`),
   };
 }

@@ -1,20 +1,16 @@
 /** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
-import { sep } from 'node:path';
 import type { CrossFileFacts } from 'lockproof-engine';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../locks/groups.js';
 import type { OpenFile } from './open-file.js';
 import { maySendAcquire } from '../workspace/prefilter.js';
+import type { TextFilter } from '../workspace/source-index.js';
 import { attempt } from '../workspace/errors.js';
-import { foldersAbove } from '../workspace/files.js';
 import { findKeyFiles, findLiteralFiles, literalPartsOf } from './key-search.js';
 import type { ProjectModel } from './model.js';
 import { pairGroups, type FileGroup } from '../locks/pairing.js';
 import type { Partners } from '../workspace/settings.js';
-import type { TextFilter } from '../workspace/text-index.js';
 
-/** Maximum files with a key's literal text that are analysed for its other half. */
-const MAX_CANDIDATES = 12;
 const NEAR_CHARS = 1_000;
 
 export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFileFacts | null {
@@ -45,18 +41,13 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
 }
 
 function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
-  const search = (filter?: TextFilter): string[] =>
-    takeNearest(model, findLiteralFiles(model, pattern, file, filter), file);
   const isLockLike =
     isLock ||
     acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName));
   // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
-  if (!isLockLike) return search(acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern));
-  const literalFiles = search();
-  // Many files may delete a key that only one acquires.
-  const acquirers =
-    literalFiles.length < MAX_CANDIDATES ? [] : search({ id: 'acquire', test: maySendAcquire });
-  return [...new Set([...findKeyFiles(model, pattern, file, literalFiles), ...acquirers])];
+  if (isLockLike) return findKeyFiles(model, pattern, file);
+  const filter = acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern);
+  return findLiteralFiles(model, pattern, file, filter).filter((path) => model.isApplicationCode(path));
 }
 
 /** Heuristic: a conditional write stands close to the key's literal text. */
@@ -71,16 +62,6 @@ const acquiresNear = (pattern: string): TextFilter => ({
           maySendAcquire(`${parts[index - 1]?.slice(-NEAR_CHARS) ?? ''} ${part.slice(0, NEAR_CHARS)}`),
       ),
 });
-
-function takeNearest(model: ProjectModel, paths: readonly string[], from: string): string[] {
-  const nearest = new Set<string>();
-  for (const folder of foldersAbove(from).map((each) => each + sep))
-    for (const path of paths) {
-      if (path !== from && path.startsWith(folder) && model.isApplicationCode(path)) nearest.add(path);
-      if (nearest.size === MAX_CANDIDATES) return [...nearest];
-    }
-  return [...nearest];
-}
 
 const listGroups = ({ path, localLocks }: OpenFile): FileGroup[] =>
   groupCommands(localLocks()).map((group) => ({ ...group, file: path }));

@@ -7,7 +7,7 @@ import { walk } from '../support/walk.js';
 import type { Inputs } from '../workspace/cache.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { FileStore } from '../workspace/store.js';
-import type { TextFilter } from '../workspace/text-index.js';
+import type { TextFilter } from '../workspace/source-index.js';
 import type { FileFacts } from './file.js';
 import { FILE, IMPORTS, PROJECT, type Reach } from './reach.js';
 

@@ -25,6 +25,23 @@ export class Inputs {
     return false;
   }
 
+  changedSince(revision: number): string[] {
+    return revision === this.revision
+      ? []
+      : [...this.changedAt].flatMap(([input, at]) => (at > revision ? input : []));
+  }
+
+  /** Runs `compute` without making the enclosing computation depend on what it reads. */
+  untracked<T>(compute: () => T): T {
+    const outer = this.reading;
+    this.reading = null;
+    try {
+      return compute();
+    } finally {
+      this.reading = outer;
+    }
+  }
+
   /** Runs `compute` and adds what it reads to `inputs`. The enclosing computation then depends on all of `inputs`. */
   track<T>(inputs: Set<string>, compute: () => T): T {
     const outer = this.reading;

@@ -36,6 +36,9 @@ export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8A
 
 const SAMPLE_BYTES = 512;
 
+/** True for UTF-16 and UTF-32, in which an ASCII character has a zero byte. */
+export const isWide = (bytes: Buffer): boolean => bytes.subarray(0, SAMPLE_BYTES).includes(0);
+
 /** Source code is mostly ASCII, so a zero in every other byte reveals UTF-16 that has no byte order mark. */
 function detectEncoding(bytes: Buffer): FileEncoding['encoding'] | null {
   const [a, b, c, d] = bytes;

@@ -20,6 +20,9 @@ export type FrontendId = 'go' | 'java' | 'python';
 export const needsFrontend = (language: LanguageId | null): language is FrontendId =>
   language === 'go' || language === 'java' || language === 'python';
 
+/** True for JavaScript and TypeScript. A file without a known extension is analysed only as one of them or by its `#!` line. */
+export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/i.test(path);
+
 const BY_EXTENSION = new Map<string, LanguageId>(
   Object.entries(LANGUAGES).flatMap(([id, { extensions }]) =>
     extensions.map((extension) => [extension, id as LanguageId] as const),

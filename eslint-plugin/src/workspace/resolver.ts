@@ -5,7 +5,7 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { lazy } from '../support/once.js';
 import { Cache, type Inputs } from './cache.js';
 import { foldersAbove, realPath } from './files.js';
-import { isObject, parseJsonc, parseJsonObject } from './json.js';
+import { isObject, jsonAt, parseJsonc, parseJsonObject } from './json.js';
 import { languageOfFile, LANGUAGES, needsFrontend } from './languages.js';
 import type { FileStore } from './store.js';
 import { readAliases, type AliasMatcher } from './tsconfig.js';
@@ -19,10 +19,10 @@ const CONVENTIONAL_ALIASES = new Map([
   ['$lib', ['src/lib']],
 ]);
 
-/** npm and Node accept a manifest with a byte order mark, which the resolver's own `JSON.parse` does not. */
+/** The resolver's own `JSON.parse` rejects a byte order mark, and it would read a manifest again for each request. */
 const createFileSystem = () => ({
   ...fs,
-  readJsonSync: (path: string) => parseJsonc(fs.readFileSync(path, 'utf8')),
+  readJsonSync: (path: string) => jsonAt(path)?.json ?? parseJsonc(fs.readFileSync(path, 'utf8')),
 });
 
 const packageResolver = lazy(() =>
@@ -36,6 +36,9 @@ const packageResolver = lazy(() =>
   }),
 );
 
+/** Bare specifiers resolve alike in all folders up to the nearest of these. */
+const SCOPE_MARKERS = ['tsconfig.json', 'jsconfig.json', 'package.json', 'node_modules'];
+
 export class ModuleResolver {
   private readonly store: FileStore;
   private readonly listPackages: (from: string) => readonly string[];
@@ -48,8 +51,8 @@ export class ModuleResolver {
   constructor(store: FileStore, inputs: Inputs, listPackages: (from: string) => readonly string[]) {
     this.store = store;
     this.listPackages = listPackages;
-    this.resolved = new Cache(inputs, 10_000);
-    this.nearest = new Cache(inputs, 10_000);
+    this.resolved = new Cache(inputs, Infinity);
+    this.nearest = new Cache(inputs, Infinity);
     this.aliases = new Cache(inputs, Infinity);
     this.manifests = new Cache(inputs, Infinity);
   }
@@ -59,15 +62,16 @@ export class ModuleResolver {
     const isRelative = /^\.\.?(?:\/|$)/.test(specifier);
     // Frontends resolve their own imports, and name each file by its relative path.
     if (!isRelative && needsFrontend(languageOfFile(from))) return null;
-    const folder = dirname(from);
-    this.resolved.trim();
-    this.nearest.trim();
-    return this.resolved.get(`${folder}\n${specifier}`, () =>
-      isRelative
-        ? this.resolvePath(join(folder, specifier))
-        : (this.resolveAlias(from, specifier) ??
-          this.resolvePackage(from, specifier) ??
-          this.resolveBundlerAlias(from, specifier)),
+    if (isRelative) {
+      const path = join(dirname(from), specifier);
+      return this.resolved.get(path, () => this.resolvePath(path));
+    }
+    return this.resolved.get(
+      `${this.findNearest(from, SCOPE_MARKERS) ?? ''}\n${specifier}`,
+      () =>
+        this.resolveAlias(from, specifier) ??
+        this.resolvePackage(from, specifier) ??
+        this.resolveBundlerAlias(from, specifier),
     );
   }
 
@@ -106,7 +110,10 @@ export class ModuleResolver {
     const manifest = this.readManifest(home);
     const request = 'exports' in manifest ? `${String(manifest.name)}${subpath}` : `.${subpath}`;
     const conventional = ['src/', './', 'lib/'].map((folder) => join(home, folder, subpath));
-    return this.resolveInPackage(home, request) ?? this.findSource(conventional);
+    return this.resolved.get(
+      `${home}\n\n${request}`,
+      () => this.resolveInPackage(home, request) ?? this.findSource(conventional),
+    );
   }
 
   /** A workspace package is linked into `node_modules`. Before an install it is found by its path or name in the manifests. */
@@ -147,14 +154,16 @@ export class ModuleResolver {
     for (const path of paths) {
       const stem = path.replace(/\.[cm]?jsx?$/, '');
       const folder = join(path, sep);
-      const found = [
-        ...(languageOfFile(path) ? [path] : []),
-        ...EXTENSIONS.map((extension) => `${stem}.${extension}`),
-        ...EXTENSIONS.map((extension) => `${folder}index.${extension}`),
-      ].find((candidate) => this.store.isFile(candidate));
+      if (languageOfFile(path) && this.store.isFile(path)) return path;
+      const found = this.withExtension(stem) ?? this.withExtension(`${folder}index`);
       if (found !== undefined) return found;
     }
     return null;
+  }
+
+  private withExtension(stem: string): string | undefined {
+    const extension = EXTENSIONS.find((each) => this.store.isFile(`${stem}.${each}`));
+    return extension && `${stem}.${extension}`;
   }
 
   private findNearest(from: string, names: readonly string[]): string | null {

@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync, statSync, type Dirent, type Stats } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Inputs } from './cache.js';
-import { decode, stripBom, type FileContent } from './encoding.js';
+import { decode, isWide, stripBom, type FileContent } from './encoding.js';
 import { languageOfFile } from './languages.js';
 
 /** Larger files are not read at all. */
 const MAX_READ_BYTES = 64 * 1024 * 1024;
-const MAX_CACHED_CHARS = 32_000_000;
+const MAX_CACHED_CHARS = 12_000_000;
 
 /** The input that stands for which files exist, and for the manifests and configuration among them. */
 export const LAYOUT = '<layout>';
@@ -40,6 +40,14 @@ export class FileStore {
     const text = this.buffers.get(path);
     if (text === undefined) return saved;
     return 'text' in saved ? { ...saved, text } : { text, encoding: 'utf8', hasBom: false };
+  }
+
+  /** The text in an encoding that extends ASCII, without decoding or caching it; empty if it cannot be read. */
+  peekBytes(path: string): Buffer {
+    const known = this.buffers.get(path) ?? this.contents.get(path)?.text;
+    const bytes = known === undefined ? this.loadBytes(path) : Buffer.from(known);
+    if ('failure' in bytes) return Buffer.alloc(0);
+    return known === undefined && isWide(bytes) ? Buffer.from(decode(bytes)?.text ?? '') : bytes;
   }
 
   readonly readText = (path: string): string | null => textOf(this.read(path));
@@ -77,7 +85,7 @@ export class FileStore {
 
   /** Compares a path with the disk again; without one, every path seen so far. */
   refresh(path?: string): void {
-    if (path !== undefined && !this.stamps.has(path)) this.inputs.markChanged(LAYOUT);
+    if (path !== undefined && !this.stamps.has(path)) this.notify(LAYOUT);
     for (const each of path === undefined ? [...this.stamps.keys()] : [path, dirname(path)]) {
       const [before, after] = [this.stamps.get(each), toStamp(tryStat(each))];
       if (before === undefined || (before === after && each !== path)) continue;
@@ -88,14 +96,19 @@ export class FileStore {
     }
   }
 
-  onChange(listener: (path: string) => void): void {
+  /** @param listener receives the path of each changed file, and `LAYOUT` */
+  onChange(listener: (input: string) => void): void {
     this.listeners.push(listener);
   }
 
   private markChanged(path: string, changesLayout: boolean): void {
-    this.inputs.markChanged(path);
-    if (changesLayout || languageOfFile(path) === null) this.inputs.markChanged(LAYOUT);
-    for (const listener of this.listeners) listener(path);
+    if (changesLayout || languageOfFile(path) === null) this.notify(LAYOUT);
+    this.notify(path);
+  }
+
+  private notify(input: string): void {
+    this.inputs.markChanged(input);
+    for (const listener of this.listeners) listener(input);
   }
 
   private stampOf(path: string): string {
@@ -106,6 +119,14 @@ export class FileStore {
   }
 
   private load(path: string): FileContent | ReadFailure {
+    const bytes = this.loadBytes(path);
+    if ('failure' in bytes) return bytes;
+    const content = decode(bytes);
+    if (content) this.remember(path, content);
+    return content ?? { failure: 'encoding', detail: '' };
+  }
+
+  private loadBytes(path: string): Buffer | ReadFailure {
     try {
       const stats = statSync(path, { throwIfNoEntry: false });
       if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
@@ -113,9 +134,7 @@ export class FileStore {
       // Reading a named pipe would block.
       if (!stats.isFile()) return { failure: 'unreadable', detail: 'not a regular file' };
       if (stats.size > MAX_READ_BYTES) return { failure: 'tooLarge', detail: '' };
-      const content = decode(readFileSync(path));
-      if (content) this.remember(path, content);
-      return content ?? { failure: 'encoding', detail: '' };
+      return readFileSync(path);
     } catch (error) {
       return { failure: 'unreadable', detail: (error as Error).message.replace(/, \w+ '.*/s, '') };
     }

@@ -1,21 +1,19 @@
-/** What is known of a project without parsing code: files, imports, configuration and the text index. */
+/** What is known of a project without parsing code: files, imports, configuration and the index. */
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from './prefilter.js';
-import { isTestFile, type LockproofSettings } from './settings.js';
+import { isTestFile } from './settings.js';
+import { SourceIndex, type TextFilter } from './source-index.js';
 import { Cache, Inputs } from './cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
-import { LockProviders } from './imports.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
 import { FileStore } from './store.js';
-import { TextIndex, type TextFilter } from './text-index.js';
 import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
 import type { Schema } from './validate.js';
 
 const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
 
 /** Keeps polling a large repository to a small share of the time. */
-const POLL_INTERVAL_FACTOR = 20;
+const POLL_INTERVAL_FACTOR = 50;
 
 export class Workspace {
   readonly root: string;
@@ -24,10 +22,8 @@ export class Workspace {
   readonly inputs = new Inputs();
   readonly store = new FileStore(this.inputs);
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
-  readonly providers: LockProviders = new LockProviders(this);
+  readonly index = new SourceIndex(this.store, this.inputs, this.resolver);
   private readonly configSchema: () => Schema;
-  private index: TextIndex | undefined;
-  private readonly indexed = new WeakMap<Listing, ReadonlySet<string>>();
   private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
   private readonly listings = new Cache<Listing>(this.inputs, Infinity);
   private readonly configs = new Cache<ProjectConfig>(this.inputs, Infinity);
@@ -54,17 +50,9 @@ export class Workspace {
     });
   }
 
-  /** The source files in the repository of `from` that contain every needle. The first search builds the index. */
+  /** The source files in the repository of `from` that contain every needle. */
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    const listing = this.list(from);
-    if (listing.sources.length === 0) return [];
-    this.index ??= new TextIndex(this.store, this.inputs);
-    let members = this.indexed.get(listing);
-    if (!members) {
-      this.index.add(listing.sources);
-      this.indexed.set(listing, (members = new Set(listing.sources)));
-    }
-    return this.index.search(needles, filter).filter((path) => members.has(path));
+    return this.index.search(this.list(from), needles, filter);
   }
 
   /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
@@ -80,16 +68,6 @@ export class Workspace {
     });
   }
 
-  /** The prefilter, widened by what the user has declared to be a lock and by imported helpers. */
-  passesPrefilter(path: string, text: string, settings: LockproofSettings): boolean {
-    return (
-      mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
-      (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
-      hasAnnotation(text) ||
-      (settings.imports && this.providers.releasesThroughImport(path, text))
-    );
-  }
-
   /** Folders above the project do not count, so a checkout in `~/test/` is still analysed. */
   isTest(path: string): boolean {
     const root = this.rootOf(path);
@@ -103,7 +81,7 @@ export class Workspace {
 
   /** Looks for changes on disk, for hosts that have no file watcher. */
   poll(intervalMs: number): void {
-    this.index?.trim();
+    this.index.trim();
     const now = performance.now();
     if (now - this.polledAt < Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR)) return;
     this.invalidate();

@@ -2,25 +2,18 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { boundNames, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
+import { isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
   buildCallGraph,
   MAP_METHODS,
   mayCallLocal,
   regionsReaching,
-  type CallGraph,
   type Region,
   type ScannedCall,
 } from './call-graph.js';
+import { findHelpers, type OwnHelper } from './helpers.js';
 import { receivesLockKey } from './named-keys.js';
-import {
-  isBareRelease,
-  isNamedLikeRedis,
-  isVisibleAcquire,
-  type CallRole,
-  type CallRoles,
-  type Declarations,
-} from './roles.js';
+import { isBareRelease, isNamedLikeRedis, isVisibleAcquire, type Declarations } from './roles.js';
 
 export interface Prescan {
   /** Functions that send a command that locks are made of, directly or through a callee. */
@@ -47,8 +40,8 @@ export interface Prescan {
   readonly catches: readonly Node[];
   /** Script definitions, by the name of the custom command. */
   readonly scripts: ReadonlyMap<string, Node>;
-  /** Functions that acquire or release on behalf of their caller, by name. */
-  readonly helpers: CallRoles;
+  /** Functions that acquire or release on behalf of their caller. */
+  readonly helpers: readonly OwnHelper[];
   /** Functions that acquire and release around their own work. Their callers cannot misuse the lock. */
   readonly criticalSections: ReadonlySet<Node>;
 }
@@ -131,49 +124,3 @@ const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
 const accessesKey = ({ name, node }: ScannedCall): boolean =>
   isNamedLikeRedis(node) &&
   (canonicalName(name) === 'set' || commandSpec(canonicalName(name))?.kind === 'read');
-
-function findHelpers(
-  graph: CallGraph,
-  lockCalls: ReadonlySet<Node>,
-): Pick<Prescan, 'helpers' | 'criticalSections'> {
-  const criticalSections = new Set<Node>();
-  const helpers = new Map<string, CallRole>();
-  if (lockCalls.size === 0) return { helpers, criticalSections };
-  const releases = graph.calls.filter(({ node, name, role }) => {
-    const kind = role && commandSpec(canonicalName(name))?.kind;
-    return kind
-      ? kind === 'delete' || kind === 'script'
-      : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
-  });
-  const acquiring = regionsReaching(
-    graph,
-    graph.calls.filter(({ node }) => lockCalls.has(node)),
-  );
-  const releasing = regionsReaching(graph, releases);
-  const add = ({ node, name }: Region, role: CallRole): void => {
-    if (node.parent?.type === 'ExportDefaultDeclaration' || name === 'exports') helpers.set('default', role);
-    else if (name && !commandSpec(canonicalName(name)) && (name === 'add' || !MAP_METHODS.has(name)))
-      helpers.set(name, role);
-  };
-  for (const region of acquiring)
-    if (!releasing.has(region) || lendsLock(region)) add(region, 'acquire');
-    else criticalSections.add(region.node);
-  if (helpers.size > 0)
-    for (const region of releases.flatMap(({ enclosing }) => enclosing))
-      if (!acquiring.has(region)) add(region, 'release');
-  return { helpers, criticalSections };
-}
-
-/** True if a function calls one of its parameters, or returns the function that releases. */
-function lendsLock({ node: fn, calls }: Region): boolean {
-  const parameters = isFunction(fn) ? fn.params.flatMap(boundNames).filter((name) => name !== 'next') : [];
-  return calls.some(
-    ({ node, name, role, enclosing }) =>
-      (node.callee.type === 'Identifier' && parameters.includes(name)) ||
-      (role &&
-        enclosing.some(
-          (inner) =>
-            inner.node !== fn && /^(?:ReturnStatement|Property)$/.test(inner.node.parent?.type ?? ''),
-        )),
-  );
-}

@@ -19,8 +19,8 @@ import {
   type Program,
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
-import { createLinker } from './imports.js';
-import { prescan, type Prescan } from './index.js';
+import { linkFile } from './imported-helpers.js';
+import type { Prescan } from './index.js';
 import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES } from './roles.js';
 
 /** True if every method only forwards a Redis command. Such adapters are analysed through their callers. */
@@ -76,8 +76,7 @@ function mayTestLock(node: Node): boolean {
 
 /** True if the syntax alone shows that the file has no lock of its own. */
 export function isLockFree(program: Program, host: Host): boolean {
-  createLinker(host)({ path: host.path, program });
-  const scan = prescan(program);
+  const scan = linkFile({ path: host.path, program }, host);
   if (scan.mayHaveDeclaredLock) return false;
   return (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel) || isAdapter(scan) || isPlainStore(scan);
 }

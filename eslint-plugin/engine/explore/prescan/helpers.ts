@@ -1,0 +1,106 @@
+/** Tells a file's lock helpers, whose callers can misuse the lock, from its critical sections, whose callers cannot. */
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
+import { boundNames, childrenOf, contains, isFunction, type Node, type TSESTree } from '../../syntax.js';
+import { MAP_METHODS, regionsReaching, type CallGraph, type Region, type ScannedCall } from './call-graph.js';
+import { isVisibleAcquire, type CallRole } from './roles.js';
+
+export interface OwnHelper {
+  readonly node: Node;
+  /** Empty for an anonymous default export. */
+  readonly name: string;
+  readonly role: CallRole;
+}
+
+export function findHelpers(
+  graph: CallGraph,
+  lockCalls: ReadonlySet<Node>,
+): { helpers: OwnHelper[]; criticalSections: Set<Node> } {
+  const criticalSections = new Set<Node>();
+  const helpers: OwnHelper[] = [];
+  if (lockCalls.size === 0) return { helpers, criticalSections };
+  const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
+  const releases = graph.calls.filter(isRelease);
+  const acquiring = regionsReaching(graph, acquires);
+  const releasing = regionsReaching(graph, [
+    ...releases,
+    ...acquires.filter(({ node }) => receivesWork(node)),
+  ]);
+  const acquirers = new Set([...acquiring].map(({ name }) => name));
+  const isAcquiring = ({ node, name }: ScannedCall): boolean => lockCalls.has(node) || acquirers.has(name);
+  const add = ({ node, name }: Region, role: CallRole): void => {
+    if (node.parent?.type === 'ExportDefaultDeclaration') helpers.push({ node, name: name ?? '', role });
+    else if (name && !commandSpec(canonicalName(name)) && (name === 'add' || !MAP_METHODS.has(name)))
+      helpers.push({ node, name, role });
+  };
+  for (const region of acquiring)
+    if (lendsLock(region)) add(region, 'acquire');
+    else if (releasing.has(region)) criticalSections.add(region.node);
+    else if (handsLockOn(region, region.calls.filter(isAcquiring))) add(region, 'acquire');
+  if (helpers.length > 0)
+    for (const region of new Set(releases.flatMap(({ enclosing }) => enclosing)))
+      if (!acquiring.has(region)) add(region, 'release');
+  return { helpers, criticalSections };
+}
+
+function isRelease({ node, name, role }: ScannedCall): boolean {
+  const kind = role && commandSpec(canonicalName(name))?.kind;
+  return kind
+    ? kind === 'delete' || kind === 'script'
+    : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
+}
+
+/** The arguments, with the values of an options object in its place. */
+const operandsOf = (call: TSESTree.CallExpression): Node[] =>
+  call.arguments.flatMap((argument): Node[] =>
+    argument.type === 'ObjectExpression'
+      ? argument.properties.map((each) => (each.type === 'Property' ? each.value : each))
+      : [argument],
+  );
+
+/** `withLock(key, async () => …)` also releases. */
+const receivesWork = (call: TSESTree.CallExpression): boolean => operandsOf(call).some(isFunction);
+
+const parametersOf = (fn: Node): string[] =>
+  isFunction(fn) ? fn.params.flatMap(boundNames).filter((name) => name !== 'next') : [];
+
+/** True if a function calls one of its parameters, or returns the function that releases. */
+function lendsLock({ node: fn, calls }: Region): boolean {
+  const parameters = parametersOf(fn);
+  return calls.some(
+    ({ node, name, role, enclosing }) =>
+      (node.callee.type === 'Identifier' && parameters.includes(name)) ||
+      (role &&
+        enclosing.some(
+          (inner) =>
+            inner.node !== fn && /^(?:ReturnStatement|Property)$/.test(inner.node.parent?.type ?? ''),
+        )),
+  );
+}
+
+/**
+ * True if a function that acquires and does not release may leave the rest to its caller. Otherwise every function above a marker
+ * such as `if (!(await claim(event))) return` would be a helper.
+ */
+function handsLockOn({ node: fn, name }: Region, acquires: readonly ScannedCall[]): boolean {
+  if (isAcquireName(name) || hasLockWord(name)) return true;
+  const parameters = parametersOf(fn);
+  const isParameter = (node: Node | undefined): boolean =>
+    node?.type === 'Identifier' && parameters.includes(node.name);
+  return acquires.some(
+    ({ node, name: called }) =>
+      isVisibleAcquire(node, called) ||
+      // A thin wrapper returns the reply or passes its work on: `withLock(key, task)`.
+      (operandsOf(node).some(isParameter) && isOnlyWork(node, fn)),
+  );
+}
+
+/** True if a function awaits or returns no other call. */
+function isOnlyWork(call: Node, fn: Node): boolean {
+  const isWork = (node: Node): boolean =>
+    node.type === 'CallExpression' && /^(?:AwaitExpression|ReturnStatement)$/.test(node.parent.type);
+  const hasOther = (node: Node): boolean =>
+    node !== call && ((isWork(node) && !contains(node, call)) || childrenOf(node).some(hasOther));
+  return !hasOther(fn);
+}

@@ -1,0 +1,144 @@
+/**
+ * Which modules export lock helpers, and which files use them. A file's imports are followed to their end, without a limit. Only the
+ * modules that may send an acquire are parsed, and then those that mention what these export, until no summary changes. The
+ * result does not depend on the order in which files are asked for.
+ */
+import { listExportedHelpers, type Helper, type SourceFile } from 'lockproof-engine';
+import { addTo, distinct } from '../support/groups.js';
+import { maySendAcquire } from '../workspace/prefilter.js';
+import { containsWords } from '../workspace/words.js';
+import { findAnnotation } from '../semantic/annotations.js';
+import { isScript } from '../workspace/languages.js';
+import type { ProjectModel } from './model.js';
+import { LAYOUT } from '../workspace/store.js';
+
+/** The input that stands for all summaries. */
+const HELPERS = '<helpers>';
+
+interface Module {
+  readonly imports: readonly string[];
+  readonly sendsAcquire: boolean;
+  helpers: readonly Helper[];
+}
+
+export class HelperGraph {
+  private readonly model: ProjectModel;
+  private readonly modules = new Map<string, Module>();
+  private readonly importers = new Map<string, string[]>();
+  /** The work that remains. An entry is removed when it is done, so an interrupted request loses nothing. */
+  private readonly unread = new Set<string>();
+  private readonly unsettled = new Set<string>();
+  private revision = 0;
+
+  constructor(model: ProjectModel) {
+    this.model = model;
+  }
+
+  /** The helpers that a module's exports lead to. */
+  exportedBy(path: string): readonly Helper[] {
+    const { inputs } = this.model.workspace;
+    inputs.markRead(HELPERS);
+    inputs.markRead(path);
+    if (!this.modules.has(path)) this.unread.add(path);
+    if (this.unread.size + this.unsettled.size > 0)
+      inputs.untracked(() => {
+        this.settle();
+      });
+    return this.known(path);
+  }
+
+  /** True if a text may call a helper that one of its imports leads to. */
+  isUsedIn(text: string, imports: readonly string[]): boolean {
+    return imports.some((path) =>
+      this.exportedBy(path).some(({ name, holder }) => mentions(text, name) && mentions(text, holder)),
+    );
+  }
+
+  /** Starts again if a changed file has other imports or helpers than before. Call it before each request. */
+  refresh(): void {
+    const { inputs } = this.model.workspace;
+    const changed = inputs.changedSince(this.revision);
+    if (changed.includes(LAYOUT) || inputs.untracked(() => changed.some((path) => this.isOutdated(path)))) {
+      for (const collection of [this.modules, this.importers, this.unread, this.unsettled])
+        collection.clear();
+      inputs.markChanged(HELPERS);
+    }
+    this.revision = inputs.revision;
+  }
+
+  private isOutdated(path: string): boolean {
+    const before = this.modules.get(path);
+    if (!before) return false;
+    const after = this.read(path);
+    if (after.imports.join() !== before.imports.join() || after.sendsAcquire !== before.sendsAcquire)
+      return true;
+    return JSON.stringify(this.summarize(path, after)) !== JSON.stringify(before.helpers);
+  }
+
+  private settle(): void {
+    for (const path of this.unread) {
+      const module = this.read(path);
+      this.modules.set(path, module);
+      for (const imported of module.imports) {
+        addTo(this.importers, imported, path);
+        if (!this.modules.has(imported)) this.unread.add(imported);
+      }
+      if (module.sendsAcquire || module.imports.some((each) => this.known(each).length > 0))
+        this.unsettled.add(path);
+      this.unread.delete(path);
+    }
+    for (const path of this.unsettled) {
+      const module = this.modules.get(path);
+      const helpers = module ? this.summarize(path, module) : [];
+      this.unsettled.delete(path);
+      // Summaries only grow, so that a cycle of imports settles too.
+      if (!module || helpers.length <= module.helpers.length) continue;
+      module.helpers = helpers;
+      for (const importer of this.importers.get(path) ?? []) this.unsettled.add(importer);
+    }
+  }
+
+  private read(path: string): Module {
+    const { index, resolver } = this.model.workspace;
+    const sendsAcquire = maySendAcquire(this.model.readCode(path));
+    if (isScript(path)) return { imports: index.importsOf(path), sendsAcquire, helpers: [] };
+    // Only a frontend knows the imports of its language.
+    const body = (sendsAcquire ? this.model.parseModule(path)?.program.body : null) ?? [];
+    const imports = body.flatMap((node) =>
+      node.type === 'ImportDeclaration' ? (resolver.resolve(path, node.source.value) ?? []) : [],
+    );
+    return { imports, sendsAcquire, helpers: [] };
+  }
+
+  private summarize(path: string, module: Module): Helper[] {
+    const file: SourceFile | null = this.mayExportHelper(path, module) ? this.model.parseModule(path) : null;
+    if (!file) return [];
+    const helpers = listExportedHelpers(file, {
+      helpersOf: (from, specifier) =>
+        this.known(this.model.workspace.resolver.resolve(from, specifier) ?? ''),
+      names: this.model.settingsFor(path),
+      annotationAt: findAnnotation,
+    });
+    return distinct(helpers, ({ holder, name }) => `${holder} ${name}`);
+  }
+
+  private mayExportHelper(path: string, { sendsAcquire, imports }: Module): boolean {
+    if (sendsAcquire) return true;
+    const providers = imports.filter((each) => this.known(each).length > 0);
+    if (providers.length === 0) return false;
+    const text = this.model.readCode(path);
+    return providers.some(
+      (provider) =>
+        this.known(provider).some(({ name, holder }) => mentions(text, holder === '*' ? name : holder)) ||
+        this.model.workspace.index.modulesBehind(path).has(provider),
+    );
+  }
+
+  private known(path: string): readonly Helper[] {
+    return this.modules.get(path)?.helpers ?? [];
+  }
+}
+
+/** An importer chooses its own name for a default export. */
+const mentions = (text: string, name: string): boolean =>
+  name === 'default' || name === '*' || containsWords(text, name);

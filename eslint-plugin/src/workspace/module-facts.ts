@@ -1,0 +1,58 @@
+/**
+ * Reads the imports, exports and supertypes of a JavaScript or TypeScript module from its text, without building a tree. Every list
+ * may have too many entries, such as an import inside a comment. They only choose the files that are parsed.
+ */
+
+/** A substring would keep the text of its whole file in memory. */
+const copy = (text: string): string => ` ${text}`.slice(1);
+
+const capturesOf = (pattern: RegExp, text: string): string[] =>
+  Array.from(text.matchAll(pattern), ([, capture = '']) => capture);
+
+const namesIn = (list: string): string[] => list.match(/[\w$]+/g) ?? [];
+
+const SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\s]+)['"]/g;
+
+/** Static, dynamic and type imports, re-exports and `require` calls. */
+export const listSpecifiers = (text: string): string[] => [...new Set(capturesOf(SPECIFIER, text))];
+
+export interface ModuleExports {
+  /** The names that the module declares or lists as exports; null for CommonJS, which may export any. */
+  readonly names: ReadonlySet<string> | null;
+  /** The specifiers of `export * from`. */
+  readonly stars: readonly string[];
+  /** The specifiers of all modules whose exports it passes on, whole or in part. */
+  readonly reExports: readonly string[];
+}
+
+const STAR = /\bexport\s*(?:type\s*)?\*\s*from\s*['"]([^'"\s]+)['"]/g;
+const RE_EXPORT =
+  /(?:\bexport\s*(?:type\s*)?(?:\*(?:\s*as\s+[\w$]+)?|\{[^}]*\})\s*from\s*|(?:exports\S*\s*=|\.\.\.|:|__exportStar\()\s*require\(\s*)['"]([^'"\s]+)['"]/g;
+/** `export { a, b }` and `module.exports = { a, b }`, whose names may be imported ones. */
+const LOCAL_LIST = /\bexport(?:s\s*=| default| type)?\s*\{([\w\s$,:]*)\}(?!\s*from)/g;
+const BINDING_IMPORT =
+  /\b(?:import|const|let|var)\s([\w\s$*{},:]{1,2000}?)(?:from\s*|=\s*(?:require|await import)\(\s*)['"]([^'"\s]+)['"]/g;
+/** What follows `export`: a list or pattern, or the keywords and the name of a declaration. */
+const EXPORTED = /\bexport\b(?=((?:\s*(?:type|const|let|var))?\s*[{[][^}\]]*|[\w\s$*]{1,200}))/g;
+/** The second variable of `export const a = 1, b = 2`. */
+const FURTHER_VARIABLE = /,\s*([\w$]+)\s*=[^=>]/g;
+
+export function readExports(text: string): ModuleExports {
+  const listed = new Set(capturesOf(LOCAL_LIST, text).flatMap(namesIn));
+  const passedOn = (listed.size > 0 ? [...text.matchAll(BINDING_IMPORT)] : []).flatMap(
+    ([, bindings = '', specifier = '']) =>
+      namesIn(bindings).some((name) => listed.has(name)) ? specifier : [],
+  );
+  const names = [...capturesOf(EXPORTED, text).flatMap(namesIn), ...capturesOf(FURTHER_VARIABLE, text)];
+  return {
+    names: /\bexports\s*[.=[]|\bexport\s*=/.test(text) ? null : new Set(names.map(copy)),
+    stars: capturesOf(STAR, text).map(copy),
+    reExports: [...capturesOf(RE_EXPORT, text), ...passedOn].map(copy),
+  };
+}
+
+/** The head of a class or interface, from its first `extends` or `implements` to its body. */
+const HERITAGE = /\b(?:class|interface)\s[^{};]{0,200}?\b(?:extends|implements)\s([^{};]{1,400})/g;
+
+/** The types that the module's classes and interfaces extend or implement. */
+export const listSupertypes = (text: string): string[] => capturesOf(HERITAGE, text).flatMap(namesIn);

@@ -1,0 +1,217 @@
+/**
+ * Plain facts about each source file, read from its text: what it imports, exports and implements, and its words. A fact is read
+ * when it is first asked for, and dropped when its file changes. No file is parsed or lowered.
+ */
+import { basename, dirname, extname } from 'node:path';
+import { addTo } from '../support/groups.js';
+import { Cache, type Inputs } from './cache.js';
+import { isGenerated } from './generated.js';
+import { isScript } from './languages.js';
+import type { ModuleResolver } from './resolver.js';
+import { LAYOUT, textOf, type FileStore } from './store.js';
+import type { Listing } from './walk.js';
+import { listSpecifiers, listSupertypes, readExports, type ModuleExports } from './module-facts.js';
+import { containsWords, hashWords, hasWord, type Words } from './words.js';
+
+const MAX_SEARCHES = 20_000;
+/** Larger generated files count as empty: a few committed bundles would match every search. */
+const MAX_GENERATED_BYTES = 100_000;
+
+/** A further condition of a search. Equal ids must mean equal tests. */
+export interface TextFilter {
+  readonly id: string;
+  readonly test: (text: string) => boolean;
+}
+
+interface Facts {
+  words?: Words;
+  /** Resolved, so they also depend on which files exist. */
+  imports?: readonly string[];
+  exports?: ModuleExports;
+}
+
+interface Search {
+  readonly listing: Listing;
+  readonly matches: (path: string) => boolean;
+  readonly paths: Set<string>;
+}
+
+export class SourceIndex {
+  private readonly store: FileStore;
+  private readonly inputs: Inputs;
+  private readonly resolver: ModuleResolver;
+  private readonly facts = new Map<string, Facts>();
+  /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
+  private readonly searches = new Map<string, Search>();
+  private readonly exportedNames: Cache<ReadonlySet<string> | null>;
+  private readonly passedOn: Cache<ReadonlySet<string>>;
+
+  constructor(store: FileStore, inputs: Inputs, resolver: ModuleResolver) {
+    this.store = store;
+    this.inputs = inputs;
+    this.resolver = resolver;
+    this.exportedNames = new Cache(inputs, Infinity);
+    this.passedOn = new Cache(inputs, Infinity);
+    store.onChange((input) => {
+      if (input === LAYOUT) for (const facts of this.facts.values()) delete facts.imports;
+      else this.update(input);
+    });
+  }
+
+  /** The project's files that a JavaScript or TypeScript file imports. Other languages import by their frontend's rules. */
+  importsOf(path: string): readonly string[] {
+    this.inputs.markRead(path);
+    this.inputs.markRead(LAYOUT);
+    return (this.factsOf(path).imports ??= this.importsIn(path, this.readScript(path)));
+  }
+
+  /** The same for a text that the store may not have. */
+  importsIn(path: string, text: string): string[] {
+    return this.resolveAll(path, listSpecifiers(text));
+  }
+
+  /**
+   * True if a file imports another, directly or through modules that pass its exports on. Go, Java and Python count as importing the
+   * files of their own folder, and those whose file or folder name they mention.
+   */
+  mayImport(path: string, target: string): boolean {
+    if (isScript(path)) return this.importsOf(path).some((each) => this.modulesBehind(each).has(target));
+    const names = [basename(dirname(target)), basename(target, extname(target))];
+    return (
+      extname(path) === extname(target) &&
+      (dirname(path) === dirname(target) || names.some((name) => this.mayMention(path, name)))
+    );
+  }
+
+  /** A module, and all those whose exports it passes on. */
+  modulesBehind(path: string): ReadonlySet<string> {
+    return this.passedOn.get(path, () => this.follow(path, 'reExports'));
+  }
+
+  /** False if neither a module nor those behind its `export *` have the export. */
+  mayExport(path: string, name: string): boolean {
+    const names = this.exportedNames.get(path, () => {
+      const lists = [...this.follow(path, 'stars')].map((each) => this.exportsOf(each).names);
+      return lists.includes(null) ? null : new Set(lists.flatMap((list) => [...(list ?? [])]));
+    });
+    return names?.has(name) ?? true;
+  }
+
+  /**
+   * The files that import one of the paths, directly or not. A path that no longer exists is imported by the files with an
+   * unresolved specifier that ends in its name.
+   */
+  dependentsOf({ sources }: Listing, paths: readonly string[]): string[] {
+    const importers = new Map<string, string[]>();
+    for (const source of sources) for (const path of this.importsOf(source)) addTo(importers, path, source);
+    const found = new Set(
+      paths.flatMap((path) =>
+        this.store.isFile(path) ? (importers.get(path) ?? []) : this.findBrokenImporters(sources, path),
+      ),
+    );
+    for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
+    return [...found].sort();
+  }
+
+  /** The files with a class or interface that extends or implements a type of this name. */
+  subtypesOf(listing: Listing, name: string): string[] {
+    const filter = { id: 'subtypes', test: (text: string) => listSupertypes(text).includes(name) };
+    return this.search(listing, [name], filter).filter(isScript);
+  }
+
+  /** False if a file lacks one of the words of a text. */
+  mayMention(path: string, text: string): boolean {
+    this.inputs.markRead(path);
+    return this.hasWords(path, hashWords(Buffer.from(text)));
+  }
+
+  /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
+  search(listing: Listing, needles: readonly string[], filter?: TextFilter): string[] {
+    const id = `<search> ${listing.sources[0] ?? ''} ${listing.sources.length}\n${filter?.id ?? ''}\n${needles.join('\n')}`;
+    this.inputs.markRead(id);
+    let search = this.searches.get(id);
+    if (search?.listing !== listing) {
+      const hashes = hashWords(Buffer.from(needles.join(' ')));
+      // A single word needs no look at the text.
+      const isExact = !filter && needles.every((needle) => /^[a-z\d]+$/i.test(needle));
+      const matches = (path: string): boolean => {
+        if (!this.hasWords(path, hashes)) return false;
+        const text = isExact ? '' : (textOf(this.store.peek(path)) ?? '');
+        return (
+          isExact || (needles.every((each) => containsWords(text, each)) && (filter?.test(text) ?? true))
+        );
+      };
+      search = { listing, matches, paths: new Set(listing.sources.filter(matches)) };
+      this.searches.set(id, search);
+    }
+    return [...search.paths].sort();
+  }
+
+  trim(): void {
+    if (this.searches.size < MAX_SEARCHES) return;
+    for (const id of this.searches.keys()) this.inputs.markChanged(id);
+    this.searches.clear();
+  }
+
+  private update(path: string): void {
+    // A file that no search has read is in none of their listings.
+    const wasSearched = this.facts.get(path)?.words !== undefined;
+    this.facts.delete(path);
+    for (const [id, { listing, matches, paths }] of wasSearched ? this.searches : []) {
+      if (matches(path) === paths.has(path) || !listing.sources.includes(path)) continue;
+      if (!paths.delete(path)) paths.add(path);
+      this.inputs.markChanged(id);
+    }
+  }
+
+  private factsOf(path: string): Facts {
+    let facts = this.facts.get(path);
+    if (!facts) this.facts.set(path, (facts = {}));
+    return facts;
+  }
+
+  private hasWords(path: string, hashes: Words): boolean {
+    const words = (this.factsOf(path).words ??= this.readWords(path));
+    for (const hash of hashes) if (!hasWord(words, hash)) return false;
+    return true;
+  }
+
+  private readWords(path: string): Words {
+    const bytes = this.store.peekBytes(path);
+    const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
+    return isBundle ? new Int32Array() : hashWords(bytes);
+  }
+
+  private exportsOf(path: string): ModuleExports {
+    this.inputs.markRead(path);
+    return (this.factsOf(path).exports ??= readExports(this.readScript(path)));
+  }
+
+  private follow(path: string, kind: 'reExports' | 'stars'): Set<string> {
+    const modules = new Set([path]);
+    for (const module of modules)
+      for (const next of this.resolveAll(module, this.exportsOf(module)[kind])) modules.add(next);
+    return modules;
+  }
+
+  private findBrokenImporters(sources: readonly string[], path: string): string[] {
+    const nameOf = (each: string): string | undefined =>
+      /([^\\/]+?)(?:[\\/]index)?(?:\.[cm]?[jt]sx?)?$/.exec(each)?.[1];
+    const name = nameOf(path) ?? '';
+    return sources.filter(
+      (source) =>
+        this.mayMention(source, name) &&
+        listSpecifiers(this.readScript(source)).some(
+          (specifier) => nameOf(specifier) === name && this.resolver.resolve(source, specifier) === null,
+        ),
+    );
+  }
+
+  private resolveAll(from: string, specifiers: readonly string[]): string[] {
+    return [...new Set(specifiers.flatMap((specifier) => this.resolver.resolve(from, specifier) ?? []))];
+  }
+
+  private readScript(path: string): string {
+    return isScript(path) ? (textOf(this.store.peek(path)) ?? '') : '';
+  }
+}
