@@ -1,8 +1,8 @@
 /**
- * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [PROJECT…]`
+ * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--large] [PROJECT…]`
  *
  * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches ten labelled
- * repositories into `--checkouts`.
+ * repositories into `--checkouts`; with `--large`, five large projects with locks.
  */
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -10,6 +10,7 @@ import { parseArgs } from 'node:util';
 import { checkOut } from '../../scripts/quality/checkout.js';
 import { readLabels } from '../../scripts/quality/sample.js';
 import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
+import { CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
 
 const REPOSITORIES = [
   'woruz/multi-tenant-backend',
@@ -28,29 +29,28 @@ const { values, positionals } = parseArgs({
   options: {
     against: { type: 'string' },
     rounds: { type: 'string', default: '3' },
-    checkouts: { type: 'string', default: join(root, 'node_modules/.cache/bench-check') },
+    checkouts: CHECKOUTS_OPTION,
+    large: { type: 'boolean' },
   },
   allowPositionals: true,
 });
 const against = values.against && resolve(values.against);
 
+/** The projects' dependencies are not installed, so their ESLint configuration would not load. */
+const argsFor = (checkout: string): string[] => [...checkCommand(checkout), '--no-eslint-config'];
+
 const TOOLS = [
-  { name: 'check', checkout: root, args: checkCommand(root) },
+  { name: 'check', checkout: root, args: argsFor(root) },
   { name: 'oxlint', checkout: root, args: [join(root, 'node_modules/oxlint/bin/oxlint'), '--silent'] },
-  ...(against ? [{ name: basename(against), checkout: against, args: checkCommand(against) }] : []),
+  ...(against ? [{ name: basename(against), checkout: against, args: argsFor(against) }] : []),
 ];
 
 function fetchRepositories(): string[] {
+  if (values.large) return checkOutProjects(values.checkouts).map(({ folder }) => folder);
   const labelled = readLabels('javascript');
   return REPOSITORIES.flatMap((name) => labelled.find((each) => each.name === name) ?? []).map((repository) =>
     checkOut(repository, values.checkouts),
   );
-}
-
-function median(numbers: readonly number[]): number {
-  const sorted = numbers.toSorted((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
 }
 
 /** Runs the tools in turns on a copy, with each tool's packages installed one folder above it. */

@@ -1,0 +1,44 @@
+/**
+ * `npx tsx test/bench/lint-large.ts [--checkouts FOLDER] [NAME…]`
+ *
+ * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks.
+ */
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { root, timeNode, withTemporaryFolder } from './check-timing.js';
+import { CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
+
+const { values, positionals } = parseArgs({
+  options: { checkouts: CHECKOUTS_OPTION },
+  allowPositionals: true,
+});
+
+const importFrom = (name: string): string => JSON.stringify(import.meta.resolve(name));
+
+const configWith = (
+  hasRules: boolean,
+): string => `import parser from ${importFrom('@typescript-eslint/parser')};
+${hasRules ? `import lockproof from ${importFrom('eslint-plugin-lockproof')};` : ''}
+export default [
+  { files: ['**/*.{ts,tsx}'], languageOptions: { parser } },
+  ${hasRules ? 'lockproof.configs.recommended' : ''}
+];`;
+
+const ratios = checkOutProjects(values.checkouts, positionals).map(({ folder, lint }) => {
+  const cpuOf = (hasRules: boolean): number =>
+    withTemporaryFolder((temporary) => {
+      const config = join(temporary, 'eslint.config.mjs');
+      writeFileSync(config, configWith(hasRules));
+      const eslint = join(root, 'node_modules/eslint/bin/eslint.js');
+      return timeNode([eslint, '--config', config, '--no-inline-config', '--format', 'json', lint], folder)
+        .cpu;
+    });
+  const [without, withRules] = [cpuOf(false), cpuOf(true)];
+  console.log(`${without.toFixed(1)} s\t${withRules.toFixed(1)} s with the rules\t${basename(folder)}`);
+  return withRules / without;
+});
+
+console.log(
+  `with the rules / without: median ${median(ratios).toFixed(2)}, most ${Math.max(...ratios).toFixed(2)}`,
+);
