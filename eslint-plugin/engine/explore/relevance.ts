@@ -207,7 +207,9 @@ function constantsIn(statement: Node): string[] {
       const { expression } = statement;
       const isExport =
         expression.type === 'AssignmentExpression' && identifiersIn(expression.left).has('exports');
-      return isExport && expression.right.type === 'ObjectExpression' && !calls(expression.right)
+      return isExport &&
+        /^(?:ObjectExpression|Literal|TemplateLiteral)$/.test(expression.right.type) &&
+        !calls(expression.right)
         ? ['*']
         : [];
     }
