@@ -11,7 +11,6 @@ import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, isOptional, parametersOf, type Invocation } from './functions.js';
 import {
   fileOf,
-  isScript,
   limitSearch,
   nodesIn,
   openProgram,
@@ -21,6 +20,7 @@ import {
   spanOf,
   textOf,
 } from './sources.js';
+import { isScript } from '../workspace/languages.js';
 import { memoizeByReach } from './memoize.js';
 import { bindingOf, readsOf } from './variables.js';
 import { PROJECT, type Reach } from './reach.js';

@@ -5,6 +5,7 @@ import { once } from '../support/once.js';
 import type { Node, Program, SourceCode, Span } from '../support/types.js';
 import { walk } from '../support/walk.js';
 import type { Inputs } from '../workspace/cache.js';
+import { isScript } from '../workspace/languages.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { FileStore } from '../workspace/store.js';
 import type { TextFilter } from '../workspace/source-index.js';
@@ -71,8 +72,6 @@ export const isTypeScript = (node: Node): boolean => /\.[cm]?tsx?$/.test(fileOf(
 
 /** The imports of a node's file, unless its settings turn them off. */
 export const importsReach = (node: Node): Reach => (fileOf(node).settings.imports ? IMPORTS : FILE);
-
-export const isScript = (path: string): boolean => !/\.(?:go|java|py|lua)$/.test(path);
 
 /** The node and everything below it, in source order. */
 export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): readonly Node[] => {

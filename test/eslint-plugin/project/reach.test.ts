@@ -139,6 +139,22 @@ test('a caller joins the halves of a lock that two modules hold', async () => {
   expect(await rulesOf(files, 'take.ts')).toEqual([]);
 });
 
+test("a helper's fixed value is reported in the helper, not at its callers", async () => {
+  const files = {
+    'berths.ts': `${CLIENT}export class Berths {
+      async acquire(key, ttlMs) { return (await redis.set(key, 'mine', 'PX', ttlMs, 'NX')) !== null; }
+      async release(key) { await redis.del(key); }
+    }`,
+    'main.ts': `import { Berths } from './berths';
+      export async function load(id, b: Berths) {
+        if (!(await b.acquire('lock:berth:' + id, 9000))) return;
+        try { await lift(id); } finally { await b.release('lock:berth:' + id); }
+      }`,
+  };
+  expect(await rulesOf(files)).not.toContain('require-unique-token');
+  expect(await rulesOf(files, 'berths.ts')).toContain('require-unique-token');
+});
+
 test('the other half of a lock is found among any number of files that name its key', async () => {
   const readers = Array.from({ length: 20 }, (_, n): [string, string] => [
     `a/read${n}.ts`,
