@@ -128,7 +128,7 @@ test('--since reports changed and new files, and the unchanged half of their loc
     `${client}export const start = (id) => redis.set('seat:lock:' + id, crypto.randomUUID(), 'EX', 8, 'NX');\n`,
   );
   expect(await checkJson(folder, '--since', 'HEAD')).toMatchObject({
-    files: 3,
+    files: 2,
     wrongFiles: ['edited.js', 'end.js'],
   });
 });

@@ -50,6 +50,30 @@ test.each([
     expect(await checkJson(folder, ...args)).toMatchObject({ code: 1, wrongFiles: ['app/invoice.js'] });
 });
 
+test('a change of a class is checked where its interface is used', async () => {
+  const mutex = FILES['lib/mutex.js']
+    .replace(
+      'export async function lock',
+      "import type { Mutex } from './port.js';\nexport class RedisMutex implements Mutex {\nasync lock",
+    )
+    .replace('export async function unlock', 'async unlock')
+    .concat('}\n');
+  const folder = commit({
+    'port.ts':
+      'export interface Mutex {\n  lock(key: string, owner: string): Promise<boolean>;\n  unlock(key: string, owner: string): Promise<void>;\n}\n',
+    'adapter.ts': mutex,
+    'invoice.ts': `import type { Mutex } from './port.js';
+export async function issue(mutex: Mutex, id: string, send: () => Promise<void>) {
+  const owner = crypto.randomUUID();
+  if (!(await mutex.lock('invoice:lock:' + id, owner))) return;
+  try { await send(); } finally { await mutex.unlock('invoice:lock:' + id, owner); }
+}
+`,
+  });
+  writeFileSync(join(folder, 'adapter.ts'), mutex.replace(/return (.*) !== null/, 'return [$1]'));
+  expect((await checkJson(folder, '--since', 'HEAD')).wrongFiles).toEqual(['invoice.ts']);
+});
+
 test('the callers of a deleted helper are checked', async () => {
   const folder = commit({
     ...FILES,
