@@ -17,16 +17,10 @@ import {
   type Program,
 } from '../syntax.js';
 
-/**
- * A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. A
- * literal cannot, and is reported once, in its own file.
- */
+/** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
 export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {
   const found = findValueOrigin(keyState);
-  const isLiteral = (found.part ?? argumentsOf(keyState.acquire).value)?.type === 'Literal';
-  return isLiteral || contains(program, found.site)
-    ? found
-    : { site: localSite(keyState.acquire), part: null };
+  return contains(program, found.site) ? found : { site: localSite(keyState.acquire), part: null };
 }
 
 /** Finds the call that chooses the value: the command itself, or a caller that passes it in. */

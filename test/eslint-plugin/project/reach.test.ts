@@ -153,6 +153,12 @@ test("a helper's fixed value is reported in the helper, not at its callers", asy
   };
   expect(await rulesOf(files)).not.toContain('require-unique-token');
   expect(await rulesOf(files, 'berths.ts')).toContain('require-unique-token');
+  // With other names the helper's file may not pair its halves, and the value must not go unreported.
+  const renamed = Object.fromEntries(
+    Object.entries(files).map(([name, text]) => [name, text.replaceAll('release', 'vacate')]),
+  );
+  const rules = [...(await rulesOf(renamed)), ...(await rulesOf(renamed, 'berths.ts'))];
+  expect(rules.filter((rule) => rule === 'require-unique-token')).toHaveLength(1);
 });
 
 test('the other half of a lock is found among any number of files that name its key', async () => {
