@@ -115,6 +115,11 @@ test.each([
     section(WORK, 'if (redis.status === "ready") await releaseLease(redis, key, token);'),
     'in a `finally` that always runs',
   ],
+  [
+    'clean-up that may throw before the release',
+    section(WORK, 'scanner.close();\n    await releaseLease(redis, key, token);'),
+    'in a `finally` that always runs',
+  ],
   ['a token that the work uses', section('await db.setStock(key, token);'), 'reads the value'],
   ['a TTL that the runtime rejects', section().replace('1000', '50'), 'how long the work may take'],
 ])('declines %s', (_, body, reason) => {

@@ -28,7 +28,7 @@ export interface RenewingLease {
   readonly caveats: readonly Caveat[];
 }
 
-export interface Section {
+interface Section {
   readonly release: CallExpression;
   /** The statement whose `finally` releases the lock. */
   readonly statement: TSESTree.TryStatement;
@@ -82,7 +82,10 @@ function findBypassInFinally(acquire: CallExpression, release: Node, finalizer: 
     );
   return (
     unrelated?.[0] ??
-    nodesIn(finalizer).find((node) => node.range[1] <= release.range[0] && node.type === 'AwaitExpression')
+    nodesIn(finalizer).find(
+      (node) =>
+        node.range[1] <= release.range[0] && mayLeave(node, acquire) && outcomeAt(node, acquire) !== false,
+    )
   );
 }
 
@@ -101,10 +104,13 @@ function isSetOnceAcquired(flag: Node, acquire: CallExpression): boolean {
   );
 }
 
+const clearsTimer = ({ callee }: CallExpression): boolean =>
+  callee.type === 'Identifier' && /^clear(?:Timeout|Interval)$/.test(callee.name);
+
 const mayLeave = (node: Node, acquire: Node): boolean =>
   functionOf(node) === functionOf(acquire) &&
   (/^(?:AwaitExpression|(?:Return|Throw|Break|Continue)Statement)$/.test(node.type) ||
-    (node.type === 'CallExpression' && !isPure(node) && !isLogCall(node)));
+    (node.type === 'CallExpression' && !isPure(node) && !isLogCall(node) && !clearsTimer(node)));
 
 /** True for the `break` of a retry loop in front of the target. */
 const endsWaiting = (node: Node, target: Node): boolean =>
