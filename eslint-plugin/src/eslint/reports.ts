@@ -63,8 +63,14 @@ export function locksIn(sourceCode: object, messages: readonly Linter.LintMessag
   if (!file) return null;
   const reported = messages.flatMap((message) => reportsOf(sourceCode).get(idOf(message)) ?? []);
   const groups = groupCommands(
-    file.locks(),
+    { ...file.locks(), locks: file.locks().locks.filter((lock) => !isHalfOfCaller(file, lock)) },
     reported.map(({ range }) => range),
   );
   return groups.length > 0 ? { groups, calls: [], keys: {} } : null;
+}
+
+/** A helper's acquire or release that only its callers make a lock. The map shows that lock at the callers, which name the key. */
+function isHalfOfCaller(file: OpenFile, { acquire, releases }: Lock): boolean {
+  const half = acquire ?? releases[0];
+  return !(acquire && releases.length > 0) && half?.pattern === null && !file.localLocks().at(half.call);
 }
