@@ -65,7 +65,7 @@ it('starts a message with the harm, and leaves the code in it as written', async
   const document = await createWorkspace(server).open('stock.ts', wrongLock.replaceAll('(key', `(${key}`));
   const messages = [(await stock.diagnostics())[1]?.message, (await document.diagnostics())[1]?.message];
   expect(messages).toEqual(
-    ['“key”', '“lock:[a](#b):*”'].map(
+    ['“order:lock:*”', '“lock:[a](#b):*”'].map(
       (code) => `Can delete another request's lock. This deletes ${code} without checking who owns it.`,
     ),
   );

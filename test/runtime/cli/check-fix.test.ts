@@ -105,9 +105,12 @@ export async function book(id, work) {
 test('Ctrl-C writes nothing', async () => {
   const names = Array.from({ length: 200 }, (_, index) => `job${index}.js`);
   const folder = project([...LINTER, 'lockproof'], Object.fromEntries(names.map((name) => [name, WRONG])));
-  // The configuration prints when the run has started.
+  // With `--lang`, the configuration is first read, and prints, when the run has started.
   writeFileSync(join(folder, 'eslint.config.js'), "console.log('lockproof');\nexport default [{}];\n");
-  const run = await lockproof(['check', '--fix'], { cwd: folder, onOutput: (child) => child.kill('SIGINT') });
+  const run = await lockproof(['check', '--fix', '--lang', 'en'], {
+    cwd: folder,
+    onOutput: (child) => child.kill('SIGINT'),
+  });
   expect(run).toMatchObject({
     code: 130,
     stderr: 'lockproof: the check was interrupted and wrote nothing\n',

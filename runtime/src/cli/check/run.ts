@@ -40,6 +40,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
     if (partial) throw new Problem(texts.check.partialBaseline(baseline, partial));
   }
 
+  const progress = new Progress(session);
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
@@ -49,7 +50,6 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   // The unread settings may forbid a fix.
   if (fix && failures[0]) throw new Problem(`${relativePath(failures[0].path)}: ${failures[0].message}`);
 
-  const progress = new Progress(session);
   // Workers would not see the fixed texts.
   const threads = fix ? { count: 1, isForced: false } : options.threads;
   const pool = { analyzer, progress, threads, modelUrl: await findModel(texts, options) };
