@@ -11,14 +11,11 @@ import { memoize } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
 
 /** `empty` is null, undefined or false. `object` includes dates, arrays and `true`. */
-export type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';
+type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';
 
 type Types = readonly ValueType[];
 
-export const typesOf: (node: Node) => Types = memoize<Node, Types>(
-  (node) => [...new Set(infer(node))],
-  ['unknown'],
-);
+const typesOf: (node: Node) => Types = memoize<Node, Types>((node) => [...new Set(infer(node))], ['unknown']);
 
 /** True if the expression is shown to have none but these types. */
 export const hasType = (node: Node, ...allowed: Types): boolean =>
