@@ -169,7 +169,7 @@ export class DeclaredTypes {
 
   /** The class itself if it may acquire a lock, or else its only subtype that may. */
   private classOf(type: Located): Receiver | null {
-    const [name] = 'id' in type.node ? boundNames(type.node.id as Node | null) : [];
+    const [name] = 'id' in type.node ? boundNames(type.node.id) : [];
     if (name === undefined) return null;
     const isAbstract = type.node.type !== 'ClassDeclaration' || type.node.abstract;
     if (!isAbstract) return mayAcquire(type) ? { file: type.file, name } : null;

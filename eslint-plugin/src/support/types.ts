@@ -5,8 +5,6 @@ export type Node = TSESTree.Node;
 export type CallExpression = TSESTree.CallExpression;
 export type NewExpression = TSESTree.NewExpression;
 export type Calls = (CallExpression | NewExpression)[];
-export type Identifier = TSESTree.Identifier;
-export type Statement = TSESTree.Statement;
 export type FunctionNode =
   TSESTree.ArrowFunctionExpression | TSESTree.FunctionDeclaration | TSESTree.FunctionExpression;
 export type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
