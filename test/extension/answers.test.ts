@@ -58,7 +58,9 @@ it('answers in Chinese for a Chinese locale', async () => {
   });
   const document = await chinese.open(project.folder, 'stock.ts', 'typescript', wrongLock);
   const [token, release] = await document.diagnostics();
-  expect(token?.message).toMatch(/^可能误删其他请求的锁。所有请求都把同一个值 'locked' 写进 “key”。$/);
+  expect(token?.message).toMatch(
+    /^可能误删其他请求的锁。所有请求都把同一个值 'locked' 写进 “order:lock:\*”。$/,
+  );
   expect(release?.relatedInformation?.[0]?.message).toBe('在这里加锁。');
   const titles = (await document.codeActions(document.rangeOf('redis.del(key)'))).map(({ title }) => title);
   expect(titles[0]).toMatch(/令牌/);

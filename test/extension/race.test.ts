@@ -92,7 +92,10 @@ ${REDIS}export async function run(work) {
   await work();
   await releaseLease(redis, 'job:lock', '1');
 }`;
-  const config = { 'lockproof.config.json': '{ "preset": "all", "rules": { "require-release": "warn" } }' };
+  const config = {
+    'lockproof.config.json':
+      '{ "preset": "all", "rules": { "require-release": "warn", "require-renewal": "off" } }',
+  };
   const document = await createWorkspace(server, config).open('job.js', text);
   expect(await document.diagnostics()).toMatchObject([
     {
