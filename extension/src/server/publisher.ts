@@ -16,7 +16,7 @@ import type {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { RunOptions } from './analysis/thread.js';
 import { toDiagnostic } from './answers/diagnostics.js';
-import { debounced } from './debounced.js';
+import { debounced, type Debounced } from './debounced.js';
 import type { Reports } from './reports.js';
 import type { Window } from './window.js';
 
@@ -41,7 +41,9 @@ export class Publisher {
   readonly #edited = new Set<TextDocument>();
   readonly #scheduleEdited = debounced(PAUSE_MS, (token) => this.#deliverChanges([...this.#edited], token));
 
-  readonly schedule = debounced(PAUSE_MS, (token) => this.#deliverChanges(this.#documents.all(), token));
+  readonly schedule: Debounced = debounced(PAUSE_MS, (token) =>
+    this.#deliverChanges(this.#documents.all(), token),
+  );
 
   constructor(
     connection: Connection,
@@ -81,6 +83,7 @@ export class Publisher {
 
   /** Delivers all documents again, after the settings have changed. */
   refresh(): void {
+    this.schedule.cancel();
     if (this.#window.pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
     else this.schedule();
   }
@@ -124,7 +127,7 @@ export class Publisher {
       const id = pullsDiagnostics ? hash(diagnostics) : `${version} ${hash(diagnostics)}`;
       if (id === (this.#delivered.get(document) ?? hash([]))) continue;
       this.#delivered.set(document, id);
-      if (pullsDiagnostics) this.refresh();
+      if (pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
       else void this.#connection.sendDiagnostics({ uri, version, diagnostics });
     }
   }

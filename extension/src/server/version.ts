@@ -9,7 +9,7 @@ export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';
 const PLUGIN_FOLDERS = ['eslint-plugin-lockproof', 'lockproof/eslint-plugin'];
 
 /** The manifest of the ESLint plugin that is installed for a file. */
-const findPluginManifest = (path: string): string | undefined =>
+export const findPluginManifest = (path: string): string | undefined =>
   ancestorsOf(dirname(path))
     .flatMap((folder) => PLUGIN_FOLDERS.map((name) => join(folder, 'node_modules', name, 'package.json')))
     .find((manifest) => existsSync(manifest));

@@ -33,39 +33,46 @@ export async function readLevels(eslint: ESLint, file: string): Promise<EslintLe
   };
 }
 
-type Candidate = ConfigFile & { readonly usesLockproof: boolean };
+type Candidate = ConfigFile & { readonly isWanted: boolean };
 
-/** Returns a cached lookup of the configuration that applies to a source file; null unless that uses Lockproof. */
-export function createConfigFinder(): (file: string) => ConfigFile | null {
+/**
+ * Returns a cached lookup of the configuration that applies to a source file; null unless that is wanted.
+ * @param isWanted by default, true for a configuration that uses Lockproof
+ */
+export function createConfigFinder(
+  isWanted: (path: string) => boolean = usesLockproof,
+): (file: string) => ConfigFile | null {
   const byFolder = new Map<string, Candidate | null>();
   const findNearest = (folder: string): Candidate | null => {
     if (!byFolder.has(folder)) {
       const outer = folder === dirname(folder) ? null : findNearest(dirname(folder));
-      byFolder.set(folder, findOverride(folder, outer) ?? outer);
+      byFolder.set(folder, findOverride(folder, outer, isWanted) ?? outer);
     }
     return byFolder.get(folder) ?? null;
   };
   return (file) => {
     const config = findNearest(dirname(file));
-    return config?.usesLockproof ? config : null;
+    return config?.isWanted ? config : null;
   };
 }
 
 /** A flat configuration replaces the outer one. ESLint itself merges nested `.eslintrc` files into the outer one. */
-function findOverride(folder: string, outer: Candidate | null): Candidate | null {
+function findOverride(
+  folder: string,
+  outer: Candidate | null,
+  isWanted: (path: string) => boolean,
+): Candidate | null {
   const flat = findEslintConfig(folder, 'flat');
-  if (flat) return { path: flat, kind: 'flat', usesLockproof: usesLockproof(flat) };
+  if (flat) return { path: flat, kind: 'flat', isWanted: isWanted(flat) };
   const path = outer ? undefined : findEslintConfig(folder, 'eslintrc');
-  return path && usesLockproof(path) && readsEslintrc(folder)
-    ? { path, kind: 'eslintrc', usesLockproof: true }
-    : null;
+  return path && isWanted(path) && readsEslintrc(folder) ? { path, kind: 'eslintrc', isWanted: true } : null;
 }
 
 /**
  * Heuristic: loading a configuration runs its code and can take seconds, so it is loaded only if it names Lockproof, directly or
  * through a local module or a shared configuration package.
  */
-function usesLockproof(path: string, visited = new Set<string>()): boolean {
+export function usesLockproof(path: string, visited = new Set<string>()): boolean {
   if (visited.has(path)) return false;
   visited.add(path);
   const text = readOrEmpty(path);

@@ -8,9 +8,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
   createConfigFinder,
+  usesLockproof,
   type ConfigFile,
   type EslintLevels,
 } from '../../../../runtime/dist/esm/cli/eslint-levels.js';
+import { findPluginManifest } from '../version.js';
 
 /** Includes the start of the process: a busy machine takes long to load many plugins. */
 const TIMEOUT_MS = 30_000;
@@ -26,10 +28,13 @@ export interface Question {
 /** Null if the configuration does not use our rules. */
 export type EslintAnswer = EslintLevels | 'ignored' | null;
 
+/** Beside an installed plugin, a configuration's `ignores` count even if it never names Lockproof. */
+const isWanted = (path: string): boolean => usesLockproof(path) || findPluginManifest(path) !== undefined;
+
 export class EslintLevelReader {
   readonly #log: (line: string) => void;
   readonly #onLateAnswer: () => void;
-  #findConfig = createConfigFinder();
+  #findConfig = createConfigFinder(isWanted);
   /** By file; settled once ESLint has answered or the wait is over. */
   readonly #asked = new Map<string, Promise<unknown>>();
   /** By file. They outlive a change of the configuration, which may be broken halfway through an edit. */
@@ -57,7 +62,7 @@ export class EslintLevelReader {
 
   clear(): void {
     for (const reader of this.#readers.values()) reader.end();
-    this.#findConfig = createConfigFinder();
+    this.#findConfig = createConfigFinder(isWanted);
     for (const cache of [this.#asked, this.#samples, this.#readers]) cache.clear();
   }
 
