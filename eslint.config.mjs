@@ -38,6 +38,11 @@ export default defineConfig(
     extends: [lockproof.configs.strict],
   },
   {
+    // The demo's second stage is the output of the safe fix alone.
+    files: ['examples/order-inventory/src/after/**'],
+    rules: { 'lockproof/require-renewal': 'off' },
+  },
+  {
     // A test that fails ends its Redis, too.
     files: ['test/**'],
     rules: { 'lockproof/require-release': 'off' },

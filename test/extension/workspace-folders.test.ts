@@ -24,7 +24,9 @@ async function openWindow(folders: string[], files: Record<string, string>) {
     folders.map((name) => join(project.folder, name)),
     { settings: (folder) => (folder?.endsWith('web') ? { clients: ['kv'] } : {}) },
   );
-  onTestFinished(async () => void (await server.stop()));
+  onTestFinished(async () => {
+    await server.stop();
+  });
   const manifests = { 'jobs/package.json': '{}', 'web/package.json': '{}' };
   return { server, ...createWorkspace(server, { ...manifests, ...files }, project) };
 }

@@ -28,7 +28,7 @@ test('a SET whose reply is lost still yields the lease', async () => {
   const { proxy, client } = await connectThroughProxy();
   await withLock(client, 'lost', TTL, () => undefined);
   const call = vi.spyOn(client, 'call');
-  proxy.dropReply();
+  void proxy.dropReply();
   const lease = await acquireLease(client, 'lost', TTL);
   expect(call.mock.calls.map(([name]) => name)).toEqual(['SET']);
   expect(await redis.get('lost')).toBe(lease.token);

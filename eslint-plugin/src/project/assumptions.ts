@@ -1,6 +1,6 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
 import { BASES, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
-import { listCallerFiles } from '../locks/caller-files.js';
+import { listCallerFiles } from './caller-files.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import type { Node } from '../support/types.js';

@@ -17,7 +17,11 @@ export const median = (samples: readonly number[]): number =>
 
 /** Resolves once the process has done next to nothing for `quietMs`. */
 export async function untilIdle(pid: number, quietMs: number): Promise<void> {
-  for (let before = -Infinity; cpuMsOf(pid) - before > 20; await delay(quietMs)) before = cpuMsOf(pid);
+  let before: number;
+  do {
+    before = cpuMsOf(pid);
+    await delay(quietMs);
+  } while (cpuMsOf(pid) - before > 20);
 }
 
 /** The CPU time of a warm parse by `@typescript-eslint/parser`, the yardstick for a keystroke. */

@@ -33,7 +33,7 @@ export function runTwoRequests(
   const { server, stopped, run } = trace;
   const [keyOfA, keyOfB] = [keyOfRequest(server, overlap, 'A'), keyOfRequest(server, overlap, 'B')];
   const second = run.secondRequest;
-  if (stopped !== null || !keyOfA || !second || second.parkedAt === null) return null;
+  if (stopped !== null || !keyOfA || second?.parkedAt == null) return null;
   const { parkedAt, sharedWrites: writes } = second;
   const ofB = commandsOf('B', keyOfA, trace);
   const attempts = trace.commands.filter(

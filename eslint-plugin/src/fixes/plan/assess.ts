@@ -1,6 +1,6 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
 import { groupBy } from '../../support/groups.js';
-import { listCallerFiles } from '../../locks/caller-files.js';
+import { listCallerFiles } from '../../project/caller-files.js';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { basename } from '../../workspace/files.js';

@@ -1,9 +1,9 @@
 /** Finds the files that may call a lock helper. */
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from './open-file.js';
 import { escapeRegExp } from '../support/regexp.js';
 import { classOf } from '../semantic/ast.js';
 import { placeOf } from '../semantic/place.js';
-import type { Lock } from './index.js';
+import type { Lock } from '../locks/index.js';
 
 /** The application files that call the function around the acquire by its name, and import it or name its class or module. */
 export function listCallerFiles({ path, project }: OpenFile, { acquire }: Lock): string[] {
