@@ -287,8 +287,7 @@ const withExpiry =
 /** GETSET. With a fixed flag it is a test-and-set: every request stores the same, so only the first one changes the key. */
 const swap: Handler = ([key = NULL, value = NULL], context) => {
   const isFlag = value.kind === 'constant' && !['', '0'].includes(String(value.value));
-  const own = context.server.find(key);
-  if (!isFlag || (own && own.value.id !== stored(value).id && own.holder === 'A'))
+  if (!isFlag || context.server.find(key)?.holder === 'A')
     return set(key, value, { ...readOptions([]), get: true }, context);
   return set(key, value, { ...readOptions([]), condition: 'nx' }, context) === OK ? NULL : stored(value);
 };
