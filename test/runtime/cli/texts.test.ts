@@ -11,9 +11,9 @@ function sentences(value: unknown, place = ''): Map<string, string> {
   return new Map(Object.entries(value).flatMap(([name, part]) => [...sentences(part, `${place}/${name}`)]));
 }
 
-/** The same in every language: commands to type, and names. */
+/** Commands to type, names and punctuation. */
 const WITHOUT_WORDS =
-  /^\/language$|\/(?:usage|server|examples\/\d+)$|^\/prove\/(?:title|step|notApplicable)$/;
+  /^\/language$|\/(?:usage|server|examples\/\d+)$|^\/prove\/(?:title|step|notApplicable)$|^\/check\/(?:comma|colon|withRule)$/;
 
 test('every text has its translation', () => {
   const { en, 'zh-CN': zh } = LANGUAGES;
