@@ -11,7 +11,12 @@ import { spanOf, type Source } from '../dialect.js';
 import { scopeOf } from '../nodes.js';
 
 /** A use of the function around a release that may pass a context made for that release. Null if the context is no parameter. */
-export function findCallerWithDeadline(release: Syntax, source: Source, file: GoFile): Span | null {
+export function findCallerWithDeadline(
+  release: Syntax,
+  source: Source,
+  file: GoFile,
+  visited: readonly number[] = [],
+): Span | null {
   const [context] = argumentsOf(release);
   if (!context || usesRequestContext(release, file)) return null;
   const scope = scopeOf(release);
@@ -23,12 +28,21 @@ export function findCallerWithDeadline(release: Syntax, source: Source, file: Go
   const hasNoOwnDeadline = (mention: Syntax): boolean => {
     const call = closest(mention, CALLS);
     if (!call || field(call, 'arguments')?.startIndex !== mention.endIndex) return false;
-    return usesRequestContext(call, file) || isNeverCancelled(call, file);
+    if (usesRequestContext(call, file) || isNeverCancelled(call, file)) return true;
+    if (visited.includes(call.id) || !forwardsParameter(call)) return false;
+    return findCallerWithDeadline(call, source, file, [...visited, call.id]) === null;
   };
   const mention = source.root
     .descendantsOfType(['identifier', 'field_identifier'])
     .find((each) => each.text === name.text && each.id !== name.id && !hasNoOwnDeadline(each));
   return mention ? spanOf(source, mention) : findCallElsewhere(name.text, source);
+}
+
+/** The call passes on the context that its function was given, so that function's callers decide the deadline. */
+function forwardsParameter(call: Syntax): boolean {
+  const [context] = argumentsOf(call);
+  const definitions = context ? findDefinitions(context.text, scopeOf(call)) : [];
+  return definitions.length === 1 && definitions[0]?.parent?.type === 'parameter_declaration';
 }
 
 function findCallElsewhere(name: string, { file: { project }, path: own }: Source): Span | null {
