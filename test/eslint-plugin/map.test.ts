@@ -177,7 +177,7 @@ it('a lock that is taken by a function of another file stands where that functio
 }\n`,
   });
   expect(map).toEqual({
-    'lobby:*:lock': ['acquire game.ts acquire({ lockKey: key, ttl: 5 })', '!release game.ts redis.del(key)'],
+    'lobby:*:lock': ['!acquire game.ts acquire({ lockKey: key, ttl: 5 })', '!release game.ts redis.del(key)'],
   });
 });
 
