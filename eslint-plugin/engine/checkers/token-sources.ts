@@ -79,7 +79,7 @@ export function valueDefectOf(keyState: KeyState): Defect | null {
  * - `request`: the request generates a part of it
  * - `caller`: it is an argument
  * - `process`: it is state, configuration or a value that was generated once
- * - `key`: nobody, because it follows from the key
+ * - `key`: it is derived from the lock key
  * - `unknown`: it comes from code that was not read
  */
 export type TokenMaker = 'request' | 'caller' | 'process' | 'key' | 'unknown';

@@ -24,7 +24,7 @@ function describeValue({ keyState: { value } }: Finding, written: string | null 
   return written ? quote(written) : { en: 'The token', zh: '令牌' };
 }
 
-/** A defect that a helper has whoever calls it belongs to the helper's file. */
+/** A token defect that does not depend on the caller is reported in the helper's file. */
 const isReportedIn = (helper: Locks | null, { keyState: { acquire }, part }: Finding): boolean =>
   part === null &&
   !!helper

@@ -7,7 +7,7 @@ import type { Reach } from './reach.js';
 interface Entry<Result> {
   result: Result;
   isPending: boolean;
-  /** The inputs that the answer rests on. Whoever reuses it depends on them too. */
+  /** The inputs read to compute the result. A cache hit adds them to the dependencies of the caller. */
   readonly reads: Set<string>;
 }
 

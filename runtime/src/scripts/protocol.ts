@@ -15,7 +15,7 @@ export const MAX_URGENCY = 30;
 
 /** The reply of a release after which the client should let pollers go first. */
 export const RELEASED_TO_POLLERS = 2;
-/** The reply of a release that woke nobody, although an older runtime may be waiting. */
+/** The reply of a release that woke no waiter, although the queue of an older runtime may hold one. */
 export const RELEASED_BEFORE_WAITERS = 3;
 
 /** How a waiting client finds out that the lock is free. A quorum client polls, and cannot use one server's reservation. */

@@ -28,7 +28,7 @@ export function runScript(
 ): Promise<unknown> {
   if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
   if ('nodes' in redis) {
-    // Nobody waits for a slow member, so a script that stores a token would land behind its release if it were resent.
+    // The vote does not wait for a slow member, so an acquire resent after NOSCRIPT could land behind its release.
     const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
     return voteOn(redis, (node) => runScript({ redis: node, locks, queues, fences }, template, args, how));
   }

@@ -90,7 +90,7 @@ function judge(lock: KeyContext): boolean {
     repeated && budget.spend(account, STEPS_PER_LOCK, () => runTwoRequests(lock, repeated.repeats));
   const maker = makerOf(keyState);
   if (!repeated || !outcome) {
-    // A value that was generated once and is stored under keys from callers is shared, whoever calls.
+    // A token generated once but stored under keys from callers is shared by all requests, even without a run.
     const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
     if (isShared)
       reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
