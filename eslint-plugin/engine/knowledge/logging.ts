@@ -1,4 +1,4 @@
-/** Heuristic: the names of loggers and their methods. */
+/** The packages that log, and as a heuristic the names of loggers and their methods. */
 
 const LEVEL = /^(?:log|trace|debug|verbose|info|warn(?:ing)?|error|fatal)$/i;
 
@@ -13,3 +13,15 @@ export function isReportingPath(path: string): boolean {
   const dot = path.lastIndexOf('.');
   return REPORTER.test(path) || (dot >= 0 && isLogMethod(path.slice(dot + 1)));
 }
+
+/** Packages that only format or record what they are given. */
+const LOG_PACKAGES =
+  /^(?:(?:nestjs-)?pino(?:-http)?|(?:nest-)?winston|bunyan|log4js|loglevel|loglayer|consola|debug|signale|tslog|roarr|npmlog|electron-log|chalk|kleur|picocolors|prom-client|hot-shots|dd-trace|newrelic|@(?:sentry|logtail|logtape|opentelemetry)\/.+|@aws-lambda-powertools\/logger)(?:\/|$)/;
+
+/** Frameworks that bring a logger among other things. */
+const FRAMEWORKS =
+  /^(?:@nestjs\/common|fastify|egg|moleculer|probot|firebase-functions|@(?:midwayjs|adonisjs|medusajs|strapi|trigger\.dev|temporalio)\/.+)(?:\/|$)/;
+
+/** True if this method of a package's object only logs. */
+export const isLogApi = (packageName: string, method: string): boolean =>
+  LOG_PACKAGES.test(packageName) || (FRAMEWORKS.test(packageName) && isLogMethod(method));

@@ -1,53 +1,121 @@
-/** Recognises calls that only report their arguments: loggers and error constructors. */
-import { calledOn, calleeName, isClass, parentOf } from './ast.js';
-import { replyNode } from './commands.js';
+/**
+ * Recognises calls that only report their arguments: loggers and errors. What the callee resolves to decides, never its name, so
+ * a `warn` of an unknown object is an unknown call.
+ */
+import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
+import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../support/types.js';
-import { targetOf, valuesOf } from './definitions.js';
-import { isInvocation } from './functions.js';
-import { fileOf, nodesIn, textOf } from './sources.js';
+import { calledOn, calleeName, functionsAround, isClass, parentOf, unwrap, wrapped } from './ast.js';
+import { qualifiedNameOf } from './built-ins.js';
+import { replyNode } from './commands.js';
+import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
+import { isInvocation, resultsOf, type Invocation } from './functions.js';
 import { memoize } from './memoize.js';
-import { isLogMethod } from 'lockproof-engine/logging';
+import { IMPORTS } from './reach.js';
+import { nodesIn } from './sources.js';
+import { resolve } from './values.js';
+import { bindingOf } from './variables.js';
 
-/** Heuristic, for loggers that are injected or come from a package: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. */
+/** Heuristic: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. It may choose a diff's wording, but not make a fix safe. */
 export function isNamedAsLog(call: CallExpression): boolean {
   const name = calleeName(call) ?? '';
   return isLogMethod(name.replace(/(?:f|ln)$/, '')) || (!calledOn(call) && /^log[A-Z]/.test(name));
 }
 
-const ERROR_NAME = /(?:Error|Exception)$/;
-
-/** The name alone does not decide: a call whose result is used, or whose code sends a command, is no logging. */
+/** True for a call that does nothing but log, and for the creation of an error. */
 export function isLogCall(node: Node): boolean {
   if (!isInvocation(node)) return false;
-  if (node.type === 'NewExpression') return isErrorClass(node.callee);
-  const name = textOf(node.callee);
-  const consumer = parentOf(replyNode(node))?.type ?? '';
-  const isReport = ERROR_NAME.test(name) || (isNamedAsLog(node) && DROPS_RESULT.has(consumer));
-  const fn = isReport && targetOf(node.callee);
-  return isReport && !(fn && sendsCommand(fn));
+  if (createsError(node)) return true;
+  return node.type === 'CallExpression' && effectOfCall(node) === 'log' && !passesResultOn(node);
 }
 
-const DROPS_RESULT = new Set([
-  'ArrowFunctionExpression',
-  'ExpressionStatement',
-  'LogicalExpression',
-  'ReturnStatement',
-  'UnaryExpression',
-]);
+function passesResultOn(call: CallExpression): boolean {
+  const fn = parentOf(replyNode(call))?.type === 'ExpressionStatement' ? null : targetOf(call.callee);
+  return !!fn && !resultsOf(fn).every((result) => isEmptyValue(result) || isLogCall(unwrap(result)));
+}
 
-const isErrorClass: (name: Node) => boolean = memoize<Node, boolean>((name) => {
-  const declared = valuesOf(name)[0]?.node;
-  if (!declared || !isClass(declared)) return ERROR_NAME.test(textOf(name));
-  return !!declared.superClass && isErrorClass(declared.superClass) && !sendsCommand(declared);
-}, false);
+/** An instance of a built-in error or its subclass, or a thrown value that a package makes. */
+function createsError(call: Invocation): boolean {
+  const isThrown = parentOf(wrapped(call))?.type === 'ThrowStatement';
+  if (!isThrown && call.type !== 'NewExpression') return false;
+  const isError = (callee: Node): boolean => {
+    if (BUILT_IN_ERROR.test(qualifiedNameOf(callee) ?? '')) return true;
+    const [made, another] = valuesOf(callee, IMPORTS);
+    if (!made || another) return false;
+    if (made.kind === 'package') return isThrown;
+    if (!made.node || !isClass(made.node)) return false;
+    const constructor = targetOf(callee, IMPORTS);
+    const { superClass } = made.node;
+    return !!superClass && (!constructor || effectOfCode(constructor) !== 'other') && isError(superClass);
+  };
+  return isError(call.callee) || (isThrown && effectOfCall(call) !== 'other');
+}
 
-const sendsCommand: (code: Node) => boolean = memoize<Node, boolean>(
-  (code) =>
-    nodesIn(code)
-      .filter(isInvocation)
-      .some((call) => {
-        const fn = targetOf(call.callee);
-        return fn ? sendsCommand(fn) : fileOf(call).facts().commandOf.has(call);
-      }),
-  false,
-);
+/** `none` computes a value from its arguments. `other` may send them anywhere. */
+type Effect = 'log' | 'none' | 'other';
+
+const strongest = (effects: readonly Effect[]): Effect =>
+  effects.includes('other') ? 'other' : effects.includes('log') ? 'log' : 'none';
+
+const BUILT_IN_ERROR = /^(?:Aggregate|Range|Syntax|Type)?Error$/;
+const PLATFORM_LOG = /^(?:console\.[\w*]+|process\.(?:std(?:out|err)\.write|emitWarning))$/;
+const PLATFORM_VALUE =
+  /^(?:(?:Array|Boolean|Date|JSON|Map|Math|Number|Object|Set|String|WeakSet|\w*Error|util|performance)(?:\.|$)|parse(?:Int|Float)$)/;
+
+/** Methods of strings, arrays, dates and regular expressions that change nothing. */
+const READS_VALUE =
+  /^(?:to[A-Z]\w*|at|charAt|concat|(?:starts|ends)With|every|filter|find|flatMap|forEach|getTime|includes|indexOf|join|map|match|pad(?:Start|End)|reduce|repeat|replace(?:All)?|slice|some|split|substring|test|trim)$/;
+
+const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((call) => {
+  const { callee } = call;
+  const [receiver, method] = call.type === 'CallExpression' ? [calledOn(call), calleeName(call) ?? ''] : [];
+  const name =
+    qualifiedNameOf(callee) ?? (receiver && `${qualifiedNameOf(resolve(receiver)) ?? ''}.${method}`);
+  if (PLATFORM_LOG.test(name ?? '')) return 'log';
+  // The base class is examined by `createsError`.
+  if (callee.type === 'Super') return 'none';
+  const own = targetOf(callee, IMPORTS);
+  if (own) return effectOfCode(own);
+  if (PLATFORM_VALUE.test(name ?? '') || READS_VALUE.test(method ?? '') || (receiver && isScratch(receiver)))
+    return strongest(call.arguments.flatMap((one) => targetOf(one, IMPORTS) ?? []).map(effectOfCode));
+  // In `logger[level](…)`, only the receiver can be resolved.
+  const sources = valuesOf(receiver && !method ? receiver : callee);
+  if (
+    sources.length > 0 &&
+    sources.every((one) => one.kind === 'package' && isLogApi(one.name, method ?? ''))
+  )
+    return 'log';
+  const injected = targetOf(callee);
+  return injected ? effectOfCode(injected) : 'other';
+}, 'none');
+
+const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
+  let effect: Effect = 'none';
+  for (const node of nodesIn(fn)) {
+    if (node.type === 'AwaitExpression' || storesOutside(node)) return 'other';
+    if (isInvocation(node)) effect = strongest([effect, effectOfCall(node)]);
+    if (effect === 'other') break;
+  }
+  return effect;
+}, 'none');
+
+const isLocal = (name: Node): boolean =>
+  !!bindingOf(name)?.identifiers.some((declared) => functionsAround(declared).length > 0);
+
+/** True for an array or object that the function around it has made itself. */
+function isScratch(expression: Node): boolean {
+  const made = resolve(expression);
+  const fn = functionsAround(made)[0];
+  const isLiteral = made.type === 'ArrayExpression' || made.type === 'ObjectExpression';
+  return isLiteral && isLocal(expression) && !!fn && contains(fn, expression);
+}
+
+/** True if an assignment keeps a local value beyond the call. An error may keep it in its own fields. */
+function storesOutside(node: Node): boolean {
+  if (node.type !== 'AssignmentExpression' || !nodesIn(node.right).some(isLocal)) return false;
+  const target = unwrap(node.left);
+  if (target.type !== 'MemberExpression') return !isLocal(target);
+  const member = functionsAround(node)[0]?.parent;
+  const isConstructor = member?.type === 'MethodDefinition' && member.kind === 'constructor';
+  return target.object.type === 'ThisExpression' ? !isConstructor : !isScratch(target.object);
+}

@@ -10,6 +10,8 @@ const distinctivePartsOf = (pattern: string): string[] => pattern.split('*').fil
 
 /** True if every key of the pattern `specific` is one of `general`. A hole stands for one segment, or for several holes. */
 export function covers(general: string, specific: string): boolean {
+  // A message such as `job:lock:* is busy` is no key.
+  if (/\*\S*\s+\p{L}/u.test(specific) && !/\s/.test(general)) return false;
   if (!specific.startsWith(general.slice(0, Math.max(0, general.indexOf('*'))))) return false;
   if (!general.includes('*') || !/\p{L}/u.test(general)) return general === specific;
   const source = general.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', String.raw`[^:]+(?::\*)*`);

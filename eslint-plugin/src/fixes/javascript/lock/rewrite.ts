@@ -5,7 +5,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
+import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
 import { holderOf, isCondition, isDropped, widenTest } from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
@@ -237,7 +237,10 @@ function handlesLoss(branch: Node, isPositive: boolean): boolean {
   return lost
     .flatMap(nodesIn)
     .some(
-      (node) => isLogCall(node) || node.type === 'ThrowStatement' || node.type === 'AssignmentExpression',
+      (node) =>
+        (node.type === 'CallExpression' && (isNamedAsLog(node) || isLogCall(node))) ||
+        node.type === 'ThrowStatement' ||
+        node.type === 'AssignmentExpression',
     );
 }
 
