@@ -30,7 +30,7 @@ test('a SET whose reply is lost still yields the lease', async () => {
   const call = vi.spyOn(client, 'call');
   void proxy.dropReply();
   const lease = await acquireLease(client, 'lost', TTL);
-  expect(call.mock.calls.map(([name]) => name)).toEqual(['SET']);
+  expect(call.mock.calls.map(([name]) => name)).toEqual(['set']);
   expect(await redis.get('lost')).toBe(lease.token);
 });
 

@@ -153,6 +153,13 @@ export const clientKinds: readonly ClientKind[] = [
   { library: 'iovalkey 0.4', topology: one, connect: (url) => ioredis(new iovalkey.Redis(url)) },
   {
     library: 'iovalkey 0.4',
+    topology: one,
+    with: 'keyPrefix',
+    keyPrefix: 'app:',
+    connect: (url) => ioredis(new iovalkey.Redis(url, { keyPrefix: 'app:' })),
+  },
+  {
+    library: 'iovalkey 0.4',
     topology: 'Cluster',
     connect: (url) => ioredis(new iovalkey.Cluster([url], PATIENT)),
   },

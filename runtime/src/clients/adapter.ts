@@ -51,8 +51,9 @@ export const ADAPTER = Symbol.for('lockproof.adapter');
 
 type SendScript = (textOrSha: string, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 
+/** Names are in lower case: iovalkey and older ioredis 5 apply `keyPrefix` to no other spelling. */
 export type SendCommand = (
-  name: 'SET' | 'MGET',
+  name: 'set' | 'mget',
   keys: readonly string[],
   args: readonly string[],
 ) => Promise<unknown>;

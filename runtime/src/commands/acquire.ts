@@ -54,7 +54,7 @@ function acquireOne({ redis, locks, token }: OwnedLock, ttl: string): Promise<un
     return reply;
   };
   if ('nodes' in redis || !redis.command || !canRunScripts.has(redis) || redis.isClosed()) return byScript();
-  return redis.command('SET', locks, [token, 'NX', 'PX', ttl]).then(
+  return redis.command('set', locks, [token, 'NX', 'PX', ttl]).then(
     (reply) => (String(reply) === 'OK' ? 1 : byScript()),
     (error: unknown) => {
       throw redactCommand(error);
@@ -96,7 +96,7 @@ async function confirmSameShard(
   const holders =
     'nodes' in redis || others.length < 2
       ? null
-      : await redis.command?.('MGET', others, []).catch(() => null);
+      : await redis.command?.('mget', others, []).catch(() => null);
   if (Array.isArray(holders) ? holders.every((holder) => String(holder) === token) : await areOwned(others))
     return reply;
   if (!(await isOwned(first))) throw new Error('the lock was lost right after it was acquired');
