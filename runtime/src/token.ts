@@ -6,21 +6,23 @@ export const PACKAGE_MARK = '~';
 /** Ends the tokens of holders that serve the current waiting queue. Older tokens contain no dot. */
 export const TOKEN_MARK = `.${PACKAGE_MARK}`;
 
-const TOKEN_BYTES = 16;
-/** A pool of random bytes, which takes a third of the time of `randomUUID`. Runtimes other than Node use the latter. */
-const pool = builtin('node:buffer')?.Buffer.alloc(256 * TOKEN_BYTES);
-let next = Infinity;
+/** Base64url characters, of 6 random bits each. */
+const TOKEN_LENGTH = 22;
+/** Random bytes for 256 tokens, encoded at once, which is several times faster than `randomUUID`. Only Node has the pool. */
+const pool = builtin('node:buffer')?.Buffer.alloc((256 * TOKEN_LENGTH * 6) / 8);
+let encoded = '';
+let next = 0;
 
-/** Returns a new token. No random byte is reused. */
+/** Returns a new token. No random bit is reused. */
 export function newToken(): string {
   if (!pool) return crypto.randomUUID() + TOKEN_MARK;
-  if (next >= pool.length) {
-    crypto.getRandomValues(pool);
+  if (next === encoded.length) {
+    encoded = crypto.getRandomValues(pool).toString('base64url');
     next = 0;
   }
   const start = next;
-  next += TOKEN_BYTES;
-  return pool.toString('base64url', start, next) + TOKEN_MARK;
+  next += TOKEN_LENGTH;
+  return encoded.slice(start, next) + TOKEN_MARK;
 }
 
 /**

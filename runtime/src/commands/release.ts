@@ -36,7 +36,7 @@ interface ReleaseRequest {
 }
 
 /** Releases a lock and wakes the next waiter. Never rejects; a failed release is retried in the background. */
-export function sendRelease(
+export async function sendRelease(
   owned: OwnedLock,
   { holdMs = 0, timeoutMs = COMMAND_TIMEOUT_MS, sendAs }: ReleaseRequest,
 ): Promise<ReleaseResult> {
@@ -45,26 +45,23 @@ export function sendRelease(
   const args = shouldOpenHandover(holdMs) ? [token, 'open'] : [token];
   const isForeign =
     locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
-  const command = (
-    isForeign
+  let reply: number;
+  try {
+    const command = isForeign
       ? runWithFallback({ redis, locks, queues: queues.slice(1) }, RELEASE_FOREIGN, [token], 'text')
-      : runWithFallback(owned, RELEASE, args, sendAs)
-  ).then(parseInteger);
-  return withTimeout(redis.clock, command, timeoutMs).then(
-    (reply): ReleaseResult => {
-      if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
-      if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
-      if (reply > 0) return { outcome: { released: true } };
-      // After a reconnect the script may have run twice, and the second run proves no loss.
-      if (redis.connection() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
-      return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
-    },
-    (cause: unknown): ReleaseResult => {
-      if (!isPermanent(cause)) releaseOrphan(owned);
-      const error = new LockUnavailableError(owned.key, 'release', cause);
-      return { outcome: { released: false, reason: 'unconfirmed' }, error };
-    },
-  );
+      : runWithFallback(owned, RELEASE, args, sendAs);
+    reply = parseInteger(await withTimeout(redis.clock, command, timeoutMs));
+  } catch (cause) {
+    if (!isPermanent(cause)) releaseOrphan(owned);
+    const error = new LockUnavailableError(owned.key, 'release', cause);
+    return { outcome: { released: false, reason: 'unconfirmed' }, error };
+  }
+  if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
+  if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
+  if (reply > 0) return { outcome: { released: true } };
+  // After a reconnect the script may have run twice, and the second run proves no loss.
+  if (redis.connection() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
+  return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
 }
 
 /** Returns the outcome. A failure is never silent: it is thrown on request, and emits a warning otherwise. */
