@@ -100,12 +100,11 @@ export function collectReplies<Reply, Result>(
 /** Positive replies count as yes. Returns the largest yes of a majority, or the largest no once a majority is impossible. */
 export function voteOn(
   quorum: QuorumAdapter,
-  send: (node: ClientAdapter) => Promise<unknown>,
+  send: (node: ClientAdapter) => Promise<number>,
 ): Promise<number> {
   const members = quorum.nodes.length;
   const majority = majorityOf(members);
-  return collectReplies(quorum, send, (replies) => {
-    const votes = replies.map(Number);
+  return collectReplies(quorum, send, (votes) => {
     const yes = votes.filter((vote) => vote > 0);
     const no = votes.filter((vote) => vote <= 0);
     if (yes.length >= majority) return Math.max(...yes);

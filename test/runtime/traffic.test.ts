@@ -1,12 +1,14 @@
 /** What the runtime sends, also to a server that is full, slow or refusing. */
 import { GlideClient, Logger } from '@valkey/valkey-glide';
-import { acquireLease, createLocks, releaseLease, tryAcquireLease, withLock } from 'lockproof';
+import { Redis as UpstashRedis } from '@upstash/redis';
+import { acquireLease, createLocks, releaseLease, renewLease, tryAcquireLease, withLock } from 'lockproof';
 import { startFaultProxy } from 'lockproof/testing';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
+import { startUpstashFront } from '../support/upstash-front.js';
 
 const [{ server, redis, connect }, ...others] = await Promise.all([ownRedis(), ownRedis(), ownRedis()]);
 const TTL = { ttlMs: 600_000 };
@@ -59,6 +61,35 @@ test('a slow member of a quorum keeps no lock, although it only knows the releas
   expect(await redis.exists('slow')).toBe(0);
 });
 
+test('a slow member of a quorum keeps no lock after a renewal and a release by token', async () => {
+  const { proxy, client } = await connectThroughProxy();
+  const members = [client, ...others.map((other) => other.redis)];
+  await Promise.all(members.map((member) => member.set('own', 'token', 'PX', TTL.ttlMs)));
+  await client.script('FLUSH');
+  await redis.config('RESETSTAT');
+  proxy.holdRequests();
+  expect(await renewLease(members, 'own', 'token', TTL.ttlMs)).toBe(true);
+  expect(await releaseLease(members, 'own', 'token')).toEqual({ released: true });
+  proxy.flow();
+  await until('the late renewal has restored it', async () =>
+    (await redis.info('commandstats')).includes('cmdstat_set:'),
+  );
+  await until('it is free again', async () => (await redis.exists('own')) === 0);
+});
+
+test('a request that @upstash/redis aborts is not taken for another holder', async () => {
+  const front = await startUpstashFront(server.url);
+  onTestFinished(() => {
+    front.stop();
+  });
+  const controller = new AbortController();
+  const client = new UpstashRedis({ url: front.url, token: 'any', signal: controller.signal });
+  const lease = await acquireLease(client, 'aborted', { ...TTL, waitMs: 600_000 });
+  controller.abort();
+  await expect(lease.renew()).rejects.toThrow(/aborted/);
+  expect(await lease.release()).toEqual({ released: false, reason: 'unconfirmed' });
+});
+
 test('a full server releases a lock for which another client has polled', async () => {
   const lease = await acquireLease(redis, 'full', { ...TTL, fence: true });
   const poller = connect();
@@ -90,9 +121,22 @@ test.each([
   "ERR Error running script (call to f_1): @user_script:1: @user_script: 1: -READONLY You can't write",
   'An error was signalled by the server: - ResponseError: Error running script: -OOM command not allowed',
   'ERR max number of clients reached',
+  'ERR max concurrent connections exceeded',
+  'ERR unknown',
+  'ERR Invalid argument',
+  'ERR No route to host',
 ])('a waiter retries after %s', async (message) => {
   const client = { eval: vi.fn().mockRejectedValueOnce(new Error(message)).mockResolvedValue(1) };
   expect(await withLock(client, 'job', { ...TTL, waitMs: 600_000 }, () => 'done')).toBe('done');
+});
+
+test.each([
+  "ERR unknown command 'eval'",
+  'ERR max requests limit exceeded',
+  'WRONGPASS invalid or missing auth token',
+])('a waiter gives up after %s', async (message) => {
+  const client = { eval: vi.fn().mockRejectedValueOnce(new Error(message)).mockResolvedValue(1) };
+  await expect(acquireLease(client, 'job', { ...TTL, waitMs: 600_000 })).rejects.toThrow(message);
 });
 
 test("waiting leaves node-redis' client-side cache alone", async () => {

@@ -1,4 +1,4 @@
-/** Bun's built-in client. Every version has `send`, which rejects when the connection is lost. */
+/** Bun's built-in client. Every version has `send`. */
 import { systemClock } from '../clock.js';
 import { byCommand, type ClientAdapter } from './adapter.js';
 import { withResend } from './resend.js';

@@ -26,10 +26,17 @@ const KINDS = {
     ioredis: /connection is closed|isn't writeable|none of startup nodes/i,
     nodeRedis: /offline/,
     glide: /BusyLoadingError/,
+    upstash: /max concurrent connections/,
     bun: /connection has failed/i,
   },
-  /** A proxy has lost its server. The command may have run. */
-  unreachable: { proxy: /ERR Connection (?:refused|reset|timed out)/ },
+  /**
+   * A proxy has lost its server, and the command may have run. twemproxy replies with the socket's error, `unknown` if the server
+   * closed it, and `Invalid argument` in place of OOM, LOADING and BUSY.
+   */
+  unreachable: {
+    proxy:
+      /ERR (?:Connection (?:refused|reset|timed out)|Broken pipe|No route|(?:Host|Network) is|(?:unknown|Invalid argument)$)/,
+  },
   invalid: {
     redis: /\b(?:ERR|NOAUTH|WRONGPASS|WRONGTYPE|CROSSSLOT)\b/,
     ioredis: /subscriber mode/,

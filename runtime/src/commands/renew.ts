@@ -5,6 +5,7 @@ import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
 import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
 import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
 import { storeQuorumFence } from './acquire.js';
+import { releaseOrphan } from './release.js';
 
 export type RenewalResult = 'renewed' | 'expired' | 'taken';
 
@@ -16,31 +17,37 @@ function parseRenewal(reply: unknown): RenewalResult {
 
 /** Extends a lock. Rejects if the result is unknown. */
 export async function sendRenew(
-  { redis, locks, token }: OwnedLock,
+  owned: OwnedLock,
   ttlMs: number,
   timeoutMs = COMMAND_TIMEOUT_MS,
   isWanted: () => boolean = () => true,
 ): Promise<RenewalResult> {
+  const { redis, locks, token } = owned;
   const args = [token, String(ttlMs)];
   const command =
-    'nodes' in redis ? renewOnQuorum(redis, locks, args, isWanted) : runScript({ redis, locks }, RENEW, args);
+    'nodes' in redis ? renewOnQuorum(redis, owned, args, isWanted) : runScript({ redis, locks }, RENEW, args);
   return parseRenewal(await withTimeout(redis.clock, command, timeoutMs));
 }
 
 /** Restores the lock on a member that lost it once the majority has confirmed, so that a rolling restart ends no lease. */
 function renewOnQuorum(
   quorum: QuorumAdapter,
-  locks: readonly string[],
+  owned: OwnedLock,
   args: readonly string[],
   isWanted: () => boolean,
 ): Promise<number> {
+  const { locks, token } = owned;
   const vote = voteOn(quorum, async (redis) => {
-    const status = Number(await runScript({ redis, locks }, RENEW, args));
+    const status = parseInteger(await runScript({ redis, locks }, RENEW, args));
     if (status === -1) restore(redis).catch(() => undefined);
     return status;
   });
   const restore = async (redis: RedisAdapter): Promise<void> => {
-    if ((await vote) > 0 && isWanted()) await runScript({ redis, locks }, ACQUIRE, args);
+    if ((await vote) <= 0 || !isWanted()) return;
+    await runScript({ redis, locks }, ACQUIRE, args, 'text');
+    // A slow member may have run the release first, and a release by token or by another process ends no local lease.
+    if (parseInteger(await runScript({ redis: quorum, locks }, RENEW, [token, '0'])) <= 0)
+      releaseOrphan(owned);
   };
   return vote;
 }

@@ -30,7 +30,9 @@ export function runScript(
   if ('nodes' in redis) {
     // The vote does not wait for a slow member, so an acquire resent after NOSCRIPT could land behind its release.
     const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
-    return voteOn(redis, (node) => runScript({ redis: node, locks, queues, fences }, template, args, how));
+    return voteOn(redis, (node) =>
+      runScript({ redis: node, locks, queues, fences }, template, args, how).then(parseInteger),
+    );
   }
   const script = template({
     count: locks.length,
@@ -122,6 +124,8 @@ async function runSeparately(
 
 /** Clients return integers as numbers, strings or buffers. */
 export function parseInteger(reply: unknown): number {
+  // No script returns nil, but @upstash/redis does for an aborted request. As 0, it would report another holder.
+  if (reply === null) throw new Error('the client returned no reply: was the request aborted?');
   const value = Number(reply);
   if (!Number.isNaN(value)) return value;
   throw new Error(`Redis returned ${String(reply)} instead of an integer: is a MULTI open on this client?`);
