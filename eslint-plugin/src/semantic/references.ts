@@ -221,8 +221,14 @@ function isConfined(node: Node | null): boolean {
 export const referencesTo = (value: Node): Node[] =>
   [...new ReferenceSearch(value, PROJECT).references].filter((node) => node !== wrapped(value));
 
-interface Callers {
+export interface Callers {
   readonly calls: readonly Invocation[];
+  /** The references that are no call. */
+  readonly passedOn: readonly Node[];
+  /** The namesakes that could not be resolved, and may stand for the function. */
+  readonly possible: readonly Node[];
+  /** A file that has its name but does not parse. */
+  readonly unreadable: string | null;
   /** A place where the function is passed on, declared in a type, or possibly called. With one, `calls` is incomplete. */
   readonly escape: Span | null;
   readonly isExported: boolean;
@@ -232,6 +238,9 @@ export const callersOf = (fn: FunctionNode, reach = PROJECT): Callers => searchC
 
 const searchCallers = memoizeByReach((fn: FunctionNode, reach): Callers => findCallers(fn, reach, false), {
   calls: [],
+  passedOn: [],
+  possible: [],
+  unreadable: null,
   escape: null,
   isExported: false,
 });
@@ -247,10 +256,11 @@ export function findCallers(fn: FunctionNode, reach: Reach, isExhaustive: boolea
     isExported,
   } = new ReferenceSearch(owner ?? fn, reach, isExhaustive);
   const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
-  const escape =
-    [...references].find((node) => !invocationOf(node) && !isStaticAccess(node, owner)) ??
-    [...unresolved].find((node) => mayStandFor(node, fn));
-  return { calls, isExported, escape: escape ? spanOf(escape) : path ? { path, range: [0, 0] } : null };
+  const passedOn = [...references].filter((node) => !invocationOf(node) && !isStaticAccess(node, owner));
+  const possible = [...unresolved].filter((node) => mayStandFor(node, fn));
+  const first = passedOn[0] ?? possible[0];
+  const escape: Span | null = first ? spanOf(first) : path ? { path, range: [0, 0] } : null;
+  return { calls, passedOn, possible, unreadable: path ?? null, isExported, escape };
 }
 
 const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
