@@ -2,19 +2,28 @@
 import { argumentsOf } from 'lockproof-engine';
 import type { Lock } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
-import { calleeName, unwrap, wrapped } from '../semantic/ast.js';
+import { calleeName, stringValue, unwrap, wrapped } from '../semantic/ast.js';
 import { bindingOf } from '../semantic/variables.js';
 import type { Node } from '../support/types.js';
-import { locate } from '../semantic/sources.js';
+import { fileOf, locate } from '../semantic/sources.js';
+import { isConcatenation } from '../semantic/trace.js';
+import { isScript } from '../workspace/languages.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
 import { isNamedAsLog } from '../semantic/logging.js';
 
 const FORMATS_TEXT = /^(?:print|format|string|stringify)(?:f|ln)?$/i;
 
-/** Heuristic: logging, errors and conversions send nothing to Redis. */
+/**
+ * Heuristic: logging, errors and conversions send nothing to Redis. Fixes in JavaScript decide that by data flow instead. Those in
+ * other languages rely on these gaps, so there a name alone is not enough.
+ */
 export const isHarmlessCall = (call: Node): boolean =>
-  call.type !== 'CallExpression' || isNamedAsLog(call) || FORMATS_TEXT.test(calleeName(call) ?? '');
+  call.type !== 'CallExpression' ||
+  FORMATS_TEXT.test(calleeName(call) ?? '') ||
+  (isNamedAsLog(call) && (isScript(fileOf(call).path) || call.arguments.some(isMessage)));
+
+const isMessage = (argument: Node): boolean => isConcatenation(argument) || stringValue(argument) !== null;
 
 export function findEscapes(file: OpenFile, { acquire, commands: [first] }: Lock): Gap[] {
   if (!acquire || !first) return [];

@@ -1,5 +1,5 @@
 import { localSite, type Command } from 'lockproof-engine';
-import { analyzeScript } from 'lockproof-engine/lua';
+import { analyzeScript, outlineScript } from 'lockproof-engine/lua';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { defineRule } from './define-rule.js';
 import { distinct } from '../support/groups.js';
@@ -57,9 +57,7 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
     distinct(problems, ({ node }) => node).forEach(report);
   },
   checkLua({ text, filename, report }) {
-    // A fragment that is joined with others, as in BullMQ, takes names from them.
-    const isWholeScript = /\bKEYS\b/.test(text) && !/@include|\brequire\b/.test(text);
-    if (!isWholeScript || !hasLockWord(filename.split(/[/\\]/).slice(-2).join(' '))) return;
+    if (!hasLockWord(filename.split(/[/\\]/).slice(-2).join(' ')) || !outlineScript(text)?.isWhole) return;
     for (const { kind, detail, range } of distinct(analyzeScript(text).errors, ({ detail }) => detail))
       if (kind === 'undefinedVariable') report({ range, messageId: kind, data: { name: quote(detail) } });
   },
@@ -73,6 +71,7 @@ const findFailingScripts = ({ verdict, commands }: Locks): Command[] =>
     ]),
   ].filter(({ scriptErrors }) => scriptErrors.length > 0);
 
+/** For a script that may not parse, and so has no tree. */
 const LOCK_IDIOM = /\bget\W+\w+\[\d\]\s*\)\s*[=~]=|\bset\W.*\Wnx\W/i;
 
 /** A script that fails leaves no lock in the trace, so names, an owner comparison or SET NX have to show its purpose. */

@@ -70,3 +70,17 @@ export function calledOn(call: CallExpression): Node | null {
   const callee = unwrap(call.callee);
   return callee.type === 'MemberExpression' ? unwrap(callee.object) : null;
 }
+
+/** The leftmost operand of a chain of members and calls, such as `this` in `this.pool.get().client`. */
+export function rootOf(expression: Node): Node {
+  const node = unwrap(expression);
+  if (node.type === 'MemberExpression') return rootOf(node.object);
+  return node.type === 'CallExpression' ? rootOf(node.callee) : node;
+}
+
+/** True if a `?.` may skip the call. */
+export function isOptionalChain(node: Node): boolean {
+  if (node.type === 'MemberExpression') return node.optional || isOptionalChain(node.object);
+  if (node.type === 'CallExpression') return node.optional || isOptionalChain(node.callee);
+  return isTransparent(node) && isOptionalChain(unwrapExpression(node));
+}

@@ -7,8 +7,9 @@ import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } 
 import { isLogCall } from './logging.js';
 import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
-import { fileOf, nodesIn, SearchTooLarge, spanOf, textOf } from './sources.js';
-import { bindingOf, readsOf } from './variables.js';
+import { fileOf, nodesIn, SearchTooLarge, spanOf } from './sources.js';
+import { bindingOf, isAppendedTo, readsOf } from './variables.js';
+import { qualifiedNameOf } from './built-ins.js';
 
 export interface Flow {
   readonly node: Node;
@@ -22,6 +23,7 @@ export interface Flow {
 const MAX_STEPS = 5_000;
 const MAX_CALL_DEPTH = 5;
 const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
+const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String']);
 const CONVERTS =
   /^(?:toString|join|sort|toSorted|reverse|slice|filter|values|catch|finally|trim|toLowerCase)$/;
 
@@ -63,6 +65,8 @@ function step(flow: Flow): Flow[] | null {
   const { node, path } = flow;
   const parent = parentOf(node);
   if (!parent) return [];
+  // The value of a variable that grows by `+=` cannot be evaluated.
+  if (isAppendedTo(bindingOf(node))) return null;
   const onward = [{ ...flow, node: parent }];
   if (unwrap(parent) !== parent || isConcatenation(parent)) return onward;
   switch (parent.type) {
@@ -88,7 +92,7 @@ function step(flow: Flow): Flow[] | null {
     case 'AssignmentExpression':
       return parent.left === node
         ? []
-        : /^(?:module\.)?exports\b/.test(textOf(parent.left))
+        : /^(?:module\.)?exports\b/.test(qualifiedNameOf(parent.left) ?? '')
           ? followName(flow)
           : bind(parent.left, flow);
     case 'ForOfStatement':
@@ -187,8 +191,7 @@ function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
       ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
       : null;
   }
-  if (/^(?:String|Set|Array\.from|Promise\.(?:all|resolve))$/.test(textOf(call.callee)))
-    return [{ ...flow, node: call }];
+  if (KEEPS_VALUE.has(qualifiedNameOf(call.callee) ?? '')) return [{ ...flow, node: call }];
   const collection =
     call.type === 'CallExpression' && /^(?:push|add)$/.test(calleeName(call) ?? '') && flow.path.length === 0
       ? calledOn(call)

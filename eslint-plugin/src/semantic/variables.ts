@@ -29,3 +29,9 @@ export const readsOf = (variable: Variable): Node[] => [...listReads(variable)];
 export const writesOf = once((variable: Variable) => variable.references.filter((each) => each.isWrite()));
 
 export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
+
+export const isAppendedTo = (variable: Variable | null): boolean =>
+  !!variable &&
+  writesOf(variable).some(
+    ({ identifier: { parent } }) => parent.type === 'AssignmentExpression' && parent.operator === '+=',
+  );

@@ -7,6 +7,8 @@ export interface ScriptOutline {
   /** The kind of each `redis.call`, in source order; null for a command that is unknown or computed. */
   readonly commands: readonly (CommandKind | null)[];
   readonly strings: readonly string[];
+  /** True if it reads KEYS and takes no names from other files, as the fragments that BullMQ joins do. */
+  readonly isWhole: boolean;
   /** True if it decodes, searches or converts anything but its arguments. */
   readonly inspectsValue: boolean;
   /** The position in ARGV of the first argument that is compared for equality. */
@@ -39,6 +41,10 @@ export function outlineScript(text: string): ScriptOutline | null {
   return {
     commands: calls.map(kindOf),
     strings: nodes.flatMap((node) => (node.type === 'StringLiteral' ? stringValue(node) : [])),
+    isWhole:
+      nodes.some((node) => isNamed(node, 'KEYS')) &&
+      !nodes.some((node) => isNamed(node, 'require')) &&
+      !parsed.comments.some(({ value }) => value.includes('@include')),
     inspectsValue: nodes.some(inspectsValue),
     comparedArgument: compared.flatMap((node) => positionIn('ARGV', node) ?? [])[0] ?? null,
     argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),

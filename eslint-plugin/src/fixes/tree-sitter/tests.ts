@@ -1,6 +1,7 @@
 /** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
 import type { Caveat } from '../plan/draft.js';
-import { findTestsOfValue, pointAt } from '../plan/readers.js';
+import { pointAt } from '../../project/key-search/mentions.js';
+import { findTestsOfValue } from '../../project/key-search/value-tests.js';
 import type { Source } from './dialect.js';
 import { isLiteral } from './nodes.js';
 import type { Acquire } from './uses.js';

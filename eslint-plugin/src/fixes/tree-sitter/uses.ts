@@ -4,15 +4,15 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains, field } from '../../frontends/syntax.js';
 import { distinct } from '../../support/groups.js';
 import type { LockCall, Lock } from '../../locks/index.js';
+import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.js';
 import { Obstacle } from '../plan/draft.js';
 import type { Span } from '../../support/types.js';
 import type { LockUse } from '../plan/lock.js';
-import { binderOf, findDefinitions, listVariables } from './bindings.js';
+import { assignedValue, binderOf, findDefinitions, listVariables } from './bindings.js';
 import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.js';
 import { scopeOf, statementOf } from './nodes.js';
 import { listOtherUses, overlaps } from './other-uses.js';
 import { findOwnerCheck, isGuardedBy, type OwnerCheck } from './owner-check.js';
-import { findUntracedReaders } from './untraced-readers.js';
 
 export interface Acquire extends Command {
   readonly value: Syntax;
@@ -81,11 +81,24 @@ export function readLock(dialect: Dialect): LockSyntax {
     .filter((use) => !uses.some((each) => overlaps(each, use)));
   const known = [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source)), ...unexplained];
   const untraced = traced
-    .flatMap((acquire) => findUntracedReaders(acquire, source))
+    .flatMap((acquire) => findReaders(acquire, source))
     .filter((span) => !known.some((use) => overlaps(use, span)) && !isRecorded(span, source))
     .map((span): Use => ({ ...span, role: 'readValue' }));
   return { acquires, actions, uses: [...known, ...untraced] };
 }
+
+/** A key without literal text is read wherever a GET names its setting. A `get` in the key, as in `config.get(JOB_LOCK)`, builds it. */
+function findReaders({ key }: Command, source: Source): Span[] {
+  const pattern = source.lock.acquire?.pattern;
+  if (pattern) return findTextReaders(source.file, pattern);
+  const definitions = listVariables(key).flatMap(({ text }) => findDefinitions(text, scopeOf(key)));
+  const parts = [key, ...definitions.flatMap((each) => assignedValue(each) ?? [])];
+  return [...new Set(parts.flatMap(({ text }) => text.match(SETTING_NAME) ?? []))]
+    .flatMap((name) => findGetsOfName(source.file, name))
+    .filter((get) => !parts.some((part) => overlaps(get, spanOf(source, part))));
+}
+
+const SETTING_NAME = /\b[A-Z][A-Z\d_]+\b|(?<=\.)\w+(?:Key|_key)\b/g;
 
 const isRecorded = (span: Span, { file, lock }: Source): boolean =>
   file.recordOf(lock).uses.some((use) => overlaps(use, span));

@@ -4,6 +4,7 @@ import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { isList, type List } from './list.js';
 import { importEqualsSource, programOf, requireSource } from './syntax.js';
+import { rootOf } from '../../../semantic/ast.js';
 
 export interface Binding {
   /** Null for the whole module. */
@@ -17,13 +18,19 @@ export interface Bindings {
   list: List | null;
 }
 
+function startsWithRequire(init: Node): boolean {
+  const root = rootOf(init);
+  return root.type === 'Identifier' && root.name === 'require';
+}
+
 /** The statements that may import a module. */
 const bringing = once((sourceCode: SourceCode) =>
   programOf(sourceCode).body.filter(
     (statement) =>
       statement.type === 'ImportDeclaration' ||
       statement.type === 'TSImportEqualsDeclaration' ||
-      (statement.type === 'VariableDeclaration' && /\brequire\b/.test(sourceCode.getText(statement))),
+      (statement.type === 'VariableDeclaration' &&
+        statement.declarations.some(({ init }) => init && startsWithRequire(init))),
   ),
 );
 

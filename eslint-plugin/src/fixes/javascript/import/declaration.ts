@@ -47,6 +47,9 @@ export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon
   };
 });
 
+export const listImportSources = (sourceCode: SourceCode): string[] =>
+  programOf(sourceCode).body.flatMap((statement) => sourceOf(statement)?.value ?? []);
+
 /** The module specifier of an import or require statement. */
 function sourceOf(statement: Node): TSESTree.StringLiteral | null {
   switch (statement.type) {

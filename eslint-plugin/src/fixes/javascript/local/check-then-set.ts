@@ -1,6 +1,6 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName } from '../../../semantic/ast.js';
+import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Draft } from '../../plan/draft.js';
@@ -76,7 +76,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
     options.hidden ||
     options.xx ||
     options.get ||
-    textOf(call.callee).includes('?.')
+    isOptionalChain(call)
   )
     return null;
   const name = new Names().declare(branch.parent, 'acquired');

@@ -1,6 +1,6 @@
 /** Sets the key and its TTL in one command. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName, functionOf, unwrap } from '../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -120,7 +120,7 @@ function setWithTtl(
   const { library, certainty } = identifyClient(command);
   // Other clients silently ignore options in a foreign spelling, which would drop NX.
   const spelling = SPELLINGS[library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis')];
-  if (!receiver || !key || !value || !spelling || textOf(call.callee).includes('?.')) return null;
+  if (!receiver || !key || !value || !spelling || isOptionalChain(call)) return null;
   const written = writeLockOptions(call, spelling, unit, ttl);
   const draft = {
     title: 'setWithExpiry',

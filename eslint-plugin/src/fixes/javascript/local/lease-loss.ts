@@ -1,6 +1,6 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import type { LockCall } from '../../../locks/index.js';
-import { functionOf } from '../../../semantic/ast.js';
+import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
@@ -49,7 +49,7 @@ function checkReply(
   const name = names.declare(statement.parent, flag);
   const check = ifStatement(
     statement,
-    condition + (textOf(call.callee).includes('?.') ? `${name} === 0` : `!${name}`),
+    condition + (isOptionalChain(call) ? `${name} === 0` : `!${name}`),
     onLoss,
   );
   const hasOwnLine =
@@ -145,6 +145,7 @@ export function checkLeaseInLoop(call: CallExpression, library: string | null): 
   const check =
     library === 'lockproof' ? `${name}.throwIfLost();` : `if (${name}.aborted) throw ${name}.error;`;
   const first = statementsIn(body)?.[0] ?? body;
-  const named = parameter ? [] : [insertAt(work, sourceOf(work).text.indexOf('(', work.range[0]) + 1, name)];
+  const opening = parameter ? null : sourceOf(work).getFirstToken(work, ({ value }) => value === '(');
+  const named = opening ? [insertAt(work, opening.range[1], name)] : [];
   return stopWhenLost([...named, replaceStatement(first, lines(check, textOf(first)))]);
 }

@@ -46,7 +46,7 @@ export function respellOptions(
       ? object.properties.map((one) => (one.type === 'Property' && !one.shorthand ? one.key : one))
       : [];
   // Renaming in place keeps the layout and the comments.
-  if (keys.length > 0 && keys.every((key) => /^[nep]x$/i.test(textOf(key))))
+  if (keys.length > 0 && keys.every((key) => key.type === 'Identifier' && /^[nep]x$/i.test(key.name)))
     return {
       title: 'otherSpelling',
       edits: keys.map((key) =>

@@ -1,11 +1,11 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
-import { calleeName, unwrap } from '../../../semantic/ast.js';
+import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
 import { formatCall, operandText, quote } from '../text/edits.js';
 import { clientText, identifyClient } from './client.js';
@@ -57,8 +57,7 @@ export function writeAtomicCall(
     decline('severalKeys', call);
   const [client, key] = [clientText(use), textOf(use.key)];
   const ttl = use.role === 'renew' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
-  const isOptional = nodesIn(call.callee).some((node) => node.type === 'MemberExpression' && node.optional);
-  const conditions = isOptional ? [client] : [];
+  const conditions = isOptionalChain(call) ? [client] : [];
   // Only the runtime can tell how an unidentified client spells `eval`.
   if (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key)) || !library) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
@@ -68,7 +67,14 @@ export function writeAtomicCall(
         ? [['throws: true']]
         : [];
     const args = [
-      ...(token.isLease ? [] : [client.replace(/^\(([^()]*)\)$/, '$1'), key]),
+      ...(token.isLease
+        ? []
+        : [
+            command.receiver && client === `(${textOf(command.receiver)})`
+              ? textOf(command.receiver)
+              : client,
+            key,
+          ]),
       token.text,
       ...rest,
     ];
@@ -89,7 +95,13 @@ export function writeAtomicCall(
       ? token.text
       : `String(${token.text})`,
     ...(ttl
-      ? [converts ? ttl.text : /^\d+$/.test(ttl.text) ? quote(call, ttl.text) : `String(${ttl.text})`]
+      ? [
+          converts
+            ? ttl.text
+            : Number.isInteger(Number(ttl.text))
+              ? quote(call, ttl.text)
+              : `String(${ttl.text})`,
+        ]
       : []),
   ];
   const raw = [script, quote(call, '1'), key, ...values].join(', ');

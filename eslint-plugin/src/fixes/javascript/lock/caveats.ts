@@ -1,6 +1,6 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
 import { decline, type Caveat } from '../../plan/draft.js';
-import { findTestsOfValue } from '../../plan/readers.js';
+import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from './bypass.js';

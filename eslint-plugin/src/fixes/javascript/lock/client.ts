@@ -2,7 +2,15 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { installedMajor } from '../../../workspace/packages.js';
 import { hasOwnShape } from '../../../semantic/type-annotations.js';
-import { calledOn, calleeName, classOf, functionOf, stringValue, unwrap } from '../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  rootOf,
+  stringValue,
+  unwrap,
+} from '../../../semantic/ast.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
@@ -21,6 +29,7 @@ import { liftOperand } from './generic-wrappers.js';
 import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 
 export interface Client {
   readonly library: ClientLibrary | null;
@@ -61,9 +70,13 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
 /** A proxy may forward only some commands. One that indexes an object by the requested name, and singles out none, forwards them all. */
 const isProxy = ({ node }: Definition): boolean =>
   node?.type === 'NewExpression' &&
-  textOf(node.callee) === 'Proxy' &&
-  (!/Reflect\.get\(|[\w)]\[\w+(?: as [^\]]+)?\]/.test(textOf(node)) ||
+  qualifiedNameOf(node.callee) === 'Proxy' &&
+  (!nodesIn(node).some(forwardsByName) ||
     nodesIn(node).some((one) => commandSpec(stringValue(one)?.toLowerCase() ?? '')));
+
+const forwardsByName = (node: Node): boolean =>
+  node.type === 'MemberExpression' &&
+  (node.computed ? unwrap(node.property).type === 'Identifier' : qualifiedNameOf(node) === 'Reflect.get');
 
 /** A module that cannot be read, or a foreign package, may export a wrapper. */
 function isUnresolvedImport(receiver: Node): boolean {
@@ -91,7 +104,7 @@ export function findClientText({ call, command, wrappers }: Use): string | null 
   const variable = bindingOf(receiver);
   const isInScope = variable
     ? variableNamed(call, variable.name) === variable
-    : textOf(receiver).startsWith('this.') &&
+    : rootOf(receiver).type === 'ThisExpression' &&
       calledOn(call)?.type === 'ThisExpression' &&
       classOf(call) === classOf(fn);
   return isInScope ? textOf(receiver) : null;

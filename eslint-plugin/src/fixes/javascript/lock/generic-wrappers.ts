@@ -1,35 +1,14 @@
-/** Recognises functions such as `cache.del(key)`, which forward a command for any key. */
-import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
+/** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
 import { functionOf } from '../../../semantic/ast.js';
-import { functionName } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { resolve } from '../../../semantic/values.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
+import type { Node } from '../../../support/types.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
-import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
+import type { CallStack } from '../../../semantic/strings.js';
 import type { Use } from './uses.js';
-
-/** Ends the name of a wrapper method's atomic copy. */
-export const OWNER_SUFFIX = 'IfOwner';
-
-/** True for a function such as `cache.del(key)`, which serves any key. */
-export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
-  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
-  const isGeneric =
-    isGenericName(name) ||
-    /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
-      name,
-    );
-  const parts = evaluateString(key);
-  return (
-    isGeneric &&
-    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
-    parts.some(({ node }) => asParameter(node)?.fn === fn)
-  );
-}
 
 /** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
 export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {

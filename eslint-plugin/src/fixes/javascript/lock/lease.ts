@@ -1,5 +1,5 @@
 /** Swaps the runtime in for a lock of the form acquire, test, `try { … } finally { release }`. */
-import { functionOf } from '../../../semantic/ast.js';
+import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 
@@ -63,7 +63,7 @@ export function findSection(sites: readonly Site[]): Section | null {
     !command.options.nx ||
     command.options.get ||
     command.options.hidden ||
-    textOf(call.callee).includes('?.') ||
+    isOptionalChain(call) ||
     sourceOf(call).getCommentsInside(call).length > 0
   )
     return null;

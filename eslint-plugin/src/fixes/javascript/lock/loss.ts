@@ -20,16 +20,23 @@ export function writeLossWarning(
   key: Node | null,
   action: 'release' | 'renewal' = 'release',
 ): string {
-  const isPlain = key && /^[\w$.]*key$/i.test(textOf(key));
-  const name = isPlain
-    ? `\${${textOf(key)}}`
-    : key && /^['"`][\w:${}. -]+['"`]$/.test(textOf(key)) && key.type === 'TemplateLiteral'
-      ? textOf(key).slice(1, -1)
-      : null;
+  const name = key && writeKeyInMessage(key);
   return writeWarning(
     at,
     name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`),
   );
+}
+
+/** The key as a part of a template. Null if it is too long for a message, or evaluating it again may have an effect. */
+function writeKeyInMessage(key: Node): string | null {
+  const isName = (node: Node): boolean =>
+    node.type === 'MemberExpression'
+      ? !node.computed && isName(node.object)
+      : node.type === 'Identifier' || node.type === 'ThisExpression';
+  if (key.type !== 'TemplateLiteral') return isName(key) ? `\${${textOf(key)}}` : null;
+  return key.loc.start.line === key.loc.end.line && key.expressions.every(isName)
+    ? textOf(key).slice(1, -1)
+    : null;
 }
 
 export interface LossHandler {

@@ -5,7 +5,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
   insertAfter,
@@ -163,7 +163,7 @@ function mayFailWork({ call, partners }: Site): boolean {
       ? statement.parent.body.find(({ range }) => range[0] > call.range[0])
       : undefined;
   const hasMoreWork = next
-    ? !alwaysExits(next) || /\bawait\b/.test(textOf(next))
+    ? !alwaysExits(next) || nodesIn(next).some(({ type }) => type === 'AwaitExpression')
     : ancestorsOf(call).some(isLoop);
   return (
     hasMoreWork &&

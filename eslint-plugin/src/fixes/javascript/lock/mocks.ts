@@ -1,7 +1,9 @@
-/** Finds the tests that replace the Redis client of a file by a hand-written mock. */
+/** Finds the tests that replace the Redis client of a file by a hand-written mock. Tests are not parsed, so their text is searched. */
 import type { Node } from '../../../support/types.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { fileOf, projectOf, sourceOf } from '../../../semantic/sources.js';
+import { listSpecifiers } from '../../../workspace/module-facts.js';
+import { listImportSources } from '../import/declaration.js';
 
 export interface Mock {
   readonly path: string;
@@ -30,13 +32,9 @@ export function findMocks(node: Node): Mock[] {
   return [...tests].flatMap((path) => {
     if (path === own || !project.isTest(path)) return [];
     const text = project.textOf(path) ?? '';
-    const specifiers = [...text.matchAll(/(?:from |import |(?:require|import)\()['"]([^'"]+)/g)].map(
-      ([, specifier = '']) => specifier,
-    );
     const isDirect =
-      (path.includes('__mocks__') &&
-        new RegExp(`[/'"]${moduleNameOf(path).replaceAll(/\W/g, '.')}['".]`).test(sourceOf(node).text)) ||
-      specifiers.some(
+      (path.includes('__mocks__') && importsModuleNamed(node, moduleNameOf(path))) ||
+      listSpecifiers(text).some(
         (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
       );
     return [
@@ -44,3 +42,8 @@ export function findMocks(node: Node): Mock[] {
     ];
   });
 }
+
+const importsModuleNamed = (node: Node, name: string): boolean =>
+  listImportSources(sourceOf(node)).some(
+    (source) => source.split(/[/.]/).includes(name) || moduleNameOf(source) === name,
+  );

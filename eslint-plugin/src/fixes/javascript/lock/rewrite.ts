@@ -139,17 +139,19 @@ function rewritePromise({ call, atomic, onLoss, flag, replies }: Rewriting): Dra
     sourceOf(call).lines[call.loc.start.line - 1]?.slice(0, call.loc.start.column).trimStart() ?? '';
   const code = atomic.write(call, before) + (callback ? `.then(${callback})` : '');
   // A chain that was broken over lines continues directly after the new call.
-  const gap = /^\s*(?=\.)/.exec(sourceOf(call).text.slice(call.range[1]))?.[0].length ?? 0;
-  const edit = replaceRange(call, [call.range[0], call.range[1] + gap], code);
+  const dot = sourceOf(call).getTokenAfter(call, { includeComments: true });
+  const edit = replaceRange(call, [call.range[0], dot?.value === '.' ? dot.range[0] : call.range[1]], code);
   if (!atomic.precondition) return [edit];
   const statement = statementOf(call);
-  if (
-    statement?.type !== 'ExpressionStatement' ||
-    !/^(?:await |void )?$/.test(sourceOf(call).text.slice(statement.range[0], call.range[0]))
-  )
+  if (statement?.type !== 'ExpressionStatement' || !startsWith(statement.expression, call))
     decline('replyPassedOn', call);
   return [prepend(statement, `if (${atomic.precondition}) `), edit];
 }
+
+const startsWith = (expression: Node, call: Node): boolean =>
+  expression.type === 'AwaitExpression' || expression.type === 'UnaryExpression'
+    ? startsWith(expression.argument, call)
+    : expression.range[0] === call.range[0];
 
 /** Replaces the check by the outcome of the atomic call; null if the check has to stay. */
 export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | null {

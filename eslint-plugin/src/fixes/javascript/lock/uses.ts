@@ -1,27 +1,28 @@
 /** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
-import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf } from '../../../semantic/functions.js';
+import { activationOf, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import type { Flow } from '../../../semantic/trace.js';
-import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { isWrapper, liftOperand, serialisedOperandOf } from './generic-wrappers.js';
+import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
-import { traceKey, type KeySink } from './key-uses.js';
+import type { KeySink } from '../../../project/key-search/flow.js';
+import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
+import { isWrapper } from '../../../project/key-search/keys.js';
+import { callersOf } from '../../../semantic/references.js';
+import { once } from '../../../support/once.js';
 import { describeCommand, refineRole } from './roles.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
-import { traceWiderKeys } from './wider-readers.js';
-import { placeOf } from '../../../semantic/place.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { isCollection } from '../../../semantic/clients.js';
-import { PROJECT } from '../../../semantic/reach.js';
+import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -40,94 +41,69 @@ export interface Use extends LockUse {
 
 export interface KeyUses {
   readonly uses: readonly Use[];
-  /** Readers of a key that may be the lock's. */
+  /** Other code that may read the value. It blocks only a fix that changes the value. */
   readonly readers: readonly Span[];
   readonly gaps: readonly Span[];
 }
 
-export function findUses(file: OpenFile, lock: Lock, reported: Node): KeyUses {
+export function findUses(file: OpenFile, lock: Lock, _reported?: Node): KeyUses {
+  return describeOnce(recordOf(file, lock))(lock);
+}
+
+const describeOnce = once((record: LockRecord) => once((lock: Lock) => describeRecord(record, lock)));
+
+function describeRecord(record: LockRecord, lock: Lock): KeyUses {
   const acts = [...(lock.acquire ? [lock.acquire] : []), ...lock.releases, ...lock.renewals];
-  const keys = acts.flatMap(({ keyNode, call }) =>
-    keyNode && !(isWrapper(functionOf(call), keyNode) && call !== lock.acquire?.call) ? keyNode : [],
-  );
-  keys.push(...(fileOf(reported).facts().commandOf.get(reported)?.keys.slice(0, 1) ?? []));
-  if (lock.acquire?.isSentElsewhere) keys.push(...findKeysInHelper(lock.acquire.call));
-  const { sinks, unreadable, patterns } = traceKey([...keys, ...keys.flatMap(findNamesakes)], (node) =>
-    isWrapper(functionOf(node), node),
-  );
-  const uses = new Map<Node, Use>();
-  const gaps = [...unreadable];
-  for (const sink of sinks) {
-    const use = readSink(sink, lock, acts);
-    if (use === 'gap') gaps.push(spanOf(sink.node));
+  const flow = record.flow();
+  const found = flow.sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
+  const spansOf = (kind: Unexplained): Span[] =>
+    found.flatMap(({ node, use }) => (use === kind ? spanOf(node) : []));
+  const byCall = new Map<Node, Use>();
+  for (const { use } of found)
     // A wrapper may choose between several commands; the conditional one makes it an acquire.
-    else if (use && (!uses.has(use.call) || use.command.options.nx)) uses.set(use.call, use);
-  }
-  const sorted = [...uses.values()].sort((a, b) => a.path.localeCompare(b.path) || a.range[0] - b.range[0]);
-  // The record adds what execution saw and data flow did not, such as a reader in another language.
-  const record = file.recordOf(lock);
+    if (isUse(use) && (!byCall.has(use.call) || use.command.options.nx)) byCall.set(use.call, use);
+  const uses = [...byCall.values()].sort((a, b) => a.path.localeCompare(b.path) || a.range[0] - b.range[0]);
   const isExplained = ({ path, range }: Span): boolean =>
-    sorted.some((use) =>
+    uses.some((use) =>
       [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),
     );
-  gaps.push(
-    ...record.uses.filter(
-      ({ role, callStack }) =>
-        (role === 'readValue' || role === 'overwrite' || role === 'compareOwner') &&
-        !callStack.some(isExplained),
-    ),
+  // The record also has what execution saw and data flow did not, such as a command in another language.
+  const recorded = record.uses.filter(({ callStack }) => !callStack.some(isExplained));
+  const byValue = uses.flatMap(({ role, key, value }) =>
+    role === 'acquire' && value ? findValueReaders(key, value) : [],
   );
-  for (const { role, key, value } of sorted)
-    if (role === 'acquire' && value)
-      gaps.push(
-        ...findValueReaders(key, value)
-          .map(spanOf)
-          .filter((read) => !isExplained(read)),
-      );
-  const wider = patterns.flatMap((own) => traceWiderKeys(reported, own));
-  const readers = findReadersAmong(wider, lock).filter((read) => !isExplained(read));
-  return { uses: attachGuards(sorted.map((use) => refineRole(use, sorted))), readers, gaps };
+  return {
+    uses: attachGuards(uses.map((use) => refineRole(use, uses))),
+    readers: [
+      ...spansOf('reader'),
+      ...recorded.filter(({ role }) => role === 'readValue' || role === 'compareOwner'),
+      ...flow.textReaders,
+      ...[...byValue.map(spanOf), ...findReadersAmong(flow.wider, lock)].filter((read) => !isExplained(read)),
+    ],
+    gaps: [...flow.gaps, ...spansOf('gap'), ...recorded.filter(({ role }) => role === 'overwrite')],
+  };
 }
+
+/** A place that receives the key, and is no command on the lock. A `reader` cannot change the key; a `gap` may. */
+type Unexplained = 'gap' | 'reader';
+
+const isUse = (found: Use | Unexplained | null): found is Use => typeof found === 'object' && found !== null;
 
 /** Of the commands on keys that may be the lock's, those that read the value for more than the check of their own lock. */
 function findReadersAmong(flows: readonly Flow[], lock: Lock): Span[] {
   const found = flows.map((flow) => ({ ...flow, use: readSink({ ...flow, isDistinctive: true }, lock, []) }));
-  const uses = found.flatMap(({ use }) => (use && use !== 'gap' ? use : []));
+  const uses = found.flatMap(({ use }) => (isUse(use) ? use : []));
   const isOtherLock = ({ path }: Use): boolean =>
     uses.some((use) => use.role === 'acquire' && use.path === path);
   const readers = uses.filter(
     (use) => refineRole(use, []).role === 'readValue' || (use.role === 'compareOwner' && !isOtherLock(use)),
   );
-  const unknown = found.filter(({ use, node: { parent } }) => {
-    const name = use === 'gap' && parent?.type === 'CallExpression' ? (calleeName(parent) ?? '') : '';
-    return READS_STORE.test(name) || LISTS_KEYS.test(name);
-  });
+  const unknown = found.filter(
+    ({ use, node: { parent } }) =>
+      use === 'reader' ||
+      (use === 'gap' && parent?.type === 'CallExpression' && READS_STORE.test(calleeName(parent) ?? '')),
+  );
   return [...readers, ...unknown.map(({ node }) => spanOf(node))];
-}
-
-/** The caller of an acquire helper may pass only a part of the key. */
-function findKeysInHelper({ callee }: CallExpression): Node[] {
-  const fn = targetOf(callee);
-  const commands = fn
-    ? fileOf(fn)
-        .facts()
-        .commands.filter(({ call, options }) => options.nx && contains(fn, call))
-    : [];
-  return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
-}
-
-/** Heuristic: `lockOwner(key)` beside `lock(key)` is about the same keys, even if no caller shows it. */
-function findNamesakes(key: Node): Node[] {
-  if (keyPatternOf(evaluateString(key)) !== '*') return [];
-  return fileOf(key)
-    .facts()
-    .commands.flatMap(({ call, keys: [other] }) => {
-      if (!other || textOf(other) !== textOf(key)) return [];
-      const name = placeOf(call).names.join(' ');
-      return contains(activationOf(key), call) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
-        ? other
-        : [];
-    });
 }
 
 const HARMLESS_COMMANDS =
@@ -138,7 +114,7 @@ function readSink(
   { node, stack, isDistinctive }: KeySink,
   lock: Lock,
   acts: readonly LockCall[],
-): Use | 'gap' | null {
+): Use | Unexplained | null {
   const sender = node.parent;
   if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
   // A key that is stored as a map's value can be fetched again.
@@ -146,12 +122,7 @@ function readSink(
   if (receiver && isCollection(receiver, PROJECT))
     return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
   if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '') || isLibraryAcquire(sender)) return null;
-  if (LISTS_KEYS.test(calleeName(sender) ?? ''))
-    return fileOf(sender)
-      .facts()
-      .commands.some(({ op, call }) => op.endsWith('get') && contains(activationOf(sender), call))
-      ? 'gap'
-      : null;
+  if (LISTS_KEYS.test(calleeName(sender) ?? '')) return readsListedKeys(sender, stack) ? 'reader' : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
   let key = command?.keys.find((one) => contains(node, one)) ?? null;
   if (!command || !key)
@@ -192,6 +163,22 @@ function readSink(
             wrappers,
           ),
   };
+}
+
+/** True if a function that lists keys, or one that it hands them to, also reads values. */
+function readsListedKeys(listing: CallExpression, stack: CallStack): boolean {
+  const fn = activationOf(listing);
+  const callers =
+    stack.length === 0 && isFunction(fn) && resultsOf(fn).length > 0 ? callersOf(fn).calls : stack;
+  const sendsGet = (code: Node): boolean =>
+    nodesIn(code).some((call) => fileOf(call).facts().commandOf.get(call)?.op.endsWith('get'));
+  const callees = (code: Node): Node[] =>
+    nodesIn(code).flatMap((call) =>
+      call.type === 'CallExpression' ? (targetOf(call.callee, IMPORTS) ?? []) : [],
+    );
+  return [listing, ...callers]
+    .map(activationOf)
+    .some((code) => sendsGet(code) || callees(code).some(sendsGet));
 }
 
 const acquiresInWrapper = ({ acquire }: Lock): boolean =>

@@ -5,14 +5,15 @@
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
 import { escapeRegExp, matchesGlob } from '../../../support/regexp.js';
-import { calleeName, unwrap } from '../../../semantic/ast.js';
+import { calleeName, unwrap, wrapped } from '../../../semantic/ast.js';
 import { resolve } from '../../../semantic/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isEquality, otherOperand } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { traceValue } from '../../../semantic/trace.js';
-import { fileOf, nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
-import { listPatterns } from './key-spellings.js';
+import { fileOf, nodesIn, searchPrograms } from '../../../semantic/sources.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { listPatterns } from '../../../project/key-search/spellings.js';
 
 /** The text that an acquire stores; null unless it is a constant. */
 export function constantValueOf(value: Node): string | null {
@@ -40,7 +41,10 @@ function findComparedLiterals(from: Node, text: string): Node[] {
   const comparison = new RegExp(
     `(?:\\)|(?<![.\\w$])[\\w$]+)\\s*[=!]==?\\s*${quoted}|${quoted}\\s*[=!]=|case ${quoted}`,
   );
-  const test = (code: string): boolean => comparison.test(code) && /\bawait\b/.test(code);
+  const test = (code: string): boolean =>
+    ['"', "'", '`'].some((quote) => code.includes(quote + text + quote)) &&
+    code.includes('await') &&
+    comparison.test(code);
   return searchPrograms(from, text, { id: `compares ${text}`, test }).flatMap(
     (program) => literalsIn(program).get(text) ?? [],
   );
@@ -69,7 +73,7 @@ function findComparedRead(constant: Node): CallExpression | null {
       : isEquality(parent) && otherOperand(parent, constant);
   const call = operand && unwrap(resolve(operand));
   if (!call || call.type !== 'CallExpression') return null;
-  const isAwaited = call.parent.type === 'AwaitExpression' || textOf(call.parent).startsWith('await');
+  const isAwaited = replyNode(call) !== wrapped(call);
   const isRead =
     fileOf(call).facts().commandOf.get(call)?.op === 'get' || READS_STORE.test(calleeName(call) ?? '');
   return isAwaited && isRead ? call : null;

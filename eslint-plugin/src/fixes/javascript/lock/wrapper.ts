@@ -9,7 +9,7 @@ import { append, formatCall, insertAfter, lines, replace } from '../text/edits.j
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
-import { OWNER_SUFFIX } from './generic-wrappers.js';
+import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(

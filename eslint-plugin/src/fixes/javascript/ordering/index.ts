@@ -73,7 +73,10 @@ function correctUnit({ node, finding }: FixRequest): Candidate {
   const amount = ttl.type === 'Literal' ? ttl.value : null;
   if (typeof amount === 'string') return null;
   const isScaled =
-    ttl.type === 'BinaryExpression' && ttl.operator === '*' && /^1_?000$/.test(textOf(ttl.right));
+    ttl.type === 'BinaryExpression' &&
+    ttl.operator === '*' &&
+    ttl.right.type === 'Literal' &&
+    ttl.right.value === 1000;
   const inSeconds = isScaled ? textOf(ttl.left) : `Math.ceil(${operandText(node)} / 1000)`;
   const converted = factor > 1 ? `${operandText(node)} * ${factor}` : inSeconds;
   const code = typeof amount === 'number' ? String((amount * meantMsPerUnit) / msPerUnit) : converted;

@@ -2,7 +2,7 @@
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { sourceOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { contains } from 'lockproof-engine/syntax';
 import { statementOf, statementsIn } from '../text/edits.js';
 
@@ -46,7 +46,11 @@ function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
   const head = (call: Node, callback: Node): Range => [call.range[0], callback.range[0]];
   if (
     handles.some(({ identifier }) => !contains(inner.body, identifier)) ||
-    /\bawait\b/.test(source.text.slice(...head(lock, inner)) + source.text.slice(...head(transaction, outer)))
+    nodesIn(transaction).some(
+      (node) =>
+        node.type === 'AwaitExpression' &&
+        (node.range[0] < outer.range[0] || (contains(lock, node) && node.range[0] < inner.range[0])),
+    )
   )
     return null;
   return [
@@ -57,11 +61,10 @@ function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
 
 /** The range between `async` and the arrow. */
 function parametersOf(fn: TSESTree.ArrowFunctionExpression): Range {
-  const head = sourceOf(fn).text.slice(fn.range[0], fn.body.range[0]);
-  return [
-    fn.range[0] + (fn.async ? head.length - head.slice('async'.length).trimStart().length : 0),
-    fn.range[0] + head.lastIndexOf('=>'),
-  ];
+  const source = sourceOf(fn);
+  const first = source.getFirstToken(fn, Number(fn.async));
+  const arrow = source.getTokenBefore(fn.body, ({ value }) => value === '=>');
+  return [first?.range[0] ?? fn.range[0], arrow?.range[0] ?? fn.body.range[0]];
 }
 
 function onlyCallOf(node: Node | null | undefined): Node | null | undefined {

@@ -3,14 +3,14 @@ import { SHORTEST_TTL_MS } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/open-file.js';
 import type { Lock } from '../../../locks/index.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, decline, type Caveat } from '../../plan/draft.js';
-import { listsKeys } from '../../plan/readers.js';
+import { listsKeys } from '../../../project/key-search/mentions.js';
 import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
 import { onlyDeletes } from '../lock/index.js';
@@ -27,7 +27,7 @@ export function swapInLease(file: OpenFile, names: Names, lock: Lock, command: R
   if (!options.nx) decline('withoutNx', call);
   const { certainty } = identifyClient(command);
   const [key] = keys;
-  if (!receiver || !key || textOf(call.callee).includes('?.')) decline('otherClient', call);
+  if (!receiver || !key || isOptionalChain(call)) decline('otherClient', call);
   const ttl = ttlOf({ command, wrappers: [] }) ?? decline('unknownDuration', call);
   // Redis refuses a missing TTL among the arguments too, but a client drops it from an object of options.
   const isTtlValid =
@@ -88,7 +88,7 @@ function assertValueUnread(
     calleeName(source) !== 'stringify'
   )
     return;
-  const { uses, readers, gaps } = findUses(file, lock, call);
+  const { uses, readers, gaps } = findUses(file, lock);
   const reader = uses.find(
     (use) =>
       use.call !== release &&

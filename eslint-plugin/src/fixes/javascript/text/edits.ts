@@ -112,10 +112,9 @@ export function replaceOperand(node: Node, code: string): DraftEdit {
 
 /** The range of an operand with the parentheses around it. */
 export function withParentheses(node: Node): Range {
-  const { text } = sourceOf(node);
-  const [start, end] = node.range;
-  const isOperand = /^(?:Binary|Logical|Unary|Conditional)Expression$/.test(node.parent?.type ?? '');
-  return isOperand && text[start - 1] === '(' && text[end] === ')' ? [start - 1, end + 1] : node.range;
+  if (!/^(?:Binary|Logical|Unary|Conditional)Expression$/.test(node.parent?.type ?? '')) return node.range;
+  const [before, after] = [sourceOf(node).getTokenBefore(node), sourceOf(node).getTokenAfter(node)];
+  return before?.value === '(' && after?.value === ')' ? [before.range[0], after.range[1]] : node.range;
 }
 
 export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
@@ -158,7 +157,9 @@ export function replaceStatement(statement: Node, code: string): DraftEdit {
   if (
     siblings?.length === 1 &&
     code.includes(BREAK) &&
-    /^\{ *$/.test(sourceOf(parent).text.slice(parent.range[0], statement.range[0]))
+    parent.type === 'BlockStatement' &&
+    parent.loc.start.line === statement.loc.start.line &&
+    sourceOf(parent).getCommentsBefore(statement).length === 0
   )
     return replace(parent, braced.trimStart());
   if (siblings || !(code.includes(BREAK) || code.startsWith('if '))) return replace(statement, code);

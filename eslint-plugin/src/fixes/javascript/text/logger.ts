@@ -9,6 +9,9 @@ import { isOptional, parametersOf } from '../../../semantic/functions.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { propertyName } from 'lockproof-engine/syntax';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
@@ -31,9 +34,18 @@ export function writeWarning(at: Node, message: string): string {
 const listLogCalls = once((program: Node) => {
   const calls = nodesIn(program)
     .filter((node) => node.type === 'CallExpression')
-    .filter((call) => /(?:^|[._])log(?:ger)?\.\w+$|Log(?:ger)?\.\w+$/.test(textOf(call.callee)));
+    .filter((call) => LEVELS.includes(calleeName(call) ?? '') && isLogger(call));
   return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level));
 });
+
+/** By its name or by what it does. The console is only the last resort. */
+function isLogger(call: CallExpression): boolean {
+  const logger = calledOn(call);
+  if (!logger || qualifiedNameOf(logger) === 'console') return false;
+  return (
+    /(?:^|[#_])log(?:ger)?$|Log(?:ger)?$|LOG(?:GER)?$/.test(propertyName(logger) ?? '') || isLogCall(call)
+  );
+}
 
 function isInScope(logger: Node | null, at: Node): boolean {
   if (logger?.type === 'MemberExpression') return !logger.computed && isInScope(logger.object, at);

@@ -6,9 +6,10 @@ import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
+import { listImportSources } from '../import/declaration.js';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -68,12 +69,11 @@ export class Names {
     const source = sourceOf(at);
     const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
     if (known) return `${known}()`;
-    const usesGlobal =
-      /\bcrypto\.randomUUID\(|\bruntime\s*[:=]\s*['"]edge/.test(source.text) || targetsEdge(fileOf(at).path);
+    const usesGlobal = nodesIn(source.ast).some(needsGlobalCrypto) || targetsEdge(fileOf(at).path);
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
     if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
       return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
-    return `${this.import(at, 'randomUUID', /['"]crypto['"]/.test(source.text) ? 'crypto' : 'node:crypto')}()`;
+    return `${this.import(at, 'randomUUID', listImportSources(source).includes('crypto') ? 'crypto' : 'node:crypto')}()`;
   }
 
   /** A module constant with this Lua script. One that an earlier fix declared is used again. */
@@ -124,6 +124,19 @@ export class Names {
       importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
     };
   }
+}
+
+/** True for a use of the global `crypto.randomUUID`, and for the `runtime = 'edge'` of Next.js. */
+function needsGlobalCrypto(node: Node): boolean {
+  if (node.type === 'MemberExpression')
+    return propertyName(node) === 'randomUUID' && propertyName(node.object) === 'crypto';
+  const [name, value] =
+    node.type === 'VariableDeclarator'
+      ? [node.id, node.init]
+      : node.type === 'Property'
+        ? [node.key, node.value]
+        : [];
+  return !!name && propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
 }
 
 /** Constants go above the module's first function or class, so that they are initialised before any use. */

@@ -5,7 +5,7 @@ import { resolveValue } from '../../../frontends/go/definitions.js';
 import type { GoFile } from '../../../frontends/go/file.js';
 import { argumentsOf, CALLS, closest, contains, field } from '../../../frontends/syntax.js';
 import type { Span } from '../../../support/types.js';
-import { pointAt } from '../../plan/readers.js';
+import { pointAt } from '../../../project/key-search/mentions.js';
 import { findDefinitions } from '../bindings.js';
 import { spanOf, type Source } from '../dialect.js';
 import { scopeOf } from '../nodes.js';

@@ -1,19 +1,21 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
-import { stringValue } from '../../../semantic/ast.js';
+import { stringValue } from '../../semantic/ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../../support/types.js';
-import { evaluateString, keyPatternOf, type Part } from '../../../semantic/strings.js';
-import { nodesIn, projectOf, searchFiles, searchPrograms, textOf } from '../../../semantic/sources.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import type { Node } from '../../support/types.js';
+import type { Part } from '../../semantic/strings.js';
+import { nodesIn, searchPrograms } from '../../semantic/sources.js';
+import { bindingOf } from '../../semantic/variables.js';
 import { outlineScript } from 'lockproof-engine/lua';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
-  searchFiles(from, 'keyPrefix').flatMap((path) =>
-    [...(projectOf(from).textOf(path) ?? '').matchAll(/\bkeyPrefix:\s*['"]([^'"]+)/g)].flatMap(
-      ([, prefix]) => prefix ?? [],
-    ),
-  );
+  searchPrograms(from, 'keyPrefix', SETS_PREFIX)
+    .flatMap(nodesIn)
+    .flatMap((node) =>
+      node.type === 'Property' && propertyName(node) === 'keyPrefix' ? (stringValue(node.value) ?? []) : [],
+    );
+
+const SETS_PREFIX = { id: 'keyPrefix', test: (text: string) => /\bkeyPrefix:\s*['"`]/.test(text) };
 
 /**
  * For a key without literal text: the other expressions in the project that read the same setting, import or lookup, such as
@@ -29,9 +31,12 @@ export function findOtherReads({ node }: Part): Node[] {
 
 const isDeclaration = ({ parent }: Node): boolean => !!parent?.type.startsWith('Import');
 
+/** Heuristic. It only adds places to examine. */
+const SETTINGS = /^(?:env|config\w*|settings)$/i;
+
 /** The word by which every file names the same outside value; null for a value of the request. */
 function nameOfSource(node: Node): string | null {
-  const isSetting = /\b(?:env|config\w*|settings)\b/i.test(textOf(node));
+  const isSetting = nodesIn(node).some((one) => one.type === 'Identifier' && SETTINGS.test(one.name));
   switch (node.type) {
     case 'Identifier':
       return bindingOf(node)?.defs[0]?.parent?.type === 'ImportDeclaration' ? node.name : null;
@@ -45,9 +50,8 @@ function nameOfSource(node: Node): string | null {
 }
 
 /** True for a Lua script that spells the key itself instead of receiving it in KEYS. A piece of a script counts if it may. */
-export function spellsKeyInLua(literal: Node, text: string): boolean {
-  const code = keyPatternOf(evaluateString(literal));
+export function spellsKeyInLua(code: string, isKey: (string: string) => boolean): boolean {
   if (!code.includes('redis.')) return false;
-  const outline = outlineScript(code);
-  return outline ? outline.strings.some((string) => string.startsWith(text)) : code.includes('call(');
+  const outline = outlineScript(code.replaceAll('*', '__js_0__'));
+  return outline ? outline.strings.some(isKey) : code.includes('call(');
 }

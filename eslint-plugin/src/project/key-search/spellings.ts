@@ -1,11 +1,11 @@
 /** The strings that a key expression may evaluate to. */
-import { unwrap } from '../../../semantic/ast.js';
-import type { Node } from '../../../support/types.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { asParameter, resultsOf } from '../../../semantic/functions.js';
-import { callersOf } from '../../../semantic/references.js';
-import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../../semantic/strings.js';
-import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
+import { unwrap } from '../../semantic/ast.js';
+import type { Node } from '../../support/types.js';
+import { targetOf, valuesOf } from '../../semantic/definitions.js';
+import { asParameter, resultsOf } from '../../semantic/functions.js';
+import { callersOf } from '../../semantic/references.js';
+import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../semantic/strings.js';
+import { bindingOf, isReassigned, writesOf } from '../../semantic/variables.js';
 
 const MAX_CALLER_DEPTH = 2;
 const MAX_CHOICE_DEPTH = 3;

@@ -1,0 +1,221 @@
+/** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
+import type { Lock } from '../../locks/index.js';
+import { functionOf, stringValue } from '../../semantic/ast.js';
+import {
+  isDistinctive,
+  isListedBy,
+  isPieceOf,
+  isSameKey,
+  mayOverlap,
+  wordsOf,
+} from '../../semantic/key-patterns.js';
+import { IMPORTS } from '../../semantic/reach.js';
+import {
+  limitSearch,
+  nodesIn,
+  openProgram,
+  projectOf,
+  searchFiles,
+  searchPrograms,
+  spanOf,
+  type SourceFile,
+} from '../../semantic/sources.js';
+import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
+import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js';
+import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
+import { once } from '../../support/once.js';
+import type { Node, Span } from '../../support/types.js';
+import { isScript } from '../../workspace/languages.js';
+import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
+import { isWrapper, listKeys } from './keys.js';
+import { findTextReaders, listMentions, pointAt, type Mention } from './mentions.js';
+import { listPatterns, listSpellings } from './spellings.js';
+import { escapeRegExp } from '../../support/regexp.js';
+
+export interface KeySink extends Flow {
+  /** False for a bare id or word, which the program may also use for other things than the lock. */
+  readonly isDistinctive: boolean;
+}
+
+export interface KeyFlow {
+  /** The places that consume the key. */
+  readonly sinks: readonly KeySink[];
+  /** Those that consume a wider key or glob, such as `${kind}:${id}:state` beside `sync:${id}:state`. */
+  readonly wider: readonly Flow[];
+  /** The readers in files that data flow does not cover. */
+  readonly textReaders: readonly Span[];
+  /** The places that may use the key, and that data flow cannot follow. */
+  readonly gaps: readonly Span[];
+}
+
+export function followKey(file: SourceFile, lock: Lock): KeyFlow {
+  const from = file.sourceCode.ast;
+  const keys = listKeys(lock);
+  const spellings = keys.flatMap((key) => listSpellings(key));
+  const written = [...new Set(spellings.map(keyPatternOf))];
+  const distinctive = written.filter(isDistinctive);
+  const aliases = findClientPrefixes(from).flatMap((prefix) =>
+    distinctive.map((own) => (own.startsWith(prefix) ? own.slice(prefix.length) : prefix + own)),
+  );
+  const patterns = [...written, ...aliases.filter(isDistinctive)];
+  const pieces = patterns.map((own) => findPieces(from, own));
+  const starts = [...keys, ...spellings.flatMap(sourcesOf), ...pieces.flatMap(({ nodes }) => nodes)];
+  const { sinks, gaps } = traceKey(starts, patterns);
+  return {
+    sinks,
+    wider: distinctive.flatMap((own) => traceWiderKeys(from, own)),
+    textReaders: written.flatMap((own) => findTextReaders(file, own)),
+    gaps: [...pieces.flatMap((found) => found.gaps), ...gaps],
+  };
+}
+
+/** Where the key's own data flow starts: at its literals or, if it has none, at its variables. */
+function sourcesOf(parts: readonly Part[]): Node[] {
+  const literals = parts.filter((part) => 'text' in part && /\p{L}/u.test(part.text));
+  if (literals.length > 0) return literals.map(({ node }) => node);
+  return parts.flatMap((part) => {
+    const variable = bindingOf(part.node);
+    return [...(variable ? readsOf(variable) : [part.node]), ...findOtherReads(part)];
+  });
+}
+
+function traceKey(starts: readonly Node[], patterns: readonly string[]): Pick<KeyFlow, 'gaps' | 'sinks'> {
+  const findSuffix = (pattern: string): string | undefined =>
+    patterns.find((own) => own !== '*' && pattern.endsWith(own));
+  // A function that serves any key may put a prefix in front of it.
+  const patternAt = ({ node, stack }: Flow['source']): string => {
+    const pattern = keyPatternOf(evaluateString(node, stack));
+    return (stack.length > 0 && isWrapper(functionOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
+  };
+  const follows = (built: Flow): boolean => {
+    const pattern = patternAt(built);
+    return (
+      patterns.some((own) => isPieceOf(own, pattern)) || (built.stack.length > 0 && !!findSuffix(pattern))
+    );
+  };
+  // A sink of the bare prefix, as in `'job:lock:'.concat(id)`, may complete the key.
+  const isKey = (pattern: string): boolean =>
+    patterns.some((own) => isSameKey(own, pattern)) ||
+    (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
+  const ends = traceValue(starts, follows).map((flow) => {
+    const own = patternAt(flow);
+    const pattern = own === '*' ? patternAt(flow.source) : own;
+    return { ...flow, pattern, isDistinctive: isDistinctive(pattern) };
+  });
+  const growing = ends.filter((end) => end.isDistinctive && isAppendedTo(bindingOf(end.node)));
+  return {
+    sinks: ends.filter(({ pattern }) => isKey(pattern)),
+    gaps: growing.map(({ node }) => spanOf(node)),
+  };
+}
+
+/** The literals and templates of a file, each with its own text. */
+const stringsIn = once((program: Node) =>
+  nodesIn(program).flatMap<{ node: Node; text: string }>((node) => {
+    if (node.type === 'Literal') return typeof node.value === 'string' ? { node, text: node.value } : [];
+    return node.type === 'TemplateLiteral'
+      ? { node, text: node.quasis.map(({ value }) => value.cooked ?? value.raw).join('*') }
+      : [];
+  }),
+);
+
+/** The JavaScript files with a string that has the word and passes the test. */
+const searchMentions = (
+  from: Node,
+  word: string,
+  id: string,
+  test: (mention: Mention, text: string) => boolean,
+): readonly string[] =>
+  limitSearch(
+    searchFiles(from, word, {
+      id,
+      test: (text) => listMentions(text, word).some((mention) => test(mention, text)),
+    }).filter(isScript),
+  );
+
+/** Every spelling of a key has a literal with each of its words, so those with the rarest word lead to all spellings. */
+function findPieces(from: Node, own: string): { nodes: Node[]; gaps: Span[] } {
+  const project = projectOf(from);
+  const words = wordsOf(own);
+  const [word] = words.toSorted(
+    (a, b) => project.filesContaining(a).length - project.filesContaining(b).length,
+  );
+  const found = { nodes: new Array<Node>(), gaps: new Array<Span>() };
+  if (!word) return found;
+  const isPiece = (string: string, text: string): boolean =>
+    isPieceOf(own, string) && (isDistinctive(string) || mayJoinWord(text, word, words));
+  for (const path of searchMentions(from, word, `piece of ${own}`, (one, text) =>
+    isPiece(one.pattern, text),
+  )) {
+    const text = project.textOf(path) ?? '';
+    const program = openProgram(from, path);
+    if (!program && isDistinctive(own)) found.gaps.push(...pointAt(path, text.indexOf(word)));
+    for (const { node, text: string } of program ? stringsIn(program) : []) {
+      if (!(isDistinctive(string) ? words : [word]).some((each) => string.includes(each))) continue;
+      if (isPiece(string, text)) found.nodes.push(node);
+      else if (spellsKeyInLua(string, (inner) => isDistinctive(inner) && isPiece(inner, text)))
+        found.gaps.push(spanOf(node));
+    }
+  }
+  return found;
+}
+
+/** A bare word is common. It counts in a file that has the key's other words too, names it as a constant, or lists it beside one. */
+function mayJoinWord(text: string, word: string, words: readonly string[]): boolean {
+  const quoted = `['"\`]${escapeRegExp(word)}['"\`]`;
+  const asConstant = `(?:^(?:export )?const |exports\\.|\\b(?=[A-Z][A-Z\\d_]+\\b))[\\w$]+ ?[:=] ${quoted}`;
+  const lowerCase = text.toLowerCase();
+  return (
+    words.every((each) => lowerCase.includes(each.toLowerCase())) ||
+    new RegExp(`${asConstant}|${quoted}, [A-Z]|\\b[A-Z][\\w.]*, ${quoted}`, 'm').test(text)
+  );
+}
+
+const outermostString = (node: Node): Node =>
+  node.parent && isConcatenation(node.parent) ? outermostString(node.parent) : node;
+
+/** A glob whose words all come from callers, such as `${prefix}:*`. */
+const BUILDS_GLOB = {
+  id: 'builds glob',
+  test: (text: string) => /(?:\}|\+\s*['"])\W{0,3}\*['"`]/.test(text) && /\b(?:keys|scan\w*)\(/.test(text),
+};
+
+function traceWiderKeys(from: Node, own: string): Flow[] {
+  const mayBeWider = ({ pattern, isGlob: hasStar }: Mention): boolean =>
+    isDistinctive(pattern) && (hasStar ? isListedBy(own, pattern) : mayOverlap(own, pattern));
+  const programs = [
+    ...wordsOf(own)
+      .flatMap((word) => searchMentions(from, word, `wider than ${own}`, mayBeWider))
+      .flatMap((path) => openProgram(from, path) ?? []),
+    ...['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
+      searchPrograms(from, name, BUILDS_GLOB),
+    ),
+  ];
+  const strings = [...new Set(programs)].flatMap(stringsIn);
+  const starts = new Set(
+    strings
+      .filter(
+        ({ node, text }) =>
+          wordsOf(own).some((word) => text.includes(word)) || (/^\W{0,5}\*$/.test(text) && isGlob(node)),
+      )
+      .map(({ node }) => outermostString(node))
+      .filter((node) => isWider(node, own)),
+  );
+  // A generic wrapper may put a prefix in front.
+  return traceValue([...starts], (built) => built.stack.length > 0 || starts.has(built.node));
+}
+
+const isGlob = (node: Node): boolean =>
+  nodesIn(node).some((one) =>
+    (one.type === 'TemplateElement' ? one.value.raw : stringValue(one))?.includes('*'),
+  );
+
+/** Each further test reads more files: the node's own, its imports, then its callers. */
+function isWider(node: Node, own: string): boolean {
+  const fits = isGlob(node) ? isListedBy : mayOverlap;
+  if (fits === mayOverlap && !isConcatenation(node)) return false;
+  const local = keyPatternOf(evaluateString(node, [], IMPORTS));
+  return (
+    (fits(own, local) || wordsOf(local).length === 0) && listPatterns(node).some((one) => fits(own, one))
+  );
+}

@@ -1,0 +1,57 @@
+/**
+ * The search for a key's uses. Execution explores only some paths, so it cannot show that they are complete.
+ *
+ * 1. The index names the files whose strings may be the key (`mentions.ts`, `files.ts`).
+ * 2. In each, every call that receives the key is a use or a gap (`references.ts`). A verdict needs no more, and this is cached per file.
+ * 3. A fix has to rule out any other reader, so for it the search follows the key's strings through the project (`flow.ts`).
+ */
+import type { Lock } from '../../locks/index.js';
+import { lazy, once } from '../../support/once.js';
+import { mergeFragments } from '../fragments.js';
+import type { ProjectModel } from '../model.js';
+import type { OpenFile } from '../open-file.js';
+import type { Gap, LockFragment, Use } from '../records.js';
+import { createGap } from '../texts.js';
+import { findKeyFiles } from './files.js';
+import { followKey, type KeyFlow } from './flow.js';
+import { findReferences } from './references.js';
+
+export interface LockRecord extends LockFragment {
+  /** Step 3, computed on first use. @throws SearchTooLarge */
+  readonly flow: () => KeyFlow;
+}
+
+const recordsOf = once(() => new WeakMap<Lock, LockRecord>());
+
+/** The lock with its uses in the whole repository. All findings and fixes of a lock share one record until a file changes. */
+export function recordOf(file: OpenFile, lock: Lock): LockRecord {
+  const records = recordsOf(file.project.generation());
+  const record = records.get(lock) ?? {
+    ...file.recordOf(lock),
+    flow: lazy(() => followKey(file, lock)),
+  };
+  records.set(lock, record);
+  return record;
+}
+
+/** @param from a file of the lock */
+export function crossCheck(
+  model: ProjectModel,
+  lock: LockFragment,
+  from: string,
+  knownIn?: (path: string) => readonly (Use | Gap)[] | undefined,
+): LockFragment {
+  const {
+    keyPattern,
+    uses: [firstUse],
+  } = lock;
+  if (keyPattern === null || !firstUse) return lock;
+  const { imports, language } = model.settingsFor(from);
+  const files = imports ? findKeyFiles(model, keyPattern, from) : [from];
+  const found = files.flatMap((path) => knownIn?.(path) ?? findReferences(model, path, keyPattern));
+  if (imports && !model.workspace.list(from).isComplete)
+    found.push(createGap('indexIncomplete', firstUse, language));
+  return mergeFragments(lock, [
+    { ...lock, uses: found.filter((each) => 'role' in each), gaps: found.filter((each) => 'kind' in each) },
+  ]);
+}

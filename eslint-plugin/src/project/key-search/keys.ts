@@ -1,0 +1,67 @@
+/** The expressions from which the search for a lock's key starts. */
+import { contains, functionName } from 'lockproof-engine/syntax';
+import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
+import type { Lock } from '../../locks/index.js';
+import { functionOf } from '../../semantic/ast.js';
+import { targetOf } from '../../semantic/definitions.js';
+import { activationOf, asParameter } from '../../semantic/functions.js';
+import { placeOf } from '../../semantic/place.js';
+import { fileOf, textOf } from '../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+
+/** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
+export function listKeys({ acquire, releases, renewals }: Lock): Node[] {
+  const calls = [...(acquire ? [acquire] : []), ...releases, ...renewals];
+  const keys = calls.flatMap(({ keyNode, call }, index) =>
+    [keyNode, fileOf(call).facts().commandOf.get(call)?.keys[0]].flatMap((key) =>
+      key && (index === 0 || !isWrapper(functionOf(call), key)) ? key : [],
+    ),
+  );
+  if (acquire?.isSentElsewhere) keys.push(...findKeysInHelper(acquire.call));
+  return [...new Set([...keys, ...keys.flatMap(findNamesakes)])];
+}
+
+/** Ends the name of a wrapper method's atomic copy. */
+export const OWNER_SUFFIX = 'IfOwner';
+
+/** True for a function such as `cache.del(key)`, which serves any key. */
+export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
+  const name = (fn && functionName(fn))?.replace(OWNER_SUFFIX, '') ?? '';
+  const isGeneric =
+    isGenericName(name) ||
+    /^(?:redis|cache|safe)?(?:p?set(?:nx|ex|if\w+|with\w+)?|del|delete|get|p?expire|exists)(?:key|cache|value)?$/i.test(
+      name,
+    );
+  const parts = evaluateString(key);
+  return (
+    isGeneric &&
+    !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
+    parts.some(({ node }) => asParameter(node)?.fn === fn)
+  );
+}
+
+/** The caller of an acquire helper may pass only a part of the key. */
+function findKeysInHelper({ callee }: CallExpression): Node[] {
+  const fn = targetOf(callee);
+  const commands = fn
+    ? fileOf(fn)
+        .facts()
+        .commands.filter(({ call, options }) => options.nx && contains(fn, call))
+    : [];
+  return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
+}
+
+/** Heuristic: `lockOwner(key)` beside `lock(key)` is about the same keys, even if no caller shows it. */
+function findNamesakes(key: Node): Node[] {
+  if (keyPatternOf(evaluateString(key)) !== '*') return [];
+  return fileOf(key)
+    .facts()
+    .commands.flatMap(({ call, keys: [other] }) => {
+      if (!other || textOf(other) !== textOf(key)) return [];
+      const name = placeOf(call).names.join(' ');
+      return contains(activationOf(key), call) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
+        ? other
+        : [];
+    });
+}

@@ -1,0 +1,145 @@
+/**
+ * Reads the strings around a key's words from unparsed text, in any language. This chooses the files worth parsing, and is all that
+ * is known of a file without a tree.
+ */
+import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from '../../semantic/key-patterns.js';
+import type { SourceFile } from '../../semantic/sources.js';
+import { escapeRegExp } from '../../support/regexp.js';
+import type { Span } from '../../support/types.js';
+import { isScript } from '../../workspace/languages.js';
+
+export interface Mention {
+  /** The string, with a hole for each interpolation and concatenated operand. */
+  readonly pattern: string;
+  /** True if the `*` is written out, as for KEYS and SCAN. */
+  readonly isGlob: boolean;
+  /** Of the word in the text. */
+  readonly offset: number;
+}
+
+const MAX_STRING_CHARS = 200;
+const HOLE = '\0';
+const INTERPOLATION = /\$\{(?:[^{}]|\{[^{}]*\})*\}/g;
+/** What stands between two literals of a concatenation. */
+const JOINT = /['"]\s*\+[^'"+;]{1,80}(?:\+[^'"+;]{1,80})*\+\s*['"]/g;
+/** Of format strings and other languages. In JavaScript, braces and `$` may also belong to the key. */
+const PLACEHOLDER = /#?\{[^}]*\}|%[sdv]|\$\w+/g;
+const START = /(?:([+.])\s*)?(['"`]|^[^'"`]*\}(?=\S*$))([^'"`]*)$/;
+const END = /^([^'"`]*?)(?:['"`](\s*[+.])?|(\$\{[^}]*$))/;
+
+/** The strings that contain the word. */
+export function listMentions(text: string, word: string): Mention[] {
+  const whole = new RegExp(`(?:(?<![a-zA-Z\\d])|(?<=%[sdv]))${escapeRegExp(word)}(?![a-zA-Z\\d])`, 'g');
+  return [...text.matchAll(whole)].flatMap(({ index: offset }) => {
+    const above = text.slice(Math.max(0, offset - MAX_STRING_CHARS), offset);
+    const [before, after] = [above.slice(above.lastIndexOf('\n') + 1), lineFrom(text, offset)];
+    if (!/['"`}]/.test(before)) return [];
+    const spellings = [readString(before, after)];
+    // `['job', 'lock', id].join(':')`
+    if (/['"],/.test(before + after)) spellings.push(readString(...joinSegments(before, after)));
+    const strings = spellings.flatMap((one) => (one ? [one, one.replaceAll(PLACEHOLDER, HOLE)] : []));
+    return [...new Set(strings)].map((string) => ({
+      pattern: string.replaceAll(HOLE, '*').replaceAll(/\*+/g, '*'),
+      isGlob: string.includes('*'),
+      offset,
+    }));
+  });
+}
+
+const lineFrom = (text: string, offset: number): string =>
+  text.slice(offset, offset + MAX_STRING_CHARS).split('\n', 1)[0] ?? '';
+
+function readString(before: string, after: string): string | null {
+  const fill = (code: string): string => code.replaceAll(INTERPOLATION, HOLE).replaceAll(JOINT, HOLE);
+  const [start, end] = [START.exec(fill(before)), END.exec(fill(after))];
+  if (!start || !end) return null;
+  const [, operatorBefore, opening = '', head = ''] = start;
+  const [, tail = '', operatorAfter, openHole] = end;
+  const isContinued = !!operatorBefore || opening.endsWith('}');
+  return `${isContinued ? HOLE : ''}${head}${tail}${(operatorAfter ?? openHole) ? HOLE : ''}`;
+}
+
+function joinSegments(before: string, after: string): [string, string] {
+  const join = (code: string): string => code.replaceAll(/['"], ?['"](?!:)/g, ':');
+  const hasSeparator = /['"]:['"]/.test(before + after);
+  return [join(before), hasSeparator ? join(after).replace(/^([^'"]*)['"],/, `$1:${HOLE}'`) : join(after)];
+}
+
+/** Empty for the -1 of a failed search. */
+export const pointAt = (path: string, offset: number): Span[] =>
+  offset < 0 ? [] : [{ path, range: [offset, offset + 1] }];
+
+/** `os.environ.get` reads the name of the key, not the key. */
+const GET = /(?<!\bos\.environ)\.(?:m|multi)?get\(/i;
+const LISTS_KEYS = /\b(?:keys|scan\w*)\(/i;
+
+const lineStartOf = (text: string, offset: number): number => text.lastIndexOf('\n', offset) + 1;
+
+const isInGet = (text: string, offset: number): boolean =>
+  GET.test(text.slice(lineStartOf(text, offset), offset));
+
+/** The file itself, and the application's files with the word. Data flow covers JavaScript for a lock in JavaScript. */
+const listTextFiles = ({ path: own, project }: SourceFile, word: string): string[] =>
+  [...new Set([own, ...project.filesContaining(word)])].filter((path) =>
+    isScript(own) ? !isScript(path) && !project.isTest(path) : path === own || !project.isTest(path),
+  );
+
+/** The GETs of a key that may be this one, in the files that data flow does not cover. */
+export const findTextReaders = (file: SourceFile, pattern: string): Span[] => [
+  ...wordsOf(pattern).flatMap((word) =>
+    listTextFiles(file, word).flatMap((path) => {
+      const text = file.project.textOf(path) ?? '';
+      const isRead = ({ pattern: other, isGlob, offset }: Mention): boolean =>
+        isGlob
+          ? isListedBy(pattern, other) &&
+            LISTS_KEYS.test(text) &&
+            GET.test(text.slice(lineStartOf(text, offset)))
+          : isInGet(text, offset) &&
+            (covers(pattern, other) ||
+              mayOverlap(pattern, other) ||
+              (word === wordsOf(pattern).at(-1) && isListedBy(pattern, other)));
+      return listMentions(text, word)
+        .filter(isRead)
+        .flatMap(({ offset }) => pointAt(path, offset));
+    }),
+  ),
+  ...findForeignReaders(file, pattern),
+];
+
+/** Programs in languages that are not analysed, such as PHP or shell, which spell the key and send a GET. It may be unquoted. */
+function findForeignReaders({ project }: SourceFile, pattern: string): Span[] {
+  const parts = pattern.split('*').filter(isDistinctive);
+  if (parts.length === 0) return [];
+  const spelling = new RegExp(`(?<![\\w:])${parts.map(escapeRegExp).join('.*')}`);
+  return project.listForeignSources().flatMap((path) => {
+    const text = project.textOf(path) ?? '';
+    const offset = text.search(spelling);
+    return offset >= 0 && /get/i.test(text) && !project.isTest(path) ? pointAt(path, offset) : [];
+  });
+}
+
+/** For a key without literal text: the GETs that name one of its settings or constants, such as `settings.JOB_LOCK`. */
+export const findGetsOfName = (file: SourceFile, name: string): Span[] =>
+  listTextFiles(file, name).flatMap((path) => {
+    const text = file.project.textOf(path) ?? '';
+    return [...text.matchAll(new RegExp(`\\b${escapeRegExp(name)}\\b`, 'g'))].flatMap(({ index }) =>
+      isInGet(text, index) ? pointAt(path, index) : [],
+    );
+  });
+
+const SENDS_SCAN = {
+  id: 'lists keys',
+  test: (text: string) =>
+    /(?<!Object|Reflect)(?:\.|->)(?:keys\(\s*[^\s)]|scan\w*\(|dbsize\()|['"](?:KEYS|SCAN|DBSIZE)['"]|redis-cli.*(?:keys|scan|dbsize)/i.test(
+      text,
+    ),
+};
+
+/** True if any code lists or counts the keys in Redis, and so would see a new one. */
+export function listsKeys({ project }: SourceFile): boolean {
+  const words = 'keys Keys KEYS scan Scan SCAN scanStream scanIterator dbsize dbSize DBSIZE'.split(' ');
+  return (
+    words.some((word) => project.filesContaining(word, SENDS_SCAN).length > 0) ||
+    project.listForeignSources().some((path) => SENDS_SCAN.test(project.textOf(path) ?? ''))
+  );
+}

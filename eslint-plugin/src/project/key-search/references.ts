@@ -1,0 +1,105 @@
+/** The calls in one file that receive a key, as plain data. Each is a use of the lock, or a gap if no command explains it. */
+import { commandSpec } from 'lockproof-engine/commands';
+import { isForcedName } from 'lockproof-engine/vocabulary';
+import { addTo, groupBy } from '../../support/groups.js';
+import type { OpenFile } from '../open-file.js';
+import { calleeName, unwrap } from '../../semantic/ast.js';
+import { commandName, type RedisCommand } from '../../semantic/commands.js';
+import { placeOf } from '../../semantic/place.js';
+import type { CallExpression, Node } from '../../support/types.js';
+import { attempt } from '../../workspace/errors.js';
+import { isHarmlessCall } from '../escapes.js';
+import { createUse, describeUses, patternOfKey } from '../fragments.js';
+import { literalPartsOf } from '../../semantic/key-patterns.js';
+import { listKeyImports } from './files.js';
+import type { ProjectModel } from '../model.js';
+import { LineMap } from '../../frontends/parse/lines.js';
+import type { Gap, Role, Use } from '../records.js';
+import { createGap } from '../texts.js';
+import { roleOfCommand } from '../../semantic/roles.js';
+import { targetOf } from '../../semantic/definitions.js';
+import { resultsOf } from '../../semantic/functions.js';
+import { FILE, type Reach } from '../../semantic/reach.js';
+import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
+import { resolve } from '../../semantic/values.js';
+
+/** By key pattern. */
+type References = Map<string, (Use | Gap)[]>;
+
+export function findReferences(model: ProjectModel, path: string, pattern: string): readonly (Use | Gap)[] {
+  const imports = listKeyImports(model, path, pattern);
+  const references = model.derive('references', [path, ...imports].join('\n'), () => {
+    const file = model.open(path);
+    return file && attempt(() => listReferences(model, file, imports));
+  });
+  if (references instanceof Map) return references.get(pattern) ?? [];
+  const text = model.readCode(path);
+  const offset = Math.max(text.indexOf(literalPartsOf(pattern)[0] ?? ''), 0);
+  const location = new LineMap(text).locate(path, [offset, offset]);
+  return [createGap('keyMentioned', location, model.settingsFor(path).language)];
+}
+
+const MAY_RE_EXPORT = /\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./;
+
+function listReferences(model: ProjectModel, file: OpenFile, imports: readonly string[]): References {
+  const references: References = new Map();
+  const locks = model.mayContainLock(file.path) ? file.locks() : null;
+  for (const [pattern, commands] of groupBy(locks?.commands ?? [], patternOfKey))
+    if (pattern !== null) references.set(pattern, describeUses(file, commands));
+  const { calls, commandOf } = file.facts();
+  // Parsing every import that an argument comes from would cost more than the analysis.
+  const opens = (path: string): boolean => imports.includes(path) || MAY_RE_EXPORT.test(model.readCode(path));
+  const reach = imports.length > 0 ? { ...FILE, opens } : FILE;
+  const evaluate = (node: Node): string => keyPatternOf(evaluateString(node, [], reach));
+  for (const call of calls) {
+    if (locks?.isTraced(call) || isHarmlessCall(call)) continue;
+    const command = commandOf.get(call);
+    for (const argument of call.arguments.flatMap(flattenArgument)) {
+      const pattern = evaluate(keyYieldedBy(argument, reach));
+      if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern) continue;
+      for (const each of describeCall(file, call, command?.keys.includes(argument) ? command : null))
+        addTo(references, pattern, each);
+    }
+  }
+  return references;
+}
+
+/** For `ids.map(keyOf)` and for a function, the expression that builds each key. */
+function keyYieldedBy(argument: Node, reach: Reach): Node {
+  const node = resolve(argument);
+  const builder = node.type === 'CallExpression' && calleeName(node) === 'map' ? node.arguments[0] : argument;
+  const fn = builder && targetOf(builder, reach);
+  const [result, ...others] = fn ? resultsOf(fn) : [];
+  return result && others.length === 0 ? result : argument;
+}
+
+function flattenArgument(argument: Node | null): Node[] {
+  if (!argument) return [];
+  const node = unwrap(argument);
+  if (node.type === 'ArrayExpression') return node.elements.flatMap(flattenArgument);
+  if (node.type === 'ObjectExpression') return node.properties.flatMap(flattenArgument);
+  if (node.type === 'SpreadElement') return flattenArgument(node.argument);
+  return node.type === 'Property' ? flattenArgument(node.value) : [argument];
+}
+
+/** Roles that cannot break a lock by accident, so they need no checker. */
+const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
+
+function describeCall(
+  { settings }: OpenFile,
+  call: CallExpression,
+  command: RedisCommand | null,
+): (Use | Gap)[] {
+  const role = roleFromSyntax(call, command);
+  const use = createUse(call, role ?? 'unknown');
+  if (!use) return [];
+  if (role === null) return [createGap('keyEscapes', use, settings.language)];
+  return SAFE_ROLES.has(role) ? [use] : [use, createGap('commandNotReached', use, settings.language)];
+}
+
+/** Null if the call is not a known command. */
+function roleFromSyntax(call: CallExpression, command: RedisCommand | null): Role | null {
+  if (!command) return commandSpec(commandName(calleeName(call) ?? ''))?.kind === 'ttl' ? 'testExists' : null;
+  if (command.op === 'del' && placeOf(call).names.some(isForcedName)) return 'forceRelease';
+  return roleOfCommand(command);
+}

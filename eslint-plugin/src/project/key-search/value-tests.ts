@@ -1,0 +1,36 @@
+/** Finds the tests that depend on a lock's value. Tests are not parsed, and may be in any language. */
+import { isDistinctive } from '../../semantic/key-patterns.js';
+import type { SourceFile } from '../../semantic/sources.js';
+import { escapeRegExp } from '../../support/regexp.js';
+import type { Span } from '../../support/types.js';
+import { pointAt } from './mentions.js';
+import { listSpecifiers } from '../../workspace/module-facts.js';
+
+/** Tests that name or import the key or the lock's module, and expect the stored value in a SET or from a GET. */
+export function findTestsOfValue({ project, path: own }: SourceFile, pattern: string, value: string): Span[] {
+  const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
+  const expectation = new RegExp(
+    [
+      `set\\w*\\)?\\s*\\.(?:to\\w*Called\\w*With|called\\w*With|assert_\\w*call\\w*)\\([^;]{0,200}?${quoted}`,
+      `\\.get\\([^;\\n]*(?:\\.to\\w+\\(|\\.equal\\(|, *|==+ *b?)${quoted}`,
+      `assertEquals\\(${quoted},[^;]*\\.get\\(`,
+    ].join('|'),
+    'i',
+  );
+  const moduleName = escapeRegExp(/([\w.-]+)\.\w+$/.exec(own)?.[1] ?? own);
+  const importsModule = new RegExp(
+    `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
+  );
+  const parts = pattern.split('*').filter(isDistinctive);
+  return project
+    .filesContaining(value)
+    .filter(project.isTest)
+    .flatMap((path) => {
+      const text = project.textOf(path) ?? '';
+      const imported = listSpecifiers(text).flatMap((specifier) => project.resolve(path, specifier) ?? []);
+      const texts = [text, ...imported.map((module) => project.textOf(module) ?? '')];
+      return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
+        ? pointAt(path, text.search(expectation))
+        : [];
+    });
+}
