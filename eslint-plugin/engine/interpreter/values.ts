@@ -1,168 +1,18 @@
-/**
- * Symbolic values: concrete, freshly generated, or unknown.
- * Values with the same `id` are the same. Ids derive from source positions, so values can be compared across runs. Sizes
- * are bounded: a value that keeps growing becomes unknown.
- */
-import type { ClassNode, FunctionNode, Node } from '../syntax.js';
-import type { Activation, Scope } from './scope.js';
+/** Builds and inspects symbolic values. Sizes are bounded: a value that keeps growing becomes unknown. */
+import type {
+  Constant,
+  Fresh,
+  FreshSource,
+  Instance,
+  List,
+  Primitive,
+  Reply,
+  Request,
+  Unknown,
+  Value,
+} from './value-kinds.js';
 
-export type Primitive = string | number | bigint | boolean | null | undefined;
-
-/** A is the analysed request, and B its competitor. */
-export type Request = 'A' | 'B';
-
-export interface Constant {
-  readonly kind: 'constant';
-  readonly id: string;
-  readonly value: Primitive;
-}
-
-/** A symbol for a parameter, an import or the result of an external call. */
-export interface Unknown {
-  readonly kind: 'unknown';
-  readonly id: string;
-  /** Its unqualified name in the source, or `''`. */
-  readonly name: string;
-  /** The names that lead to it from a global or an import: `['crypto', 'randomUUID']`. */
-  readonly path: readonly string[];
-  /** The module that it was imported from. */
-  readonly module: string | null;
-  readonly origin: 'parameter' | 'import' | 'global' | 'field' | 'member' | 'result' | 'computed' | 'state';
-  /** The values that it derives from. */
-  readonly from: readonly Value[];
-  /** For a comparison, the fact that holds when it is true. */
-  readonly predicate?: Predicate | undefined;
-}
-
-/** `left` and `right` are the same, or `of` is falsy. */
-type Predicate =
-  | { readonly kind: 'same'; readonly left: Value; readonly right: Value }
-  | { readonly kind: 'not'; readonly of: Value };
-
-/** The generator of a fresh value. Only `unique` never collides across processes. */
-export type FreshSource = 'unique' | 'random' | 'clock' | 'counter' | 'pid' | 'host';
-
-export interface Fresh {
-  readonly kind: 'fresh';
-  readonly id: string;
-  readonly source: FreshSource;
-  /** `once` means at load time, so all requests share it. */
-  readonly created: 'once' | 'perRequest';
-  readonly by: Request;
-  /** The call that generated it. */
-  readonly site?: Node;
-}
-
-/** A string with symbolic parts. */
-interface Template {
-  readonly kind: 'template';
-  readonly id: string;
-  readonly parts: readonly Value[];
-}
-
-/** A Redis reply that clients represent differently, such as 1 or true. */
-export interface Reply {
-  readonly kind: 'reply';
-  readonly id: string;
-  readonly variants: readonly Primitive[];
-  /** True if the command succeeded. */
-  readonly success: boolean;
-}
-
-export interface Instance {
-  readonly kind: 'object';
-  readonly id: string;
-  readonly properties: Map<string, Value>;
-  proto: Value | null;
-  /** True if it may have further, unknown entries. */
-  open: boolean;
-  /** The unknown object in `{ ...order }`, which supplies missing properties. */
-  spread?: Unknown;
-}
-
-/** A getter and setter. It occurs only in property maps, never as the value of an expression. */
-export interface Accessor {
-  readonly kind: 'accessor';
-  readonly id: string;
-  readonly get: Function | Native | null;
-  readonly set: Function | null;
-  /** A plain field whose value is computed on the first read. A write replaces it. */
-  readonly isLazyField?: boolean;
-}
-
-export interface List {
-  readonly kind: 'list';
-  readonly id: string;
-  readonly items: Value[];
-  /** True if the length is unknown and the items are representatives. */
-  open: boolean;
-  /** True if its last change added an item, so that it is not empty even if it is open. */
-  isFilled?: boolean;
-}
-
-/** A Map or a Set. Entries are indexed by the id of their key. */
-export interface Collection {
-  readonly kind: 'collection';
-  readonly id: string;
-  readonly type: 'Map' | 'Set';
-  readonly entries: Map<string, readonly [key: Value, value: Value]>;
-  /** The ids of the keys that were deleted. They are known to be absent even if the collection is open. */
-  deleted?: Set<string>;
-  /** True if it may have further, unknown entries. */
-  open: boolean;
-}
-
-export interface Function {
-  readonly kind: 'function';
-  readonly id: string;
-  readonly node: FunctionNode;
-  readonly scope: Scope;
-  readonly properties: Map<string, Value>;
-  /** The receiver and arguments from `bind`. */
-  readonly bound?: { readonly self: Value; readonly args: readonly Value[] };
-}
-
-/** A function implemented by the interpreter or a model. */
-export interface Native {
-  readonly kind: 'native';
-  readonly id: string;
-  readonly call: (args: readonly Value[], site: Node, self: Value, scope: Scope) => Value;
-}
-
-export interface Class {
-  readonly kind: 'class';
-  readonly id: string;
-  readonly node: ClassNode;
-  readonly scope: Scope;
-  readonly parent: Value | null;
-  readonly statics: Map<string, Value>;
-  readonly prototype: Instance;
-}
-
-export interface Promised {
-  readonly kind: 'promise';
-  readonly id: string;
-  state: 'pending' | 'fulfilled' | 'rejected';
-  value: Value;
-  readonly waiting: (() => void)[];
-  /** The async call that returned it. */
-  activation?: Activation | undefined;
-}
-
-export type Value =
-  | Constant
-  | Unknown
-  | Fresh
-  | Template
-  | Reply
-  | Instance
-  | Accessor
-  | List
-  | Collection
-  | Function
-  | Native
-  | Class
-  | Promised;
+export type * from './value-kinds.js';
 
 const MAX_ID_LENGTH = 240;
 const MAX_PARTS = 64;
