@@ -51,6 +51,11 @@ describe('an answer', () => {
     ['a Boolean that may be null', `${ask}if (ok == null || !ok) return;`],
     ['Boolean.FALSE', `${ask}if (Boolean.FALSE.equals(ok)) throw new IllegalStateException("busy");`],
     ['compared with true', `${ask}if (ok != true) return;`],
+    [
+      'a status in any case',
+      `String reply = pool.getResource().set(key, token, SetParams.setParams().nx().px(8000));
+    if (reply == null || !reply.equalsIgnoreCase("ok")) return;`,
+    ],
     ['a helper for it', `${ask}if (!BooleanUtil.isTrue(ok)) return;`],
     [
       'asked again and again',

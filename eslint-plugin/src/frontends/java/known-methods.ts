@@ -153,13 +153,12 @@ function lowerEquality(at: Syntax, left: Syntax, right: Syntax, file: JavaFile):
     const value = lowerExpression(booleanSide === left ? right : left, file);
     return /true$/i.test(booleanSide.text) ? value : file.tree.not(at, value);
   }
+  // Conversions of case are dropped, so a literal is written as Redis spells its status reply.
+  const ignoresCase = /equalsIgnoreCase\(|\.toLowerCase\(/.test(at.text);
+  const lowerOperand = (side: Syntax): Node =>
+    ignoresCase && /^"ok"$/i.test(side.text) ? file.tree.literal(side, 'OK') : lowerExpression(side, file);
   const isNumber = [left, right].some(({ text }) => /^"?\d+L?"?$/.test(text));
-  return file.tree.binary(
-    at,
-    lowerExpression(left, file),
-    isNumber ? '==' : '===',
-    lowerExpression(right, file),
-  );
+  return file.tree.binary(at, lowerOperand(left), isNumber ? '==' : '===', lowerOperand(right));
 }
 
 /** `String.join(":", "lock", id)`, `String.join(":", parts)` */
