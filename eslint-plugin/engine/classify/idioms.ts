@@ -3,6 +3,7 @@ import { readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
+import { derivesFrom } from '../interpreter/values.js';
 import { hasLockSegment, isAttemptName, isMarkerWord, namesLockKey } from '../knowledge/vocabulary.js';
 import {
   backsOff,
@@ -28,6 +29,7 @@ import {
 import {
   isDeletedInFinally,
   isDeletedOnlyInCatch,
+  isInFinally,
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';
@@ -176,6 +178,14 @@ export const isPresentedAsLock = ({ names, keyState, creation, deletes }: Facts)
 
 export const hasAnySignOfLock = (facts: Facts): boolean =>
   facts.names.lock || facts.names.acquire || facts.names.busyKey || storesUnreadToken(facts);
+
+/** The key keeps a second request from the work, and a `finally` passes it to code that was not read. */
+export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean =>
+  contended.skipsWork &&
+  contended.eventsIfAcquired.some(
+    ({ kind, site, values }) =>
+      kind === 'call' && isInFinally(site) && values.some((value) => derivesFrom(value, keyState.key)),
+  );
 
 /** A general-purpose `del(key)` beside the acquire is excluded: its caller is reported instead. */
 export const isConfirmedByCaller = (facts: Facts): boolean =>

@@ -1,4 +1,5 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
+import { guardsCommand } from '../explore/control-dependence.js';
 import { callStack, hasEffect } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
@@ -25,7 +26,11 @@ export function isReleasedAfterWork(facts: Facts): boolean {
     const { command } = use;
     if (!hasEffect(use, 'delete') || !isSameRequest(command, keyState.acquire, baselineTrace)) return false;
     const work = workUnder(keyState, baselineTrace, command);
-    if (work.length === 0 || (workIfKept.length > 0 && dependsOnOutcome(command, work))) return false;
+    // A test of the stored value is an owner check, however weak.
+    const mayKeep =
+      workIfKept.length > 0 &&
+      !baselineTrace.commands.some((read) => guardsCommand(read, command, baselineTrace));
+    if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work))) return false;
     if (command.callStack.some(isInFinally)) return true;
     const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;
     // A side path that keeps the key and does less work is an early return that leaks the lock.

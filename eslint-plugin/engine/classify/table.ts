@@ -48,6 +48,7 @@ import {
   isScratchKey,
   isTimedRecord,
   isUndoneInCatch,
+  mayBeReleasedExternally,
   recordsHolder,
   resemblesCriticalSection,
 } from './idioms.js';
@@ -194,7 +195,7 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    ['undecided', 'noReleaseFound', hasAnySignOfLock],
+    ['undecided', 'noReleaseFound', (f) => hasAnySignOfLock(f) || mayBeReleasedExternally(f)],
   ],
   otherwise: ['notALock', 'leftToExpire'],
 };

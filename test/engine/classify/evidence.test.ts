@@ -95,6 +95,15 @@ test.each([
   ['undecided noReleaseFound', request(`${ACQUIRE} await pack(id);`, 'lock')],
   ['undecided noReleaseFound', pair('acquireLock', 'del')],
   [
+    'undecided noReleaseFound',
+    request(`${ACQUIRE} try { await pack(id); } finally { await shelf.tidy(key); }`),
+  ],
+  [
+    'confirmed releasedAfterWork',
+    request(`${ACQUIRE.replace("'1'", 'HOST + randomUUID()')}
+      try { await pack(id); } finally { if ((await redis.get(key)).startsWith(HOST)) await redis.del(key); }`),
+  ],
+  [
     'undecided unclearDelete',
     `${request("if (await redis.get(key)) throw new Error('wait'); await redis.set(key, '1', 'EX', 9);")}
   export const arrive = (id) => redis.del('crate:' + id);`,
