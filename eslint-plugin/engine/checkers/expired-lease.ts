@@ -48,7 +48,10 @@ export function checkExpiredLease(lock: KeyContext): void {
     const { name, number } = use.command;
     if (use.effect.kind !== 'miss' || comparesToken(use.command) || commandSpec(name)?.kind !== 'delete')
       continue;
-    if (isDeliberateRelease(use.command, lock.baselineTrace, traces)) continue;
+    if (isDeliberateRelease(use.command, lock.baselineTrace, traces)) {
+      restOn('forcedChange', localSite(use.command));
+      continue;
+    }
     const next = replay({ interleaving: { at: number, when: 'takenAfterRelease' } });
     const [harm] = damageToCompetitor(next, number, keyState);
     if (harm) reportDamage(harm, next, number, lock);

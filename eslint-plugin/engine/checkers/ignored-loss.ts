@@ -13,6 +13,7 @@ import {
   type KeyContext,
 } from '../explore/key-context.js';
 import { replySites } from '../explore/reply-flow.js';
+import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { leavesOf } from '../interpreter/values.js';
@@ -43,8 +44,15 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     }
     // The result is dropped at the outermost call that still returns it.
     const site = sites.at(-1) ?? command.site;
-    if (hasOpaqueTest(command, baselineTrace)) continue;
-    if (!renews && ((site !== command.site && isBestEffort(site)) || isNoticedByRenewal(lock))) continue;
+    if (hasOpaqueTest(command, baselineTrace)) {
+      lock.restOn('lossHandled', localSite(command));
+      continue;
+    }
+    if (!renews && isNoticedByRenewal(lock)) continue;
+    if (!renews && site !== command.site && isBestEffort(site)) {
+      lock.restOn('lossAccepted', localSite(command));
+      continue;
+    }
     report({
       defect: !renews
         ? 'uncheckedRelease'

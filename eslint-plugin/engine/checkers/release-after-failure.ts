@@ -1,31 +1,35 @@
 /** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
 import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
-import { comparesToken, hasEffect, usesOf, type LockContext } from '../explore/key-context.js';
+import { comparesToken, hasEffect, usesOf, type KeyContext } from '../explore/key-context.js';
 import { prescan } from '../explore/prescan/index.js';
 import type { Plan } from '../explore/trace.js';
 import type { Node } from '../syntax.js';
 import { checkExpiredLease } from './expired-lease.js';
 
-export function checkReleaseAfterFailure(lock: LockContext): void {
+export function checkReleaseAfterFailure(lock: KeyContext): void {
+  listFailurePaths(lock).forEach(checkExpiredLease);
+}
+
+/** The lock on each path through a `catch`. */
+export function listFailurePaths(lock: KeyContext): KeyContext[] {
   const { baselineTrace, keyState, replay } = lock;
-  for (const clause of prescan(baselineTrace.context.program).catches) {
+  return prescan(baselineTrace.context.program).catches.flatMap((clause) => {
     const fault = faultBefore(clause, lock);
-    if (!fault) continue;
-    const failed = replay(fault);
-    const held = failed.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
-    if (!held) continue;
-    checkExpiredLease({
+    const failed = fault && replay(fault);
+    const held = failed?.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
+    if (!failed || !held) return [];
+    return {
       ...lock,
       baselineTrace: failed,
       keyState: held,
       uses: usesOf(failed, held),
       replay: (change) => replay({ ...fault, ...change }),
-    });
-  }
+    };
+  });
 }
 
 /** The fault that makes a `catch` run while A holds the lock: a failing release, or else failing work. */
-function faultBefore(clause: Node, { baselineTrace, keyState, uses }: LockContext): Partial<Plan> | null {
+function faultBefore(clause: Node, { baselineTrace, keyState, uses }: KeyContext): Partial<Plan> | null {
   const release = uses.find(({ command }) => comparesToken(command) && catchAround(command.site) === clause);
   if (release) {
     const { number } = release.command;

@@ -31,7 +31,7 @@ export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
       // Competitors for a key share all of its parts.
       if (leavesOf(key).some(({ id }) => id === leaf.id) && !isOwnerName(leaf.name)) return 'id';
       if (isOwnerName(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'external';
-      return leaf === token && leaf.origin === 'parameter' && !isBusinessName(leaf.name) ? 'external' : 'id';
+      return leaf === token && !isBusinessName(leaf.name) ? 'external' : 'id';
     }),
   );
 }
@@ -94,6 +94,7 @@ export function makerOf(keyState: KeyState): TokenMaker {
     }
     if (leaf.kind !== 'fresh') return 'key';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
+    if (leaf.isGuessed) return 'unknown';
     return RANDOM_SOURCES.has(leaf.source) ? 'request' : 'clock';
   });
   // A clock separates the requests of one process, if another part identifies the process.
@@ -104,7 +105,8 @@ export function makerOf(keyState: KeyState): TokenMaker {
 }
 
 function makerOfUnknown(value: Value): TokenMaker {
-  if (value.kind !== 'unknown') return value.kind === 'fresh' ? 'request' : 'process';
+  if (value.kind === 'fresh') return value.isGuessed ? 'unknown' : 'request';
+  if (value.kind !== 'unknown') return 'process';
   const [parent] = value.from;
   switch (value.origin) {
     case 'parameter':
@@ -127,7 +129,10 @@ function makerOfUnknown(value: Value): TokenMaker {
 }
 
 const isRandomPerRequest = (value: Value): boolean =>
-  value.kind === 'fresh' && value.created === 'perRequest' && RANDOM_SOURCES.has(value.source);
+  value.kind === 'fresh' &&
+  value.created === 'perRequest' &&
+  !value.isGuessed &&
+  RANDOM_SOURCES.has(value.source);
 
 export interface Token {
   /** It has a globally unique part. */

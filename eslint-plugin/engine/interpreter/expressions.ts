@@ -13,7 +13,7 @@ import { asNumber, asString, binary, unary } from './operators.js';
 import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
-import { defaultArm, hasStringFallback, isEmptyFallback } from './steering.js';
+import { defaultArm, hasTokenFallback, isEmptyFallback } from './steering.js';
 import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.js';
 
 type Evaluators = {
@@ -228,8 +228,8 @@ const EVALUATORS: Evaluators = {
 
   *LogicalExpression({ operator, left, right }, scope) {
     const value = yield* evaluate(left, scope);
-    // `token ?? 'locked'` is a branch, because some callers omit the argument.
-    if (operator === '??' && hasStringFallback(value, right))
+    // `token ?? 'locked'` and `token ?? OWNER` are branches, because some callers omit the argument.
+    if (operator === '??' && hasTokenFallback(value, right, scope))
       return scope.run.decide(value, true, left) ? value : yield* evaluate(right, scope);
     // In `body.id || ''`, the value is present by default.
     const byDefault = operator === '&&' || isEmptyFallback(right);

@@ -1,5 +1,13 @@
 /** Calls of functions whose code is not available. */
-import { contains, propertyName, receiverName, routeOf, type FunctionNode, type Node } from '../syntax.js';
+import {
+  boundNames,
+  contains,
+  propertyName,
+  receiverName,
+  routeOf,
+  type FunctionNode,
+  type Node,
+} from '../syntax.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -56,16 +64,8 @@ export function callExternal(call: ExternalCall): Value {
       : args
           .filter(mayHoldFunctions)
           .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
-  const results = callbacks.map((fn) =>
-    run.whileStarting(false, () =>
-      callFunction(fn, UNDEFINED, [], site, scope.activation, { fromOutside: true }),
-    ),
-  );
-  if (fails)
-    return rejected(
-      scope.activation.idAt(site),
-      unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }),
-    );
+  const results = callbacks.map((fn) => callBack(fn, call));
+  if (fails) return failure(call);
   const output = unknown(scope.activation.inputIdAt(site), 'result', {
     name: call.name,
     path: isNew && callee.kind === 'unknown' ? [...callee.path, 'new'] : [],
@@ -80,6 +80,36 @@ export function callExternal(call: ExternalCall): Value {
   if (returned.kind === 'promise') return orElse(call, returned, result);
   // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.
   return isChained(site) ? result : returned;
+}
+
+/** When two requests overlap, a Node-style callback comes after the work, so that its request can be parked meanwhile. */
+function callBack(fn: Function, { scope, site }: ExternalCall): Value {
+  const { run, activation } = scope;
+  const call = (): Value =>
+    run.whileStarting(false, () => callFunction(fn, UNDEFINED, [], site, activation, { fromOutside: true }));
+  if (
+    !run.secondRequest ||
+    run.loading ||
+    site.parent?.type !== 'ExpressionStatement' ||
+    !isNodeStyle(fn.node)
+  )
+    return call();
+  run.scheduler.afterWork(() => void call());
+  return UNDEFINED;
+}
+
+const isNodeStyle = (fn: FunctionNode): boolean =>
+  fn.params.length === 0 ? !fn.async : getsError(fn) || boundNames(fn.params[0] ?? null)[0] === 'e';
+
+/** When two requests overlap, work takes time before it fails. */
+function failure({ scope: { run, activation }, site }: ExternalCall): Value {
+  const error = unknown(`error@${site.range[0]}`, 'member', { name: 'Error' });
+  if (!run.secondRequest) return rejected(activation.idAt(site), error);
+  const promise = pending(activation.idAt(site));
+  run.scheduler.afterWork(() => {
+    reject(run, promise, error);
+  });
+  return promise;
 }
 
 /** True for `NaN.slice()`. Strings are exempt, because libraries extend their prototype. */

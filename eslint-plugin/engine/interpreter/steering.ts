@@ -15,8 +15,9 @@ import {
 } from '../syntax.js';
 import { declaredBy } from './definitions.js';
 import { identifiersIn } from './facts.js';
+import { readVariable } from './patterns.js';
 import type { Scope } from './scope.js';
-import { isNullish, leavesOf, type Value } from './values.js';
+import { hasFresh, isNullish, leavesOf, type Value } from './values.js';
 
 /** The part of a plan that selects the path. */
 export interface Steering {
@@ -137,12 +138,12 @@ export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }:
 const endsWithContinue = (consequent: Node): boolean =>
   (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
 
-export const hasStringFallback = (value: Value, other: Node): boolean =>
-  value.kind === 'unknown' &&
-  value.origin === 'parameter' &&
-  other.type === 'Literal' &&
-  typeof other.value === 'string' &&
-  other.value !== '';
+/** True if an argument falls back to a string, or to a variable that holds a generated value. */
+export function hasTokenFallback(value: Value, other: Node, scope: Scope): boolean {
+  if (value.kind !== 'unknown' || value.origin !== 'parameter') return false;
+  if (other.type === 'Identifier') return hasFresh(readVariable(other.name, scope));
+  return other.type === 'Literal' && typeof other.value === 'string' && other.value !== '';
+}
 
 /** `value === undefined` */
 const testsForNullish = (value: Value): boolean =>

@@ -70,6 +70,14 @@ export const BASES = {
     'a refused request is meant to work without the lock',
     '加锁失败的请求本来就可以不持锁执行',
   ),
+  lossHandled: assumption(
+    'a test of the reply, which could not be evaluated, notices a lost lock',
+    '对返回值的判断（无法求值）能发现锁已丢失',
+  ),
+  lossAccepted: assumption(
+    'the caller treats the release as best effort, and accepts a lost lock',
+    '调用方只是尽力释放锁，可以接受锁已丢失',
+  ),
   optionsNotRead: {
     kind: 'gap',
     en: 'The options of this command are not known here, so its NX and TTL were not checked',
@@ -84,6 +92,16 @@ export const BASES = {
     kind: 'gap',
     en: 'Whether the token is unique depends on a caller that could not be followed',
     zh: '令牌是否唯一取决于调用方，而分析未能追踪该调用方',
+  },
+  overlapNotFollowed: {
+    kind: 'gap',
+    en: 'Two overlapping calls would share the token, and the code that decides whether they overlap could not be followed',
+    zh: '两次调用一旦重叠就会共用令牌，而决定它们是否重叠的代码无法追踪',
+  },
+  releaseNotFollowed: {
+    kind: 'gap',
+    en: 'The value that this release compares could not be traced to the token of its acquire',
+    zh: '无法确认这次释放比较的值就是加锁时的令牌',
   },
   tokenNotFollowed: {
     kind: 'gap',

@@ -51,6 +51,8 @@ export interface LockLibrary {
   readonly queries: Readonly<Record<string, 'own' | 'any'>>;
   /** True if the lock is re-entrant and belongs to the thread, not to a handle. */
   readonly isThreadOwned: boolean;
+  /** True if the token is made with the object, and every acquire through that object stores it. */
+  readonly hasObjectToken: boolean;
   /** Methods that the locks of a major version don't have. */
   readonly missing: Readonly<Record<number, readonly string[]>>;
   /** Major versions in which extending returns a new handle and invalidates the old one. */
@@ -79,6 +81,7 @@ const DEFAULTS = {
   forces: [],
   queries: {},
   isThreadOwned: false,
+  hasObjectToken: false,
   missing: {},
   replaces: [],
   token: null,
@@ -144,6 +147,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     },
     key: { made: 1 },
     prefix: 'mutex:',
+    hasObjectToken: true,
     semaphores: /Semaphore$/,
     ttl: { option: 'lockTimeout' },
     renewOption: 'refreshInterval',
@@ -281,3 +285,10 @@ export const isConstructedWithKey = (library: string | null): boolean =>
 /** The installed version's name for a missing method, such as `release` for `unlock`. */
 export const replacementMethod = (library: string, missing: string): string | null =>
   LIBRARIES.find(({ name }) => name === library)?.releases.find((name) => name !== missing) ?? null;
+
+/** True if the program keeps the lock's token between the acquire and the release, in a handle or in the acquiring object. */
+export const leavesTokenToProgram = (library: string | null, method: string): boolean =>
+  LIBRARIES.some(
+    ({ name, acquires, hasObjectToken }) =>
+      name === library && (hasObjectToken || acquires[method]?.returns === 'handle'),
+  );

@@ -2,6 +2,7 @@
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Unknown, Value } from '../interpreter/values.js';
 import type { Node } from '../syntax.js';
+import { callAsyncStorage } from './async-context.js';
 import { Libraries } from './libraries/index.js';
 import { callOpaqueWrapper } from './opaque-wrapper.js';
 import { Platform, platformMember } from './platform.js';
@@ -60,6 +61,7 @@ export class Environment {
       this.libraries.call(call) ??
       this.clients.call(call) ??
       callOpaqueWrapper(this.server, call) ??
+      callAsyncStorage(call) ??
       this.platform.call(call)
     );
   }

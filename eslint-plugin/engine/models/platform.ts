@@ -21,11 +21,8 @@ import {
 import { memoizeByName } from '../memoize.js';
 import { contains, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
+import { derivesFromArguments, uniquenessOf } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
-
-/** Generators of globally unique values. */
-const UNIQUE =
-  /uuid|ulid|nano_?id|cuid|guid|ksuid|\bxid|randombytes|getrandomvalues|randomfill|objectid|createid|randomstring|random_?(?:hex|token|string|id)|(?:generate|gen|get|new|make|create|next|build)_?\w*(?:token|nonce|uid)\b|flakeid|snowflake/i;
 
 /** Generators of values that may collide. */
 const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
@@ -69,7 +66,9 @@ const classifyCallee = memoizeByName((path) => ({
   asserts: ASSERTS.test(path),
   exits: /^(?:node:)?process\.(?:default\.)?exit$/.test(path),
   waits: WAITS.test(path),
-  source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (UNIQUE.test(path) ? 'unique' : null),
+  source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (uniquenessOf(path) && 'unique'),
+  isGuessed: uniquenessOf(path) === 'guessed',
+  isDerived: derivesFromArguments(path),
 }));
 
 export class Platform {
@@ -103,7 +102,8 @@ export class Platform {
     // `timer.unref()`
     if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
     const path = (isNew ? 'new ' : '') + calleePath(callee, name);
-    const { timing, isLog, isPure, asserts, exits, waits, source } = classifyCallee(path);
+    const { timing, isLog, isPure, asserts, exits, waits, source, isGuessed, isDerived } =
+      classifyCallee(path);
     const timer = timing && this.timer(call, timing);
     if (timer) return timer;
     const { run, activation } = scope;
@@ -143,10 +143,12 @@ export class Platform {
     }
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
-    if (source && functionsIn(args).length === 0)
+    const derives = isDerived && args.length > 0;
+    if (source && !derives && functionsIn(args).length === 0)
       return {
         ...fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest', activation.request),
         site,
+        isGuessed,
       };
     if (receive && name === 'randomBytes')
       return callValue(
@@ -158,8 +160,8 @@ export class Platform {
       );
     if (waits && functionsIn(args).length === 0)
       return recordDelay(call, args[0], unknown(activation.idAt(site), 'result', { name, from: args }));
-    if (isPure && functionsIn(args).length === 0) {
-      const from = call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
+    if ((isPure || derives) && functionsIn(args).length === 0) {
+      const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       return unknown(boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`), 'computed', {
         name,
         from,

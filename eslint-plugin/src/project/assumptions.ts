@@ -3,7 +3,6 @@ import { BASES, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
 import { listCallerFiles } from './caller-files.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
-import type { Node } from '../support/types.js';
 import { basename } from '../workspace/files.js';
 import { namesIn } from '../workspace/prefilter.js';
 import { calleeName } from '../semantic/ast.js';
@@ -11,6 +10,7 @@ import { findAnnotation } from '../semantic/annotations.js';
 import { locate } from '../semantic/sources.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
+import { locksThrough } from './token-callers.js';
 
 /** The effects of a script that was read have their offsets in it. A configured wrapper's renewal is modelled as a script too. */
 const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['settings']): boolean =>
@@ -27,18 +27,11 @@ export function listAssumptions(file: OpenFile, lock: Lock): Gap[] {
 
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
 function listUnfollowedCaller(file: OpenFile, lock: Lock): Gap[] {
-  const location = lock.acquire && locate(lock.acquire.call);
+  const acquire = lock.acquire?.call;
+  const location = acquire && locate(acquire);
   const isUpToCallers = lock.bases.some(({ name }) => name === 'callerToken' || name === 'objectPerRequest');
   if (!location || !isUpToCallers || !file.settings.imports) return [];
-  const isAcquire = (call: Node): boolean =>
-    call.range[0] === location.range[0] && locate(call)?.path === location.path;
-  const isFollowed = (path: string): boolean =>
-    file.project.isChecked(path) &&
-    !!file
-      .open(path)
-      ?.localLocks()
-      .commands.some(({ command }) => command.callStack.some(isAcquire));
-  const caller = listCallerFiles(file, lock).find((path) => !isFollowed(path));
+  const caller = listCallerFiles(file, lock).find((path) => !locksThrough(acquire, file, path));
   if (caller === undefined) return [];
   const message = `${BASES.callerNotFollowed[file.settings.language]} (${basename(caller)})`;
   return [{ ...location, kind: 'callerNotFollowed', message }];

@@ -24,6 +24,22 @@ export const listUnfollowed = (lock: Lock, language: keyof Text): Gap[] =>
     return location ? { ...location, kind: name, message: BASES[name][language] } : [];
   });
 
+/** A delete that is taken for a forced release is checked by no rule, in whichever file it stands. */
+export const listForcedBases = (uses: readonly Use[], language: keyof Text): Basis[] =>
+  uses
+    .filter(({ role }) => role === 'forceRelease')
+    .map(({ path, range, line, column, endLine, endColumn }) => ({
+      path,
+      range,
+      line,
+      column,
+      endLine,
+      endColumn,
+      kind: 'forcedChange',
+      isAssumption: true,
+      message: BASES.forcedChange[language],
+    }));
+
 /** A helper's assumptions about its callers. A caller that was analysed has its own basis instead. */
 const ABOUT_CALLERS: ReadonlySet<string> = new Set([
   'callerToken',

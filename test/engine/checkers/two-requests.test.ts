@@ -12,8 +12,81 @@ const section = (key: string, token: string, mark = '', released = token): strin
 const ADVICE = new Set(['handWritten', 'unrenewedLease']);
 const FIXED = "'lock:press'";
 const BY_DESK = "'lock:' + desk";
+const REDLOCK = "import Redlock from 'redlock'; const redlock = new Redlock([redis]);";
+const CONTEXT = `import { AsyncLocalStorage } from 'node:async_hooks'; const context = new AsyncLocalStorage();
+  async function work(desk) { ${section(BY_DESK, 'context.getStore().t')} }`;
 
 expectMarked(TOKEN_DEFECTS, {
+  "a library's handle in a service's field": `${START} ${REDLOCK}
+    @Injectable()
+    export class Press {
+      async run(desk) {
+        this.held = await redlock.acquire([${BY_DESK}], 9000); // ! sharedSlot
+        try { await print(); } finally { await this.held.release(); }
+      }
+    }`,
+  "a table of a library's handles behind two functions": `${START} ${REDLOCK}
+    const held = new Map();
+    export async function lock(key) { held.set(key, await redlock.acquire([key], 9000)); } // ! sharedSlot
+    export async function unlock(key) { await held.get(key)?.release(); }`,
+  "one of a library's mutex objects for all requests": `${START}
+    import { Mutex } from 'redis-semaphore';
+    const mutex = new Mutex(redis, 'press');
+    export async function run() {
+      await mutex.acquire(); // ! sharedToken
+      try { await print(); } finally { await mutex.release(); }
+    }`,
+  'one store for the async contexts of all calls': `${START} ${CONTEXT.replace('return;', 'return; // ! sharedToken')}
+    const STORE = { t: randomUUID() };
+    export const run = (desk) => context.run(STORE, () => work(desk));`,
+  'a module variable that only the error handler reads': `${START}
+    let latest;
+    export async function run() {
+      const token = randomUUID();
+      if (!(await redis.set(${FIXED}, token, 'EX', 9, 'NX'))) return; // ! sharedSlot
+      latest = token;
+      try { await print(); await redis.eval(UNLOCK, 1, ${FIXED}, token); }
+      catch (error) { await redis.eval(UNLOCK, 1, ${FIXED}, latest); throw error; }
+    }`,
+  'a module variable among Node-style callbacks': `${START}
+    let latest;
+    export function run(done) {
+      latest = randomUUID();
+      redis.set(${FIXED}, latest, 'EX', 9, 'NX', (error, reply) => { // ! sharedSlot
+        if (!reply) return done(error);
+        print((error) => redis.eval(UNLOCK, 1, ${FIXED}, latest, done));
+      });
+    }`,
+  'a limiter that lets several calls through': `${START}
+    import pLimit from 'p-limit';
+    const ME = randomUUID(), limit = pLimit(4);
+    export const run = (desk) => limit(async () => { ${section(BY_DESK, 'ME', 'sharedToken')} });`,
+  'a rate limit before the acquire': `${START}
+    const ME = randomUUID();
+    export async function run(desk) { await limiter.consume(desk); ${section(BY_DESK, 'ME', 'sharedToken')} }`,
+  'work that is only named like an election': `${START}
+    const ME = randomUUID();
+    export async function electLeader(desk) { ${section(BY_DESK, 'ME', 'sharedToken')} }`,
+  'a loop that only retries the acquire': `${START}
+    const ME = randomUUID();
+    export async function run() {
+      for (;;) {
+        if (await redis.set(${FIXED}, ME, 'EX', 9, 'NX')) { // ! sharedToken
+          try { await print(); } finally { await redis.eval(UNLOCK, 1, ${FIXED}, ME); }
+          break;
+        }
+        await sleep(50);
+      }
+    }`,
+  'a service that each of its consumers gets once': `${START}
+    @Injectable({ scope: Scope.TRANSIENT })
+    export class Press { id = randomUUID(); async run(desk) { ${section(BY_DESK, 'this.id', 'sharedToken')} } }`,
+  'an optional token that falls back to that of the process': `${START}
+    const ME = randomUUID();
+    export async function run(desk, given) { const token = given ?? ME; ${section(BY_DESK, 'token', 'sharedToken')} }`,
+  'a UUID that is computed from the key': `${START}
+    import { v5 } from 'uuid';
+    export async function run(desk) { const token = v5(desk, 'desks'); ${section(BY_DESK, 'token', 'businessValue')} }`,
   'a consumer that names itself once': `${START}
     export async function listen(channel) {
       const me = randomUUID();
@@ -126,9 +199,68 @@ describe('a lock without a defect of its token rests on', () => {
       'singleHolder',
     ],
     'a mutex of a package': [
-      `const ME = randomUUID(); const mutex = new Mutex();
-       export const run = () => mutex.runExclusive(async () => { ${section(FIXED, 'ME')} });`,
+      `import { Mutex } from 'async-mutex'; const ME = randomUUID(); const gate = new Mutex();
+       export const run = () => gate.runExclusive(async () => { ${section(FIXED, 'ME')} });`,
       'singleHolder',
+    ],
+    'a queue of a package that runs one task at a time': [
+      `import PQueue from 'p-queue'; const ME = randomUUID(); const tasks = new PQueue({ concurrency: 1 });
+       export const run = (desk) => tasks.add(async () => { ${section(BY_DESK, 'ME')} });`,
+      'singleHolder',
+    ],
+    'what is only named as a mutex': [
+      `const ME = randomUUID();
+       export const run = () => mutex.runExclusive(async () => { ${section(FIXED, 'ME')} });`,
+      'overlapNotFollowed',
+    ],
+    'what is only named as a start-up': [
+      `const ME = randomUUID(); export async function startPress() { ${section(FIXED, 'ME')} }`,
+      'overlapNotFollowed',
+    ],
+    'a callback that unknown code may keep': [
+      `export function attach(bell) { const me = randomUUID(); bell.whenRung(async () => { ${section(FIXED, 'me')} }); }`,
+      'twoRequests',
+      'overlapNotFollowed',
+    ],
+    'a getter that is only named as a generator': [
+      `export async function run(desk, session) { const token = session.getToken(); ${section(BY_DESK, 'token')} }`,
+      'tokenNotFollowed',
+    ],
+    'a part of a result that was not read': [
+      `export async function run(desk) { const { stub } = await registry.issue(); ${section(BY_DESK, 'stub')} }`,
+      'tokenNotFollowed',
+    ],
+    'a token that comes back from a store of a package': [
+      `export async function run(desk) {
+         const token = randomUUID(); memo.remember(desk, token); ${section(BY_DESK, 'token', '', 'memo.recall(desk)')}
+       }`,
+      'releaseNotFollowed',
+      'twoRequests',
+    ],
+    'a token in the async context of each call': [
+      `${CONTEXT} export const run = (desk) => context.run({ t: randomUUID() }, () => work(desk));`,
+      'twoRequests',
+    ],
+    'an id of the process with a counter': [
+      `const ME = randomUUID(); let count = 0;
+       export async function run(desk) { const token = ME + ':' + count++; ${section(BY_DESK, 'token')} }`,
+      'twoRequests',
+    ],
+    'a table of tokens from a file that was not read': [
+      `import { table } from './table.js';
+       export async function run(key) {
+         const token = randomUUID(); table.set(key, token); const kept = table.get(key); ${section('key', 'token', '', 'kept')}
+       }`,
+      'releaseNotFollowed',
+      'twoRequests',
+    ],
+    "a library's handle in a local variable": [
+      `${REDLOCK} export async function run(desk) {
+         const held = await redlock.acquire([${BY_DESK}], 9000);
+         try { await print(); } finally { await held.release().catch(console.warn); }
+       }`,
+      'lockLibrary',
+      'twoRequests',
     ],
     'one token for the items of one request': [
       `export async function run(db, desks) {

@@ -51,6 +51,14 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
     { 'a.js': CORRECT.replace('crypto.randomUUID()', 'await registry.issue()') },
     'undecided tokenNotFollowed',
   ],
+  [
+    'a token that a release in another file takes from a table',
+    {
+      'take.js': `${CLIENT}export const lock = (id) => redis.set('dock:lock:' + id, remember(id, crypto.randomUUID()), 'PX', 8000, 'NX');`,
+      'free.js': `${CLIENT}export const unlock = (id) => redis.eval(${UNLOCK}, 1, 'dock:lock:' + id, recall(id));`,
+    },
+    'undecided releaseNotFollowed',
+  ],
   ['a lock object for each request', { 'mutex.js': MUTEX, 'a.js': callerOf('', CREATE) }, 'pass twoRequests'],
   ['one lock object for all', { 'mutex.js': MUTEX, 'a.js': callerOf(CREATE, '') }, 'wrong sharedToken'],
   [

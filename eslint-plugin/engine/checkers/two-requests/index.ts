@@ -6,20 +6,32 @@ import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-el
 import { isSameRequest } from '../../classify/behaviour.js';
 import { isLock, type ClassifiedKey } from '../../classify/index.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { callStack, hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { withLockBudget } from '../../explore/budget.js';
+import {
+  callStack,
+  comparesToken,
+  hasEffect,
+  initialValue,
+  type KeyContext,
+} from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { assignmentsTo } from '../../interpreter/facts.js';
-import { leavesOf } from '../../interpreter/values.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { hasFresh, leavesOf } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
+import { leavesTokenToProgram } from '../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { findOtherPaths } from '../ordering/index.js';
+import { listFailurePaths } from '../release-after-failure.js';
 import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
+import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
-import { findReasonNotToOverlap, findRepeatedCall, type RepeatedCall } from './repeated-call.js';
+import { comparesKeptValue, comparesUntracedValue } from './release-token.js';
+import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 
 const STEPS_PER_LOCK = 30_000;
 
@@ -29,8 +41,7 @@ export function checkTwoRequests(
   contextFor: (key: ClassifiedKey) => KeyContext,
 ): ClassifiedKey[] {
   const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
-  for (const key of keys.filter(isLock))
-    if (isAcquiredElsewhere(key.keyState)) contextFor(key).restOn('releaseOnly');
+  for (const key of keys.filter(isLock)) if (isAcquiredElsewhere(key.keyState)) judgeHalf(contextFor(key));
   const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState))).filter(releaseOf);
   const reported = selectCallers([...locks, ...others]).filter((key) => judge(contextFor(key)));
   return others.filter((key) => reported.includes(key));
@@ -71,45 +82,91 @@ function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
   return [...callers.values()];
 }
 
+/** No run joins a release to an acquire in another file, so a token that it reads from shared state may be any request's. */
+function judgeHalf(lock: KeyContext): void {
+  const { baselineTrace, keyState, restOn } = lock;
+  const release = releaseOf(lock);
+  const isHalf = fileWithPattern(baselineTrace.context.crossFile?.taken, keyState.pattern) !== null;
+  if (isHalf && release && comparesKeptValue(lock, release)) restOn('releaseNotFollowed', localSite(release));
+  else restOn('releaseOnly');
+}
+
 /** @returns true if it reported a defect */
 function judge(lock: KeyContext): boolean {
   const { keyState, baselineTrace, restOn } = lock;
   const { acquire, pattern } = keyState;
-  const { budget, crossFile, hasThreads } = baselineTrace.context;
+  const { crossFile, hasThreads } = baselineTrace.context;
   const defect = valueDefectOf(keyState);
   const release = releaseOf(lock);
+  if (acquire.library !== null && !(acquire.library === OPAQUE_WRAPPER && defect)) {
+    restOn('lockLibrary');
+    // The library makes the token, but the program may keep the handle where the next request overwrites it.
+    const run =
+      release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
+    return !!run && judgeRun(lock, run);
+  }
   const isReleased = !!release || fileWithPattern(crossFile?.released, pattern) !== null;
-  const isLibrary = acquire.library !== null && !(acquire.library === OPAQUE_WRAPPER && defect);
-  const exemption = isLibrary ? 'lockLibrary' : isReleased ? findTokenExemption(lock) : 'notReleased';
+  const exemption = isReleased ? findTokenExemption(lock) : 'notReleased';
   if (exemption) restOn(exemption);
   if (exemption || (defect && defect !== 'sharedToken')) return false;
+  if (release && !hasThreads && comparesUntracedValue(lock, release))
+    restOn('releaseNotFollowed', localSite(release));
+  const run = overlap(lock);
+  if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
+  // A token generated once but stored under keys from callers is shared by all requests, even without a run.
+  const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
+  if (isShared)
+    reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
+  else restOn(WITHOUT_RUN[makerOf(keyState)]);
+  return !!isShared;
+}
 
-  const repeated = baselineTrace.plan.failingCall ? null : findRepeatedCall(lock, release);
-  const account = `two requests ${localSite(acquire).range[0]} ${pattern}`;
+/** A release in a `catch` may take its token from another place than the usual one. */
+function judgeErrorHandlers(lock: KeyContext, usual: Command): boolean {
+  const { baselineTrace, keyState } = lock;
+  const paths = withLockBudget(baselineTrace.context, keyState, () => listFailurePaths(lock)) ?? [];
+  return paths.some((path) => {
+    const release = releaseOf(path);
+    const isOther =
+      release && comparesToken(release) && release.callStack.some((call) => !usual.callStack.includes(call));
+    const run = isOther && path.baselineTrace.plan.failingCall && overlap(path);
+    return !!run && run.outcome.kind === 'sharedSlot' && judgeRun(path, run);
+  });
+}
+
+interface TwoRequests {
+  readonly repeated: RepeatedCall;
+  readonly outcome: Outcome;
+}
+
+function overlap(lock: KeyContext): TwoRequests | null {
+  const { baselineTrace, keyState } = lock;
+  const repeated = findRepeatedCall(lock, releaseOf(lock));
+  const account = `two requests ${localSite(keyState.acquire).range[0]} ${keyState.pattern}`;
   const outcome =
-    repeated && budget.spend(account, STEPS_PER_LOCK, () => runTwoRequests(lock, repeated.repeats));
+    repeated &&
+    baselineTrace.context.budget.spend(account, STEPS_PER_LOCK, () => runTwoRequests(lock, repeated.repeats));
+  return repeated && outcome ? { repeated, outcome } : null;
+}
+
+/** @returns true if it reported a defect */
+function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean {
+  const { keyState, baselineTrace, restOn } = lock;
   const maker = makerOf(keyState);
-  if (!repeated || !outcome) {
-    // A token generated once but stored under keys from callers is shared by all requests, even without a run.
-    const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
-    if (isShared)
-      reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
-    else restOn(WITHOUT_RUN[maker]);
-    return !!isShared;
-  }
   if (outcome.kind === 'noOverlap' || outcome.kind === 'separate') {
-    for (const basis of basesOfRun(outcome, maker)) restOn(basis);
-    const callback = outcome.kind === 'separate' && findCallbackAfterToken(lock, repeated);
-    if (callback) restOn('calledOnce', callback);
+    for (const basis of basesOfRun(outcome, keyState)) restOn(basis);
+    const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
+    if (callback?.site)
+      restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
     return false;
   }
-  const isProven = outcome.kind !== 'sharedToken' || maker !== 'unknown' || isMadeAtLoadTime(lock);
+  const isProven = outcome.kind !== 'sharedToken' || maker !== 'unknown' || isMadeBeforeRequest(lock);
   const reason =
-    !isProven || (hasThreads && !defect)
+    !isProven || (baselineTrace.context.hasThreads && !valueDefectOf(keyState))
       ? WITHOUT_RUN[maker]
       : maker === 'key' && 'step' in repeated.repeats
         ? 'stableOwner'
-        : findReasonNotToOverlap(lock, repeated, release, outcome);
+        : findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome);
   if (reason) restOn(reason);
   else
     reportToken(lock, {
@@ -129,24 +186,33 @@ const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {
 };
 
 /** B received another value than A for each input of the token, so the run shows nothing about those inputs. */
-function basesOfRun({ kind }: Outcome, maker: TokenMaker): BasisName[] {
+function basesOfRun({ kind }: Outcome, keyState: KeyState): BasisName[] {
   const run = kind === 'noOverlap' ? 'noOverlap' : 'twoRequests';
+  const maker = makerOf(keyState);
   if (maker === 'request') return [run];
+  // State that differs for two requests is a counter, which repeats in the next process unless a generated part precedes it.
+  if (maker === 'process' && kind === 'separate')
+    return [hasFresh(initialValue(keyState)) ? run : 'tokenNotFollowed'];
   return kind === 'noOverlap' || maker === 'caller' ? [run, WITHOUT_RUN[maker]] : [WITHOUT_RUN[maker]];
 }
 
-/** The call that receives a callback which holds the lock, if the token is made outside that callback. */
-function findCallbackAfterToken({ keyState }: KeyContext, { callbacks: [inner] }: RepeatedCall): Node | null {
+/** The callback that holds the lock, if the token is made outside it. */
+function findCallbackAfterToken(
+  { keyState }: KeyContext,
+  { callbacks: [inner] }: RepeatedCall,
+): Activation | null {
   if (!inner?.site || inner.module.tag !== '') return null;
   const isMadeOutside = leavesOf(initialValue(keyState)).every(
     (leaf) => leaf.kind !== 'fresh' || !leaf.id.includes(inner.callPath),
   );
-  return isMadeOutside && makerOf(keyState) === 'request' ? inner.site : null;
+  return isMadeOutside && makerOf(keyState) === 'request' ? inner : null;
 }
 
-/** The result of an external call is one value for all requests if they do not repeat the call. A global may be a getter. */
-const isMadeAtLoadTime = ({ keyState }: KeyContext): boolean =>
-  leavesOf(initialValue(keyState)).some((leaf) => leaf.kind === 'unknown' && leaf.origin === 'result');
+/** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
+const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
+  leavesOf(initialValue(keyState)).some((leaf) =>
+    leaf.kind === 'fresh' ? leaf.isGuessed : leaf.kind === 'unknown' && leaf.origin === 'result',
+  );
 
 /** The call that generates the token, or the assignment of the state that holds it. */
 function findOrigin({ keyState, baselineTrace: { run, events } }: KeyContext): Node | undefined {

@@ -128,7 +128,10 @@ export class Libraries {
     const key = keyOf(library, call);
     const command = beginCommand(server, library, { ...call, args: [key, ...args] });
     if (server.isDown(command)) return rejected(scope.activation.idAt(site), UNREACHABLE);
-    const token = fresh('unique', scope.activation.idAt(site), 'perRequest');
+    const token =
+      library.hasObjectToken && self
+        ? fresh('unique', self.id, 'perRequest')
+        : fresh('unique', scope.activation.idAt(site), 'perRequest', scope.activation.request);
     const held = server.findContended(command, key, token);
     const own = isReentrant(library, method, call) ? this.leaseAt(held) : undefined;
     if (own) {
@@ -163,14 +166,14 @@ export class Libraries {
     return library && [...library.releases, ...library.extends].includes(name) ? library : undefined;
   }
 
-  /** A's lease on a key. */
+  /** The holder's lease on a key. */
   private leaseAt(held: KeyState | null): Lease | undefined {
     return [...this.leases.values()].find((lease) => lease.isOf(held));
   }
 
   private isHeld(library: LockLibrary, by: 'own' | 'any', call: ExternalCall): boolean {
     const held = this.server.find(keyOf(library, call));
-    return held !== null && (by === 'any' || held.holder === 'A');
+    return held !== null && (by === 'any' || held.holder === call.scope.activation.request);
   }
 
   /** Deletes the lock regardless of its owner. */

@@ -70,13 +70,18 @@ export class Lease {
     return { ...plainObject(`lock:${this.siteId}`, this.properties()), open: true };
   }
 
-  /** True if B holds the key, or a release or renewal was refused. */
+  /** False once the key has been handed to the other request. */
+  private get isOwn(): boolean {
+    return this.keyState.holder === this.acquireCall.scope.activation.request;
+  }
+
+  /** True if the other request holds the key, or a release or renewal was refused. */
   get isLost(): boolean {
-    return this.wasRefused || this.keyState.holder === 'B';
+    return this.wasRefused || !this.isOwn;
   }
 
   isOf(held: KeyState | null): boolean {
-    return this.keyState === held && held.holder === 'A';
+    return this.keyState === held && this.isOwn;
   }
 
   /** The argument of the callback that runs under the lock. */
@@ -97,15 +102,14 @@ export class Lease {
 
   private send(kind: LeaseOperation, call: ExternalCall): Value {
     const { server, library, keyState } = this;
-    const command = beginCommand(server, library, { ...call, args: [keyState.key] });
+    const command = beginCommand(server, library, { ...call, args: [keyState.key, keyState.value] });
     if (server.isDown(command)) return outageResult(library, kind, call);
     if (kind === 'delete' && this.reentries > 0) {
       this.reentries -= 1;
       return operationResult(library, kind, true, call);
     }
     const now = server.find(keyState.key);
-    const isHeld =
-      now === keyState && keyState.holder === 'A' && server.valueSeenBy(command, keyState) === keyState.value;
+    const isHeld = now === keyState && this.isOwn && server.valueSeenBy(command, keyState) === keyState.value;
     server.recordEffect(command, isHeld ? kind : 'miss', keyState.key, now, null);
     if (!isHeld) {
       if (!this.isLost) this.abort();

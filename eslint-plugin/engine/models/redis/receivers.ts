@@ -29,8 +29,18 @@ export function isOtherReceiver(
   // `env.CACHE.delete(key)`: a binding of Cloudflare
   if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
   const written = site.type === 'CallExpression' ? receiverName(site) : '';
-  return /^(?:delete|remove|has)$/.test(method) && !isClientName(`${self.id} ${written}`);
+  const isLikeMap = /^(?:delete|remove|has)$/.test(method) || isUsedLikeMap(self, method, args, site);
+  return isLikeMap && !isClientName(`${self.id} ${written}`);
 }
+
+/** True for `tokens.set(key, token)` and `tokens.get(key)` on an import that was not read, if nothing waits for a reply. */
+const isUsedLikeMap = (self: Unknown, method: string, args: readonly Value[], site: Node): boolean =>
+  self.origin === 'import' &&
+  packageOf(self) === null &&
+  args.length === (method === 'get' ? 1 : method === 'set' ? 2 : 0) &&
+  site.type === 'CallExpression' &&
+  site.arguments.length === args.length &&
+  /^(?:ExpressionStatement|VariableDeclarator|BinaryExpression)$/.test(site.parent.type);
 
 const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>
   path.at(-1) === 'new' && names.test(path.at(-2) ?? '');

@@ -1,0 +1,164 @@
+/** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
+import { enclosingHandler } from '../../classify/behaviour.js';
+import { callStack, type KeyContext } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { somePart, type Class, type Value } from '../../interpreter/values.js';
+import type { BasisName } from '../../knowledge/basis.js';
+import {
+  isElectionName,
+  isPerRequestBase,
+  isPerRequestPackage,
+  isRequestScopeName,
+  isSingletonDecorator,
+  isStartupHook,
+  isStartupName,
+} from '../../knowledge/concurrency.js';
+import type { Command } from '../../models/redis/server.js';
+import {
+  ancestorsOf,
+  boundNames,
+  childrenOf,
+  contains,
+  functionName,
+  isFunction,
+  type ClassNode,
+  type Node,
+} from '../../syntax.js';
+import { findLimiter } from './limiters.js';
+import type { Outcome } from './outcome.js';
+import { isOnlyCalledDirectly } from './references.js';
+import { inputsOf, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
+
+/** The assumption or gap under which two calls do not share an object at the same time; null if they can. */
+export function findReasonNotToOverlap(
+  lock: KeyContext,
+  { repeats, call, isHandler }: RepeatedCall,
+  release: Command | undefined,
+  { kind, trace, keyOfB }: Exclude<Outcome, { kind: 'noOverlap' }>,
+): BasisName | null {
+  const { acquire, pattern, key } = lock.keyState;
+  const owner = classOf(call);
+  const limiter = findLimiter(acquire, call, lock.baselineTrace);
+  if (limiter || isHandler) return limiter;
+  const scope = owner && findRequestScope(owner);
+  if (scope) return scope;
+  // A leader holds its key beyond the call that acquires it.
+  const outlivesCall =
+    !release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire);
+  if (outlivesCall && [pattern, ...callerNames(acquire)].some(isElectionName)) return 'singleHolder';
+  const isParameter = (part: Value): boolean => part.kind === 'unknown' && part.origin === 'parameter';
+  // An object that A cached for this argument has A's copy of it.
+  const isOwnParameter = (part: Value): boolean =>
+    part.kind === 'unknown' && !!call.fn?.params.flatMap(boundNames).includes(part.name);
+  const isKeyPassed = somePart(
+    keyOfB.key,
+    (part) => isParameter(part) && (!!trace.run.secondRequest?.hasReceived(part) || isOwnParameter(part)),
+    inputsOf,
+  );
+  const isShared = owner ? decoratorsOf(owner.node).some(isSingleton) : isReturnedWrapper(call);
+  if (isKeyPassed && !('step' in repeats)) return null;
+  if (isKeyPassed && 'step' in repeats) {
+    // An object whose `release()` takes no key holds one lock at a time.
+    const last = trace.plan.steps.at(-1);
+    const remembersKey = !!last && 'entry' in last && last.entry.parameters.length === 0;
+    if (kind !== 'sharedToken' && remembersKey && !isShared) return 'objectPerRequest';
+    return acquiresTwice(lock, repeats.step) ? 'singleHolder' : null;
+  }
+  // A lock object or closure that is made for one key may well be made for one request.
+  const isKeyCaptured = somePart(
+    key,
+    (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
+    inputsOf,
+  );
+  if (!isShared && (isKeyCaptured || (owner && 'step' in repeats))) return 'objectPerRequest';
+  if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
+  return findSingleCall(call);
+}
+
+/** If a second acquire gives the same result while the key is held, the process is the owner and not a request. */
+function acquiresTwice({ baselineTrace: { plan }, replay }: KeyContext, index: number): boolean {
+  const step = plan.steps[index];
+  if (!step) return false;
+  const { stepResults } = replay({ steps: [...plan.steps.slice(0, index + 1), { by: index - 1, ...step }] });
+  const [first, second] = stepResults.slice(index);
+  return !!first && first.result.id === second?.result.id;
+}
+
+/** The class of a method's receiver. */
+function classOf({ self }: Activation): Class | null {
+  const owner =
+    self.kind === 'object' && self.proto?.kind === 'object' ? self.proto.properties.get('constructor') : null;
+  return owner?.kind === 'class' ? owner : null;
+}
+
+/** JavaScript-only parsers omit `decorators`. */
+const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
+
+const isSingleton = (decorator: Node): boolean => [...identifiersIn(decorator)].some(isSingletonDecorator);
+
+/** Whether a framework creates an instance for each request. */
+function findRequestScope({ node, parent }: Class): BasisName | null {
+  const injections = node.body.body.flatMap((member) =>
+    member.type === 'MethodDefinition' && member.kind === 'constructor'
+      ? member.value.params.flatMap(decoratorsOf)
+      : [],
+  );
+  const decorators = [...decoratorsOf(node), ...injections];
+  if (decorators.some((decorator) => [...identifiersIn(decorator)].some(isRequestScopeName)))
+    return 'objectPerRequest';
+  if (decorators.some(isSingleton)) return null;
+  // Midway's `@Provide()` defaults to one instance per request.
+  if (decorators.some((decorator) => identifiersIn(decorator).has('Provide'))) return 'objectPerRequest';
+  if (parent?.kind !== 'unknown') return null;
+  if (isPerRequestPackage(parent.module)) return 'objectPerRequest';
+  return isPerRequestBase(parent.name) ? 'overlapNotFollowed' : null;
+}
+
+/** `return async (...args) => { … }`: a wrapper is made once and called many times. */
+const isReturnedWrapper = ({ fn }: Activation): boolean =>
+  !!fn && (fn.parent.type === 'ReturnStatement' || isFunction(fn.parent));
+
+/** Whether a call happens once in the life of a process. */
+function findSingleCall(call: Activation): BasisName | null {
+  const { fn, site, module } = call;
+  if (mayBeRegistered(call)) return 'overlapNotFollowed';
+  // `await connect(async () => { … })` as a statement
+  if (site?.type === 'CallExpression')
+    return ancestorsOf(site).find(({ type }) => type !== 'AwaitExpression')?.type === 'ExpressionStatement'
+      ? 'singleHolder'
+      : null;
+  if (!fn) return null;
+  if (isStartupHook(functionName(fn)) || isOnlyCalledDirectly(fn, module.program)) return 'singleHolder';
+  return isStartupName(functionName(fn)) ? 'overlapNotFollowed' : null;
+}
+
+/** `while (running) { acquire; work; release }` is started once in a process. A loop that ends after the work only retries the acquire. */
+function isMainLoop(acquire: Command, release: Command, call: Activation): boolean {
+  const sitesOf = (command: Command): Node[] => [
+    command.site,
+    ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
+  ];
+  const loops = sitesOf(acquire)
+    .flatMap(ancestorsOf)
+    .filter(
+      (node) => /^(?:Do)?WhileStatement$/.test(node.type) || (node.type === 'ForStatement' && !node.test),
+    );
+  return loops.some(
+    (loop) =>
+      !returnsFrom(loop) && sitesOf(release).some((site) => contains(loop, site) && !breaksAfter(site, loop)),
+  );
+}
+
+const returnsFrom = (node: Node): boolean =>
+  (node.type === 'ReturnStatement' && node.argument !== null) ||
+  (!isFunction(node) && childrenOf(node).some(returnsFrom));
+
+const breaksAfter = (site: Node, loop: Node): boolean =>
+  ancestorsOf(site).some(
+    (block) =>
+      block.type === 'BlockStatement' &&
+      contains(loop, block) &&
+      /^(?:Break|Return)Statement$/.test(block.body.at(-1)?.type ?? ''),
+  );

@@ -1,0 +1,35 @@
+/** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
+import { isSameRequest } from '../../classify/behaviour.js';
+import { containsFreshRandom } from '../../classify/stored-value.js';
+import { comparesToken, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+
+/** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
+export function comparesUntracedValue({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
+  if (!comparesToken(release) || release.library === OPAQUE_WRAPPER) return false;
+  const { key, acquire } = keyState;
+  const varying = leavesOf(initialValue(keyState)).filter(
+    (part) => part.kind !== 'constant' && !derivesFrom(key, part),
+  );
+  const own = varying.some(containsFreshRandom) ? varying.filter(containsFreshRandom) : varying;
+  const offered = release.args.flatMap(leavesOf);
+  if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
+  return (
+    isSameRequest(release, acquire, baselineTrace) ||
+    !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg))
+  );
+}
+
+/** True if the release takes its token from a variable, a table or a call that was not read, rather than from its caller. */
+export const comparesKeptValue = ({ keyState, baselineTrace }: KeyContext, release: Command): boolean =>
+  !baselineTrace.context.hasThreads &&
+  release.library !== OPAQUE_WRAPPER &&
+  comparesToken(release) &&
+  release.args
+    .slice(release.args.findIndex(({ id }) => id === keyState.key.id) + 1)
+    .some((arg) =>
+      arg.kind === 'unknown' ? arg.origin === 'state' || arg.origin === 'result' : arg.kind === 'promise',
+    );

@@ -1,0 +1,61 @@
+/** Syntactic signs of code that makes or keeps a lock's token. They decide only what is executed, never a verdict. */
+import { identifiersIn } from '../../interpreter/facts.js';
+import { uniquenessOf } from '../../knowledge/generators.js';
+import { isOwnerName } from '../../knowledge/vocabulary.js';
+import { memoizeByNode } from '../../memoize.js';
+import {
+  ancestorsOf,
+  boundNames,
+  childrenOf,
+  inferredName,
+  isFunction,
+  unwrapExpression,
+  type FunctionNode,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../../syntax.js';
+
+/** The sizes, in characters, up to which code is executed only because it may generate a token. */
+const MAX_MODULE = 4_000;
+const MAX_PART = 1_000;
+
+const sizeOf = ({ range }: Node): number => range[1] - range[0];
+
+const namesGenerator = memoizeByNode((node: Node) =>
+  [...identifiersIn(node)].some((name) => uniquenessOf(name) === 'known'),
+);
+
+/** True for a small module, function or class that calls a generator of unique values. */
+export const mayGenerateToken = (node: Node): boolean =>
+  sizeOf(node) <= (node.type === 'Program' ? MAX_MODULE : MAX_PART) && namesGenerator(node);
+
+/** In a module that generates tokens, any synchronous function may return one that it has kept. */
+export const mayReturnToken = (fn: FunctionNode, program: Program): boolean =>
+  !fn.async && (mayGenerateToken(fn) || mayGenerateToken(program));
+
+/** True if a critical section stores one of its parameters, or is a method of an object that has a token and that its callers create. */
+export function leavesTokenToCaller(section: Node, acquires: readonly TSESTree.CallExpression[]): boolean {
+  if (!isFunction(section)) return false;
+  const parameters = section.params.flatMap(boundNames);
+  const storesParameter = acquires.some(({ arguments: [, value] }) => {
+    const root = value && rootOf(value);
+    return root?.type === 'Identifier' && parameters.includes(root.name);
+  });
+  const [, body, owner] = ancestorsOf(section);
+  // A container creates the instances of a decorated class. JavaScript-only parsers omit `decorators`.
+  const isInjected = !!(owner as Partial<TSESTree.ClassDeclaration> | undefined)?.decorators?.length;
+  return storesParameter || (body?.type === 'ClassBody' && !isInjected && keepsToken(body));
+}
+
+function rootOf(expression: Node): Node {
+  const node = unwrapExpression(expression);
+  return node.type === 'MemberExpression' ? rootOf(node.object) : node;
+}
+
+const keepsToken = memoizeByNode((node: Node): boolean => {
+  const isField = node.type === 'AssignmentExpression' && rootOf(node.left).type === 'ThisExpression';
+  const value = node.type === 'PropertyDefinition' ? node.value : isField ? node.right : null;
+  if (value && !isFunction(value)) return namesGenerator(value) || isOwnerName(inferredName(node, value));
+  return childrenOf(node).some(keepsToken);
+});

@@ -1,0 +1,22 @@
+/** The functions that generate unique values. Each test takes a qualified name, such as `crypto.randomUUID` or `new bson.ObjectId`. */
+
+const GENERATOR_PACKAGE =
+  /^(?:new )?(?:(?:node-|short-|@lukeed\/)?uuid|uuidv[47]|nanoid|ulidx?|cuid|@paralleldrive\/cuid2|ksuid|randomstring)(?:[./]|$)/;
+
+/** The standard APIs, the algorithms under their own names, and Go's constructors. */
+const GENERATOR_FUNCTION =
+  /(?:^|[. ])(?:getRandomValues|random\w+|(?:generate|gen|new|make|create)?_?(?:uuid(?:\.?v?[147])?|guid|ulid|nano_?id|cuid|objectid))$|\b(?:uuid|xid|ksuid|ulid)\.(?:new|make|must)\w*$/i;
+
+/** Heuristic: names that suggest a unique value. `getToken` may as well return the same one each time. */
+const SUGGESTS_UNIQUE =
+  /uuid|ulid|nano_?id|cuid|guid|ksuid|\bxid|randombytes|getrandomvalues|randomfill|objectid|createid|randomstring|random_?(?:hex|token|string|id)|(?:generate|gen|get|new|make|create|next|build)_?\w*(?:token|nonce|uid)\b|flakeid|snowflake/i;
+
+/** `known` if each call returns a new value, and `guessed` if the name only suggests that. */
+export function uniquenessOf(path: string): 'known' | 'guessed' | null {
+  if (!SUGGESTS_UNIQUE.test(path)) return null;
+  return GENERATOR_PACKAGE.test(path) || GENERATOR_FUNCTION.test(path) ? 'known' : 'guessed';
+}
+
+/** Given an argument, these return the same id for the same input: name-based UUIDs, and parsers. */
+export const derivesFromArguments = (path: string): boolean =>
+  /uuid[./]?(?:v[35]|parse|stringify|from_?string|new(?:sha1|md5))$|objectid$/i.test(path);

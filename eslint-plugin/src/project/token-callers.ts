@@ -1,0 +1,46 @@
+/** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
+import type { BasisName } from 'lockproof-engine';
+import type { Lock } from '../locks/index.js';
+import { locate } from '../semantic/sources.js';
+import type { Node } from '../support/types.js';
+import { listCallerFiles } from './caller-files.js';
+import type { OpenFile } from './open-file.js';
+
+/** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
+export function locksThrough(acquire: Node, file: OpenFile, path: string): Lock[] | null {
+  const location = locate(acquire);
+  const isAcquire = (call: Node): boolean =>
+    call.range[0] === location?.range[0] && locate(call)?.path === location.path;
+  const reaches = ({ commands }: Pick<Lock, 'commands'>): boolean =>
+    commands.some(({ command }) => command.callStack.some(isAcquire));
+  const analysis = file.project.isChecked(path) ? file.open(path)?.localLocks() : null;
+  return analysis && reaches(analysis) ? analysis.locks.filter(reaches) : null;
+}
+
+const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);
+
+/** The offsets of the acquires whose token two requests share in this file, but in none of the files that call them. */
+export function findSeparatedByCallers(file: OpenFile): Set<number> {
+  const isSeparate = (acquire: Node, path: string): boolean => {
+    const locks = locksThrough(acquire, file, path) ?? [];
+    return (
+      locks.length > 0 &&
+      locks.every(
+        ({ token, bases }) =>
+          token.lifetime !== 'shared' && bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
+      )
+    );
+  };
+  const shared = file.settings.imports
+    ? file.localLocks().findingsOf('sharedToken', 'sharedSlot', 'lostRelease')
+    : [];
+  return new Set(
+    shared.flatMap(({ lock }) => {
+      const acquire = lock.acquire?.call;
+      const callers = listCallerFiles(file, lock);
+      return acquire && callers.length > 0 && callers.every((path) => isSeparate(acquire, path))
+        ? acquire.range[0]
+        : [];
+    }),
+  );
+}
