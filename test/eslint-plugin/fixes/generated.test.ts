@@ -1,11 +1,11 @@
 /** Generated locks, run on a real Redis before and after their fixes. `PROGRAMS=5000 SEED=2` gives the long mode. */
 import fc from 'fast-check';
 import { createClient } from 'redis';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
 import { fixProject } from './fix-project.js';
 import { checkFixes } from './generator/oracle.js';
-import { traits, writeProject } from './generator/programs.js';
+import { traits, writeProject, type Traits } from './generator/programs.js';
 
 const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 5_000 : 100));
 const seed = Number(process.env.SEED ?? 1);
@@ -17,14 +17,61 @@ afterAll(() => {
 });
 
 test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 2_000 }, async () => {
-  let complete = 0;
+  const completed: boolean[] = [];
   const property = fc.asyncProperty(traits, async (chosen) => {
     const before = writeProject(chosen);
     const fixed = await fixProject(before, { apply: chosen.suggestions ? 'alternative' : 'safe' });
     await checkFixes(chosen, before, fixed, { ioredis, nodeRedis });
-    if (fixed.applied.length > 0 && fixed.left.length === 0) complete++;
+    if (chosen.reader === 'none') completed.push(fixed.applied.length > 0 && fixed.left.length === 0);
   });
   await fc.assert(property, { numRuns, seed, plugins: [fc.unbiased()] });
-  // Declining everything would pass too. About a third of the programs have a reader that rules a fix out.
-  expect(complete).toBeGreaterThan(numRuns / 2);
+  // Declining everything would pass too. A reader may rule a fix out, so only programs without one count.
+  expect(completed.filter(Boolean).length / completed.length).toBeGreaterThan(0.6);
+});
+
+describe('the oracle rejects', () => {
+  const plain: Traits = {
+    layout: 'finally',
+    client: 'ioredis',
+    wrapping: 'none',
+    value: 'uuid',
+    release: 'del',
+    renewal: 'none',
+    reader: 'none',
+    isCommonJs: false,
+    isSplit: false,
+    hasRuntime: false,
+    suggestions: false,
+  };
+  /** Presents one program as the complete fix of another. */
+  const judge = (before: Partial<Traits>, after: Partial<Traits>): Promise<void> =>
+    checkFixes(
+      { ...plain, ...before },
+      writeProject({ ...plain, ...before }),
+      { files: writeProject({ ...plain, ...before, ...after }), applied: [], left: [] },
+      { ioredis, nodeRedis },
+    );
+
+  test.each<[string, Partial<Traits>, Partial<Traits>, string]>([
+    ['a blind delete', {}, {}, "changed C's lock"],
+    [
+      'a token of the module',
+      { value: 'uuid of the module' },
+      { release: 'unchecked script' },
+      "changed C's lock",
+    ],
+    [
+      'a token of the decorator',
+      { layout: 'decorator' },
+      { release: 'unchecked script' },
+      "changed C's lock",
+    ],
+    ['a comparison in the client', {}, { release: 'get, del, else' }, 'after a GET'],
+    ['a comparison in node-redis', { client: 'node-redis' }, { release: 'get, del, else' }, 'after a GET'],
+    ['an unrecorded loss', {}, { release: 'unchecked script' }, 'not recorded'],
+    ['a release that never matches', { value: 'bytes' }, { release: 'get, del' }, 'deep-equal'],
+    ['a new value under a reader', { value: 'literal', reader: 'status' }, { value: 'uuid' }, 'deep-equal'],
+  ])('%s', async (_, before, after, message) => {
+    await expect(judge(before, after)).rejects.toThrow(message);
+  });
 });

@@ -6,12 +6,17 @@ import { compileFunction } from 'node:vm';
 import type { Redis } from 'ioredis';
 import * as lockproof from 'lockproof';
 import { LOST_CHANNEL } from 'lockproof/events';
+import { vi } from 'vitest';
 import type { Files, Fixed } from '../fix-project.js';
 import { toCommonJs, type Traits } from './programs.js';
 
+interface Reader {
+  get: (key: string) => Promise<string | null>;
+}
+
 export interface Clients {
   readonly ioredis: Redis;
-  readonly nodeRedis: unknown;
+  readonly nodeRedis: Reader;
 }
 
 type Work = () => Promise<unknown>;
@@ -23,11 +28,13 @@ class Program {
   losses = 0;
   private readonly files: Files;
   private readonly redis: Redis;
+  private readonly readers: readonly Reader[];
   private readonly modules: Record<string, unknown>;
 
   constructor(files: Files, { ioredis, nodeRedis }: Clients) {
     this.files = files;
     this.redis = ioredis;
+    this.readers = [ioredis, nodeRedis];
     function SharedRedis(): Redis {
       return ioredis;
     }
@@ -114,13 +121,31 @@ class Program {
     }
     deepStrictEqual([await finishC(), await this.listKeys()], ['done', []], 'C could not release');
   }
+
+  /** Another process takes the lock right after a request has read it. */
+  async raceAfterRead(): Promise<void> {
+    await this.redis.flushall();
+    const finish = await this.enter();
+    const spies = this.readers.map((client) => {
+      const get = client.get.bind(client);
+      return vi.spyOn(client, 'get').mockImplementation(async (key) => {
+        const reply = await get(key);
+        await this.redis.set(KEY, JSON.stringify('another process'), 'EX', 300);
+        return reply;
+      });
+    });
+    await finish();
+    const hasRead = spies.some(({ mock }) => mock.calls.length > 0);
+    for (const spy of spies) spy.mockRestore();
+    if (hasRead) deepStrictEqual(await this.listKeys(), [`${KEY} 5 min`], 'a lock was changed after a GET');
+  }
 }
 
 /** Throws if the fixes change behaviour, or no finding is left while the race remains. */
 export async function checkFixes(
   chosen: Traits,
   before: Files,
-  { files, applied, left }: Fixed,
+  { files, applied, left }: Omit<Fixed, 'found'>,
   clients: Clients,
 ): Promise<void> {
   if (applied.length === 0 && left.length > 0) return;
@@ -134,7 +159,9 @@ export async function checkFixes(
     if (!isOverwritten || !applied.some(({ fix }) => fix.id === 'stopWhenLost'))
       deepStrictEqual(seen, expected);
     ok(isOverwritten || fixed.losses === 0, 'a loss was recorded although the lease was held');
-    if (left.length === 0) await fixed.race();
+    if (left.length > 0) return;
+    await fixed.race();
+    await fixed.raceAfterRead();
   } finally {
     unsubscribe(LOST_CHANNEL, fixed.countLoss);
   }

@@ -20,12 +20,33 @@ const CLIENTS = {
   },
 };
 
+/** A cache service with the commands that the programs send, except scripts. */
+const cacheService = (encode: string, decode: string): string => `class Cache {
+  constructor(connection) {
+    this.connection = connection;
+  }
+  set(key, value, ...options) {
+    return this.connection.set(key, ${encode}, ...options);
+  }
+  async get(key) {
+    const reply = await this.connection.get(key);
+    return ${decode};
+  }
+${['del', 'unlink', 'exists'].map((name) => `  ${name}(key) {\n    return this.connection.${name}(key);\n  }`).join('\n')}
+  expire(key, seconds) {
+    return this.connection.expire(key, seconds);
+  }
+}
+const redis = new Cache(client);`;
+
 /** What stands between the code and its client. */
 const WRAPPINGS = {
   none: 'const redis = client;',
   proxy:
     "const redis = new Proxy({}, { get: (_, name) => typeof client[name] === 'function' ? client[name].bind(client) : client[name] });",
   getter: 'const connect = () => client;\nconst redis = connect();',
+  service: cacheService('value', 'reply'),
+  'JSON service': cacheService('JSON.stringify(value)', 'JSON.parse(reply)'),
 };
 
 /** A leading `=` gives the value a variable. */
@@ -38,6 +59,8 @@ const VALUES = {
   uuid: '=randomUUID()',
   number: '=Math.random()',
   bytes: '=randomBytes(16)',
+  object: '=new ObjectId()',
+  record: '=JSON.stringify({ owner: randomUUID(), at: Date.now() })',
   'uuid of the module': 'INSTANCE',
   'memoised uuid': '=instanceId()',
 };
@@ -86,18 +109,24 @@ const anyTraits = fc.record({
   suggestions: fc.boolean(),
 });
 
-/** Leaves out programs that never release: node-redis takes no number in a script, and no reply equals a number or a Buffer. */
-export const traits = anyTraits.filter(
-  ({ value, release, renewal }) =>
-    (value !== 'bytes' && value !== 'number') || (/^(?:del|exists)/.test(release) && renewal !== 'compared'),
-);
+export type Traits = typeof anyTraits extends fc.Arbitrary<infer Value> ? Value : never;
 
-export type Traits = typeof traits extends fc.Arbitrary<infer Value> ? Value : never;
+/** False for a program that fails or never releases even when it runs alone. */
+function works({ client, wrapping, value, release, renewal }: Traits): boolean {
+  if (wrapping.endsWith('service') && (release === 'unchecked script' || renewal === 'setex')) return false;
+  if (value === 'object' && client === 'node-redis') return false;
+  // No reply equals a number, a Buffer or an object, and node-redis takes no number in a script.
+  const isText = value !== 'bytes' && value !== 'number' && value !== 'object';
+  return isText || (/^(?:del|exists)/.test(release) && renewal !== 'compared');
+}
+
+export const traits = anyTraits.filter(works);
 
 const CONSTANTS = {
   OWNER: "const OWNER = 'jobs';",
   INSTANCE: 'const INSTANCE = randomUUID();',
   'instanceId(': 'let memo;\nconst instanceId = () => (memo ??= randomUUID());',
+  ObjectId: 'class ObjectId {\n  id = randomUUID();\n  toString() {\n    return this.id;\n  }\n}',
   UNLOCK: `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`,
 };
 
@@ -158,7 +187,7 @@ function writeModule(code: string, exported: string): string {
     'redis.': "import { redis } from './client.js';",
     ...CONSTANTS,
   });
-  const needed = code.replaceAll(/INSTANCE|instanceId\(/g, '$& randomUUID');
+  const needed = code.replaceAll(/INSTANCE|instanceId\(|ObjectId/g, '$& randomUUID');
   return `${head.flatMap(([name, line]) => (needed.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
 }
 
