@@ -82,11 +82,19 @@ export const REASONS = {
     zh: '其他调用方可能依赖它传入的 context 的时限',
   },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  declaredAgain: {
+    en: 'a helper is also declared by a type, an overload or a decorator: add the token parameter there too',
+    zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
+  },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
   fixedSignature: {
     en: 'a helper is passed on or declared a second time, so its signature cannot change',
     zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名',
+  },
+  helperAsValue: {
+    en: 'a helper is passed on as a value: call it in an arrow function, so that it can be given the token',
+    zh: '辅助函数被当作值传递：请改为在箭头函数中调用它，以便传入令牌',
   },
   importClash: { en: 'the import that it needs cannot be added', zh: '无法添加所需的导入' },
   inPipeline: { en: 'one of its commands is queued in a pipeline', zh: '有一条命令在 pipeline 里排队' },
@@ -101,6 +109,10 @@ export const REASONS = {
     en: 'the acquire and its release share no block that could hold a token',
     zh: '加锁和释放锁没有共同的代码块来保存令牌',
   },
+  noRequest: {
+    en: 'no function that acquires the lock leads to this command: store the token with the job, and pass it here',
+    zh: '没有任何加锁的函数会执行到这条命令：请把令牌随任务保存，再传到这里',
+  },
   notAwaited: { en: 'the call has to be awaited first', zh: '要先用 await 等待这次调用' },
   onTimer: {
     en: 'an error thrown in a timer would not reach the work',
@@ -112,12 +124,20 @@ export const REASONS = {
     zh: 'lockproof 不会改写其中的一条命令',
   },
   otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
+  otherImplementation: {
+    en: 'a call of a helper may also run another implementation: add the token parameter there too',
+    zh: '对辅助函数的调用也可能执行另一个实现：请在那里也加上令牌参数',
+  },
   otherReleaser: {
     en: 'code that does not acquire the lock calls its helper too, and has no token to pass',
     zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传',
   },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
+  recursiveHelper: {
+    en: 'the helpers call each other in a cycle: pass the token through each of these calls',
+    zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
+  },
   releaseNotInFinally: {
     en: 'a renewing lease needs one release, in a `finally` that always runs',
     zh: '自动续期的租约只能释放一次，且要放在必定执行的 `finally` 里',
@@ -132,6 +152,10 @@ export const REASONS = {
     en: 'the token is kept where the next acquire of this process overwrites it',
     zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',
   },
+  shutdownRelease: {
+    en: 'a shutdown hook releases the lock too: keep the tokens of the held locks where it can read them',
+    zh: '关闭钩子也会释放这把锁：请把已持有的锁的令牌保存在它能读取的地方',
+  },
   skipsCleanUp: {
     en: 'an error for the lost lock would skip the code after the release',
     zh: '锁丢失时报错会跳过释放之后的代码',
@@ -139,6 +163,10 @@ export const REASONS = {
   sideEffect: {
     en: 'computing the value may have side effects, so it has to go into a variable first',
     zh: '计算这个值可能有副作用，要先把它存入变量',
+  },
+  spreadArguments: {
+    en: 'a call spreads its arguments: write them out, so that the token can follow',
+    zh: '有一处调用使用了展开参数：请逐个写出参数，以便加上令牌',
   },
   takenUnknown: {
     en: 'the release has to know whether the lock was acquired',
@@ -151,6 +179,10 @@ export const REASONS = {
   },
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
   unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
+  unresolvedCall: {
+    en: "a call may or may not reach a helper: declare its receiver's type, or pass the token there",
+    zh: '无法确定一处调用是否会执行辅助函数：请声明其接收对象的类型，或在那里传入令牌',
+  },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
   valueType: {
     en: 'the value of the lock has to be a string first',
@@ -197,6 +229,10 @@ export const CHANGES = {
     zh: '会修改生成的文件，但不会修改生成器',
   },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
+  keepsForcedRelease: {
+    en: 'Code that does not acquire the lock goes on deleting it, whoever holds it',
+    zh: '没有加锁的代码仍会删除这把锁，不论持有者是谁',
+  },
   leavesTry: {
     en: 'The catch and finally blocks no longer run when the acquire fails',
     zh: '加锁失败时不再执行 catch 和 finally',
@@ -229,6 +265,10 @@ export const CHANGES = {
   sameObject: {
     en: 'Only the object that acquired the lock can release it',
     zh: '只有加锁的对象才能释放这把锁',
+  },
+  shutdownKeepsLock: {
+    en: 'A shutdown now releases the lock only if this process holds it',
+    zh: '关闭时只有本进程持有这把锁才会释放它',
   },
   stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
   suggestOnly: {

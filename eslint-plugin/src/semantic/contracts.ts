@@ -1,11 +1,11 @@
-/** Interfaces and abstract classes with a single implementation, as dependency injection declares its services. */
+/** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { escapeRegExp } from '../support/regexp.js';
-import { classOf, functionOf, isClass } from './ast.js';
+import { classOf, functionOf, isClass, wrapped } from './ast.js';
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { instantiate, valuesOf } from './definitions.js';
 import { PROJECT } from './reach.js';
-import { nodesIn, searchPrograms, textOf } from './sources.js';
+import { nodesIn, searchPrograms } from './sources.js';
 import { memoize } from './memoize.js';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
@@ -18,74 +18,97 @@ export const listInterfaces = (owner: ClassNode): Node[] =>
   // JavaScript parsers leave the list out.
   ((owner as Partial<ClassNode>).implements ?? []).map(({ expression }) => expression);
 
-/** The interfaces and base classes of a class that the project declares. */
-export const listContracts = (owner: ClassNode): Contract[] =>
-  [...listInterfaces(owner), ...(owner.superClass ? [owner.superClass] : [])]
-    .flatMap((type) => valuesOf(type))
-    .flatMap(({ node }) => (node && (isClass(node) || node.type === 'TSInterfaceDeclaration') ? node : []));
-
-/** Null if the project has no class for the contract, or several. */
-export const soleImplementationOf: (contract: Contract) => ClassNode | null = memoize<
-  Contract,
-  ClassNode | null
->((contract) => {
-  const name = contract.id?.name;
-  if (!name) return null;
-  const heritage = new RegExp(`\\b(?:extends|implements)\\s[^{]*\\b${escapeRegExp(name)}\\b`);
-  const [only = null, another] = searchPrograms(contract, name, {
-    id: `inherits ${name}`,
-    test: (text) => heritage.test(text),
-  })
-    .flatMap(nodesIn)
-    .filter(isClass)
-    .filter((candidate) => listContracts(candidate).includes(contract));
-  return another ? null : only;
-}, null);
-
-export const listSignatures = ({ body: { body: members } }: Contract, name: string | null): Signature[] =>
-  members.flatMap((member): Signature | Signature[] => {
-    if (member.type === 'TSMethodSignature') return textOf(member.key) === name ? member : [];
-    return member.type === 'TSAbstractMethodDefinition' && textOf(member.key) === name
-      ? (member.value as Signature)
-      : [];
-  });
-
-/** The declarations of a method that no other class implements, and that therefore change with it. */
-export function signaturesOf(fn: FunctionNode): Signature[] {
-  if (fn.parent.type === 'Property') return signaturesInShape(fn.parent);
-  const owner = fn.parent.type === 'MethodDefinition' ? classOf(fn) : null;
-  return (owner ? listContracts(owner) : []).flatMap((contract) => {
-    const signatures = listSignatures(contract, functionName(fn));
-    return signatures.length === 1 && soleImplementationOf(contract) === owner ? signatures : [];
-  });
+/** The expressions that name the direct supertypes of a class, an interface's body or an object literal. */
+function listHeritage(type: Node): Node[] {
+  if (isClass(type)) return [...listInterfaces(type), ...(type.superClass ? [type.superClass] : [])];
+  if (type.type === 'TSInterfaceBody') return type.parent.extends.map(({ expression }) => expression);
+  const declared = type.type === 'ObjectExpression' ? declaredTypeOf(type) : null;
+  return declared?.type === 'TSTypeReference' ? [declared.typeName] : [];
 }
 
-/** For a method of an object literal that a variable or a function's result declares with a type, if no other value has that type. */
-function signaturesInShape(method: TSESTree.Property): Signature[] {
-  const { parent: holder } = method.parent;
-  const isResult = holder.type === 'ReturnStatement' || holder.type === 'ArrowFunctionExpression';
-  const annotation =
-    holder.type === 'VariableDeclarator'
-      ? holder.id.typeAnnotation
-      : isResult && functionOf(method)?.returnType;
-  const type = annotation ? annotation.typeAnnotation : null;
-  const [shape, another] =
-    type?.type === 'TSTypeReference' ? instantiate(valuesOf(type.typeName), PROJECT) : [];
-  if (type?.type !== 'TSTypeReference' || shape?.kind !== 'shape' || another) return [];
-  const name = propertyName(method);
-  const hasRival = searchPrograms(method, textOf(type.typeName))
+function declaredTypeOf(literal: Node): Node | undefined {
+  const { parent } = literal;
+  if (parent?.type === 'TSAsExpression' || parent?.type === 'TSSatisfiesExpression')
+    return parent.typeAnnotation;
+  const holder = wrapped(literal).parent;
+  if (holder?.type === 'VariableDeclarator') return holder.id.typeAnnotation?.typeAnnotation;
+  if (holder?.type !== 'ReturnStatement' && holder?.type !== 'ArrowFunctionExpression') return undefined;
+  const result = functionOf(literal)?.returnType?.typeAnnotation;
+  const isPromise = result?.type === 'TSTypeReference' && propertyName(result.typeName) === 'Promise';
+  return isPromise ? result.typeArguments?.params[0] : result;
+}
+
+/** Nearest first. An interface or a type alias is given as its body, like the values that `valuesOf` knows only by their shape. */
+export function supertypesOf(type: Node): Node[] {
+  const found = new Set([type]);
+  for (const each of found)
+    for (const name of listHeritage(each))
+      for (const { kind, node } of instantiate(valuesOf(name), PROJECT))
+        if (kind === 'instance' || kind === 'shape') found.add(node);
+  return [...found].slice(1);
+}
+
+export function nameOfType(type: Node): string | null {
+  if (isClass(type)) return type.id?.name ?? null;
+  const { parent } = type;
+  return parent?.type === 'TSInterfaceDeclaration' || parent?.type === 'TSTypeAliasDeclaration'
+    ? parent.id.name
+    : null;
+}
+
+/** The classes and interfaces that name the type as a direct supertype. */
+const listHeirs: (type: Node) => Node[] = memoize<Node, Node[]>((type) => {
+  const name = nameOfType(type);
+  if (!name) return [];
+  const heritage = new RegExp(`\\b(?:extends|implements)\\s[^{]*\\b${escapeRegExp(name)}\\b`);
+  return searchPrograms(type, name, { id: `inherits ${name}`, test: (text) => heritage.test(text) })
     .flatMap(nodesIn)
-    .some(
-      (node) =>
-        node !== method &&
-        /^(?:ClassBody|ObjectExpression)$/.test(node.parent?.type ?? '') &&
-        propertyName(node) === name,
+    .filter((node) => isClass(node) || node.type === 'TSInterfaceBody')
+    .filter((heir) =>
+      listHeritage(heir).some((above) =>
+        instantiate(valuesOf(above), PROJECT).some(({ node }) => node === type),
+      ),
     );
-  const members = shape.node.type === 'TSTypeLiteral' ? shape.node.members : shape.node.body;
-  const signatures = members.flatMap((member): Signature | Signature[] => {
-    if (!('key' in member) || textOf(member.key) !== name) return [];
+}, []);
+
+export function subtypesOf(type: Node): Node[] {
+  const found = new Set([type]);
+  for (const each of found) for (const heir of listHeirs(each)) found.add(heir);
+  return [...found].slice(1);
+}
+
+/** Null if the project has no class for the contract, or several. */
+export function soleImplementationOf(contract: Contract): ClassNode | null {
+  const [only = null, another] = listHeirs(isClass(contract) ? contract : contract.body).filter(isClass);
+  return another ? null : only;
+}
+
+/** The declarations without a body that a type has for a method. */
+export function listSignatures(type: Node, name: string | null): Signature[] {
+  const body = isClass(type) || type.type === 'TSInterfaceDeclaration' ? type.body : type;
+  const members: readonly Node[] =
+    body.type === 'TSTypeLiteral'
+      ? body.members
+      : body.type === 'ClassBody' || body.type === 'TSInterfaceBody'
+        ? body.body
+        : [];
+  return members.flatMap((member): Signature | Signature[] => {
+    if (!('key' in member) || propertyName(member.key) !== name) return [];
+    if (member.type === 'TSAbstractMethodDefinition') return member.value as Signature;
     const declared = member.type === 'TSPropertySignature' ? member.typeAnnotation?.typeAnnotation : member;
     return declared?.type === 'TSFunctionType' || declared?.type === 'TSMethodSignature' ? declared : [];
   });
-  return hasRival || signatures.length > 1 ? [] : signatures;
+}
+
+/** The declarations of a method in the types that its class or object literal is declared to have. */
+export function signaturesOf(fn: FunctionNode): Signature[] {
+  const owner = ownerOf(fn);
+  return (owner ? supertypesOf(owner) : []).flatMap((type) => listSignatures(type, functionName(fn)));
+}
+
+/** The class or object literal that has the function as a member. */
+export function ownerOf(fn: FunctionNode): Node | null {
+  const { parent } = fn;
+  if (parent.type === 'Property') return parent.parent;
+  return parent.type === 'MethodDefinition' || parent.type === 'PropertyDefinition' ? classOf(fn) : null;
 }

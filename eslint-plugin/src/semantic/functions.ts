@@ -21,7 +21,7 @@ export const isInvocation = (node: Node | undefined): node is Invocation =>
   node?.type === 'CallExpression' || node?.type === 'NewExpression';
 
 /** The parameters that callers fill, so without TypeScript's `this`. */
-export const parametersOf = (fn: FunctionNode): Node[] =>
+export const parametersOf = (fn: Pick<FunctionNode, 'params'>): Node[] =>
   fn.params.filter((one) => one.type !== 'Identifier' || one.name !== 'this');
 
 /** A parameter without its modifiers and default value. */

@@ -5,7 +5,7 @@ import type { Node, TSESTree } from '../../../support/types.js';
 import { isLoop, resultsOf } from '../../../semantic/functions.js';
 import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { chainOf, type Site } from './pairing.js';
+import { chainOf, type Site } from './route/sites.js';
 
 type Condition = readonly [node: Node, isTrue: boolean];
 

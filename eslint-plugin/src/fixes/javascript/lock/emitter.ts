@@ -1,55 +1,75 @@
 /** The JavaScript and TypeScript side of the lock planner. */
-import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { attempt, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../plan/lock.js';
-import { listsKeys } from '../../plan/readers.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { activationOf, asParameter, isErrorHandled } from '../../../semantic/functions.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { fileOf } from '../../../semantic/sources.js';
+import { listsKeys } from '../../../project/key-search/mentions.js';
+import { isErrorHandled } from '../../../semantic/functions.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
-import { carryExisting, carryInField } from './existing.js';
-import { carryInHandle } from './handle.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
-import { chainOf, connect, isAcquire, needsToken, pairedSitesOf, pairUses, type Site } from './pairing.js';
-import { placeOf } from '../../../semantic/place.js';
+import type { Search } from './route/callers.js';
+import { carryExisting } from './route/existing.js';
+import { carryInField, perAcquisitionClass } from './route/field.js';
+import { isValueOfInstance } from './route/instance.js';
+import { ReturningRoute } from './route/returning-route.js';
+import { Route } from './route/route.js';
+import { roleOutsideFix, selectSites } from './route/selection.js';
 import { sharesValue } from './shared-state.js';
+import { mayBeShutdownHook } from './route/shutdown.js';
+import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
-import { Threading } from './threading.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { KeyUses, Use } from './uses.js';
-import type { Reach } from '../../../semantic/reach.js';
+
+/** What is known about a lock before any finding is looked at. */
+export interface LockFacts extends KeyUses {
+  /** Every acquire, release and renewal of the key. */
+  readonly all: readonly Site[];
+  readonly search: Search;
+  readonly value: {
+    /** True if it differs between acquisitions. */
+    readonly isUnique: boolean;
+    /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
+    readonly isAccepted: boolean;
+    /** The acquire, if the traces show that it has no NX. */
+    readonly plainSet: Node | null;
+  };
+}
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
   readonly all: readonly Site[];
-  alwaysThrows = false;
+  readonly alwaysThrows: boolean;
   private readonly reported: Node;
-  private readonly reach: Reach;
+  private readonly search: Search;
+  private readonly value: LockFacts['value'];
+  private readonly leader: Node | null;
   private readonly isUnique: boolean;
 
-  /** @param isUnique whether the stored value already differs between acquisitions */
-  constructor({ uses, readers, gaps }: KeyUses, reported: Node, reach: Reach, isUnique: boolean) {
-    this.all = pairUses(uses, reach);
-    this.reach = reach;
-    this.sites = selectSites(this.all, reported);
+  constructor({ uses, readers, gaps, all, search, value }: LockFacts, reported: Node, alwaysThrows = false) {
+    const { sites, leader } = selectSites(all, reported);
+    this.all = all;
+    this.sites = sites;
+    this.leader = leader;
+    this.search = search;
+    this.value = value;
     this.reported = reported;
+    this.alwaysThrows = alwaysThrows;
     this.isUnique =
-      isUnique &&
-      !this.sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
-      hasTextValue(this.sites.map(({ use }) => use));
-    const others = uses.filter((use) => !this.sites.some((site) => site.use === use));
+      (leader ? value.isAccepted : value.isUnique) &&
+      !sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
+      hasTextValue(sites.map(({ use }) => use));
+    const others = uses.filter((use) => !sites.some((site) => site.use === use));
     this.uses = [
-      ...this.sites.map(({ use }) => use),
-      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, this.all) })),
+      ...sites.map(({ use }) => use),
+      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, all) })),
       ...[...uses.filter(({ command }) => command.options.get), ...readers].map((use) => ({
         ...use,
         role: 'readValue' as const,
@@ -59,26 +79,44 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   carry(carrier: Carrier): TokenPlan | null {
-    const { sites, isUnique } = this;
+    const { sites, isUnique, leader } = this;
     if (sites.length === 0) decline('otherCommand', this.reported);
     if (sites.every(isAcquire)) return null;
     const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
     if (opaque) decline('sentElsewhere', opaque.call);
-    if (carrier === 'existing') return carryExisting(sites, isUnique);
+    if (leader) return this.carryInLeader(carrier, leader);
+    if (carrier === 'existing') return carryExisting(sites, isUnique, perAcquisitionClass(sites));
     if (!sites.some(isAcquire)) return null;
+    if (carrier === 'field') {
+      const owner = perAcquisitionClass(sites);
+      return owner && carryInField(sites, owner, false);
+    }
     const isLocal = sites.every(({ partners }) => partners.length > 0);
-    if (carrier === 'local')
-      return isLocal
-        ? (this.tryLease() ?? new Threading(sites, this.reach, isUnique).carry('argument'))
-        : null;
-    if (carrier === 'field') return carryInField(sites) ?? carryInHandle(sites);
-    if (isLocal) return null;
-    const returned = attempt(() => new Threading(sites, this.reach, isUnique).carry('result'));
+    if (carrier === 'parameter') return isLocal ? null : this.carryThroughHelpers();
+    return isLocal ? (this.tryLease() ?? new Route(sites, this.search, isUnique).carry()) : null;
+  }
+
+  /** Where to add a token that no route could carry: the first release or renewal that no request reaches. */
+  findDeadEnd(): Obstacle {
+    const site = this.sites.find((one) => !isAcquire(one) && !isPaired(one));
+    return new Obstacle(site ? 'noRequest' : 'wholeLock', site?.use ?? spanOf(this.reported));
+  }
+
+  private carryInLeader(carrier: Carrier, leader: Node): TokenPlan | null {
+    const { sites } = this;
+    if (carrier === 'field') return carryInField(sites, leader, true);
+    const hasId = sites.every(({ use }) => !use.value || isValueOfInstance(use.value, leader));
+    return carrier === 'existing' && hasId ? carryExisting(sites, this.isUnique, leader) : null;
+  }
+
+  private carryThroughHelpers(): TokenPlan | null {
+    const { sites, search, isUnique } = this;
+    const returned = attempt(() => new ReturningRoute(sites, search, isUnique).carry());
     const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.
     if (first?.caveats.length === 0 || sites.some(({ use }) => use.value && isRecord(use.value)))
       return first;
-    const passed = attempt(() => new Threading(sites, this.reach, isUnique).carry('argument'));
+    const passed = attempt(() => new Route(sites, search, isUnique).carry());
     if (first && (passed instanceof Obstacle || passed.caveats.length > 0)) return first;
     if (passed instanceof Obstacle) throw passed;
     return passed;
@@ -93,6 +131,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       identifyClient(section.acquire.command).certainty !== 'traced' ||
       isErrorHandled(section.acquire.call) ||
       findMocks(this.reported).length > 0 ||
+      this.all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
       listsKeys(fileOf(this.reported))
     )
       return null;
@@ -123,6 +162,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
+    if (plan.changesValue && this.value.plainSet) decline('withoutNx', this.value.plainSet);
     assertRaceRemoved(plan, this.sites);
     assertValueFits(
       plan,
@@ -149,72 +189,3 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     };
   }
 }
-
-/** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
-function selectSites(all: readonly Site[], reported: Node): Site[] {
-  const direct = all.filter(({ call }) => call === reported);
-  const starts =
-    direct.length > 0
-      ? direct
-      : all
-          .filter(
-            (root) =>
-              root.use.command.call === reported ||
-              (isAcquire(root) &&
-                reported.type === 'CallExpression' &&
-                targetOf(reported.callee) === activationOf(root.call)) ||
-              connect([root], ({ helper }) => helper?.callers ?? []).some(({ call }) => call === reported),
-          )
-          .slice(0, 1);
-  const isUnpaired = (site: Site): boolean => pairedSitesOf(site).length === 0;
-  const connected = connect(starts, (root) => {
-    const neighbours = all.filter(
-      (other) =>
-        isUnpaired(other) &&
-        other.helper &&
-        root.helper &&
-        other.use.path === root.use.path &&
-        other.use.role !== 'compareOwner' &&
-        !placeOf(other.call).names.some(isForcedName),
-    );
-    if (isUnpaired(root)) return starts.includes(root) ? neighbours : [];
-    // An unused `extend(key, token)` beside the helpers follows them.
-    const unused = neighbours.filter(
-      ({ use, helper }) =>
-        isAcquire(root) &&
-        root.partners.length === 0 &&
-        needsToken(use) &&
-        use.value &&
-        asParameter(use.value) &&
-        helper?.callers.length === 0,
-    );
-    return [
-      ...pairedSitesOf(root).flatMap(({ partners }) =>
-        partners.flatMap((partner) => chainOf(partner).slice(-1)),
-      ),
-      ...unused,
-    ];
-  });
-  return all.filter((site) => connected.includes(site));
-}
-
-/** What a command means for this fix if the fix leaves it as it is. */
-function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
-  const site = all.find((one) => one.use === use);
-  if (!site) return use.role;
-  const isServed = (one: Site): boolean =>
-    one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
-  if (isAcquire(site) || isServed(site)) return 'testExists';
-  if (mayAdoptLock(use, all)) return 'unknown';
-  return use.value ? 'readValue' : 'forceRelease';
-}
-
-/** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
-const mayAdoptLock = ({ role, call }: Use, all: readonly Site[]): boolean =>
-  role === 'renew' &&
-  all.some(
-    (acquire) =>
-      isAcquire(acquire) &&
-      activationOf(acquire.call) === activationOf(call) &&
-      acquire.partners.some((release) => outcomeAt(release.call, acquire.call) !== true),
-  );

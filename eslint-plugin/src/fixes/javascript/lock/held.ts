@@ -6,10 +6,11 @@ import { asParameter, invocationOf, isInCleanup } from '../../../semantic/functi
 import { referencesTo } from '../../../semantic/references.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
-import { decline } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
-import { hasSameKey, type Site } from './pairing.js';
+import { hasSameKey } from './route/same-key.js';
+import type { Site } from './route/sites.js';
 import type { TokenPlan } from './token.js';
 
 /** Adds a flag that says whether the lock was acquired, and returns its name; null if the release needs none. */
@@ -26,18 +27,12 @@ export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Nod
   if (conditions.some((node) => isAssignedAfter(node, statementOf(acquire) ?? acquire))) return null;
   const known = plan.heldFlags.get(acquire);
   if (known) return known;
-  for (const {
-    node: { parent: branch },
-    isPositive,
-  } of testsOf(acquire)) {
-    if (branch?.type !== 'IfStatement' || !statementsIn(branch.parent)) continue;
-    const first = statementsIn(isPositive ? branch.consequent : (branch.alternate ?? undefined))?.[0];
-    if (!first && (isPositive || !alwaysExits(branch.consequent))) continue;
+  if (findSuccessBranch(acquire)) {
     const flag = plan.names.declare(region.parent, 'isLocked', 'holdsLock');
     plan.heldFlags.set(acquire, flag);
     plan.edits.push(
       insertBefore(region, `let ${flag} = false;`),
-      first ? insertBefore(first, `${flag} = true;`) : insertAfter(branch, `${flag} = true;`),
+      ...insertAfterSuccess(acquire, `${flag} = true;`),
     );
     return flag;
   }
@@ -45,6 +40,24 @@ export function trackHeld(plan: TokenPlan, acquire: CallExpression, release: Nod
   if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
     decline('takenUnknown', release);
   return null;
+}
+
+/** The statement before or after which the acquire is first known to have succeeded. */
+function findSuccessBranch(acquire: CallExpression): { statement: Node; isBefore: boolean } | null {
+  for (const { node, isPositive } of testsOf(acquire)) {
+    const branch = node.parent;
+    if (branch?.type !== 'IfStatement' || !statementsIn(branch.parent)) continue;
+    const first = statementsIn(isPositive ? branch.consequent : (branch.alternate ?? undefined))?.[0];
+    if (first) return { statement: first, isBefore: true };
+    if (!isPositive && alwaysExits(branch.consequent)) return { statement: branch, isBefore: false };
+  }
+  return null;
+}
+
+/** Empty if no branch shows that the acquire has succeeded. */
+export function insertAfterSuccess(acquire: CallExpression, code: string): DraftEdit[] {
+  const place = findSuccessBranch(acquire);
+  return place ? [(place.isBefore ? insertBefore : insertAfter)(place.statement, code)] : [];
 }
 
 const isAssignedAfter = (name: Node, { range: [start] }: Node): boolean =>

@@ -1,5 +1,5 @@
 /** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
-import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { TOKEN_DEFECTS, type Defect } from 'lockproof-engine';
 import type { Lock } from '../../../locks/index.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -9,28 +9,49 @@ import { planLock, rewriteLock } from '../../plan/lock.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import { identifyClient } from './client.js';
-import { JavaScriptEmitter } from './emitter.js';
+import { JavaScriptEmitter, type LockFacts } from './emitter.js';
+import { RouteRecord } from './route/record.js';
+import { isPaired } from './route/sites.js';
+import { findRequests } from './route/requests.js';
+import { once } from '../../../support/once.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
 import { makeAtomic } from './make-atomic.js';
 import { existingRef, TokenPlan, type TokenRef } from './token.js';
-import { findUses, type Use } from './uses.js';
+import { findUses, type KeyUses, type Use } from './uses.js';
 import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { outlineScript } from 'lockproof-engine/lua';
 
-const hasValueFinding = (file: OpenFile, lock: Lock): boolean =>
+const findingOf = (file: OpenFile, lock: Lock, ...defects: readonly Defect[]): Node | null =>
   file
     .locks()
-    .findingsOf(...TOKEN_DEFECTS)
-    .some((one) => one.lock === lock);
+    .findingsOf(...defects)
+    .find((one) => one.lock === lock)?.act.call ?? null;
 
-function createEmitter(file: OpenFile, lock: Lock, reported: Node, reach: Reach): JavaScriptEmitter {
-  return new JavaScriptEmitter(
-    findUses(file, lock, reported),
-    reported,
-    reach,
-    !hasValueFinding(file, lock) && (!lock.acquire || (lock.token.isOwn && !lock.token.followsFromKey)),
-  );
+const hasValueFinding = (file: OpenFile, lock: Lock): boolean => !!findingOf(file, lock, ...TOKEN_DEFECTS);
+
+/** The findings of one lock share its uses, and so the search for its requests. */
+const factsByUses = once<KeyUses, Map<Reach, LockFacts>>(() => new Map());
+
+function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
+  const found = findUses(file, lock);
+  const known = factsByUses(found).get(reach);
+  if (known) return known;
+  const search = { reach, record: new RouteRecord(file) };
+  const isAccepted = !hasValueFinding(file, lock) && !(lock.acquire && lock.token.followsFromKey);
+  const all = findRequests(found.uses, search);
+  // One id for the process is enough only while its requests do not overlap, and a request can have its own.
+  const isOfProcess =
+    lock.bases.some(({ name }) => name === 'singleHolder') &&
+    all.some((site) => site.use.role === 'release' && isPaired(site));
+  const value = {
+    isAccepted,
+    isUnique: isAccepted && (!lock.acquire || lock.token.isOwn) && !isOfProcess,
+    plainSet: findingOf(file, lock, 'checkThenSet', 'setWithoutNx') && (lock.acquire?.call ?? null),
+  };
+  const facts = { ...found, all, search, value };
+  factsByUses(found).set(reach, facts);
+  return facts;
 }
 
 /** @param read the GET of a client-side check, which can be made atomic whatever the lock stores */
@@ -57,25 +78,32 @@ function* planOwnership(
   reach: Reach,
   read?: CallExpression,
 ): Generator<Candidate> {
-  const emitter = attempt(() => createEmitter(file, lock, reported, reach));
-  if (emitter instanceof Obstacle) {
-    yield emitter;
+  const create = (alwaysThrows: boolean): JavaScriptEmitter | Obstacle =>
+    attempt(() => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows));
+  const first = create(false);
+  if (first instanceof Obstacle) {
+    yield first;
     return;
   }
   // All holders store the same value. An atomic comparison would remove the finding but not the race.
   const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(file, lock);
-  const plans = [
-    () => planLock(emitter),
-    () => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
+  const plans: ((emitter: JavaScriptEmitter) => Iterable<Candidate>)[] = [
+    planLock,
+    (emitter) => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),
   ];
   // A check that parses the value has to stay, and then the value that it read is the token at hand.
-  if (emitter.uses.some((use) => use.role === 'readValue' && 'call' in use && use.call === read))
+  if (first.uses.some((use) => use.role === 'readValue' && 'call' in use && use.call === read))
     plans.reverse();
-  for (const plan of plans)
-    for (const alwaysThrows of [false, true]) {
-      emitter.alwaysThrows = alwaysThrows;
-      yield* plan();
+  for (const plan of plans) {
+    let hasDraft = false;
+    for (const candidate of plan(first)) {
+      hasDraft ||= !!candidate && !(candidate instanceof Obstacle);
+      yield candidate;
     }
+    // The verifier may have seen a caller that depends on the release's error.
+    const throwing = hasDraft && create(true);
+    if (throwing && !(throwing instanceof Obstacle)) yield* plan(throwing);
+  }
 }
 
 function makeCheckAtomic(emitter: JavaScriptEmitter, reported: Node, read: CallExpression): Draft | null {
@@ -113,7 +141,7 @@ function referToValueRead({ command, call, wrappers }: Use, read: CallExpression
 /** Replaces a lock by the runtime's own: a lease, or `withLock`. */
 export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
   if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
-  const emitter = lock.acquire && createEmitter(file, lock, lock.acquire.call, PROJECT);
+  const emitter = lock.acquire && new JavaScriptEmitter(factsOf(file, lock, PROJECT), lock.acquire.call);
   const section = emitter && findSection(emitter.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;

@@ -6,7 +6,7 @@ import { activationOf, asParameter, isLoop } from '../../../semantic/functions.j
 import { storedIn } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
-import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './pairing.js';
+import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
 export function isSharedState(expression: Node): boolean {

@@ -1,7 +1,8 @@
 /** The state of one attempt to give a lock a token. */
-import { calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { calledOn, calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { resolve } from '../../../semantic/values.js';
-import type { Node, Span } from '../../../support/types.js';
+import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
@@ -84,26 +85,48 @@ export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Nod
   const node = unwrap(value);
   const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
   if (record) {
-    const last =
-      record.type === 'ObjectExpression' && !objectProperty(record, 'token')
-        ? record.properties.at(-1)
-        : null;
-    if (!last) decline('ownerRead', value);
+    const last = record.type === 'ObjectExpression' && record.properties.at(-1);
+    if (!last || objectProperty(record, 'token')) decline('ownerRead', value);
     const { text } = sourceOf(node);
-    const gap = /^\s*/.exec(text.slice(record.range[0] + 1))?.[0] ?? '';
-    return `${text.slice(node.range[0], last.range[1])},${gap || ' '}token: ${random}${text.slice(last.range[1], node.range[1])}`;
+    const gap = text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
+    const separator = gap.trim() === '' && gap !== '' ? gap : ' ';
+    return `${text.slice(node.range[0], last.range[1])},${separator}token: ${random}${text.slice(last.range[1], node.range[1])}`;
   }
   if (isRecord(node)) decline('ownerRead', value);
   if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
+  return isKeptCall ? joinToken(value, random) : labelToken(value, key, random);
+}
+
+/** The random part, after the old value if that names a holder. */
+export function labelToken(value: Node, key: Node, random: string): string {
   const inKey = identityOf(evaluateString(key));
-  const namesHolder = evaluateString(value).some(
-    (part) =>
-      'hole' in part &&
-      !inKey.includes(part.hole) &&
-      !/\bDate\b|random|uuid|nanoid|hrtime|\bnow\b|ttl|timeout|expir/i.test(textOf(part.node)),
+  const parts = evaluateString(value);
+  const holes = parts.filter((part) => 'hole' in part).filter(({ hole }) => !inKey.includes(hole));
+  const labels = holes.filter(({ node }) => !nodesIn(node).some(readsClockOrChance));
+  // `Date.now() + ttl` is a time as a whole.
+  const isTime = labels.length < holes.length && parts.every((part) => 'hole' in part);
+  return labels.length === 0 || isTime || mayHaveType(value, 'bytes') ? random : joinToken(value, random);
+}
+
+/** True for `Date.now()` and `randomUUID()`: built-in calls that yield a new value each time. */
+function readsClockOrChance(node: Node): boolean {
+  if (node.type === 'NewExpression') return qualifiedNameOf(node.callee) === 'Date';
+  const name = node.type === 'CallExpression' && resultOfBuiltIn(node) && qualifiedNameOf(node.callee);
+  return (
+    !!name && name !== 'os.hostname' && (node.arguments.length === 0 || /^(?:crypto|nanoid)\./.test(name))
   );
-  if (!isKeptCall && (!namesHolder || mayHaveType(value, 'bytes'))) return random;
-  return `${node.type === 'TemplateLiteral' ? textOf(node).slice(0, -1) : `\`\${${textOf(node).replace(/\.toString\(\)$/, '')}}`}:\${${random}}\``;
+}
+
+function joinToken(value: Node, random: string): string {
+  const node = unwrap(value);
+  const label = (node.type === 'CallExpression' ? convertedBy(node) : null) ?? node;
+  return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}:\${${random}}\``;
+}
+
+/** The operand of `String(id)` or `id.toString()`, which a template converts by itself. */
+function convertedBy(call: CallExpression): Node | null | undefined {
+  if (qualifiedNameOf(call.callee) === 'String') return call.arguments[0];
+  return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
 }
 
 export function isRecord(value: Node): boolean {

@@ -1,28 +1,35 @@
-/** Carriers that need no new variable or parameter: a value that already reaches the release, and a field of a per-acquisition object. */
-import { calledOn, classOf, functionOf, functionsAround, unwrap } from '../../../semantic/ast.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+/** The route that the code already has: a value that reaches each release, in a variable, a parameter, a handle or a field. */
+import { classOf, functionOf, functionsAround, unwrap } from '../../../../semantic/ast.js';
+import { bindingOf, variableNamed } from '../../../../semantic/variables.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { soleValueOf } from '../../../semantic/values.js';
-import type { ClassNode, Node } from '../../../support/types.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf, asParameter, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { storedIn } from '../../../semantic/members.js';
-import { callersOf } from '../../../semantic/references.js';
-import { testsPresence } from '../../../semantic/reply-uses.js';
-import { traceValue } from '../../../semantic/trace.js';
-import { acceptsString, hasType, mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { insertAfter, insertBefore, lines, replace } from '../text/edits.js';
-import { isAcquire, pairedSitesOf, type Site } from './pairing.js';
-import { isSharedByIterations, isSharedState, sharesValue } from './shared-state.js';
-import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import { words } from 'lockproof-engine/vocabulary';
+import { soleValueOf } from '../../../../semantic/values.js';
+import type { Node } from '../../../../support/types.js';
+import { valuesOf } from '../../../../semantic/definitions.js';
+import { activationOf, asParameter, invocationOf } from '../../../../semantic/functions.js';
+import { storedIn } from '../../../../semantic/members.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { testsPresence } from '../../../../semantic/reply-uses.js';
+import { traceValue } from '../../../../semantic/trace.js';
+import { acceptsString, hasType, mayHaveType } from '../../../../semantic/types.js';
+import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../../semantic/sources.js';
+import { replace } from '../../text/edits.js';
+import { isAcquire, type Site } from './sites.js';
+import { isSharedState, sharesValue } from '../shared-state.js';
+import { existingRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
+import type { Use } from '../uses.js';
 
-/** @param isUnique whether the stored value already differs between acquisitions */
-export function carryExisting(sites: readonly Site[], isUnique: boolean): TokenPlan | null {
+/**
+ * @param isUnique whether the stored value already differs between holders
+ * @param owner the class, function or module whose instance serves one holder
+ */
+export function carryExisting(
+  sites: readonly Site[],
+  isUnique: boolean,
+  owner: Node | null,
+): TokenPlan | null {
   if (sites.some(sharesValue)) return null;
   const plan = new TokenPlan();
-  const owner = perAcquisitionClass(sites);
   const acquires = sites.filter(isAcquire).map(({ use }) => use);
   const [origin = null, another] = new Set(
     acquires.map((use) => use.value && findOrigin(use.value, use, owner)),
@@ -45,12 +52,10 @@ export function carryExisting(sites: readonly Site[], isUnique: boolean): TokenP
 }
 
 /** The expression that is evaluated anew for each acquisition and then stored under a name. */
-function findOrigin(value: Node, acquire: Use, owner: ClassNode | null): Node | null {
+function findOrigin(value: Node, acquire: Use, owner: Node | null): Node | null {
   const origin = soleValueOf(value);
   if (!origin || isParameterProperty(origin) || (!owner && isSharedState(value))) return null;
-  const isOwn =
-    activationOf(origin) === activationOf(acquire.call) ||
-    (owner && classOf(origin) === owner && !('static' in origin && origin.static));
+  const isOwn = activationOf(origin) === activationOf(acquire.call) || (owner && contains(owner, origin));
   return isOwn ? (findOrigin(origin, acquire, owner) ?? origin) : null;
 }
 
@@ -60,11 +65,15 @@ function findTokenInScope(
   { call }: Use,
   stored: Node | null,
   origin: Node | null,
-  owner: ClassNode | null,
+  owner: Node | null,
 ): TokenRef | null {
   const source = sourceOf(call);
   const own = stored && bindingOf(unwrap(stored));
-  if (own && variableNamed(call, own.name) === own && (origin ?? asParameter(stored)))
+  if (
+    own &&
+    variableNamed(call, own.name) === own &&
+    (origin ?? asParameter(stored) ?? (owner && !isSharedState(stored)))
+  )
     return existingRef(stored, call);
   const made = new Set(
     origin
@@ -118,13 +127,15 @@ function isUncalledParameter(node: Node): boolean {
   return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
 }
 
+const namesTime = words('time\\w*|date|now|stamp|expir\\w+|at$');
+
 /** True if the value reaches every comparison, and nothing but the lock reads it. */
 function mayReplace(origin: Node, sites: readonly Site[]): boolean {
   const isLocal = sites.every(({ partners }) => partners.some(({ inner }) => !inner));
-  const name = origin.parent?.type === 'VariableDeclarator' ? textOf(origin.parent.id) : '';
-  if (isLocal && /time|date|now|stamp|expir|At\b/i.test(name)) return false;
-  if (mayHaveType(origin, 'bytes', 'object')) return false;
   const declared = origin.parent?.type === 'VariableDeclarator' ? origin.parent.id : null;
+  // `const now = randomUUID()` would be right, but misleading.
+  if (isLocal && declared?.type === 'Identifier' && namesTime(declared.name)) return false;
+  if (mayHaveType(origin, 'bytes', 'object')) return false;
   if (
     isTypeScript(origin) &&
     ((declared && !acceptsString(declared)) || !(isLocal || hasType(origin, 'string')))
@@ -146,64 +157,6 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
   function isUncalledResult(node: Node, made: Node): boolean {
     return !isLocal && node.parent?.type === 'ReturnStatement' && functionOf(node) === functionOf(made);
   }
-}
-
-/** The class of the lock, if every request makes its own object and releases through that object. */
-function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
-  const [owner = null, another] = new Set(sites.map(({ call }) => classOf(call)));
-  if (!owner || another !== undefined) return null;
-  const usesOwnObject = (site: Site): boolean => {
-    const receiver = site.inner && calledOn(site.call);
-    if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
-      return (
-        !!receiver &&
-        (isAcquire(site)
-          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
-          : site.partners.length > 0)
-      );
-    const isMethod =
-      functionsAround(site.call).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent.type ===
-      'MethodDefinition';
-    return (
-      isMethod &&
-      site.partners.length === 0 &&
-      !!site.helper &&
-      !site.helper.escape &&
-      site.helper.callers.every(usesOwnObject)
-    );
-  };
-  return sites.some((site) => pairedSitesOf(site).length > 0) && sites.every(usesOwnObject) ? owner : null;
-}
-
-function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
-  const node = unwrap(expression);
-  if (node.type === 'NewExpression') return true;
-  if (depth > 3) return false;
-  const factory = node.type === 'CallExpression' ? targetOf(node.callee) : null;
-  if (factory) return resultsOf(factory).every((result) => isFreshObject(result, result, depth + 1));
-  const variable = bindingOf(node);
-  const declarator: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || isReassigned(variable) || declarator?.type !== 'VariableDeclarator' || !declarator.init)
-    return false;
-  return activationOf(declarator) === activationOf(use) && isFreshObject(declarator.init, use, depth + 1);
-}
-
-export function carryInField(sites: readonly Site[]): TokenPlan | null {
-  const owner = perAcquisitionClass(sites);
-  const members = owner?.body.body ?? [];
-  const [first] = members;
-  const name = ['token', 'lockToken'].find(
-    (wanted) =>
-      owner && !nodesIn(owner).some((node) => node.type !== 'Identifier' && propertyName(node) === wanted),
-  );
-  if (!first || !name || owner?.superClass) return null;
-  const plan = new TokenPlan();
-  plan.changesValue = true;
-  const field = `${isTypeScript(first) ? 'private readonly ' : ''}${name} = ${plan.names.randomToken(first)};`;
-  const lastField = members.findLast(({ type }) => type === 'PropertyDefinition');
-  plan.edits.push(lastField ? insertAfter(lastField, field) : insertBefore(first, lines(field, '')));
-  for (const { use } of sites) plan.refs.set(use, stringRef(`this.${name}`));
-  return plan;
 }
 
 const isParameterProperty = ({ parent }: Node): boolean =>

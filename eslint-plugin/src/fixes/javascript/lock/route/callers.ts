@@ -1,0 +1,135 @@
+/** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calledOn, isClass, unwrap } from '../../../../semantic/ast.js';
+import {
+  listSignatures,
+  nameOfType,
+  ownerOf,
+  signaturesOf,
+  subtypesOf,
+  supertypesOf,
+  type Signature,
+} from '../../../../semantic/contracts.js';
+import { valuesOf } from '../../../../semantic/definitions.js';
+import { invocationOf } from '../../../../semantic/functions.js';
+import type { Reach } from '../../../../semantic/reach.js';
+import { callersOf, findCallers } from '../../../../semantic/references.js';
+import { nodesIn, searchPrograms, spanOf } from '../../../../semantic/sources.js';
+import { memoize } from '../../../../semantic/memoize.js';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
+import type { Reason } from '../../../texts.js';
+import type { RouteRecord } from './record.js';
+
+export interface Search {
+  readonly reach: Reach;
+  readonly record: RouteRecord;
+}
+
+/** A method's relatives. A plain function has none. */
+interface Family {
+  /** The classes, interfaces and object types through which the method can be called. */
+  readonly types: readonly Node[];
+  readonly signatures: readonly Signature[];
+  /** The methods that it overrides. */
+  readonly overridden: readonly FunctionNode[];
+}
+
+const NO_FAMILY: Family = { types: [], signatures: [], overridden: [] };
+
+const methodsNamed = (type: Node, name: string | null): FunctionNode[] =>
+  (isClass(type) ? type.body.body : []).flatMap((member) =>
+    'value' in member && member.value && isFunction(member.value) && propertyName(member) === name
+      ? member.value
+      : [],
+  );
+
+export const familyOf: (fn: FunctionNode) => Family = memoize<FunctionNode, Family>((fn) => {
+  const [owner, name] = [ownerOf(fn), functionName(fn)];
+  if (!owner) return NO_FAMILY;
+  const above = supertypesOf(owner);
+  return {
+    types: [owner, ...above],
+    signatures: signaturesOf(fn),
+    overridden: above.flatMap((type) => methodsNamed(type, name)),
+  };
+}, NO_FAMILY);
+
+/** The other functions that a call of this one may run: overrides, other implementations of its types, and the other side of a choice. */
+export function rivalsOf(fn: FunctionNode, calls: readonly CallExpression[]): FunctionNode[] {
+  const name = functionName(fn);
+  const receivers = calls.flatMap((call) => valuesOf(calledOn(call) ?? call.callee)).map(({ node }) => node);
+  const types = familyOf(fn).types.filter(
+    (type) => type === ownerOf(fn) || receivers.includes(type) || listSignatures(type, name).length > 0,
+  );
+  const found = [
+    ...familyOf(fn).overridden,
+    ...types.flatMap(subtypesOf).flatMap((type) => methodsNamed(type, name)),
+    ...types.flatMap((type) => (name ? listLiteralMethods(type, name) : [])),
+    ...calls.flatMap(({ callee }) =>
+      valuesOf(callee).flatMap(({ node }) => (node && isFunction(node) ? node : [])),
+    ),
+  ];
+  return [...new Set(found)].filter((other) => other !== fn);
+}
+
+/** An object literal has a type by its shape alone, so each one counts that has the method and stands in a file that names the type. */
+function listLiteralMethods(type: Node, name: string): FunctionNode[] {
+  const typeName = nameOfType(type);
+  if (!typeName) return [];
+  return searchPrograms(type, typeName, { id: `names ${name}`, test: (text) => text.includes(name) })
+    .flatMap(nodesIn)
+    .flatMap((node) =>
+      node.type === 'Property' && isFunction(node.value) && propertyName(node) === name ? node.value : [],
+    );
+}
+
+interface Calls {
+  readonly calls: readonly CallExpression[];
+  /** A place from which other calls may come, with its kind in `reason`. */
+  readonly escape: Span | null;
+  readonly reason: Reason;
+  readonly isExported: boolean;
+}
+
+/** Includes the calls of the methods that it overrides or implements. A signature may change only after an exhaustive search. */
+export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false): Calls {
+  const { reach } = search;
+  const found = [fn, ...familyOf(fn).overridden].map((method) =>
+    isExhaustive ? findCallers(method, reach, true) : callersOf(method, reach),
+  );
+  const possible = found.flatMap((callers) => callers.possible);
+  const confirmed = possible.filter((node) => standsFor(node, fn, search));
+  const calls = [
+    ...found.flatMap((callers, index) =>
+      callers.calls.filter(
+        (call) => index === 0 || call.type !== 'CallExpression' || calledOn(call)?.type !== 'Super',
+      ),
+    ),
+    ...confirmed.flatMap((node) => invocationOf(node) ?? []),
+  ];
+  const passedOn = found.flatMap((callers) => callers.passedOn)[0];
+  const other = passedOn ?? possible.find((node) => !confirmed.includes(node));
+  const path = found.find(({ unreadable }) => unreadable)?.unreadable;
+  return {
+    calls: [...new Set(calls)].filter((call) => call.type === 'CallExpression'),
+    escape: other ? spanOf(other) : path ? { path, range: [0, 0] } : null,
+    reason: passedOn ? 'helperAsValue' : other && !invocationOf(other) ? 'declaredAgain' : 'unresolvedCall',
+    isExported: found.some(({ isExported }) => isExported),
+  };
+}
+
+/** True if a namesake that the search could not resolve is a declaration of the function, or is shown to call it. */
+function standsFor(node: Node, fn: FunctionNode, { record }: Search): boolean {
+  const { types, signatures } = familyOf(fn);
+  const call = invocationOf(node);
+  if (!call)
+    return signatures.some((own) => own === node || own.parent === node || own.parent.parent === node);
+  const targets = valuesOf(node);
+  if (targets.some((one) => one.node === fn) && targets.every((one) => one.node && isFunction(one.node)))
+    return true;
+  const callee = unwrap(node);
+  const receivers = callee.type === 'MemberExpression' ? valuesOf(callee.object) : [];
+  const isOfFamily = (type: Node | null): boolean => !!type && types.includes(type);
+  if (receivers.length > 0 && receivers.every((receiver) => isOfFamily(receiver.node))) return true;
+  return record.hasCalled(call, fn);
+}

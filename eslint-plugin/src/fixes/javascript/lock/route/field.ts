@@ -1,0 +1,130 @@
+/** Keeps the token in an object that serves one holder: a lock object made for one acquisition, or a leader. */
+import { propertyName } from 'lockproof-engine/syntax';
+import { calledOn, classOf, functionsAround, isClass, unwrap } from '../../../../semantic/ast.js';
+import { subtypesOf, supertypesOf } from '../../../../semantic/contracts.js';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { activationOf, resultsOf } from '../../../../semantic/functions.js';
+import { storedIn } from '../../../../semantic/members.js';
+import { isTypeScript, nodesIn } from '../../../../semantic/sources.js';
+import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
+import type { ClassNode, Node } from '../../../../support/types.js';
+import { decline, type DraftEdit } from '../../../plan/draft.js';
+import { isPure } from '../../text/dead-code.js';
+import { insertAfter, insertBefore, lines } from '../../text/edits.js';
+import { isRecord, labelToken, stringRef, TokenPlan } from '../token.js';
+import { findDeclarationPlace, isValueOfInstance } from './instance.js';
+import { isSharedByIterations } from '../shared-state.js';
+import { isAcquire, isPaired, type Site } from './sites.js';
+
+/** The class of the lock, if every request makes its own object and releases through that object. */
+export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
+  const [owner = null, another] = new Set(sites.map(({ call }) => classOf(call)));
+  if (!owner || another !== undefined) return null;
+  const usesOwnObject = (site: Site): boolean => {
+    const receiver = site.inner && calledOn(site.call);
+    if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
+      return (
+        !!receiver &&
+        (isAcquire(site)
+          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
+          : site.partners.length > 0)
+      );
+    return (
+      isInInstanceMethod(site.call) &&
+      site.partners.length === 0 &&
+      !!site.helper &&
+      !site.helper.escape &&
+      site.helper.callers.every(usesOwnObject)
+    );
+  };
+  return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;
+}
+
+function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
+  const node = unwrap(expression);
+  if (node.type === 'NewExpression') return true;
+  if (depth > 3) return false;
+  const factory = node.type === 'CallExpression' ? targetOf(node.callee) : null;
+  if (factory) return resultsOf(factory).every((result) => isFreshObject(result, result, depth + 1));
+  const variable = bindingOf(node);
+  const declarator: Node | undefined = variable?.defs[0]?.node;
+  if (!variable || isReassigned(variable) || declarator?.type !== 'VariableDeclarator' || !declarator.init)
+    return false;
+  return activationOf(declarator) === activationOf(use) && isFreshObject(declarator.init, use, depth + 1);
+}
+
+/** @param owner a class, or the function or module that stands for one */
+export function carryInField(sites: readonly Site[], owner: Node, isLeader: boolean): TokenPlan | null {
+  const acquires = sites.filter(isAcquire).map(({ use }) => use);
+  const [{ value, key } = {}] = acquires;
+  const plan = new TokenPlan();
+  const wanted: Names = [isLeader ? 'instanceId' : 'token', 'lockToken'];
+  const slot = isClass(owner) ? findField(sites, owner, wanted) : findConstant(plan, owner, wanted);
+  if (!slot || !value || !key) return null;
+  for (const old of acquires.flatMap((use) => use.value ?? [])) {
+    if (!isPure(old)) decline('sideEffect', old);
+    if (isLeader && isRecord(old)) decline('ownerRead', old);
+  }
+  const label = (random: string): string =>
+    isLeader && isValueOfInstance(value, owner) ? labelToken(value, key, random) : random;
+  // A value that the constructor sets does not exist yet when the slot is initialised.
+  const isReady = nodesIn(value).every((node) => isInitialisedBefore(node, slot.place));
+  const random = plan.names.randomToken(slot.place);
+  plan.edits.push(slot.declare(isReady ? label(random) : random));
+  for (const { use } of sites) plan.refs.set(use, stringRef(isReady ? slot.text : label(slot.text)));
+  plan.changesValue = true;
+  return plan;
+}
+
+type Names = [string, string];
+
+interface Slot {
+  readonly text: string;
+  /** The member or statement beside which it is declared. */
+  readonly place: Node;
+  readonly declare: (value: string) => DraftEdit;
+}
+
+function findField(sites: readonly Site[], owner: ClassNode, wanted: Names): Slot | null {
+  const members = owner.body.body;
+  const lastField = members.findLast(({ type }) => type === 'PropertyDefinition');
+  const place = lastField ?? members[0];
+  const taken = [owner, ...supertypesOf(owner), ...subtypesOf(owner)]
+    .flatMap(nodesIn)
+    .flatMap((node) =>
+      node.type === 'Identifier' && node.parent.type !== 'TSParameterProperty' ? [] : propertyName(node),
+    );
+  const name = wanted.find((one) => !taken.includes(one));
+  if (!place || !name || !sites.every(({ call }) => isInInstanceMethod(call))) return null;
+  const write = (value: string): string =>
+    `${isTypeScript(place) ? 'private readonly ' : ''}${name} = ${value};`;
+  return {
+    text: `this.${name}`,
+    place,
+    declare: (value) =>
+      lastField ? insertAfter(place, write(value)) : insertBefore(place, lines(write(value), '')),
+  };
+}
+
+function findConstant({ names }: TokenPlan, owner: Node, wanted: Names): Slot | null {
+  const place = findDeclarationPlace(owner);
+  if (!place) return null;
+  const text = names.declare(owner, ...wanted);
+  return { text, place, declare: (value) => insertBefore(place, lines(`const ${text} = ${value};`, '')) };
+}
+
+function isInitialisedBefore(node: Node, place: Node): boolean {
+  if (node.type === 'MemberExpression' && node.object.type === 'ThisExpression') {
+    const [stored, another] = storedIn(classOf(node) ?? node, propertyName(node) ?? '');
+    return stored?.parent?.type === 'PropertyDefinition' && !another;
+  }
+  return (bindingOf(node)?.identifiers[0]?.range[0] ?? 0) < place.range[0];
+}
+
+/** True if `this` is the object there. */
+function isInInstanceMethod(node: Node): boolean {
+  const functions = functionsAround(node).filter((fn) => classOf(fn) === classOf(node));
+  const member = (functions.find(({ type }) => type !== 'ArrowFunctionExpression') ?? functions.at(-1))
+    ?.parent;
+  return (member?.type === 'MethodDefinition' || member?.type === 'PropertyDefinition') && !member.static;
+}

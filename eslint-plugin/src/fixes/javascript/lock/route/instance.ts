@@ -1,0 +1,100 @@
+/**
+ * A leader holds its lock across calls: one call acquires it, later ones renew it, and a stop releases it. No request connects them,
+ * so the token belongs to the object or module that has these functions.
+ */
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { conditionsOf } from '../../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { evaluateString, type Part } from '../../../../semantic/strings.js';
+import { bindingOf } from '../../../../semantic/variables.js';
+import type { Node } from '../../../../support/types.js';
+import { statementsIn } from '../../text/edits.js';
+import { expectsStoredValue } from './same-key.js';
+import { isSharedState } from '../shared-state.js';
+import { isShutdownHook } from './shutdown.js';
+import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
+
+/** The class, factory function or module whose instance holds the lock; null if requests hold it, or may pass it between processes. */
+export function findHoldingInstance(sites: readonly Site[]): Node | null {
+  const [acquires, others] = [sites.filter(isAcquire), sites.filter((site) => !isAcquire(site))];
+  const releases = others.filter(({ use }) => use.role === 'release');
+  const [first] = acquires;
+  if (!first || others.every(isPaired) || releases.some(isPaired)) return null;
+  const isAroundAll = (node: Node): boolean =>
+    sites.every(
+      ({ call }) => fileOf(call) === fileOf(node) && contains(node, call) && functionOf(call) !== node,
+    );
+  const owner = ancestorsOf(first.call).find(
+    (node) => (isClass(node) || isFunction(node) || node.type === 'Program') && isAroundAll(node),
+  );
+  if (!owner || (!isClass(owner) && sites.some(({ call }) => classOf(call) !== classOf(owner)))) return null;
+  if (!sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner))) return null;
+  // A lease that is neither renewed nor held until shutdown covers one piece of work, and two pieces may overlap.
+  const isLongLived = others.some(({ use }) => use.role === 'renew') || releases.some(isShutdownHook);
+  return isLongLived && others.every((site) => isSentByHolder(site, acquires)) ? owner : null;
+}
+
+/** True if the string is the same in every call of the owner's functions. */
+export const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>
+  parts
+    .flatMap((part) => ('text' in part ? [] : nodesIn(part.node)))
+    .every((node) => !isSharedState(node) && isDeclaredOutsideCalls(node, owner));
+
+/** True if the expression names one value for the life of an instance, such as a constant field or `process.pid`. */
+export const isValueOfInstance = (value: Node, owner: Node): boolean =>
+  nodesIn(value).every(
+    (node) =>
+      !isSharedState(node) &&
+      !(
+        node.type === 'CallExpression' &&
+        qualifiedNameOf(node.callee) !== 'String' &&
+        calleeName(node) !== 'toString'
+      ) &&
+      isDeclaredOutsideCalls(node, owner),
+  );
+
+function isDeclaredOutsideCalls(node: Node, owner: Node): boolean {
+  const { parent } = node;
+  const isProperty = parent?.type === 'MemberExpression' && parent.property === node && !parent.computed;
+  const scope = isProperty ? undefined : bindingOf(node)?.scope.variableScope.block;
+  const isOfConstructor = scope?.parent?.type === 'MethodDefinition' && scope.parent.kind === 'constructor';
+  return !scope || scope.type === 'Program' || isOfConstructor || contains(scope, owner);
+}
+
+/** True if the command compares the instance's value, or the process that sends it has to be the one that acquired. */
+function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
+  if (!acquires.every((acquire) => expectsStoredValue(site, acquire))) return false;
+  if (isPaired(site) || site.use.guard?.owner || site.use.isAtomic || site.use.role === 'compareOwner')
+    return true;
+  const written = new Set(
+    acquires
+      .flatMap(withCallers)
+      .flatMap(({ call }) => functionsAround(call).slice(0, 1))
+      .flatMap(nodesIn)
+      .flatMap((node) => (node.type === 'AssignmentExpression' ? (stateNamedBy(node.left) ?? []) : [])),
+  );
+  const readsState = (node: Node): boolean =>
+    nodesIn(node).some((one) => written.has(stateNamedBy(one) ?? ''));
+  return (
+    withCallers(site).some(({ call }) => {
+      const conditions = [call, ...ancestorsOf(call)].flatMap(conditionsOf);
+      return conditions.some(([condition]) => readsState(condition)) || readsState(functionOf(call) ?? call);
+    }) || isShutdownHook(site)
+  );
+}
+
+const stateNamedBy = (node: Node): string | null => (isSharedState(node) ? propertyName(node) : null);
+
+/** The statement of a module or function above which a variable is initialised before any function can read it. */
+export function findDeclarationPlace(owner: Node): Node | undefined {
+  const runsOwnCode = (node: Node): boolean => {
+    const target = node.type === 'CallExpression' ? targetOf(node.callee) : null;
+    return isFunction(node) || isClass(node) || (!!target && contains(owner, target));
+  };
+  return statementsIn(isFunction(owner) ? owner.body : owner)?.find((statement) =>
+    nodesIn(statement).some(runsOwnCode),
+  );
+}

@@ -1,0 +1,72 @@
+/** What the engine's traces show about a route: which function a call ran, and where a request's commands meet. */
+import { callsBelow, commonCall, type Command } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import type { Locks, TracedCommand } from '../../../../locks/index.js';
+import type { OpenFile } from '../../../../project/open-file.js';
+import { fileOf } from '../../../../semantic/sources.js';
+import { groupBy } from '../../../../support/groups.js';
+import { once } from '../../../../support/once.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { chainOf, type Site } from './sites.js';
+
+export interface Meeting {
+  /** The function of the deepest activation that both commands share. */
+  readonly request: Node;
+  /** True if the command released or renewed the lock, rather than only trying to. */
+  readonly succeeded: boolean;
+}
+
+const indexByCall = once(({ commands }: Locks) =>
+  groupBy(
+    commands.flatMap((traced) => traced.command.callStack.map((call) => ({ call, traced }))),
+    ({ call }) => call,
+  ),
+);
+
+const isSentThrough = ({ callStack }: Command, site: Site): boolean =>
+  chainOf(site).every(({ call }) => callStack.includes(call));
+
+export class RouteRecord {
+  private readonly origin: OpenFile;
+
+  constructor(origin: OpenFile) {
+    this.origin = origin;
+  }
+
+  /** True if a trace has entered the function through the call. */
+  hasCalled(call: Node, fn: FunctionNode): boolean {
+    return this.commandsThrough(call).some(({ command }) => {
+      for (let at: Command['activation'] | null = command.activation; at; at = at.caller)
+        if (at.site === call && at.fn === fn && !at.repeat) return true;
+      return false;
+    });
+  }
+
+  /** Null unless a trace has sent `other` on the key that `acquire` took, within one call of a function around both. */
+  findMeeting(acquire: Site, other: Site): Meeting | null {
+    const meetings = this.commandsThrough(other.call).flatMap(({ command, effect: { keyState, kind } }) => {
+      const first = keyState?.acquire;
+      if (!first || !isSentThrough(first, acquire) || !isSentThrough(command, other)) return [];
+      const shared = commonCall(first, command);
+      const request = shared?.fn;
+      if (!request || !contains(request, acquire.call) || !contains(request, other.call)) return [];
+      const [toAcquire, toOther] = [callsBelow(shared, first), callsBelow(shared, command)];
+      // The interpreter runs a callback of external code once and at once. Two such callbacks may be handlers that run many times.
+      const areHandlers =
+        toAcquire.some(({ background }) => background !== shared.background) ||
+        [toAcquire, toOther].every((calls) => calls.some(({ repeat }) => repeat));
+      return areHandlers ? [] : { request, succeeded: kind === 'delete' || kind === 'extend' };
+    });
+    return meetings.find(({ succeeded }) => succeeded) ?? meetings[0] ?? null;
+  }
+
+  /** A call is traced by the analysis of its own file, or by that of a file which calls into it. */
+  private commandsThrough(call: Node): TracedCommand[] {
+    const { origin } = this;
+    const { path } = fileOf(call);
+    const files = path === origin.path ? [origin] : [origin, origin.open(path)];
+    return files
+      .flatMap((file) => (file ? (indexByCall(file.locks()).get(call) ?? []) : []))
+      .map(({ traced }) => traced);
+  }
+}

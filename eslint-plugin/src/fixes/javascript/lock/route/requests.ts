@@ -1,0 +1,192 @@
+/**
+ * Finds the requests of a lock: the innermost functions from which both an acquire and its releases are reached. The search climbs
+ * from each command to its callers, one level at a time, until every release has met an acquire. Two sites meet if a trace has sent
+ * both on one acquisition or, where no trace leads, if they spell the same key in one function.
+ */
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { activationOf, chainedCall, isInCleanup, isLoop } from '../../../../semantic/functions.js';
+import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../../semantic/sources.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
+import type { Use } from '../uses.js';
+import { listCalls, type Search } from './callers.js';
+import { expectsStoredValue, hasSameKey, isKeyOfBatch } from './same-key.js';
+import { isSharedState } from '../shared-state.js';
+import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './sites.js';
+
+/** Each function costs a search of the project. A release that no request reaches would climb through the whole program. */
+const MAX_SEARCHED_FUNCTIONS = 32;
+const MAX_SITES = 400;
+/** A release that has met one acquire may also serve a deeper one, as in `(await lock()) || (await waitForLock())`. */
+const MAX_SPARE_LEVELS = 3;
+
+/** Returns one site per use. */
+export function findRequests(uses: readonly Use[], search: Search): Site[] {
+  const roots = uses
+    .filter((use) => use.role === 'acquire' || needsToken(use))
+    .map((use): Site => ({ use, call: use.call, inner: null, partners: [], helper: null }));
+  const sites = [...roots];
+  for (let level = roots, spare = MAX_SPARE_LEVELS; level.length > 0;) {
+    const acquires = sites.filter((site) => isAcquire(site) && isOpen(site.inner));
+    for (const site of sites.filter((one) => !isAcquire(one) && isOpen(one.inner)))
+      pair(site, acquires, search);
+    if (sites.every((site) => isAcquire(site) || !isOpen(site) || isPaired(site))) spare--;
+    const searched = new Set(sites.flatMap(({ helper }) => helper?.fn ?? []));
+    if (spare < 0 || searched.size > MAX_SEARCHED_FUNCTIONS || sites.length > MAX_SITES) break;
+    level = level.filter(isOpen).flatMap((site) => climb(site, sites, search));
+    sites.push(...level);
+  }
+  return roots;
+}
+
+/** True if no site from here down has met a partner. */
+const isOpen = (site: Site | null): boolean => !site || (site.partners.length === 0 && isOpen(site.inner));
+
+const INLINE_PLACES = new Set([
+  'ArrayExpression',
+  'ArrowFunctionExpression',
+  'CallExpression',
+  'ConditionalExpression',
+  'NewExpression',
+  'ReturnStatement',
+]);
+
+/** True for a function that has no name to be called by. A token reaches it as a closure. */
+const isInline = (fn: FunctionNode): boolean => INLINE_PLACES.has(wrapped(fn).parent?.type ?? '');
+
+/** The function whose callers lead to the site. */
+export function helperAround(site: Site): FunctionNode | undefined {
+  const start = isAcquire(site) ? activationOf(site.call) : functionOf(site.call);
+  if (!start || !isFunction(start)) return undefined;
+  // A function that is returned acquires once for each of its own calls.
+  const isReturned = ({ parent }: FunctionNode): boolean =>
+    parent.type === 'ReturnStatement' || parent.type === 'ArrowFunctionExpression';
+  return [start, ...functionsAround(start)].find(
+    (fn) => !isInline(fn) || (isAcquire(site) && isReturned(fn)),
+  );
+}
+
+/** True for a call in a function that is on the way from that call to the command. */
+export const isRecursive = (site: Site): boolean =>
+  !!site.inner && chainOf(site.inner).some(({ helper }) => helper?.fn === helperAround(site));
+
+/** True if the site can be reached through recursion. */
+export const leadsBack = (site: Site): boolean => withCallers(site).some(isRecursive);
+
+function climb(site: Site, all: readonly Site[], search: Search): readonly Site[] {
+  const fn = helperAround(site);
+  if (!fn || isRecursive(site)) return [];
+  // An unpaired delete beside an acquire of its key takes the lock over; no caller has a token for it.
+  if (
+    !isAcquire(site) &&
+    all.some((other) => isAcquire(other) && activationOf(other.call) === fn && hasSameKey(other, site))
+  )
+    return [];
+  const { calls, escape } = listCalls(fn, search);
+  const callers = calls.map((call): Site => ({
+    use: site.use,
+    call,
+    inner: site,
+    partners: [],
+    helper: null,
+  }));
+  site.helper = { fn, callers, escape };
+  return callers;
+}
+
+function pair(site: Site, acquires: readonly Site[], search: Search): void {
+  const met = acquires.filter((acquire) => isInSameRequest(acquire, site, search));
+  const reaching = met.filter((acquire) => mayReach(acquire.call, site.call));
+  const last = reaching.toSorted((a, b) => a.call.range[0] - b.call.range[0]).at(-1);
+  if (!last) return;
+  const outcome = isOneOfBatch(last, site) ? null : outcomeAt(site.call, last.call);
+  if (
+    outcome === false ||
+    (outcome === null && (mayPrecedeAcquire(site, met) || mayBeHeldAlready(last, site)))
+  )
+    return;
+  const blockOf = ({ call }: Site): Node =>
+    ancestorsOf(call).find(({ type }) => type === 'BlockStatement') ?? call;
+  // An earlier acquire belongs to another section if it has a release before this one starts.
+  const isOfOtherSection = (acquire: Site): boolean =>
+    acquire.call !== last.call &&
+    outcome === true &&
+    contains(blockOf(last), site.call) &&
+    acquire.partners.some(({ use, call }) => use.role === 'release' && call.range[0] < last.call.range[0]);
+  for (const acquire of reaching) {
+    if (site.partners.includes(acquire) || isOfOtherSection(acquire)) continue;
+    if (!expectsStoredValue(site, acquire) && !search.record.findMeeting(acquire, site)?.succeeded) continue;
+    site.partners.push(acquire);
+    acquire.partners.push(site);
+  }
+}
+
+export const isOneOfBatch = (acquire: Site, other: Site): boolean =>
+  !hasSameKey(acquire, other) && isKeyOfBatch(acquire, other);
+
+function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolean {
+  // A named function is shared by its callers, so only a closure without a name can be a part of the request around it.
+  const limit = helperAround(acquire) ?? ancestorsOf(acquire.call).at(-1);
+  if (!limit || !contains(limit, other.call) || contains(acquire.call, other.call)) return false;
+  if (isAssertedBusy(acquire.call)) return false;
+  // The symbolic test comes first, because a trace may need the analysis of another file.
+  const isSpeltAlike =
+    contains(activationOf(acquire.call), other.call) &&
+    chainOf(acquire).every(
+      (site) => !site.helper || site === acquire || activationOf(site.call) === site.helper.fn,
+    ) &&
+    (hasSameKey(acquire, other) || isKeyOfBatch(acquire, other));
+  return isSpeltAlike || record.findMeeting(acquire, other) !== null;
+}
+
+/** False if the other call runs before the acquire, or instead of it. */
+function mayReach(acquire: Node, other: Node): boolean {
+  const branches = [other, ...ancestorsOf(other)].flatMap(conditionsOf);
+  const isAlternative = [acquire, ...ancestorsOf(acquire)]
+    .flatMap(conditionsOf)
+    .some(([condition, isTrue]) => branches.some(([same, value]) => same === condition && value !== isTrue));
+  const isInLoop = ancestorsOf(acquire).some((node) => isLoop(node) && contains(node, other));
+  if (isAlternative && !isInLoop) return false;
+  return (
+    acquire.range[0] < other.range[0] ||
+    activationOf(other) !== activationOf(acquire) ||
+    (functionOf(other)?.parent.type === 'VariableDeclarator' && functionOf(other) !== functionOf(acquire))
+  );
+}
+
+/** True for `expect(await lock()).toBe(false)`. */
+function isAssertedBusy(call: CallExpression): boolean {
+  const assertion = parentOf(replyNode(call));
+  const matcher = assertion?.type === 'CallExpression' ? chainedCall(assertion) : null;
+  const [expected] = matcher?.arguments ?? [];
+  return (
+    !!matcher &&
+    (calleeName(matcher) === 'toBeFalsy' || (expected?.type === 'Literal' && expected.value === false))
+  );
+}
+
+/** A check or delete on the way to another attempt is about the current holder, not about this request. */
+function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
+  const around = ancestorsOf(site.call);
+  if (isInCleanup(site.call)) return false;
+  return (
+    site.use.role === 'compareOwner' ||
+    acquires.some(
+      (acquire) =>
+        !isOneOfBatch(acquire, site) &&
+        functionOf(acquire.call) === functionOf(site.call) &&
+        (acquire.call.range[0] > site.call.range[0] ||
+          around.some((node) => isLoop(node) && contains(node, acquire.call))),
+    )
+  );
+}
+
+/** True for the renewal after `if (!this.isLeader) this.isLeader = await acquire()`, which also serves an earlier call's lock. */
+const mayBeHeldAlready = ({ call }: Site, other: Site): boolean =>
+  other.use.role === 'renew' &&
+  [call, ...ancestorsOf(call)]
+    .filter((node) => !contains(node, other.call) && node.parent?.type !== 'BlockStatement')
+    .flatMap(conditionsOf)
+    .some(([condition]) => nodesIn(condition).some(isSharedState));

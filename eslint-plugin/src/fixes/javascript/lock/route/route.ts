@@ -1,0 +1,224 @@
+/**
+ * The general route of a token. It is made in the request, and passed down each edge to the commands: a closure needs nothing, and a
+ * call needs a parameter and an argument. No result changes.
+ *
+ *     if (await lock(id)) await unlock(id);
+ *
+ *     const token = randomUUID();
+ *     if (await lock(id, token)) await unlock(id, token);
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { activationOf, asParameter } from '../../../../semantic/functions.js';
+import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { acceptsString } from '../../../../semantic/types.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { decline, Obstacle } from '../../../plan/draft.js';
+import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
+import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
+import { listCalls, type Search } from './callers.js';
+import { keepForcedRelease } from './forced-release.js';
+import { helperAround, isRecursive, leadsBack } from './requests.js';
+import { isKeptPerProcess } from '../shared-state.js';
+import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
+import { SignatureChanges } from './signatures.js';
+import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
+
+export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
+
+export class Route {
+  protected readonly plan = new TokenPlan();
+  protected readonly signatures: SignatureChanges;
+  /** How the token is named at each site. */
+  protected readonly supplied = new Map<Site, TokenRef>();
+  protected readonly roots: readonly Site[];
+  private readonly parameters = new Map<FunctionNode, TokenRef>();
+  /** The blocks that declare new tokens. */
+  private readonly scopes = new Map<TokenRef, Node>();
+  private readonly search: Search;
+  private readonly isUnique: boolean;
+  private heldToken: TokenRef | undefined;
+
+  /** @param isUnique whether the stored value already differs between acquisitions */
+  constructor(roots: readonly Site[], search: Search, isUnique: boolean) {
+    this.roots = roots;
+    this.search = search;
+    this.isUnique = isUnique;
+    this.signatures = new SignatureChanges(this.plan, search);
+  }
+
+  carry(): TokenPlan {
+    for (const site of this.roots.flatMap(pairedSitesOf))
+      if (!this.supplied.has(site)) this.supply(connect([site], ({ partners }) => partners));
+    for (const root of this.roots) this.plan.refs.set(root.use, this.tokenAtCommand(root));
+    this.signatures.check();
+    return this.plan;
+  }
+
+  /** Gives the sites of one request their token. */
+  protected supply(request: readonly Site[]): void {
+    this.declareToken(request);
+  }
+
+  protected tokenAtCommand(root: Site): TokenRef {
+    return this.tokenAt(root);
+  }
+
+  /** Declares the token ahead of the sites, unless the acquire already stores a unique local constant. */
+  protected declareToken(sites: readonly Site[], readers: readonly Node[] = []): TokenRef {
+    const acquires = sites.filter(isAcquire);
+    const [acquire] = acquires;
+    const places = [
+      ...sites.flatMap(({ call, use, inner }) => (inner ? [call] : [call, use.guard?.read.call ?? call])),
+      ...readers,
+    ];
+    const statement = acquire && findHome(places, acquire);
+    // A result that is rewritten too would end where the new block does.
+    if (!acquire || !statement?.parent || readers.includes(statement))
+      throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
+    const value = operandAt(acquire);
+    const isKept =
+      value &&
+      this.isUnique &&
+      acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
+      isLocalConstant(value, places);
+    const ref = isKept
+      ? existingRef(value, value)
+      : stringRef(this.plan.names.declare(statement.parent, ...TOKEN_NAMES));
+    if (!isKept) {
+      const made = this.writeValue(acquire, statement, acquires.length === 1);
+      this.plan.edits.push(...declareBefore(statement, `const ${ref.text} = ${made};`));
+      this.plan.changesValue ||= !value || made !== textOf(value);
+      this.scopes.set(ref, statement.parent);
+    }
+    for (const site of sites) this.supplied.set(site, ref);
+    return ref;
+  }
+
+  /** The old value becomes the token, or a part of it, if it can be evaluated in front of the statement. */
+  private writeValue(acquire: Site, statement: Node, isAlone: boolean): string {
+    const value = operandAt(acquire);
+    const isMovable =
+      value &&
+      isAlone &&
+      nodesIn(value).every(
+        (node) => !contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node)),
+      );
+    if (isMovable && this.isUnique && value.type === 'CallExpression') return textOf(value);
+    const { use, call } = acquire;
+    return writeToken(this.plan, value ?? use.value ?? call, use.key, isMovable ? value : statement);
+  }
+
+  private tokenAt(site: Site): TokenRef {
+    const known = this.supplied.get(site);
+    if (known) return known;
+    const recursion = this.findRecursion(site);
+    if (recursion) return recursion;
+    if (isPaired(site) || leadsBack(site)) return this.receive(site);
+    if (isAcquire(site)) return site.inner ? this.declareToken([site]) : this.receive(site);
+    if (mayBeShutdownHook(site) && this.roots.some(isPaired))
+      return (this.heldToken ??= trackHeldToken(this.plan, site, this.supplied));
+    if (!site.inner) return this.receive(site);
+    const { value, key } = site.use;
+    return value && isKeptPerProcess(value, key)
+      ? decline('sharedState', value)
+      : decline('otherReleaser', site.call);
+  }
+
+  private findRecursion(site: Site): TokenRef | undefined {
+    const fn = isRecursive(site) && helperAround(site);
+    return fn ? (this.parameters.get(fn) ?? decline('recursiveHelper', site.call)) : undefined;
+  }
+
+  /** A helper gets the token from all its callers, through the parameter that held the old value or through a new one. */
+  private receive(site: Site): TokenRef {
+    const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
+    // A handler that `fn` registers acquires many times for one call of `fn`.
+    if (isAcquire(site) && !isPaired(site) && activationOf(site.call) !== fn) decline('noRequest', site.call);
+    const slot = slotOf(site);
+    if (slot) return this.fillSlot(site, slot);
+    const callers = keepForcedRelease(this.plan, site, this.roots) ?? all;
+    // A recursive call passes on the parameter that is about to be declared.
+    const outside = callers.filter((caller) => isPaired(caller) || !leadsBack(caller));
+    const refs = outside.map((caller) => this.tokenAt(caller));
+    const [first] = refs;
+    const scope = first && refs.every((ref) => ref === first) ? this.scopes.get(first) : undefined;
+    if (first && scope && contains(scope, fn) && !site.helper?.escape && outside.length === all.length)
+      return first;
+    const ref =
+      this.parameters.get(fn) ??
+      stringRef(
+        this.plan.names.declare(fn, ...TOKEN_NAMES),
+        refs.some(({ isNullable }) => isNullable),
+      );
+    this.parameters.set(fn, ref);
+    this.supplied.set(site, ref);
+    this.signatures.addParameter(
+      fn,
+      ref,
+      all.map(({ call }) => call),
+    );
+    for (const caller of callers) this.signatures.addArgument(caller.call, fn, this.tokenAt(caller).text);
+    return ref;
+  }
+
+  private fillSlot(site: Site, slot: Node): TokenRef {
+    const { fn, callers, escape } = site.helper ?? decline('noRequest', site.call);
+    if (escape) throw new Obstacle(listCalls(fn, this.search).reason, escape);
+    // Another request could pass the old value to release this lock, and would no longer succeed.
+    const unpaired = callers.find((one) => !isAcquire(one) && !isPaired(one));
+    if (unpaired) decline('otherReleaser', unpaired.call);
+    for (const caller of callers.filter(isPaired)) {
+      const argument = operandAt(caller) ?? decline('callersToken', caller.call);
+      this.plan.edits.push(replace(argument, this.tokenAt(caller).text));
+      this.plan.replaced.push(argument);
+    }
+    return existingRef(slot, site.call);
+  }
+}
+
+/** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
+function findHome(places: readonly Node[], acquire: Site): Node | null {
+  const own = activationOf(acquire.call);
+  const request = places.every((place) => contains(own, place)) ? own : (helperAround(acquire) ?? own);
+  const statement = firstCommonStatement(places);
+  if (statement && contains(request, statement)) return statement;
+  const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
+  return body && places.every((place) => contains(body, place)) ? body : null;
+}
+
+/** The expression at a site that becomes the stored or expected value. */
+function operandAt(site: Site): Node | null {
+  if (!site.inner) return site.use.value;
+  const slot = slotOf(site.inner);
+  return site.call.arguments[(slot && asParameter(slot))?.index ?? -1] ?? null;
+}
+
+/** The operand of a site, if it is a parameter of the helper that serves no other purpose. */
+export function slotOf(site: Site): Node | null {
+  const operand = operandAt(site);
+  const parameter = operand && asParameter(operand);
+  if (!parameter || parameter.fn !== site.helper?.fn || readsOf(parameter.variable).length > 1) return null;
+  // Without a caller, nothing shows that the acquire is given a token.
+  if (isAcquire(site) && site.helper.callers.length === 0) return null;
+  const [declared] = parameter.variable.identifiers;
+  return declared &&
+    (!isTypeScript(declared) || acceptsString(declared)) &&
+    site.helper.callers.every(({ call }) => call.arguments[parameter.index])
+    ? operand
+    : null;
+}
+
+function isLocalConstant(value: Node, places: readonly Node[]): boolean {
+  const variable = bindingOf(value);
+  return (
+    !!variable &&
+    !isReassigned(variable) &&
+    variable.scope.variableScope.block === activationOf(value) &&
+    places.every(
+      (place) =>
+        variableNamed(place, variable.name) === variable &&
+        (variable.identifiers[0]?.range[0] ?? 0) < place.range[0],
+    )
+  );
+}

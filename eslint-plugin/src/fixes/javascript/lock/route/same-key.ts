@@ -1,0 +1,99 @@
+/** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
+import { calledOn, classOf, unwrap, wrapped } from '../../../../semantic/ast.js';
+import { isEmptyValue, valuesOf } from '../../../../semantic/definitions.js';
+import { activationOf, asParameter, isInCleanup, isLoop } from '../../../../semantic/functions.js';
+import { readsOfReply } from '../../../../semantic/reply-uses.js';
+import { textOf } from '../../../../semantic/sources.js';
+import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../../semantic/strings.js';
+import { bindingOf } from '../../../../semantic/variables.js';
+import type { Node } from '../../../../support/types.js';
+import { evaluateAt, type Site } from './sites.js';
+
+const keyAt = (site: Site): Part[] => evaluateAt(site, site.use.key);
+const identify = (node: Node): string => identityOf(evaluateString(node));
+
+export function hasSameKey(acquire: Site, other: Site): boolean {
+  const [first, second] = [keyAt(acquire), keyAt(other)];
+  if (!acquire.inner || !other.inner) return identityOf(first) === identityOf(second);
+  if (receivesHandle(other, acquire) && keyPatternOf(second) === '*') return true;
+  if (haveOtherReceivers(acquire, other)) return false;
+  if (identityOf(first) === identityOf(second)) return true;
+  // Two helpers may each compute the key from the same arguments, in steps that cannot be evaluated.
+  const spell = (parts: readonly Part[]): string =>
+    parts.map((part) => ('text' in part ? part.text : textOf(part.node))).join('');
+  const passed = acquire.call.arguments.map(textOf);
+  return (
+    spell(first) === spell(second) &&
+    other.call.arguments.every((argument, index) => textOf(argument) === passed[index])
+  );
+}
+
+/** Two objects of one class or factory have two keys, although these are spelt alike. */
+function haveOtherReceivers(acquire: Site, other: Site): boolean {
+  const [one, two] = [acquire, other]
+    .map(({ call }) => calledOn(call))
+    .map((receiver) => receiver && [identify(receiver), textOf(receiver)].join());
+  return (
+    !!one &&
+    !!two &&
+    one !== two &&
+    classOf(acquire.inner?.call ?? acquire.call) === classOf(other.inner?.call ?? other.call)
+  );
+}
+
+/** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */
+function receivesHandle({ call }: Site, acquire: Site): boolean {
+  const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
+  const reads = readsOfReply(acquire.call);
+  // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.
+  return !!operand && (reads.includes(operand) || (isInCleanup(call) && derivesFrom(operand, reads)));
+}
+
+const MAX_ALIASES = 4;
+
+/** True for one of the reads, its property, or a variable that holds either. */
+function derivesFrom(expression: Node, reads: readonly Node[], depth = 0): boolean {
+  const node = unwrap(expression);
+  if (reads.includes(wrapped(node))) return true;
+  if (node.type === 'MemberExpression') return derivesFrom(node.object, reads, depth);
+  const written = (bindingOf(node)?.references ?? []).flatMap(({ writeExpr }) =>
+    writeExpr && !isEmptyValue(writeExpr) ? writeExpr : [],
+  );
+  return (
+    depth < MAX_ALIASES &&
+    written.length > 0 &&
+    written.every((value) => reads.includes(value) || derivesFrom(value, reads, depth + 1))
+  );
+}
+
+/** Keys that one loop acquires and another releases cannot be matched one by one, but may share the request's token. */
+export function isKeyOfBatch(acquire: Site, other: Site): boolean {
+  const [first, second] = [keyAt(acquire), keyAt(other)];
+  return (
+    first.some(isLoopItem) &&
+    second.some(isLoopItem) &&
+    [keyPatternOf(first), '*'].includes(keyPatternOf(second))
+  );
+}
+
+function isLoopItem({ node }: Pick<Part, 'node'>): boolean {
+  if (node.type === 'MemberExpression')
+    return isLoopItem({ node: node.computed ? node.property : node.object });
+  const callback = asParameter(node)?.fn;
+  const declaration: Node | null | undefined = bindingOf(node)?.defs[0]?.parent;
+  return callback
+    ? activationOf(callback.body) !== callback
+    : !!declaration?.parent && isLoop(declaration.parent);
+}
+
+/** A comparison with another value than the stored one is about some other holder. */
+export function expectsStoredValue(site: Site, acquire: Site): boolean {
+  const [expected, stored] = [site.use.value, acquire.use.value];
+  if (!expected || !stored) return true;
+  if (identityOf(evaluateAt(site, expected)) === identityOf(evaluateAt(acquire, stored))) return true;
+  const spell = (value: Node): string =>
+    valuesOf(value)
+      .map(({ node }) => node && textOf(node))
+      .join();
+  return receivesHandle(site, acquire) && spell(expected) === spell(stored);
+}

@@ -1,0 +1,109 @@
+/** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
+import { isForcedName } from 'lockproof-engine/vocabulary';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { activationOf, asParameter } from '../../../../semantic/functions.js';
+import { placeOf } from '../../../../semantic/place.js';
+import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import type { Node } from '../../../../support/types.js';
+import type { LockUse } from '../../../plan/lock.js';
+import type { Use } from '../uses.js';
+import { findHoldingInstance } from './instance.js';
+import { mayBeShutdownHook } from './shutdown.js';
+import {
+  chainOf,
+  connect,
+  isAcquire,
+  isPaired,
+  needsToken,
+  pairedSitesOf,
+  withCallers,
+  type Site,
+} from './sites.js';
+
+export interface Selection {
+  readonly sites: readonly Site[];
+  /** The class, function or module whose instance holds the lock, if no request does. */
+  readonly leader: Node | null;
+}
+
+export function selectSites(all: readonly Site[], reported: Node): Selection {
+  const sites = selectRequests(all, reported);
+  const inFile = all.filter((site) => site.use.path === sites[0]?.use.path && !isForced(site));
+  const leader = sites.every((site) => inFile.includes(site)) ? findHoldingInstance(inFile) : null;
+  return { sites: leader ? inFile : sites, leader };
+}
+
+const isForced = ({ call }: Site): boolean => placeOf(call).names.some(isForcedName);
+
+/** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
+function selectRequests(all: readonly Site[], reported: Node): Site[] {
+  const direct = all.filter(({ call }) => call === reported);
+  const starts =
+    direct.length > 0
+      ? direct
+      : all
+          .filter(
+            (root) =>
+              root.use.command.call === reported ||
+              (isAcquire(root) &&
+                reported.type === 'CallExpression' &&
+                targetOf(reported.callee) === activationOf(root.call)) ||
+              withCallers(root).some(({ call }) => call === reported),
+          )
+          .slice(0, 1);
+  const connected = connect(starts, (root) => {
+    const neighbours = all.filter(
+      (other) =>
+        !isPaired(other) &&
+        other.helper &&
+        root.helper &&
+        other.use.path === root.use.path &&
+        other.use.role !== 'compareOwner' &&
+        !isForced(other),
+    );
+    if (!isPaired(root) && !starts.includes(root)) return [];
+    // A shutdown hook ends the requests of its file.
+    const ended = all.filter(
+      (other) => isAcquire(other) && isPaired(other) && other.use.path === root.use.path,
+    );
+    if (!isPaired(root)) return ended.length > 0 && mayBeShutdownHook(root) ? ended : neighbours;
+    // An unused `extend(key, token)` beside the helpers follows them.
+    const unused = neighbours.filter(
+      ({ use, helper }) =>
+        isAcquire(root) &&
+        root.partners.length === 0 &&
+        needsToken(use) &&
+        use.value &&
+        asParameter(use.value) &&
+        helper?.callers.length === 0,
+    );
+    return [
+      ...pairedSitesOf(root).flatMap(({ partners }) =>
+        partners.flatMap((partner) => chainOf(partner).slice(-1)),
+      ),
+      ...unused,
+    ];
+  });
+  return all.filter((site) => connected.includes(site));
+}
+
+/** What a command means for this fix if the fix leaves it as it is. */
+export function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
+  const site = all.find((one) => one.use === use);
+  if (!site) return use.role;
+  const isServed = (one: Site): boolean =>
+    one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
+  if (isAcquire(site) || isServed(site)) return 'testExists';
+  if (mayAdoptLock(use, all)) return 'unknown';
+  return use.value ? 'readValue' : 'forceRelease';
+}
+
+/** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
+const mayAdoptLock = ({ role, call }: Use, all: readonly Site[]): boolean =>
+  role === 'renew' &&
+  all.some(
+    (acquire) =>
+      isAcquire(acquire) &&
+      activationOf(acquire.call) === activationOf(call) &&
+      acquire.partners.some((release) => outcomeAt(release.call, acquire.call) !== true),
+  );

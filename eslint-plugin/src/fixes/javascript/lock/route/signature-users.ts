@@ -1,0 +1,219 @@
+/** Finds what else depends on a lock helper's signature: declarations, other implementations, tests and unseen callers. */
+import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { hasLockWord } from 'lockproof-engine/vocabulary';
+import { calleeName, classOf, parentOf, wrapped } from '../../../../semantic/ast.js';
+import { listInterfaces, ownerOf } from '../../../../semantic/contracts.js';
+import { valuesOf } from '../../../../semantic/definitions.js';
+import { invocationOf, parametersOf } from '../../../../semantic/functions.js';
+import { isLogCall } from '../../../../semantic/logging.js';
+import { isForeignCall, moduleNameOf, referencesTo } from '../../../../semantic/references.js';
+import {
+  fileOf,
+  nodesIn,
+  openProgram,
+  projectOf,
+  searchPrograms,
+  sourceOf,
+  spanOf,
+  textOf,
+} from '../../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../../semantic/variables.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { isPublished } from '../../../manifest.js';
+import { decline, Obstacle } from '../../../plan/draft.js';
+import { statementOf } from '../../text/edits.js';
+import type { TokenPlan } from '../token.js';
+import { familyOf, listCalls, rivalsOf, type Search } from './callers.js';
+
+interface Change {
+  readonly fn: FunctionNode;
+  /** That of the new parameter; null if the result changes. */
+  readonly position: number | null;
+  /** All functions whose signature changes with it. */
+  readonly together: readonly FunctionNode[];
+  /** True if another function gets the same parameter. */
+  readonly changesAlike: (other: FunctionNode) => boolean;
+}
+
+/** Declines unless every caller is known, and records those that cannot be changed along. */
+export function checkSignature(plan: TokenPlan, search: Search, change: Change): void {
+  const { fn } = change;
+  if (fn.generator || readsArguments(fn)) decline('fixedSignature', fn);
+  const repeated = findOtherDeclaration(fn);
+  if (repeated) decline('declaredAgain', repeated);
+  const { escape, reason, isExported, calls } = listCalls(fn, search, true);
+  if (escape) throw new Obstacle(reason, escape);
+  const routed = listCalls(fn, search).calls;
+  const missed = calls.find((call) => !routed.includes(call));
+  if (missed) decline('fixedSignature', missed);
+  const rival = rivalsOf(fn, calls).find((other) => !toleratesChange(other, change));
+  if (rival) decline('otherImplementation', rival);
+  plan.signatures.push(spanOf(fn));
+  if (!isExported) return;
+  const outsider =
+    calls.length === 0
+      ? fn
+      : ([fn, ...familyOf(fn).signatures].find((node) => isPublished(fileOf(node).path)) ??
+        findOutsideCaller(fn));
+  if (outsider) plan.caveats.push({ change: 'newSignature', at: spanOf(outsider) });
+  const test = findDependentTest(change, search.reach.tests);
+  if (test) plan.caveats.push({ change: 'testsSignature', at: spanOf(test) });
+}
+
+const readsArguments = (fn: FunctionNode): boolean =>
+  !!sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length;
+
+/**
+ * An implementation that ends before the new argument ignores it. That does not hold for a base method, because callers have its
+ * type, nor for a subclass, whose other methods would expect a token that it does not store.
+ */
+function toleratesChange(other: FunctionNode, { fn, position, together, changesAlike }: Change): boolean {
+  if (position === null || changesAlike(other)) return position !== null;
+  const parameters = parametersOf(other);
+  return (
+    !familyOf(fn).overridden.includes(other) &&
+    !together.some((changed) => familyOf(other).types.includes(ownerOf(changed) ?? changed)) &&
+    parameters.length <= position &&
+    parameters.every(({ type }) => type !== 'RestElement') &&
+    !readsArguments(other)
+  );
+}
+
+/** The first place in a test that calls, replaces or asserts on the function in a way that the change would break. */
+function findDependentTest(change: Change, changesCalls: boolean): Node | undefined {
+  const { fn } = change;
+  const project = projectOf(fn);
+  const name = functionName(fn) ?? '';
+  const breaks = (node: Node): boolean => {
+    if (invocationOf(node)) return !changesCalls;
+    return assertsOnSignature(node, change) || (isStandIn(node) && standInBreaks(node, change));
+  };
+  return project
+    .filesContaining(name)
+    .filter((path) => project.isTest(path) && path !== fileOf(fn).path)
+    .flatMap((path) => openProgram(fn, path) ?? [])
+    .flatMap(nodesIn)
+    .find((node) => propertyName(node) === name && breaks(node));
+}
+
+/** Matchers of Jest, Vitest and Sinon that compare a mock's arguments. */
+const COMPARES_ARGUMENTS = /^(?:to\w*Called\w*With\w*|(?:always)?[cC]alled\w*With\w*)$/;
+const STUBS = /^(?:spyOn|stub|method|replace)$/;
+
+/** True for `expect(unlock).toHaveBeenCalledWith(key)` and, if the result changes, for `lock.mockResolvedValue(true)`. */
+function assertsOnSignature(node: Node, { position }: Change): boolean {
+  const statement = statementOf(node);
+  return ancestorsOf(node).some((call) => {
+    if (call.type !== 'CallExpression' || !statement || call.range[0] < statement.range[0]) return false;
+    const method = calleeName(call) ?? '';
+    return position === null ? method.startsWith('mock') : COMPARES_ARGUMENTS.test(method);
+  });
+}
+
+function isStandIn(node: Node): boolean {
+  const { parent } = node;
+  if (node.type === 'Literal')
+    return parent?.type === 'CallExpression' && STUBS.test(calleeName(parent) ?? '');
+  return node.type !== 'Identifier' && parent?.type !== 'ObjectPattern';
+}
+
+/** Any stand-in has the old result. One that names a later parameter would get the token there. */
+function standInBreaks(node: Node, { position }: Change): boolean {
+  const whole =
+    node.type === 'Literal' || node.type === 'MemberExpression' ? (statementOf(node) ?? node) : node;
+  return (
+    position === null || nodesIn(whole).some((inner) => isFunction(inner) && inner.params.length > position)
+  );
+}
+
+/** Overloads, a declared function type, decorators and declaration files all repeat or depend on the signature. */
+function findOtherDeclaration(fn: FunctionNode): Node | undefined {
+  const { parent } = fn;
+  const { signatures, overridden } = familyOf(fn);
+  if (hasDeclarationFile(fn)) return fn;
+  switch (parent.type) {
+    case 'VariableDeclarator':
+      return parent.id.typeAnnotation;
+    case 'PropertyDefinition':
+      return parent.typeAnnotation ?? nodesIn(parent).find(({ type }) => type === 'Decorator');
+    case 'Property': {
+      const holder = parent.parent.parent;
+      return holder.type === 'VariableDeclarator' && signatures.length === 0
+        ? holder.id.typeAnnotation
+        : undefined;
+    }
+    case 'MethodDefinition':
+      return (
+        parent.parent.body.find((member) => member !== parent && propertyName(member) === functionName(fn)) ??
+        (parent.override && signatures.length + overridden.length === 0 ? parent : undefined) ??
+        nodesIn(parent).find(({ type }) => type === 'Decorator')
+      );
+    default:
+      return sourceOf(fn)
+        .getDeclaredVariables(fn)
+        .find(({ defs }) => defs.length > 1)?.identifiers[0];
+  }
+}
+
+/** A hand-written `.d.ts` beside a JavaScript module. */
+function hasDeclarationFile(fn: FunctionNode): boolean {
+  const { path } = fileOf(fn);
+  const declarations = path.replace(/\.([cm]?)js$/, '.d.$1ts');
+  return (
+    declarations !== path &&
+    !!projectOf(fn)
+      .textOf(declarations)
+      ?.includes(functionName(fn) ?? '')
+  );
+}
+
+/** The interfaces of these frameworks declare their hooks, and no lock. */
+const isFrameworkHook = (contract: Node): boolean =>
+  valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
+
+/** A place through which code that no search by name finds may call the function. */
+function findOutsideCaller(fn: FunctionNode): Node | null {
+  const owner = fn.parent.type === 'MethodDefinition' ? classOf(fn) : null;
+  if (!owner) return listNamespaces(fn).find(losesMembers) ?? null;
+  const contracts = [
+    ...listInterfaces(owner).filter((node) => !isFrameworkHook(node)),
+    ...(owner.superClass && hasLockWord(textOf(owner.superClass)) ? [owner.superClass] : []),
+  ];
+  const instances = referencesTo(owner).flatMap((node) => {
+    const made = invocationOf(node);
+    return made?.type === 'NewExpression' ? [made, ...referencesTo(made)] : [];
+  });
+  return (
+    contracts.find((node) => valuesOf(node).some(({ kind }) => kind === 'package' || kind === 'unknown')) ??
+    instances.find(losesMembers) ??
+    null
+  );
+}
+
+/** The reads of variables that hold the function's whole module. */
+function listNamespaces(fn: FunctionNode): Node[] {
+  const { path: home } = fileOf(fn);
+  return searchPrograms(fn, moduleNameOf(home), BINDS_MODULE)
+    .flatMap(nodesIn)
+    .flatMap((node) => {
+      if (node.type === 'ImportNamespaceSpecifier') return node.local;
+      return node.type === 'VariableDeclarator' && node.init && isRequire(node.init) ? node.id : [];
+    })
+    .filter((name) =>
+      valuesOf(name).some(({ kind, node }) => kind === 'module' && fileOf(node).path === home),
+    )
+    .flatMap((name) => bindingOf(name) ?? [])
+    .flatMap(readsOf);
+}
+
+const isRequire = (node: Node): boolean => node.type === 'CallExpression' && calleeName(node) === 'require';
+
+const BINDS_MODULE = { id: 'namespace', test: (text: string) => /\* as \w|\w\s*=\s*require\(/.test(text) };
+
+/** True if the object's members are selected by a computed name, or handed to code outside the project. */
+function losesMembers(object: Node): boolean {
+  const parent = parentOf(wrapped(object));
+  if (parent?.type === 'MemberExpression') return propertyName(parent) === null;
+  const call = parent?.type === 'Property' ? parent.parent.parent : parent;
+  return isForeignCall(call) && !isLogCall(call);
+}

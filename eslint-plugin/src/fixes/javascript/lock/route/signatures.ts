@@ -1,0 +1,187 @@
+/** Changes the signatures of the functions on a route: a token parameter with its arguments, or the token as the result. */
+import { ancestorsOf } from 'lockproof-engine/syntax';
+import type { Signature } from '../../../../semantic/contracts.js';
+import { isOptional, parametersOf } from '../../../../semantic/functions.js';
+import { WITH_TESTS } from '../../../../semantic/reach.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { isTypeScript, sourceOf } from '../../../../semantic/sources.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { decline, type DraftEdit } from '../../../plan/draft.js';
+import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../../text/edits.js';
+import type { TokenPlan, TokenRef } from '../token.js';
+import { familyOf, type Search } from './callers.js';
+import { checkSignature } from './signature-users.js';
+
+type Declaration = FunctionNode | Signature;
+
+export class SignatureChanges {
+  /** The position of the new parameter, in each function and each of its declarations. */
+  private readonly positions = new Map<Node, number>();
+  private readonly passed = new Map<CallExpression, { readonly position: number; readonly text: string }>();
+  private readonly changed: { readonly fn: FunctionNode; readonly position: number | null }[] = [];
+  private readonly plan: TokenPlan;
+  private readonly search: Search;
+
+  constructor(plan: TokenPlan, search: Search) {
+    this.plan = plan;
+    this.search = search;
+  }
+
+  addParameter(
+    fn: FunctionNode,
+    { text: name, isNullable }: TokenRef,
+    calls: readonly CallExpression[],
+  ): void {
+    if (this.positions.has(fn)) return;
+    const type = isNullable ? 'string | null' : 'string';
+    const position = choosePosition(fn, calls);
+    this.changed.push({ fn, position });
+    for (const declaration of [fn, ...familyOf(fn).signatures]) {
+      const known = this.positions.get(declaration);
+      const index = position + declaration.params.length - parametersOf(declaration).length;
+      if (declaration.params.length < index || (known ?? position) !== position)
+        decline('declaredAgain', declaration);
+      if (known !== undefined) continue;
+      this.positions.set(declaration, position);
+      this.plan.edits.push(
+        ...insertParameter(declaration, index, isTypeScript(declaration) ? `${name}: ${type}` : name),
+        ...documentParameter(declaration, name, type, index),
+      );
+    }
+  }
+
+  /** A call that may reach several implementations gets its argument once. */
+  addArgument(call: CallExpression, fn: FunctionNode, text: string): void {
+    const position = this.positions.get(fn) ?? decline('callersToken', call);
+    const known = this.passed.get(call);
+    if (known && known.position !== position) decline('otherImplementation', fn);
+    // One parameter cannot carry the tokens of two locks.
+    if (known && known.text !== text) decline('severalKeys', call);
+    if (known) return;
+    if (call.arguments.some(({ type }) => type === 'SpreadElement')) decline('spreadArguments', call);
+    this.passed.set(call, { position, text });
+    const open = sourceOf(call).getTokenAfter(
+      call.typeArguments ?? call.callee,
+      ({ value }) => value === '(',
+    );
+    this.plan.edits.push(
+      open && call.arguments.length > 0
+        ? insertIntoList(call.arguments, position, text, open)
+        : insertAt(call, call.range[1] - 1, text),
+    );
+  }
+
+  /** Updates the declared and the documented result of a helper that returned a boolean. */
+  returnToken(fn: FunctionNode): void {
+    this.changed.push({ fn, position: null });
+    this.plan.edits.push(...[fn, ...familyOf(fn).signatures].flatMap(retypeResult));
+  }
+
+  /** Searches the project for other users of the signatures. It is the costliest step, so it comes last. */
+  check(): void {
+    for (const { fn, position } of this.changed)
+      checkSignature(this.plan, this.search, {
+        fn,
+        position,
+        together: this.changed.map((change) => change.fn),
+        changesAlike: (other) => position !== null && this.positions.get(other) === position,
+      });
+  }
+}
+
+/** The token is required, so it goes before the first parameter that a caller may leave out. */
+function choosePosition(fn: FunctionNode, calls: readonly CallExpression[]): number {
+  const parameters = parametersOf(fn);
+  const optional = parameters.findIndex(isOptional);
+  return Math.min(
+    optional < 0 ? parameters.length : optional,
+    ...[...calls, ...callersOf(fn, WITH_TESTS).calls].map((call) => call.arguments.length),
+  );
+}
+
+function insertParameter(fn: Declaration, position: number, parameter: string): DraftEdit[] {
+  const source = sourceOf(fn);
+  const [first] = fn.params;
+  if (!first) {
+    const start = fn.typeParameters?.range[1] ?? fn.range[0];
+    let open = source.getFirstToken(fn);
+    while (open && (open.value !== '(' || open.range[0] < start)) open = source.getTokenAfter(open);
+    return [insertAt(fn, open?.range[1] ?? start, parameter)];
+  }
+  const edit = insertIntoList(fn.params, position, parameter);
+  return source.getTokenAfter(first)?.value === '=>'
+    ? [prepend(first, '('), edit, append(first, ')')]
+    : [edit];
+}
+
+/** @param open the list's own parenthesis, if its items may stand in parentheses too */
+export function insertIntoList(
+  items: readonly Node[],
+  position: number,
+  text: string,
+  open?: TSESTree.Token,
+): DraftEdit {
+  const item = items[position] ?? items.at(-1);
+  if (!item) throw new Error('The list is empty');
+  const source = sourceOf(item);
+  let first: Node | TSESTree.Token = item;
+  let last: Node | TSESTree.Token = item;
+  let before = source.getTokenBefore(item);
+  while (open && before?.value === '(' && before.range[0] > open.range[0]) {
+    first = before;
+    last = source.getTokenAfter(last) ?? last;
+    before = source.getTokenBefore(before);
+  }
+  const [start, end] = [first.range[0], last.range[1]];
+  const separator = before?.loc.end.line === first.loc.start.line ? ', ' : lines(',', '');
+  return position < items.length
+    ? insertAt(item, start, text + separator)
+    : insertAt(item, end, separator + text);
+}
+
+function docCommentOf(fn: Declaration): TSESTree.Comment | undefined {
+  const declaration = [fn, ...ancestorsOf(fn)].find(
+    ({ parent }) =>
+      statementsIn(parent) ??
+      /^(?:ClassBody|ObjectExpression|TSInterfaceBody|TSTypeLiteral)$/.test(parent?.type ?? ''),
+  );
+  return sourceOf(fn)
+    .getCommentsBefore(declaration ?? fn)
+    .at(-1);
+}
+
+function documentParameter(fn: Declaration, name: string, type: string, position: number): DraftEdit[] {
+  const comment = docCommentOf(fn);
+  const tag = [...(comment?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g)][
+    position - 1
+  ];
+  if (!comment || !tag) return [];
+  const [whole, margin = '', typed, dash = ''] = tag;
+  return [
+    insertAt(
+      fn,
+      comment.range[0] + 2 + tag.index + whole.length,
+      `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} The token of this acquisition`,
+    ),
+  ];
+}
+
+function retypeResult(fn: Declaration): DraftEdit[] {
+  const comment = docCommentOf(fn);
+  const start = comment?.value.search(/\breturns?\b/i) ?? -1;
+  const words: Readonly<Record<string, string>> = {
+    true: 'the token',
+    false: 'null',
+    boolean: 'string | null',
+  };
+  const doc =
+    !comment || start < 0
+      ? []
+      : [...comment.value.slice(start).matchAll(/`?\b(true|false|boolean)\b`?/gi)].map(
+          ({ 0: whole, 1: word = '', index }) => {
+            const offset = comment.range[0] + 2 + start + index;
+            return replaceRange(fn, [offset, offset + whole.length], words[word.toLowerCase()] ?? whole);
+          },
+        );
+  return fn.returnType ? [...doc, replace(fn.returnType.typeAnnotation, 'Promise<string | null>')] : doc;
+}

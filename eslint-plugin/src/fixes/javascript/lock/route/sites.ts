@@ -1,0 +1,62 @@
+/** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
+import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
+import { asParameter } from '../../../../semantic/functions.js';
+import { evaluateString, type Part } from '../../../../semantic/strings.js';
+import type { Use } from '../uses.js';
+
+/** A use, or a call that leads to it. */
+export interface Site {
+  readonly use: Use;
+  readonly call: CallExpression;
+  /** The site inside the function that `call` invokes. */
+  readonly inner: Site | null;
+  /** For an acquire, the releases and renewals of its request; for those, their acquires. */
+  readonly partners: Site[];
+  /** Set once the search has climbed out of the function around `call`. */
+  helper: Helper | null;
+}
+
+interface Helper {
+  readonly fn: FunctionNode;
+  readonly callers: readonly Site[];
+  /** With one, `callers` is incomplete. */
+  readonly escape: Span | null;
+}
+
+export const isAcquire = ({ use }: Site): boolean => use.role === 'acquire';
+export const needsToken = ({ role }: Use): boolean =>
+  role === 'release' || role === 'renew' || role === 'compareOwner';
+
+/** The site and the sites below it, outermost first. */
+export const chainOf = (site: Site): Site[] => [site, ...(site.inner ? chainOf(site.inner) : [])];
+
+/** The paired sites that a site is reached from. */
+export const pairedSitesOf = (site: Site): Site[] =>
+  site.partners.length > 0 ? [site] : (site.helper?.callers.flatMap(pairedSitesOf) ?? []);
+
+export const isPaired = (site: Site): boolean => pairedSitesOf(site).length > 0;
+
+/** The closure of `starts` under a relation. */
+export function connect(starts: readonly Site[], neighboursOf: (site: Site) => readonly Site[]): Site[] {
+  const found = new Set(starts);
+  for (const site of found) for (const neighbour of neighboursOf(site)) found.add(neighbour);
+  return [...found];
+}
+
+/** The site and every site that it is reached from. */
+export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
+
+/** An operand of the use, as this site's arguments make it. */
+export const evaluateAt = (site: Site, operand: Node): Part[] =>
+  evaluateThrough(operand, chainOf(site).slice(0, -1).reverse());
+
+/** `evaluateString` binds the parameters of a call's only target. The sites also know which override or implementation it runs. */
+function evaluateThrough(expression: Node, callers: readonly Site[]): Part[] {
+  const stack = callers.map(({ call }) => call);
+  return evaluateString(expression, stack).flatMap((part) => {
+    const parameter = 'hole' in part ? asParameter(part.node) : null;
+    const level = callers.findIndex(({ inner }) => parameter && inner?.helper?.fn === parameter.fn);
+    const argument = parameter && stack[level]?.arguments[parameter.index];
+    return argument ? evaluateThrough(argument, callers.slice(level + 1)) : part;
+  });
+}
