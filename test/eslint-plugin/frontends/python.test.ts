@@ -255,6 +255,50 @@ def pay(order_id):
   expect(found(text)).toEqual([]);
 });
 
+test.each([
+  ['a class', 'from shop.locks import Leases', 'Leases'],
+  ['an object', 'from shop.locks import leases', 'leases'],
+  ['a module', 'from shop import locks', 'locks'],
+])(
+  'keyword arguments follow the signature of %s, not that of a wrapper of the same name',
+  (_, imports, on) => {
+    const functions = (self: string, decorator: string): string => `
+${decorator}def acquire_lock(${self}key, owner=None, seconds=8):
+    token = owner or uuid.uuid4().hex
+    return token if r.set(key, token, nx=True, ex=seconds) else None
+
+${decorator}def release_lock(${self}key, token):
+    return UNLOCK(keys=[key], args=[token])
+`;
+    const helper =
+      on === 'locks'
+        ? HEAD + functions('', '')
+        : `${HEAD}class Leases:${indented(on === 'leases' ? functions('self, ', '') : functions('cls, ', '@classmethod\n'), '    ')}
+leases = Leases()
+`;
+    const reports = (option: string): string[] =>
+      found(
+        `${imports}
+def acquire_lock(order_id, seconds=8):
+    return ${on}.acquire_lock(f"lock:{order_id}", ${option})
+
+def pay(order_id):
+    token = acquire_lock(order_id)
+    if not token:
+        return
+    try:
+        charge(order_id)
+    finally:
+        if not ${on}.release_lock(f"lock:{order_id}", token):
+            print("lost")
+`,
+        { beside: { 'shop/locks.py': helper } },
+      );
+    expect(reports('seconds=seconds')).toEqual([]);
+    expect(reports('owner="shop"')).toEqual([`${on}.acquire_lock: require-unique-token`]);
+  },
+);
+
 test('a task finds its client among its own attributes; a heartbeat is no lock', () => {
   const text = `${HEAD}
 @celery.task

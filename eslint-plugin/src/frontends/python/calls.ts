@@ -8,6 +8,7 @@ import { lowerExpression } from './expressions.js';
 import { calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
 import { lowerKnownCall, isPureCall } from './known-functions.js';
 import { lowerLibraryCall, toMilliseconds } from './locks.js';
+import type { Signature } from './outline.js';
 import { isRelevant } from './unrelated.js';
 
 export function lowerCall(node: Syntax, file: PythonFile): Node {
@@ -22,7 +23,7 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
   const passed = effectiveArguments(node).slice(isFactory && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
   const args = (): Node[] =>
     lowerArguments(
-      outline.params.get(isFactory ? (owner?.superclass ?? '') : name) ?? [],
+      (isFactory ? outline.params.get(owner?.superclass ?? '') : findParameters(called, name, file)) ?? [],
       passed,
       node,
       file,
@@ -46,6 +47,26 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
     !isClient(field(called, 'object') ?? called, file);
   const made = tree.call(node, callee, isExternal ? lowerWithOptions(passed, node, file) : args());
   return isPureCall(called.text) ? made : tree.wait(node, made);
+}
+
+/** A wrapper often has the name of the method that it calls, with other parameters, so the receiver selects the signature. */
+function findParameters(called: Syntax, name: string, file: PythonFile): readonly string[] | undefined {
+  const { outline, owner, typeOf, modules } = file;
+  const receiver = field(called, 'object')?.text;
+  const candidates = outline.signatures.filter((each) => each.name === name);
+  const ofClass = (type: string | undefined): Signature | undefined =>
+    candidates.find((each) => each.owner === type);
+  let signature: Signature | undefined;
+  if (receiver === undefined) signature = ofClass('');
+  else if (receiver === 'self' || receiver === 'cls') signature = ofClass(owner?.name);
+  // The file's own function comes first.
+  else if (modules.has(receiver)) signature = candidates.findLast((each) => each.owner === '');
+  else {
+    const others = candidates.filter((each) => each.owner !== '' && each.owner !== owner?.name);
+    signature =
+      ofClass(typeOf.get(receiver) ?? lastName(receiver)) ?? (others.length === 1 ? others[0] : undefined);
+  }
+  return signature?.params ?? outline.params.get(name);
 }
 
 /** Keyword arguments of a library call become a trailing object, as in JavaScript, with `timeout` in milliseconds. */

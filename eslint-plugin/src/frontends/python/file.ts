@@ -128,6 +128,7 @@ export function indexFile(
 /** The file's own definitions come first. */
 const join = (outlines: readonly Outline[]): Outline => ({
   params: new Map(outlines.toReversed().flatMap(({ params }) => [...params])),
+  signatures: outlines.flatMap(({ signatures }) => signatures),
   classes: new Set(outlines.flatMap(({ classes }) => [...classes])),
   functions: new Set(outlines.flatMap(({ functions }) => [...functions])),
   methods: new Set(outlines.flatMap(({ methods }) => [...methods])),

@@ -1,8 +1,17 @@
 /** Indexes the definitions of a Python file with regular expressions, so that imports need not be parsed. */
 
+export interface Signature {
+  readonly name: string;
+  /** The class of a method; empty for a function. */
+  readonly owner: string;
+  readonly params: readonly string[];
+}
+
 export interface Outline {
   /** Parameter names by function, method or class name. */
   readonly params: ReadonlyMap<string, readonly string[]>;
+  /** Every definition of a function or method, because several may share a name. */
+  readonly signatures: readonly Signature[];
   readonly classes: ReadonlySet<string>;
   /** Top-level functions. */
   readonly functions: ReadonlySet<string>;
@@ -24,6 +33,7 @@ const FIELD = /^[ \t]+(\w+)[ \t]*:(?![ \t]*ClassVar\b)/gm;
 
 export function outlineOf(text: string): Outline {
   const params = new Map<string, readonly string[]>();
+  const signatures: Signature[] = [];
   const classes = new Set<string>();
   const functions = new Set<string>();
   const methods = new Set<string>();
@@ -48,6 +58,7 @@ export function outlineOf(text: string): Outline {
     else methods.add(name);
     if (manager) managers.add(name);
     const names = parametersAt(text, end).filter((each) => each !== 'self' && each !== 'cls');
+    signatures.push({ name, owner: around.name, params: names });
     if (/^__a?enter__$/.test(name)) contexts.add(around.name);
     if (name === '__init__') params.set(around.name, names);
     // The first definition of a name wins, unless a later one extends its parameters.
@@ -58,7 +69,7 @@ export function outlineOf(text: string): Outline {
       classes.has(type) ? [[name, type] as const] : [],
     ),
   );
-  return { params, classes, functions, methods, objects, records, managers, contexts };
+  return { params, signatures, classes, functions, methods, objects, records, managers, contexts };
 }
 
 /** True if `@dataclass` precedes the class. */
