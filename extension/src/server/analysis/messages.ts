@@ -4,20 +4,16 @@ import { withoutPrefix } from '../../protocol/names.js';
 import { raceTextsIn } from '../answers/race-texts.js';
 import type { Language } from '../texts.js';
 
-/** The clause that retells the race, which the hover and the panel show instead. */
-const RETELLING = /: if request A .*(?=\.$)|：如果请求 A.*(?=。$)/s;
-
-/** Puts the harm first, because the end of a long message is cut off. */
-export function formatMessage({ message, race, rule }: Finding, language: Language): string {
+/** Puts the harm first, because the end of a long message is cut off. The hover and the panel tell a race, so its message need not. */
+export function formatMessage({ headline, message, race, rule }: Finding, language: Language): string {
   const harm = race?.steps.find(({ isHarm }) => isHarm);
-  const {
-    headlines,
-    ruleHeadlines,
-  }: Record<'headlines' | 'ruleHeadlines', Partial<Record<string, string>>> = raceTextsIn(language);
+  const texts = raceTextsIn(language);
+  const { harms, ruleHarms }: Record<'harms' | 'ruleHarms', Partial<Record<string, string>>> = texts;
   // A step with its own wording only approximates its `deed`.
-  const headline = harm && !harm.text && headlines[harm.deed];
-  if (headline) return toPlainText(headline + message.replace(RETELLING, ''));
-  return toPlainText((ruleHeadlines[withoutPrefix(rule)] ?? '') + message);
+  const opening = harm && !harm.text && harms[harm.deed];
+  return toPlainText(
+    opening ? opening + texts.sentence(headline) : (ruleHarms[withoutPrefix(rule)] ?? '') + message,
+  );
 }
 
 /** Replaces Markdown code spans with quotation marks. String and template literals keep their own delimiters. */

@@ -84,7 +84,7 @@ const catalog = {
   deeds,
   costs,
   /** The start of a diagnostic's message, by its harmful step. */
-  headlines: {
+  harms: {
     deletes: DELETE,
     extends: { en: "Can extend another request's lock. ", zh: '可能给其他请求的锁续期。' },
     ignoresRefusal: { en: 'Can run without the lock. ', zh: '可能在未持锁时执行。' },
@@ -95,7 +95,7 @@ const catalog = {
     throws: LEAK,
   } satisfies Partial<Record<RaceDeed, Text>>,
   /** The same by rule, for a finding without a standard harmful step. */
-  ruleHeadlines: {
+  ruleHarms: {
     'no-get-then-del': DELETE,
     'no-release-without-acquire': DELETE,
     'no-stale-read': OVERWRITE,
@@ -106,6 +106,7 @@ const catalog = {
     },
     'require-write-guard': OVERWRITE,
   },
+  sentence: message({ en: (clause: string) => `${clause}.`, zh: (clause) => `${clause}。` }),
   expiresAfterCheck: { en: 'The lock expires right after the check', zh: '刚确认完，锁就过期了' },
   endsWell: {
     en: 'Lockproof replayed the same race on the fixed code.',
