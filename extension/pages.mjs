@@ -1,19 +1,19 @@
 /** The pages as they are read inside the editor. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { RULES } from 'eslint-plugin-lockproof/project';
+import { loadTypescript } from '../scripts/generate/load-typescript.mjs';
 
-/** Copies the pages without their links to what is not in the extension: the list of all rules in the plugin's README. */
+const { removeDeadLinks } = await loadTypescript(new URL('../scripts/package/links.ts', import.meta.url));
+
 export async function copyRulePages(from, to) {
   await mkdir(to, { recursive: true });
-  for (const name of await readdir(from)) {
-    const page = await readFile(`${from}/${name}`, 'utf8');
-    await writeFile(`${to}/${name}`, page.replaceAll(/ \| \[[^\]]+\]\(\.\.\/[^)]*\)/g, ''));
-  }
+  const names = await readdir(from);
+  for (const name of names)
+    await writeFile(`${to}/${name}`, removeDeadLinks(name, await readFile(`${from}/${name}`, 'utf8'), names));
 }
 
 /** VS Code resolves no relative address on an extension's pages, and vsce accepts only pictures from an HTTPS host. */
-const withoutLinks = (page) =>
-  page.replaceAll(/^(?:!\[|English \| ).*\n\n/gm, '').replaceAll(/\[([^\]]+)\]\([^)]*\)/g, '$1');
+const withoutLinks = (page) => removeDeadLinks('', page, []);
 
 /** The reader has installed the extension, so the rules take the place of that section. */
 export async function copyReadme(from, to) {

@@ -18,6 +18,8 @@ test.each([
   ['| a | [b](../../b.md) |', '| a | b |'],
   ['![The race](../../images/race.png)', ''],
   ['English | [简体中文](api.zh-CN.md) | [Lockproof](../../README.md)', 'English | [简体中文](api.zh-CN.md)'],
+  ['[简体中文](api.zh-CN.md) | [all rules](../../README.md)', '[简体中文](api.zh-CN.md)'],
+  ['English | [简体中文](faq.zh-CN.md)', ''],
 ])('unlinks %j', (text, expected) => {
   expect(removeDeadLinks('docs/api.md', text, PACKED)).toBe(expected);
 });

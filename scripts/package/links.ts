@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 
 const FENCED_CODE = /(^```[^]*?^```$)/m;
 const LINK = /( \| )?(!?)\[((?:[^[\]]|\[[^\]]*\])*)\]\(([^)\s]+)\)/g;
-const LANGUAGE_LINE = /^\[?English\b/;
+const LANGUAGE_LINE = /^\[?(?:English\b|简体中文)/;
 
 /** A link to a file that is not packed becomes its text. A picture, or an entry of the line under the title, is dropped. */
 export function removeDeadLinks(page: string, text: string, packedFiles: readonly string[]): string {
@@ -14,8 +14,8 @@ export function removeDeadLinks(page: string, text: string, packedFiles: readonl
     return packedFiles.some((packed) => packed === file || packed.startsWith(`${file}/`));
   }
 
-  const unlinkLine = (line: string): string =>
-    line.replace(
+  function unlinkLine(line: string): string {
+    const unlinked = line.replace(
       LINK,
       (link, separator: string | undefined, picture: string, label: string, target: string) => {
         if (isReachable(target)) return link;
@@ -23,6 +23,9 @@ export function removeDeadLinks(page: string, text: string, packedFiles: readonl
         return (separator ?? '') + (picture ? '' : label);
       },
     );
+    // The page's own language, with no other to choose.
+    return unlinked !== line && unlinked === 'English' ? '' : unlinked;
+  }
 
   return text
     .split(FENCED_CODE)
