@@ -104,7 +104,13 @@ async function pair(adapter, inFlight) {
   // The raw client beside itself shows the noise.
   const theirs = slots.get(raw);
   const ours = adapter === raw ? await slot(raw, inFlight, SLOT_MS) : slots.get(adapter);
-  return { ops: ours.ops / theirs.ops, p50: ours.p50 / theirs.p50, p99: ours.p99 / theirs.p99 };
+  return {
+    ops: ours.ops / theirs.ops,
+    p50: ours.p50 / theirs.p50,
+    p99: ours.p99 / theirs.p99,
+    perSecond: ours.ops * 1_000,
+    p50Us: ours.p50 * 1_000,
+  };
 }
 
 async function uncontended(inFlight) {
@@ -147,6 +153,8 @@ try {
         opsP90: of('ops', 0.9),
         p50: of('p50', 0.5),
         p99: of('p99', 0.5),
+        perSecond: of('perSecond', 0.5),
+        p50Us: of('p50Us', 0.5),
       };
     }
   }
@@ -218,6 +226,8 @@ if (flags.json) {
       name,
       client,
       sent.join(' + '),
+      f(r[1].p50Us, 0),
+      `${f(r[1].perSecond, 0)} / ${f(r[64].perSecond, 0)}`,
       ops(1),
       `${f(r[1].p50)} / ${f(r[1].p99)}`,
       ops(64),
@@ -228,7 +238,7 @@ if (flags.json) {
     ];
   });
   const head =
-    'library,client,commands a cycle,ops 1 x,p50 / p99 x,ops 64 x,p50 / p99 x,import KB,load ms,exit ms';
+    'library,client,commands a cycle,p50 µs,ops/s 1 / 64,ops 1 x,p50 / p99 x,ops 64 x,p50 / p99 x,import KB,load ms,exit ms';
   console.log(table([head.split(','), ...rows]));
   console.log(
     `\n${ROUNDS} rounds of ${SLOT_MS} ms; x: ratio to the raw client of the same library in the slot beside it, median [p10-p90]`,
