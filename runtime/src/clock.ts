@@ -6,6 +6,8 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Timer {
   stop(): void;
+  /** Changes the option `awaited`. A virtual clock has no need for it. */
+  setAwaited?(awaited: boolean): void;
 }
 
 interface TimerOptions {
@@ -62,22 +64,32 @@ export function unref(timer: NodeJS.Timeout | number): void {
   if (typeof timer === 'object') timer.unref();
 }
 
+class SystemTimer implements Timer {
+  readonly #handle: NodeJS.Timeout | number;
+
+  constructor(ms: number, fn: () => void, awaited: boolean) {
+    // Node rounds the start down to a whole millisecond, so a timer could fire early.
+    this.#handle = setTimeout(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
+    if (!awaited) unref(this.#handle);
+  }
+
+  stop(): void {
+    clearTimeout(this.#handle);
+  }
+
+  setAwaited(awaited: boolean): void {
+    if (!awaited) unref(this.#handle);
+    else if (typeof this.#handle === 'object') this.#handle.ref();
+  }
+}
+
 export const systemClock: Clock = {
   now: sleepProof({
     monotonic: () => performance.now(),
     wall: () => Date.now(),
     uptime: () => (os ? os.uptime() * 1_000 : performance.now()),
   }),
-  startTimer(ms, fn, { awaited = false } = {}) {
-    // Node rounds the start down to a whole millisecond, so a timer could fire early.
-    const timer = setTimeout(fn, Math.min(Math.ceil(ms) + 1, LONGEST_TIMER_MS));
-    if (!awaited) unref(timer);
-    return {
-      stop: () => {
-        clearTimeout(timer);
-      },
-    };
-  },
+  startTimer: (ms, fn, options) => new SystemTimer(ms, fn, options?.awaited ?? false),
 };
 
 /** Resolves after `ms`, or at once when `signal` aborts. */

@@ -60,6 +60,8 @@ export interface LockStats {
 export const START_MS = 10_000;
 /** The duration of one event-loop lag probe. The next event starts another. */
 const PROBE_MS = 20;
+/** With more than one event per millisecond, probes start this far apart: a pending short timer slows every round trip. */
+const BUSY_PROBE_EVERY_MS = 250;
 const BATCH_SIZE = 100;
 
 /** Counts and measures events. */
@@ -82,7 +84,9 @@ export class Metrics {
   #unconfirmedReleases = 0;
   #lossesAtStart = 0;
   #holdsOverTtl = 0;
-  #probeEndsAt = 0;
+  #nextProbeAt = 0;
+  #probedAt = -Infinity;
+  #eventsSinceProbe = 0;
   /** Events that are not counted yet. */
   #events: LockEvent[] = [];
 
@@ -180,9 +184,13 @@ export class Metrics {
   /** Samples event-loop lag, with one timer at a time and only while locks are in use. */
   #probe(): void {
     const now = performance.now();
+    this.#eventsSinceProbe += 1;
     // Compares times, because a faked timer may never fire.
-    if (now < this.#probeEndsAt) return;
-    this.#probeEndsAt = now + PROBE_MS;
+    if (now < this.#nextProbeAt) return;
+    this.#nextProbeAt =
+      now + (this.#eventsSinceProbe > now - this.#probedAt ? BUSY_PROBE_EVERY_MS : PROBE_MS);
+    this.#probedAt = now;
+    this.#eventsSinceProbe = 0;
     const timer = setTimeout(() => {
       this.#pause.record(Math.max(0, performance.now() - now - PROBE_MS));
     }, PROBE_MS);

@@ -5,40 +5,54 @@ import type { Clock, Timer } from './clock.js';
 /** The default timeout, so that an outage does not block a call for a whole TTL. */
 export const COMMAND_TIMEOUT_MS = 5_000;
 
-/** Timers are costly under load, so commands share one for this long. Only slower commands get their own. */
-const BATCH_MS = 10;
+/**
+ * Commands share one timer for this part of their timeout, and only slower ones get their own. Timers are costly under load, and
+ * one that is due within milliseconds makes the kernel reprogram its clock at every wait for a reply.
+ */
+const BATCH_SHARE = 1 / 20;
 /** After a pause, the process reads pending replies before it times out. */
 const READ_MS = 1;
 const AWAITED = { awaited: true };
 
 /** The timeouts of commands that were sent at about the same time. */
 class Batch {
-  readonly timeouts = new Bag<Timeout>();
+  readonly #timeouts = new Bag<Timeout>();
   readonly #clock: Clock;
+  readonly #ms: number;
+  readonly #timer: Timer;
   readonly #setTimeout = globalThis.setTimeout;
   #isOpen = true;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, ms: number) {
     this.#clock = clock;
-    clock.startTimer(
-      BATCH_MS,
-      () => {
-        this.#isOpen = false;
-        for (const timeout of this.timeouts.takeAll()) timeout.startTimer(clock);
-      },
-      AWAITED,
-    );
+    this.#ms = ms;
+    this.#timer = clock.startTimer(ms, () => {
+      this.#isOpen = false;
+      for (const timeout of this.#timeouts.takeAll()) timeout.startTimer(clock);
+    });
   }
 
   /** When a test installs or removes fake timers, the timer of the current batch may never fire. */
-  accepts(clock: Clock): boolean {
-    return this.#isOpen && this.#clock === clock && this.#setTimeout === globalThis.setTimeout;
+  accepts(clock: Clock, ms: number): boolean {
+    return (
+      this.#isOpen && this.#ms <= ms && this.#clock === clock && this.#setTimeout === globalThis.setTimeout
+    );
+  }
+
+  add(timeout: Timeout): Entry<Timeout> {
+    if (this.#timeouts.size === 0) this.#timer.setAwaited?.(true);
+    return this.#timeouts.add(timeout);
+  }
+
+  remove(entry: Entry<Timeout>): void {
+    this.#timeouts.remove(entry);
+    if (this.#timeouts.size === 0) this.#timer.setAwaited?.(false);
   }
 }
 
 let latest: Batch | null = null;
 
-/** The timeout of one command. It fires up to `BATCH_MS` late. */
+/** The timeout of one command. It fires up to `BATCH_SHARE` late. */
 class Timeout {
   readonly #ms: number;
   readonly #onTimeout: () => void;
@@ -50,9 +64,10 @@ class Timeout {
   constructor(clock: Clock, ms: number, onTimeout: () => void) {
     this.#ms = ms;
     this.#onTimeout = onTimeout;
-    if (!latest?.accepts(clock)) latest = new Batch(clock);
+    const batchMs = Math.floor(ms * BATCH_SHARE);
+    if (!latest?.accepts(clock, batchMs)) latest = new Batch(clock, batchMs);
     this.#batch = latest;
-    this.#entry = latest.timeouts.add(this);
+    this.#entry = latest.add(this);
   }
 
   startTimer(clock: Clock): void {
@@ -69,7 +84,7 @@ class Timeout {
   /** @returns false if the timeout has already fired */
   stop(): boolean {
     if (this.#timer) this.#timer.stop();
-    else this.#batch.timeouts.remove(this.#entry);
+    else this.#batch.remove(this.#entry);
     return !this.#hasFired;
   }
 }
