@@ -1,14 +1,20 @@
 /** One attempt to acquire a lock. */
 import type { CheckedOptions } from './arguments.js';
 import { isPermanent, kindOf } from './clients/error-kinds.js';
-import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.js';
+import {
+  parseAcquireReply,
+  sendAcquire,
+  sendPlainSet,
+  type BusyReply,
+  type QueueRequest,
+} from './commands/acquire.js';
 import { releaseOrphan, sendRelease } from './commands/release.js';
 import { deadlineOf } from './deadline.js';
 import { LockUnavailableError } from './errors.js';
 import type { LockTarget, OwnedLock } from './keys.js';
 import type { Acquisition } from './lease-state.js';
 import { FOREIGN_FENCE } from './scripts/fence.js';
-import { ClientClosedError } from './scripts/run.js';
+import { ClientClosedError, redactCommand } from './scripts/run.js';
 import { newToken } from './token.js';
 
 /** A lease with less than this share of its TTL left is released and acquired again. */
@@ -21,15 +27,17 @@ const MIN_TIMEOUT_MS = 250;
 /**
  * @param leftMs how long the caller waits for a reply, from `start`
  * @param queue null for an attempt that joins no queue
+ * @param onBusy gives the result for a busy lock
  * @throws LockUnavailableError if Redis refused or did not reply
  */
-export async function attemptAcquire(
+export async function attemptAcquire<Busy>(
   target: LockTarget,
   options: CheckedOptions,
   start: number,
   leftMs: number,
   queue: QueueRequest | null,
-): Promise<Acquisition | BusyReply> {
+  onBusy: (reply: BusyReply) => Busy,
+): Promise<Acquisition | Busy> {
   const { redis, key, locks, queues, fences } = target;
   const { ttlMs, renew, maxHoldMs } = options;
   const end = start + leftMs;
@@ -39,12 +47,18 @@ export async function attemptAcquire(
     const timeoutMs = Math.min(deadline - start, Math.max(end - start, MIN_TIMEOUT_MS));
     let reply: number | BusyReply;
     try {
-      reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, timeoutMs, queue));
+      const set = queue ? null : sendPlainSet(owned, ttlMs, timeoutMs);
+      if (set && String(await set) === 'OK') {
+        reply = 1;
+      } else {
+        const restMs = set ? Math.max(start + timeoutMs - redis.clock.now(), MIN_TIMEOUT_MS) : timeoutMs;
+        reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, restMs, queue));
+      }
     } catch (error) {
       if (!(error instanceof ClientClosedError)) releaseOrphan(owned);
-      throw explainFailure(target, error);
+      throw explainFailure(target, redactCommand(error));
     }
-    if (typeof reply !== 'number') return reply;
+    if (typeof reply !== 'number') return onBusy(reply);
     const now = redis.clock.now();
     if (deadline - now >= ttlMs * MIN_USABLE_SHARE) {
       return { owned, ttlMs, start, now, fence: reply, renew, maxHoldMs };

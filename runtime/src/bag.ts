@@ -13,13 +13,15 @@ export class Bag<T> {
     return entry;
   }
 
-  /** Does nothing for an entry that was removed before. */
-  remove(entry: Entry<T>): void {
-    if (this.#entries[entry.index] !== entry) return;
+  /** @returns false for an entry that was removed before */
+  remove(entry: Entry<T>): boolean {
+    if (this.#entries[entry.index] !== entry) return false;
     const last = this.#entries.pop();
-    if (last === undefined || last === entry) return;
-    this.#entries[entry.index] = last;
-    last.index = entry.index;
+    if (last && last !== entry) {
+      this.#entries[entry.index] = last;
+      last.index = entry.index;
+    }
+    return true;
   }
 
   items(): T[] {

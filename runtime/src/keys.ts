@@ -26,6 +26,13 @@ export interface OwnedLock extends LockTarget {
 /** @throws TypeError if the keys cannot be locked together, or cannot have a fencing token */
 export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fence = false): LockTarget {
   const { keyPrefix } = redis;
+  const [only = ''] = locks;
+  const onlyStem = locks.length === 1 && !redis.isOpaque ? companionStem(only, keyPrefix) : null;
+  // The usual lock, without the cost of loops and growing arrays.
+  if (onlyStem !== null) {
+    const queues = [onlyStem + QUEUE_SUFFIX, onlyStem + LEGACY_QUEUE_SUFFIX];
+    return { redis, key: only, locks, queues, fences: fence ? [onlyStem + FENCE_SUFFIX] : [] };
+  }
   if (redis.isCluster) checkSameSlot(locks, keyPrefix);
   const stems: string[] = [];
   for (const lock of locks) {

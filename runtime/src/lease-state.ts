@@ -6,6 +6,7 @@ import { Deadline } from './deadline.js';
 import { LeaseLostError, LockUnavailableError, type LossCause } from './errors.js';
 import type { Lost, Observe } from './events/publish.js';
 import type { OwnedLock } from './keys.js';
+import { registerLease, unregisterLease } from './lease-index.js';
 import { createLeaseSignal, type LeaseSignal } from './lease-signal.js';
 import type { SendAs } from './scripts/run.js';
 import { COMMAND_TIMEOUT_MS } from './timeout.js';
@@ -35,11 +36,6 @@ interface Renewal {
   start: number;
 }
 
-const activeLeases = new Map<string, readonly LeaseState[]>();
-
-/** Returns this process's active leases with a token. `resume` can create several. */
-export const findLeases = (token: string): readonly LeaseState[] => activeLeases.get(token) ?? [];
-
 export class LeaseState {
   readonly acquisition: Acquisition;
   readonly owned: OwnedLock;
@@ -48,6 +44,7 @@ export class LeaseState {
   readonly #clock: Clock;
   readonly #observe: Observe;
   readonly #deadline: Deadline;
+  readonly #registration = registerLease(this);
   /** Created on first use, as most leases never need one. */
   #signal: LeaseSignal | null = null;
   #abortReason: Error | null = null;
@@ -66,7 +63,6 @@ export class LeaseState {
     const { owned, start, ttlMs } = acquisition;
     this.acquisition = acquisition;
     this.owned = owned;
-    activeLeases.set(owned.token, [...findLeases(owned.token), this]);
     this.#clock = owned.redis.clock;
     this.#observe = observe;
     this.#onDetach = onDetach;
@@ -258,10 +254,7 @@ export class LeaseState {
   #stop(): void {
     this.#hasEnded = true;
     this.#alarm.stop();
-    const { token } = this.owned;
-    const others = findLeases(token).filter((lease) => lease !== this);
-    if (others.length > 0) activeLeases.set(token, others);
-    else activeLeases.delete(token);
+    unregisterLease(this.#registration);
     this.stopRenewing();
   }
 

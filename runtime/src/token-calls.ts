@@ -16,7 +16,8 @@ import { sendRenew, sendSetTtl } from './commands/renew.js';
 import { LockUnavailableError } from './errors.js';
 import type { Lost } from './events/publish.js';
 import { resolveTarget, type OwnedLock } from './keys.js';
-import { findLeases, type LeaseState } from './lease-state.js';
+import { findLeases } from './lease-index.js';
+import type { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
 import { announce } from './losses.js';
 

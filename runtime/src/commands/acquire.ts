@@ -3,7 +3,7 @@ import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
 import { NoMajorityError } from '../quorum.js';
 import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
 import type { WaitMode } from '../scripts/protocol.js';
-import { parseInteger, redactCommand, runScript, runWithFallback } from '../scripts/run.js';
+import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
 import { withTimeout } from '../timeout.js';
 import { releaseOrphan } from './release.js';
 
@@ -21,7 +21,21 @@ export interface BusyReply {
   urgency: number;
 }
 
-/** Sends an acquire; {@link parseAcquireReply} reads the reply. A lock that is acquired after the timeout is released. */
+/** Clients on which a script has run. On others, a plain SET could acquire a lock that cannot be released. */
+const canRunScripts = new WeakSet<RedisAdapter>();
+
+/**
+ * Sends a plain SET, which is faster than the script, or returns null if this lock or client needs the script.
+ * Only `OK` is an answer: after nil, the SET may have been resent, or have hit a key of another type.
+ */
+export function sendPlainSet(owned: OwnedLock, ttlMs: number, timeoutMs: number): Promise<unknown> | null {
+  const { redis, locks, fences, token } = owned;
+  if (locks.length > 1 || fences.length > 0) return null;
+  if ('nodes' in redis || !redis.command || !canRunScripts.has(redis) || redis.isClosed()) return null;
+  return releaseIfLate(owned, redis.command('set', locks, [token, 'NX', 'PX', String(ttlMs)]), timeoutMs);
+}
+
+/** Sends the acquire script; {@link parseAcquireReply} reads the reply. */
 export function sendAcquire(
   owned: OwnedLock,
   ttlMs: number,
@@ -29,38 +43,23 @@ export function sendAcquire(
   queue: QueueRequest | null,
 ): Promise<unknown> {
   const { redis, locks, fences } = owned;
-  const ttl = String(ttlMs);
-  const args = [owned.token, ttl];
+  const args = [owned.token, String(ttlMs)];
   if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
-  let command =
-    !queue && locks.length === 1 && fences.length === 0
-      ? acquireOne(owned, ttl)
-      : runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
+  let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
+  if (!canRunScripts.has(redis))
+    command.then(
+      () => canRunScripts.add(redis),
+      () => undefined,
+    );
   if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
   if ('nodes' in redis) command = confirmQuorum(owned, command);
-  return withTimeout(redis.clock, command, timeoutMs, () => {
+  return releaseIfLate(owned, command, timeoutMs);
+}
+
+const releaseIfLate = (owned: OwnedLock, command: Promise<unknown>, timeoutMs: number): Promise<unknown> =>
+  withTimeout(owned.redis.clock, command, timeoutMs, () => {
     releaseOrphan(owned);
   });
-}
-
-/** Clients on which a script has run. On others, a plain SET could acquire a lock that cannot be released. */
-const canRunScripts = new WeakSet<RedisAdapter>();
-
-/** Tries a plain SET first. Its nil is ambiguous, so the script decides then: the SET may have been resent, or hit another type. */
-function acquireOne({ redis, locks, token }: OwnedLock, ttl: string): Promise<unknown> {
-  const byScript = async (): Promise<unknown> => {
-    const reply = await runScript({ redis, locks }, ACQUIRE, [token, ttl]);
-    canRunScripts.add(redis);
-    return reply;
-  };
-  if ('nodes' in redis || !redis.command || !canRunScripts.has(redis) || redis.isClosed()) return byScript();
-  return redis.command('set', locks, [token, 'NX', 'PX', ttl]).then(
-    (reply) => (String(reply) === 'OK' ? 1 : byScript()),
-    (error: unknown) => {
-      throw redactCommand(error);
-    },
-  );
-}
 
 /** Returns the fencing token (1 without a fence) if the lock was acquired. */
 export function parseAcquireReply({ locks, key }: LockTarget, reply: unknown): number | BusyReply {

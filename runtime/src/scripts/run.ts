@@ -20,11 +20,13 @@ export type SendAs = 'hash' | 'text';
 
 const NONE: readonly string[] = [];
 
+/** @param recover handles a failure, without the cost of another promise on success */
 export function runScript(
   { redis, locks, queues = NONE, fences = NONE }: ScriptKeys,
   template: ScriptTemplate,
   args: readonly string[],
   sendAs: SendAs = 'hash',
+  recover?: (error: unknown) => Promise<unknown>,
 ): Promise<unknown> {
   if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
   if ('nodes' in redis) {
@@ -32,22 +34,24 @@ export function runScript(
     const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
     return voteOn(redis, (node) =>
       runScript({ redis: node, locks, queues, fences }, template, args, how).then(parseInteger),
-    );
+    ).catch(recover);
   }
   const script = template({
     count: locks.length,
     hasQueues: queues.length > 0,
     hasFences: fences.length > 0,
   });
-  const keys = queues.length + fences.length === 0 ? locks : locks.concat(queues, fences);
+  const keys = queues.length + fences.length === 0 ? locks : [...locks, ...queues, ...fences];
   const isFirstRelease = template === RELEASE && markFirstUse(redis, script);
   if (sendAs === 'text' || script.sha === null || !redis.evalSha || isFirstRelease) {
-    return sendText(redis, script, keys, args);
+    return sendText(redis, script, keys, args).catch(recover);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
   return redis.evalSha(script.sha, keys, args).catch((error: unknown) => {
-    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, args);
-    throw redactCommand(error);
+    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, args).catch(recover);
+    redactCommand(error);
+    if (recover) return recover(error);
+    throw error;
   });
 }
 
@@ -98,9 +102,9 @@ export function runWithFallback(
 ): Promise<unknown> {
   const { redis, queues = NONE, fences = NONE } = keys;
   if (queues.length + fences.length === 0) return runScript(keys, template, args, sendAs);
-  const until = migratingUntil.get(redis);
+  const until = redis.isCluster ? migratingUntil.get(redis) : undefined;
   if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args);
-  return runScript(keys, template, args, sendAs).catch((error: unknown) => {
+  return runScript(keys, template, args, sendAs, (error) => {
     const kind = kindOf(error);
     if (redis.isCluster && (kind === 'migrating' || kind === 'slowOrMigrating')) {
       migratingUntil.set(redis, redis.clock.now() + MIGRATION_MS);

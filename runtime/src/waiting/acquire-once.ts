@@ -16,8 +16,7 @@ export function acquireOnce(
 ): Promise<Acquisition | null> {
   const { redis, key } = target;
   const queue = recentlyBusy.has(redis, key) ? subscriberOf(redis).queueRequest(false, 0) : null;
-  return attemptAcquire(target, options, start, ATTEMPT_TIMEOUT_MS, queue).then((reply) => {
-    if ('owned' in reply) return reply;
+  return attemptAcquire(target, options, start, ATTEMPT_TIMEOUT_MS, queue, () => {
     recentlyBusy.add(redis, key);
     return null;
   });

@@ -49,6 +49,7 @@ export async function acquireWithin(
           redis.clock.now(),
           Math.min(leftMs, timeoutMs),
           queue,
+          (busy) => busy,
         );
         const reply = await attempt.catch((error: unknown) => {
           if (wait.leftMs === 0 || !(error instanceof LockUnavailableError && isTransient(error)))
