@@ -18,7 +18,9 @@ const { values: flags } = parseArgs({
   options: { json: { type: 'boolean' }, quick: { type: 'boolean' }, only: { type: 'string' } },
 });
 const run = promisify(execFile);
-const ROUNDS = flags.quick ? 5 : 25;
+const ROUNDS = 25;
+/** Long enough for V8 to optimise each library, as it has in a running service. */
+const WARM_UP_MS = 1_500;
 const SLOT_MS = flags.quick ? 60 : 150;
 const PROCESSES = flags.quick ? 3 : 9;
 const TTL_MS = 10_000;
@@ -50,8 +52,9 @@ async function prepare(id) {
   return { ...adapter, lib, close };
 }
 
-const ids = [...Object.values(RAW), ...(flags.only?.split(',') ?? [...RIVALS, ...OURS])];
-const adapters = await Promise.all(ids.map(prepare));
+const libraries = await Promise.all((flags.only?.split(',') ?? [...RIVALS, ...OURS]).map(prepare));
+const rawIds = new Set(libraries.map(({ client }) => RAW[client]));
+const adapters = [...(await Promise.all([...rawIds].map(prepare))), ...libraries];
 const rawOf = (adapter) => adapters.find(({ id }) => id === RAW[adapter.client]);
 
 /** What a client sends for one cycle; what scripts call is not counted. */
@@ -115,7 +118,7 @@ async function pair(adapter, inFlight) {
 
 async function uncontended(inFlight) {
   const ratios = new Map(adapters.map((adapter) => [adapter.id, []]));
-  for (const adapter of adapters) await slot(adapter, inFlight, SLOT_MS);
+  for (const adapter of adapters) await slot(adapter, inFlight, WARM_UP_MS);
   for (let round = 0; round < ROUNDS; round++) {
     for (const adapter of shuffled(adapters)) ratios.get(adapter.id).push(await pair(adapter, inFlight));
   }
