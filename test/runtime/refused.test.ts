@@ -20,6 +20,12 @@ async function start(...args: string[]): Promise<{ server: RedisServer; client: 
   return { server, client };
 }
 
+async function followStoppedPrimary(client: Redis): Promise<void> {
+  const primary = await startRedisServer();
+  await primary.stop();
+  await client.replicaof(primary.host, primary.port);
+}
+
 describe('the error of an acquire names', () => {
   const refusal = (client: Redis): Promise<unknown> =>
     createLocks(client, TTL)
@@ -48,7 +54,7 @@ describe('the error of an acquire names', () => {
   test('MASTERDOWN: a replica that has lost its primary', async () => {
     const { client } = await start();
     await client.config('SET', 'replica-serve-stale-data', 'no');
-    await client.replicaof('127.0.0.1', 1);
+    await followStoppedPrimary(client);
     expect(await refusal(client)).toMatchObject({ message: expect.stringContaining('MASTERDOWN') as string });
   });
 });
@@ -70,7 +76,7 @@ test('a key of another type is an error, not a busy lock', async () => {
 
 test('a replica that knows nothing of the lock does not call it lost', async () => {
   const { client } = await start();
-  await client.replicaof('127.0.0.1', 1);
+  await followStoppedPrimary(client);
   await expect(renewLease(client, 'held', 'a-token', 60_000)).rejects.toThrow(/READONLY/);
   expect(await releaseLease(client, 'held', 'a-token')).toEqual({ released: false, reason: 'unconfirmed' });
 });

@@ -1,11 +1,12 @@
 /** `lockproof prove` finds what is wrong with a lock, whatever its functions are called. */
 import type { ChildProcess } from 'node:child_process';
 import { runInThisContext } from 'node:vm';
+import { startRedisServer } from 'lockproof/testing';
 import { describe, expect, test } from 'vitest';
 import { readSignature } from '../../../runtime/src/cli/prove/signature.js';
 import { ownRedis } from '../../support/redis.js';
 import { until } from '../../support/until.js';
-import { lockproof, type Run } from './lockproof.js';
+import { lockproof, lockproofHere, type Run } from './lockproof.js';
 import { project } from './project.js';
 import { usedKeys } from './used-keys.js';
 
@@ -167,18 +168,28 @@ describe('on a server of the user', async () => {
 
 test.each([
   [[], /name one MODULE/],
+  [[`${LOCKS}/get-then-del.js`, '--ttl', '2s'], /--ttl needs an integer of milliseconds/],
+  [[`${LOCKS}/get-then-del.js`, '--arg', 'date'], /--arg needs the name of a parameter and its value/],
+  [[`${LOCKS}/get-then-del.js`, '--only', 'x'], /there is no timeline x; there are founding, /],
+])('%j is refused before anything is loaded', async (args, message) => {
+  const { code, stderr } = await lockproofHere(['prove', ...args]);
+  expect(code).toBe(2);
+  expect(stderr).toMatch(message);
+});
+
+const stopped = await startRedisServer();
+await stopped.stop();
+
+test.each([
   [['no-such-file.js'], /there is no file no-such-file.js/],
   [[`${LOCKS}/nothing.js`], /no lock function .* \(orders\)\. Export acquire\(key\)/],
   [[`${LOCKS}/elsewhere.js`], /use another Redis\. They are given REDIS_URL/],
   [[`${LOCKS}/never-connected.js`], /no lock: The client is closed\. Does your program .* connect/],
   [[`${LOCKS}/elsewhere.js`, '--memory'], /--memory is for functions that take a client/],
-  [[`${LOCKS}/get-then-del.js`, '--ttl', '2s'], /--ttl needs an integer of milliseconds/],
-  [[`${LOCKS}/get-then-del.js`, '--arg', 'date'], /--arg needs the name of a parameter and its value/],
   [[`${LOCKS}/get-then-del.js`, '--arg', 'date=1'], /no parameter is called date in lock\(key\)/],
-  [[`${LOCKS}/get-then-del.js`, '--only', 'x'], /there is no timeline x; there are founding, /],
   [
-    [`${LOCKS}/get-then-del.js`, '--redis', 'redis://:secret@127.0.0.1:1'],
-    /redis:\/\/127\.0\.0\.1:1: .*ECONNREFUSED/,
+    [`${LOCKS}/get-then-del.js`, '--redis', stopped.url.replace('//', '//:secret@')],
+    new RegExp(`${stopped.url}: .*ECONNREFUSED`),
   ],
 ])('%j is refused with a hint', async (args, message) => {
   const run = await lockproof(['prove', ...args]);

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../support/until.js';
 import { lockproof, lockproofHere } from './lockproof.js';
 import { project } from './project.js';
-import { releaseLate, runWatch, watched, type Watched } from './watched.js';
+import { outliveLock, releaseLate, runWatch, watched, type Watched } from './watched.js';
 
 /** What it exports has no types for ES modules. */
 const { default: Redlock } = createRequire(import.meta.url)('redlock') as {
@@ -27,7 +27,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** A lease that a test waits for, and one that never ends within a test. */
+/** A TTL that ends within a test, and one that never does. */
 const SHORT_MS = 60;
 const LONG_MS = 600_000;
 
@@ -54,11 +54,10 @@ const describeFindings = ({ findings }: Watched): string[] =>
   );
 
 test('a release that comes too late deletes the lock of another program', async () => {
-  const seen = await watched(server, async ({ connect, gone }) => {
+  const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
     await warmUp('lock', orders, stock);
-    await acquire(stock, 'lock:1', SHORT_MS);
-    await gone('lock:1');
+    await outliveLock(stock, 'lock:1');
     await acquire(orders, 'lock:1');
     await stock.del('lock:1');
   });
@@ -66,10 +65,9 @@ test('a release that comes too late deletes the lock of another program', async 
 });
 
 test('the first accident is reported, with less certainty', async () => {
-  const seen = await watched(server, async ({ connect, gone }) => {
+  const seen = await watched(server, async ({ connect }) => {
     const [orders, stock] = [connect('orders-1'), connect('stock-2')];
-    await acquire(stock, 'lock:1', SHORT_MS);
-    await gone('lock:1');
+    await outliveLock(stock, 'lock:1');
     await acquire(orders, 'lock:1');
     await stock.unlink('lock:1');
   });
@@ -100,14 +98,12 @@ test('a refused client renews the lock', async () => {
 });
 
 test('work that takes longer than its lease, without a competitor', async () => {
-  const seen = await watched(server, async ({ connect, gone }) => {
+  const seen = await watched(server, async ({ connect }) => {
     const [orders, pay] = [connect('orders-1'), connect('pay-1')];
     await warmUp('lock', orders);
-    await acquire(orders, 'lock:1', SHORT_MS);
-    await gone('lock:1');
+    await outliveLock(orders, 'lock:1');
     await orders.del('lock:1');
-    await acquire(pay, 'pay:1', SHORT_MS, 'a token');
-    await gone('pay:1');
+    await outliveLock(pay, 'pay:1', 'a token');
     await pay.eval(COMPARE_AND_DELETE, 1, 'pay:1', 'a token');
   });
   expect(describeFindings(seen)).toEqual([
@@ -141,11 +137,10 @@ test('a lock without a TTL, and a SETNX whose EXPIRE never came', async () => {
 });
 
 test('a lock that is never released', async () => {
-  const seen = await watched(server, async ({ connect, gone }) => {
+  const seen = await watched(server, async ({ connect }) => {
     const orders = connect('orders-1');
     await warmUp('lock', orders);
-    await acquire(orders, 'lock:1', SHORT_MS);
-    await gone('lock:1');
+    await outliveLock(orders, 'lock:1');
   });
   expect(describeFindings(seen)).toEqual(['probably unreleased lock:1 orders-1 orders-1']);
 });
@@ -239,8 +234,8 @@ test('the command reports while it watches, and sums up at Ctrl-C', async () => 
       void (async () => {
         await until('it watches', async () => (await monitorsOf(orders)) === 1);
         await warmUp('order:lock', stock, orders);
-        await acquire(stock, 'order:lock:1', SHORT_MS);
-        await until('the lease has ended', async () => (await acquire(orders, 'order:lock:1')) === 'OK');
+        await outliveLock(stock, 'order:lock:1');
+        await acquire(orders, 'order:lock:1');
         await stock.del('order:lock:1');
         await until('it reports', () => output.includes('in one script'));
         child.kill('SIGINT');

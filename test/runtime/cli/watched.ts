@@ -16,8 +16,6 @@ import { lockproofHere, type Run } from './lockproof.js';
 export interface Traffic {
   /** A client of a program with this name; without one it can't be told from others on this host. */
   connect: (name?: string) => Redis;
-  /** Waits until a key has run out. */
-  gone: (key: string) => Promise<void>;
 }
 
 export interface Watched {
@@ -68,12 +66,8 @@ export async function watched(
     connections.push(redis);
     return redis;
   };
-  const observer = connect('observer');
-  await observer.flushall();
-  const gone = (key: string): Promise<void> =>
-    // PTTL is no use of a lock.
-    until(`${key} has run out`, async () => (await observer.pttl(key)) === -2);
-  await work({ connect, gone });
+  await connect('observer').flushall();
+  await work({ connect });
   // The reply follows all earlier MONITOR output.
   await stream.send('PING');
   tracker.apply({ atMs: Date.now() + laterMs, db: 0, from: 'clock:0', args: ['PING'] });
@@ -100,10 +94,19 @@ export async function runWatch(
   }
 }
 
+/**
+ * Acquires a lock and waits until it has expired, also for `watch`. MONITOR stamps a command after it has run, on a busy machine
+ * much later, so the TTL is counted from the reply.
+ */
+export async function outliveLock(redis: Redis, key: string, value = 'locked', ttlMs = 60): Promise<void> {
+  await redis.set(key, value, 'PX', ttlMs, 'NX');
+  const expiry = Date.now() + ttlMs + 1;
+  await until(`${key} has expired`, () => Date.now() > expiry);
+}
+
 /** A outlives its TTL and deletes B's lock. */
 export async function releaseLate(a: Redis, b: Redis, key: string): Promise<void> {
-  await a.set(key, 'a', 'PX', 5, 'NX');
-  await until('the lease has expired', async () => (await a.pttl(key)) === -2);
+  await outliveLock(a, key, 'a', 5);
   await b.set(key, 'b', 'PX', 600_000, 'NX');
   await a.del(key);
 }
