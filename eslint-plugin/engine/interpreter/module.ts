@@ -1,5 +1,5 @@
 /** A file in one run. Its top-level bindings are evaluated on first read. */
-import { boundNames, type Node, type Program, type TSESTree } from '../syntax.js';
+import { boundNames, isFunction, type Node, type Program, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { define } from './definitions.js';
 import { exportOf, hasOnlyDefault } from './exports.js';
@@ -7,13 +7,14 @@ import { evaluate } from './expressions.js';
 import { factoriesIn, mayHaveChanged, writtenIn } from './facts.js';
 import type { Files } from './files.js';
 import type { Flow } from './flow.js';
+import { propertyOf } from './members.js';
 import { bind } from './patterns.js';
 import { finish } from './promises.js';
 import type { Run } from './run.js';
 import { Activation, Scope } from './scope.js';
-import { addAssignedProperties, widenFields } from './services.js';
+import { addAssignedProperties, defineLazily, widenFields } from './services.js';
 import { functionValue, runStatement } from './statements.js';
-import { bindingsOf, type Declaration } from './top-level.js';
+import { bindingsOf, listedExportsIn, type Declaration } from './top-level.js';
 import { hasFresh, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
@@ -77,7 +78,9 @@ export class Module {
     if (found || !this.declares('module')) return found;
     const common = this.commonExports();
     if (name === 'default' || name === '*') return common;
-    return common.kind === 'object' ? (common.properties.get(name) ?? null) : null;
+    return common.kind === 'object' && common.properties.has(name)
+      ? propertyOf(common, name, this.scope)
+      : null;
   }
 
   /** `module.exports` after all top-level assignments. */
@@ -133,8 +136,22 @@ export class Module {
     for (const statement of updates) {
       if (this.evaluated.has(statement)) continue;
       this.evaluated.set(statement, UNDEFINED);
-      finish(this.run, runStatement(statement, this.scope));
+      const listed = this.tag === '' ? null : listedExportsIn(statement);
+      if (listed) this.exportLazily(listed);
+      else finish(this.run, runStatement(statement, this.scope));
     }
+  }
+
+  /** An importer reads few of a CommonJS module's exports, so each is evaluated on first read, as those of an ES module are. */
+  private exportLazily(listed: readonly TSESTree.Property[]): void {
+    const exports = plainObject(`${this.tag}module.exports`);
+    for (const { key, value } of listed) {
+      const load = (): Value => this.run.untraced(() => this.evaluate(value));
+      if (isFunction(value)) exports.properties.set(keyName(key), load());
+      else defineLazily(exports, keyName(key), load);
+    }
+    const module = this.scope.names.get('module');
+    if (module?.kind === 'object') module.properties.set('exports', exports);
   }
 
   private runDeclaration(name: string, declaration: Declaration): void {

@@ -122,18 +122,25 @@ export function injectLazily(
     return false;
   const { name } = param.parameter;
   if (identifiersIn(body).has(name)) return false;
+  defineLazily(self, name, () => run.untraced(inject));
+  return true;
+}
+
+/** Defines a property whose value is computed on first read. */
+export function defineLazily({ properties }: Instance, name: string, compute: () => Value): void {
+  const id = `lazy ${name}`;
   const call = (): Value => {
-    const value = run.untraced(inject);
-    self.properties.set(name, value);
+    // The placeholder breaks circular imports.
+    properties.set(name, unknown(id, 'field', { name }));
+    const value = compute();
+    properties.set(name, value);
     return value;
   };
-  const id = `inject ${name}`;
-  self.properties.set(name, {
+  properties.set(name, {
     kind: 'accessor',
     id,
     get: { kind: 'native', id, call },
     set: null,
     isLazyField: true,
   });
-  return true;
 }

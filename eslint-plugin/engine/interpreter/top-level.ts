@@ -2,7 +2,9 @@
 import { memoizeByNode } from '../memoize.js';
 import {
   boundNames,
+  calledName,
   isFunction,
+  lastName,
   unwrapExpression,
   type Node,
   type Program,
@@ -51,9 +53,9 @@ function declarationsIn(node: Node): (readonly [string, Declaration])[] {
     case 'TSModuleDeclaration':
       return declaredBy(node).map((name) => [name, node]);
     case 'VariableDeclaration':
-      return node.declarations.flatMap((declarator) =>
-        boundNames(declarator.id).map((name) => [name, declarator] as const),
-      );
+      return node.declarations
+        .flatMap(splitRequire)
+        .flatMap((declarator) => boundNames(declarator.id).map((name) => [name, declarator] as const));
     case 'ImportDeclaration':
       return node.specifiers.map((each) => [
         each.local.name,
@@ -68,6 +70,31 @@ function declarationsIn(node: Node): (readonly [string, Declaration])[] {
     default:
       return [];
   }
+}
+
+/** One declarator for each name of `const { a, b } = require('./c')`, so that reading `a` does not evaluate `b`. */
+function splitRequire(declarator: TSESTree.VariableDeclarator): TSESTree.VariableDeclarator[] {
+  const { id, init } = declarator;
+  const isRequire = init?.type === 'CallExpression' && calledName(init) === 'require';
+  if (!isRequire || id.type !== 'ObjectPattern' || id.properties.some(({ type }) => type !== 'Property'))
+    return [declarator];
+  return id.properties.map(
+    (property) => ({ ...declarator, id: { ...id, properties: [property] } }) as TSESTree.VariableDeclarator,
+  );
+}
+
+/** The properties of `module.exports = { a, b: c }`; null for any other statement. */
+export function listedExportsIn(statement: Node): TSESTree.Property[] | null {
+  const assignment = statement.type === 'ExpressionStatement' ? statement.expression : null;
+  if (assignment?.type !== 'AssignmentExpression' || assignment.right.type !== 'ObjectExpression')
+    return null;
+  const { left, right } = assignment;
+  const isExports =
+    left.type === 'MemberExpression' && lastName(left.object) === 'module' && lastName(left) === 'exports';
+  const plain = right.properties.flatMap((each) =>
+    each.type === 'Property' && each.kind === 'init' && !each.computed ? each : [],
+  );
+  return isExports && plain.length === right.properties.length ? plain : null;
 }
 
 export function importedName(specifier: TSESTree.ImportClause): string {
