@@ -3,7 +3,8 @@ import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { lazy } from '../support/once.js';
-import { Cache, type Inputs } from './cache.js';
+import type { Inputs } from './cache.js';
+import { LayoutCache } from './layout-cache.js';
 import { foldersAbove, realPath } from './files.js';
 import { isObject, jsonAt, parseJsonc, parseJsonObject } from './json.js';
 import { languageOfFile, LANGUAGES, needsFrontend } from './languages.js';
@@ -42,19 +43,19 @@ const SCOPE_MARKERS = ['tsconfig.json', 'jsconfig.json', 'package.json', 'node_m
 export class ModuleResolver {
   private readonly store: FileStore;
   private readonly listPackages: (from: string) => readonly string[];
-  private readonly resolved: Cache<string | null>;
-  private readonly nearest: Cache<string | null>;
-  private readonly aliases: Cache<AliasMatcher>;
-  private readonly manifests: Cache<Readonly<Record<string, unknown>>>;
+  private readonly resolved: LayoutCache<string | null>;
+  private readonly nearest: LayoutCache<string | null>;
+  private readonly aliases: LayoutCache<AliasMatcher>;
+  private readonly manifests: LayoutCache<Readonly<Record<string, unknown>>>;
 
   /** @param listPackages the package folders of a file's repository */
   constructor(store: FileStore, inputs: Inputs, listPackages: (from: string) => readonly string[]) {
     this.store = store;
     this.listPackages = listPackages;
-    this.resolved = new Cache(inputs, Infinity);
-    this.nearest = new Cache(inputs, Infinity);
-    this.aliases = new Cache(inputs, Infinity);
-    this.manifests = new Cache(inputs, Infinity);
+    this.resolved = new LayoutCache(inputs);
+    this.nearest = new LayoutCache(inputs);
+    this.aliases = new LayoutCache(inputs);
+    this.manifests = new LayoutCache(inputs);
   }
 
   resolve(from: string, specifier: string): string | null {

@@ -16,6 +16,7 @@ import { containsWords, hashWords, hasWord, type Words } from './words.js';
 const MAX_SEARCHES = 20_000;
 /** Larger generated files count as empty: a few committed bundles would match every search. */
 const MAX_GENERATED_BYTES = 100_000;
+const NO_WORDS: Words = new Int32Array();
 
 /** A further condition of a search. Equal ids must mean equal tests. */
 export interface TextFilter {
@@ -43,6 +44,8 @@ export class SourceIndex {
   private readonly facts = new Map<string, Facts>();
   /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
   private readonly searches = new Map<string, Search>();
+  /** The words of each file, in the order of its listing. */
+  private wordsByListing = new WeakMap<Listing, readonly Words[]>();
   private readonly exportedNames: Cache<ReadonlySet<string> | null>;
   private readonly passedOn: Cache<ReadonlySet<string>>;
 
@@ -141,7 +144,7 @@ export class SourceIndex {
           isExact || (needles.every((each) => containsWords(text, each)) && (filter?.test(text) ?? true))
         );
       };
-      search = { listing, matches, paths: new Set(listing.sources.filter(matches)) };
+      search = { listing, matches, paths: new Set(this.filesWith(listing, hashes).filter(matches)) };
       this.searches.set(id, search);
     }
     return [...search.paths].sort();
@@ -153,10 +156,19 @@ export class SourceIndex {
     this.searches.clear();
   }
 
+  /** Scans one array, because a lookup by path for each file would cost more than the test. */
+  private filesWith(listing: Listing, hashes: Words): string[] {
+    const all = this.wordsByListing.get(listing) ?? listing.sources.map((path) => this.wordsOf(path));
+    this.wordsByListing.set(listing, all);
+    const [first] = hashes;
+    return listing.sources.filter((_, at) => first === undefined || hasWord(all[at] ?? NO_WORDS, first));
+  }
+
   private update(path: string): void {
     // A file that no search has read is in none of their listings.
     const wasSearched = this.facts.get(path)?.words !== undefined;
     this.facts.delete(path);
+    if (wasSearched) this.wordsByListing = new WeakMap();
     for (const [id, { listing, matches, paths }] of wasSearched ? this.searches : []) {
       if (matches(path) === paths.has(path) || !listing.sources.includes(path)) continue;
       if (!paths.delete(path)) paths.add(path);
@@ -170,8 +182,12 @@ export class SourceIndex {
     return facts;
   }
 
+  private wordsOf(path: string): Words {
+    return (this.factsOf(path).words ??= this.readWords(path));
+  }
+
   private hasWords(path: string, hashes: Words): boolean {
-    const words = (this.factsOf(path).words ??= this.readWords(path));
+    const words = this.wordsOf(path);
     for (const hash of hashes) if (!hasWord(words, hash)) return false;
     return true;
   }
@@ -179,7 +195,7 @@ export class SourceIndex {
   private readWords(path: string): Words {
     const bytes = this.store.peekBytes(path);
     const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
-    return isBundle ? new Int32Array() : hashWords(bytes);
+    return isBundle ? NO_WORDS : hashWords(bytes);
   }
 
   private exportsOf(path: string): ModuleExports {

@@ -128,6 +128,8 @@ export class FileStore {
 
   private loadBytes(path: string): Buffer | ReadFailure {
     try {
+      // Most files are read for several purposes, and the first read has checked their kind and size.
+      if (this.isSmallFile(path)) return readFileSync(path);
       const stats = statSync(path, { throwIfNoEntry: false });
       if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
       if (!stats) return { failure: 'unreadable', detail: 'ENOENT: no such file or directory' };
@@ -138,6 +140,11 @@ export class FileStore {
     } catch (error) {
       return { failure: 'unreadable', detail: (error as Error).message.replace(/, \w+ '.*/s, '') };
     }
+  }
+
+  private isSmallFile(path: string): boolean {
+    const [kind, , size] = this.stamps.get(path)?.split(' ') ?? [];
+    return kind === FILE && Number(size) <= MAX_READ_BYTES;
   }
 
   private remember(path: string, content: FileContent): void {

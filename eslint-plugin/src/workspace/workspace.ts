@@ -2,7 +2,8 @@
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { isTestFile } from './settings.js';
 import { SourceIndex, type TextFilter } from './source-index.js';
-import { Cache, Inputs } from './cache.js';
+import { Inputs } from './cache.js';
+import { LayoutCache } from './layout-cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
@@ -24,9 +25,9 @@ export class Workspace {
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
   readonly index = new SourceIndex(this.store, this.inputs, this.resolver);
   private readonly configSchema: () => Schema;
-  private readonly repositories = new Cache<string | null>(this.inputs, Infinity);
-  private readonly listings = new Cache<Listing>(this.inputs, Infinity);
-  private readonly configs = new Cache<ProjectConfig>(this.inputs, Infinity);
+  private readonly repositories = new LayoutCache<string | null>(this.inputs);
+  private readonly listings = new LayoutCache<Listing>(this.inputs);
+  private readonly configs = new LayoutCache<ProjectConfig>(this.inputs);
   private polledAt = performance.now();
   private pollDuration = 0;
 
