@@ -139,6 +139,11 @@ expectMarked(['neverReleased'], {
       while (!(await tryLock(id, randomUUID()))) await new Promise((done) => setTimeout(done, 50)); // ! neverReleased
       await ringUp(id);
     }`),
+  'a throttle sleeps until the key expires': withNeighbour(`
+    export async function sell(id) {
+      while (!(await tryLock(id, randomUUID()))) await sleep(await redis.pttl('till:' + id));
+      await ringUp(id);
+    }`),
   'one attempt may start a cooldown': withNeighbour(`
     export async function sell(id) {
       if (await tryLock(id, randomUUID())) await ringUp(id);

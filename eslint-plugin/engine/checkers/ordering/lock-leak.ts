@@ -1,9 +1,10 @@
 /** Reports a `return`, `throw`, failing call or process exit that skips the release which other paths perform. */
+import { isHeartbeat } from '../../classify/behaviour.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, hasEffect } from '../../explore/key-context.js';
+import { callStack, hasEffect, usesOf } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
@@ -11,6 +12,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { concat, isUndefined, truth } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { makerOf } from '../token-sources.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
 import { isOwnershipPassedOn } from './handover.js';
 import { isAcquiredInside } from './nested-acquire.js';
@@ -61,6 +63,7 @@ function checkEarlyExits(section: Section, owner: Activation, paths: readonly Tr
       site &&
       !isKeptOnSuccess(faultTrace, site, section) &&
       !storesResult(faultTrace, held) &&
+      !isKeptByLeader(faultTrace, held) &&
       !isLeftToCaller(faultTrace, held, section) &&
       excludesOthers(section);
     return isLeak ? { site, faultTrace } : [];
@@ -107,6 +110,10 @@ const isKeptOnSuccess = ({ run }: Trace, exit: Node, { baselineTrace, owner }: S
   exit.type === 'ReturnStatement' &&
   exit.parent === owner.fn?.body &&
   run.settledAt.size > baselineTrace.run.settledAt.size;
+
+/** A leader keeps the lease of its process between requests, and a heartbeat renews it. */
+const isKeptByLeader = (trace: Trace, held: KeyState): boolean =>
+  makerOf(held) === 'process' && usesOf(trace, held).some(isHeartbeat);
 
 /** An idempotency key stops being a lock when a result replaces its token. A script that does not renew it may do that too. */
 const storesResult = ({ commands }: Trace, held: KeyState): boolean =>

@@ -5,7 +5,8 @@
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { derivesFrom } from '../../interpreter/values.js';
-import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { isSpecificPattern, patternOf, sharedPattern } from '../../models/redis/keys.js';
 import { isOwnershipPassedOn } from './handover.js';
 import { commonCall, locate, queriesUnderLock, reportOrder, siteIn, type Section } from './section.js';
 
@@ -19,7 +20,9 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     const holder = work && commonCall(keyState.acquire, locate(work.event));
     if (!holder?.fn) continue;
     const site = siteIn(holder, keyState.acquire);
-    const released = sections.filter((other) => other.release && other.keyState.pattern === keyState.pattern);
+    const released = sections.filter(
+      (other) => other.release && isSameKey(other.keyState.pattern, keyState.pattern),
+    );
     const [neighbour] = released;
     if (
       !neighbour?.release ||
@@ -36,6 +39,10 @@ export function checkNeverReleased(sections: readonly Section[]): void {
   }
 }
 
+/** One function may get the id in a key from its caller, and another from a query. */
+const isSameKey = (a: string, b: string): boolean =>
+  a === b || (sharedPattern(a) !== null && sharedPattern(a) === sharedPattern(b));
+
 /** True if the key or the token is handed on, or a function only releases the key and no holder calls it. */
 function mayBeReleasedLater(section: Section, released: readonly Section[]): boolean {
   const { baselineTrace, keyState, traces } = section;
@@ -47,17 +54,19 @@ function mayBeReleasedLater(section: Section, released: readonly Section[]): boo
   const hasOtherRelease = traces.some(({ commands }) =>
     commands.some(
       ({ effects, callStack }) =>
-        effects.some(({ kind, key }) => kind === 'miss' && patternOf(key) === keyState.pattern) &&
+        effects.some(({ kind, key }) => kind === 'miss' && isSameKey(patternOf(key), keyState.pattern)) &&
         !callStack.every((call) => usual.has(call)),
     ),
   );
   return isHandedOn || hasOtherRelease || isOwnershipPassedOn(baselineTrace, keyState);
 }
 
-/** True if a refused request tries again. */
+/** True if a refused request tries again. One that reads the TTL is throttled: it sleeps until the key expires. */
 function waitsForLock(section: Section): boolean {
   const { site, number } = section.keyState.acquire;
-  return runContended(section).trace.commands.some(
+  const { commands } = runContended(section).trace;
+  if (commands.some(({ name }) => commandSpec(name)?.kind === 'ttl')) return false;
+  return commands.some(
     (command) =>
       command.number > number &&
       command.site === site &&

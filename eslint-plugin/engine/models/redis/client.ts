@@ -7,6 +7,7 @@ import { Scope, type Activation } from '../../interpreter/scope.js';
 import { fingerprint, listOf, NULL, TRUE, UNDEFINED, unknown, type Value } from '../../interpreter/values.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
+import { isClientName } from '../../knowledge/vocabulary.js';
 import { calleePath } from '../platform.js';
 import {
   delegatedMethod,
@@ -211,6 +212,7 @@ export class Clients {
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
     if (
       (args.length === 0 && name !== 'unwatch') ||
+      (COMMON.has(name) && self === null && isUtility(call.callee) && !hasNxOption(args)) ||
       (COMMON.has(name) && !this.isKnownClient(self) && isOtherReceiver(self, method, args, call.site))
     )
       return undefined;
@@ -281,6 +283,13 @@ function sentBy(name: string, call: ExternalCall): ExternalCall {
       sender = { ...call, site: at.site, written: at.args, scope: new Scope(call.scope, at.caller) };
   return sender;
 }
+
+/** True for `get` in `import { get } from 'lodash'`. A scoped package may be the project's own wrapper around Redis. */
+const isUtility = (callee: Value): boolean =>
+  callee.kind === 'unknown' &&
+  callee.origin === 'import' &&
+  /^[a-z]/.test(callee.module ?? '') &&
+  !isClientName(callee.module);
 
 /** `promisify(client.set)(key, …)`: the receiver is that of the method. */
 const receiverOf = (callee: Value): Value | null =>
