@@ -4,7 +4,7 @@ import type { AnalysisResult } from './checkers/findings.js';
 import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';
 import { isLockFree } from './explore/prescan/lock-free-files.js';
-import { createContext, type Host } from './explore/trace.js';
+import { createContext, type AnalysisContext, type Host } from './explore/trace.js';
 import { NO_NAMES } from './models/index.js';
 import type { Program } from './syntax.js';
 
@@ -31,5 +31,24 @@ export function analyze(program: Program, host: Host = STANDALONE_HOST): Analysi
   const context = createContext(program, host);
   const paths = explore(context);
   const result = checkPaths(context, paths, { known: new Set(), skips: new Set() });
-  return { ...result, gaps: findGaps(context) };
+  const gaps = findGaps(context);
+  forgetReplays(context, result);
+  return { ...result, gaps };
+}
+
+/** Most runs are replays that found nothing. They would live for as long as the host keeps the result. */
+function forgetReplays(
+  { runs }: AnalysisContext,
+  { traces, locks, undecided, findings }: AnalysisResult,
+): void {
+  const kept = new Set([
+    ...traces,
+    ...[...locks, ...undecided, ...findings].map(({ baselineTrace }) => baselineTrace),
+    ...findings.map(({ faultTrace }) => faultTrace),
+  ]);
+  for (const [start, earlier] of runs)
+    runs.set(
+      start,
+      earlier.filter((trace) => kept.has(trace)),
+    );
 }

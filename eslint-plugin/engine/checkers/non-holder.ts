@@ -4,7 +4,7 @@ import { tracesWithKey } from '../classify/trace-index.js';
 import { hasEffect, usesOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { isReleaseName } from '../knowledge/vocabulary.js';
-import { isSpecificPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
 import { acquireSite } from './ordering/section.js';
 
 /** A shutdown hook releases the lock for a holder in its own process. */
@@ -14,7 +14,7 @@ const mayActForHolder = (name = ''): boolean =>
 /** @returns true if it reported the delete */
 export function checkNonHolder(
   { command, effect }: KeyUse,
-  { keyState, traces, report }: KeyContext,
+  { baselineTrace, keyState, traces, report }: KeyContext,
 ): boolean {
   const { pattern } = keyState;
   if (
@@ -35,11 +35,12 @@ export function checkNonHolder(
       !uses.some((use) => use.command.callStack.includes(site)),
   );
   const [first] = holds;
-  if (!first || !isSelfContained) return false;
+  const isHeldElsewhere = baselineTrace.context.crossFile?.selfReleased?.has(sharedPattern(pattern) ?? '');
+  if (!isSelfContained || !(first ?? isHeldElsewhere)) return false;
   report({
     defect: 'releaseByNonHolder',
     site,
-    details: { acquire: acquireSite(first.held), release: site },
+    details: { acquire: first ? acquireSite(first.held) : site, release: site },
   });
   return true;
 }

@@ -1,10 +1,11 @@
 /**
  * Finds the class or library behind an expression from type annotations alone (class hierarchy analysis): those of fields,
  * parameters, variables, getters and results, across imports. An interface stands for its one implementation that may acquire a
- * lock. Generics, mapped types and inference other than from an initialiser are left out.
+ * lock, or else for an object that an importer of the file defines. Generics, mapped types and inference other than from an initialiser are left out.
  */
 import type { Files, Resolve, SourceFile } from '../interpreter/files.js';
 import { isLibrary } from '../knowledge/libraries.js';
+import { importsClient } from '../models/redis/packages.js';
 import {
   ancestorsOf,
   boundNames,
@@ -24,10 +25,15 @@ export interface TypeHost {
   readonly resolve: Resolve;
   /** Specifiers, relative to `from`, of the files that may implement a type of this name. */
   readonly implementersOf: (from: string, name: string) => readonly string[];
+  /** The same for the files that import `from`, and may hand it an object with this method. */
+  readonly providersOf: (from: string, method: string) => readonly string[];
 }
 
-/** A lock library, or a class of the project. */
-export type Receiver = { readonly library: string } | { readonly file: SourceFile; readonly name: string };
+/** A lock library, or a top-level class or an object literal of the project. */
+export type Receiver =
+  | { readonly library: string }
+  | { readonly file: SourceFile; readonly name: string }
+  | { readonly file: SourceFile; readonly object: Node };
 
 /** A declaration, type or expression, with the file whose names it uses. */
 interface Located {
@@ -52,15 +58,37 @@ export class DeclaredTypes {
     this.host = host;
   }
 
-  receiverOf(file: SourceFile, expression: Node): Receiver | null {
+  /** @param method the called method; null if the receiver comes from a package, so that no file of the project provides it */
+  receiverOf(file: SourceFile, expression: Node, method: string | null): Receiver | null {
     let receiver = this.receivers.get(expression);
     if (receiver === undefined) {
       this.lookups = 0;
       const type = this.typeOf({ file, node: expression });
       receiver = typeof type === 'string' ? { library: type } : type && this.classOf(type);
+      const isClass = typeof type === 'object' && type?.node.type === 'ClassDeclaration';
+      if (method !== null && !isClass) receiver ??= this.providedTo(file, method);
       this.receivers.set(expression, receiver);
     }
     return receiver;
+  }
+
+  /** The only class or object in the file's importers that has the method, and a method that acquires. */
+  private providedTo({ path }: SourceFile, method: string): Receiver | null {
+    const files = (this.host?.providersOf(path, method) ?? []).flatMap(
+      (source) => this.files.find(path, source) ?? [],
+    );
+    const [only, another] = files.flatMap((file) =>
+      [...new Set([...prescan(file.program).lockCalls].flatMap(ancestorsOf))].flatMap(
+        (node): Receiver | [] => {
+          const members = node.type === 'ObjectExpression' ? node.properties : membersOf(node);
+          if (!members.some((member) => nameOfMember(member) === method)) return [];
+          return node.type === 'ClassDeclaration' && node.id
+            ? { file, name: node.id.name }
+            : { file, object: node };
+        },
+      ),
+    );
+    return another ? null : (only ?? null);
   }
 
   /** The type of a value. A function has the type of its result, and a class that of its instances. */
@@ -176,7 +204,7 @@ export class DeclaredTypes {
     const others = (this.host?.implementersOf(type.file.path, name) ?? []).flatMap(
       (source) => this.files.find(type.file.path, source) ?? [],
     );
-    const [only, another] = [type.file, ...others].flatMap((file) =>
+    const subtypes = [type.file, ...others].flatMap((file) =>
       declarationsIn(file).flatMap((node) =>
         node.type === 'ClassDeclaration' &&
         node.id &&
@@ -186,6 +214,9 @@ export class DeclaredTypes {
           : [],
       ),
     );
+    // An in-memory twin has lock methods too.
+    const [only, another] =
+      subtypes.length > 1 ? subtypes.filter(({ file }) => reachesRedis(file)) : subtypes;
     return another ? null : (only ?? null);
   }
 
@@ -204,6 +235,9 @@ export class DeclaredTypes {
 
 const mayAcquire = ({ file, node }: Located): boolean =>
   nodesWithin(node, prescan(file.program).acquireCalls).length > 0;
+
+const reachesRedis = ({ program }: SourceFile): boolean =>
+  importsClient(program) || importsOf(program).some(({ source }) => isLibrary(source));
 
 const declaratorsIn = ({ body }: TSESTree.BlockStatement): Node[] =>
   body.flatMap((statement) => (statement.type === 'VariableDeclaration' ? statement.declarations : []));

@@ -1,8 +1,18 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
+import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { KeyState } from '../models/redis/server.js';
-import { contains, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  calledName,
+  contains,
+  isFunction,
+  nodesWithin,
+  type Node,
+  type Program,
+} from '../syntax.js';
 import { isLockCandidate } from './path.js';
 import { prescan } from './prescan/index.js';
+import { isVisibleAcquire } from './prescan/roles.js';
 import { localSite } from './sites.js';
 import type { AnalysisContext, Trace } from './trace.js';
 
@@ -54,7 +64,22 @@ function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
 function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Trace[]): Gap[] {
   const unreached = new Set(prescan(program).lockCalls);
   for (const { run } of traces) for (const call of run.reachedCalls) unreached.delete(call);
-  return [...unreached].map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
+  return [...unreached]
+    .filter((site) => showsLock(site, program))
+    .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
+}
+
+/** False for a call such as `templates.create(…)`, whose callee writes conditionally but whose caller does nothing that a holder does. */
+function showsLock(call: Node, program: Program): boolean {
+  if (call.type !== 'CallExpression') return true;
+  const name = calledName(call);
+  const caller = ancestorsOf(call).find(isFunction) ?? program;
+  return (
+    isVisibleAcquire(call, name) ||
+    isAcquireName(name) ||
+    call.arguments.some(isFunction) ||
+    nodesWithin(caller, prescan(program).releaseCalls).length > 0
+  );
 }
 
 const findUnresolvedImports = ({ context, opaqueCalls }: Trace): Gap[] =>

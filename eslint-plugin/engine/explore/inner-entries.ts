@@ -1,8 +1,10 @@
 /** Fallback entries inside functions, for lock code that no path from an ordinary entry reaches. */
 import { callValue } from '../interpreter/calls.js';
 import { declaredBy } from '../interpreter/definitions.js';
+import { evaluate } from '../interpreter/expressions.js';
 import { containsAwait, identifiersIn } from '../interpreter/facts.js';
 import type { Flow } from '../interpreter/flow.js';
+import { SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
 import { Activation, Scope } from '../interpreter/scope.js';
@@ -55,6 +57,20 @@ export function enclosingLockMethods(calls: readonly Node[]): Entry[] {
       return callValue(functionValue(fn, scope), UNDEFINED, args, fn, inside.scope, { fromOutside: true });
     },
   }));
+}
+
+/** The value of an object literal, wherever it stands. It is created once per run. */
+export function singletonAt(node: Node, module: Module): Value {
+  const { run, tag } = module;
+  const id = `${SERVICE}${tag}${node.range[0]}`;
+  const create = (): Value => {
+    const scope = scopeAround(node, module);
+    finish(run, runAll(declarationsFor([node], node), scope));
+    return finish(run, evaluate(node, scope));
+  };
+  const value = run.services.get(id) ?? run.whileLoading(create);
+  run.services.set(id, value);
+  return value;
 }
 
 const isLockMethod = (fn: FunctionNode): boolean =>

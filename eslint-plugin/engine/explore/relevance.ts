@@ -21,6 +21,7 @@ import {
   endsWithThrow,
   functionName,
   isFunction,
+  lastName,
   nodesBetween,
   nodesWithin,
   unwrapExpression,
@@ -28,10 +29,14 @@ import {
   type FunctionNode,
   type Node,
   type Program,
+  type TSESTree,
 } from '../syntax.js';
 import type { DeclaredTypes } from './declared-types.js';
+import { singletonAt } from './inner-entries.js';
 import { callStack } from './key-context.js';
+import { constructedIn } from './prescan/constructed.js';
 import { prescan } from './prescan/index.js';
+import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
 import { haveSameClass } from './returned.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
@@ -65,7 +70,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     const method = unwrapExpression(site.callee);
     if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
     if (!prescan(module.program).relevantCalls.has(site)) return undefined;
-    const receiver = this.types.receiverOf(module, method.object);
+    const receiver = this.types.receiverOf(module, method.object, self.module === null ? name : null);
     if (!receiver) return undefined;
     if ('library' in receiver) {
       const typed = { module: receiver.library };
@@ -74,9 +79,9 @@ export class GuidedEnvironment extends Environment implements Externals {
     const { path, program } = receiver.file;
     if (this.isolated && path !== module.path) return undefined;
     const service = run.untraced(() => {
-      const owner = (run.modules.get(path) ?? new Module(run, path, program, module.files)).read(
-        receiver.name,
-      );
+      const home = run.modules.get(path) ?? new Module(run, path, program, module.files);
+      if ('object' in receiver) return singletonAt(receiver.object, home);
+      const owner = home.read(receiver.name);
       return owner.kind === 'class' ? serviceOf(owner, activation) : null;
     });
     // A decorator that implements the interface of its own delegate would call itself.
@@ -119,8 +124,24 @@ export class GuidedEnvironment extends Environment implements Externals {
       prescan(program).keyFunctions.has(fn.node) ||
       (functionName(fn.node) === 'get' && prescan(program).lockFunctions.size > 0) ||
       isShort(fn.node) ||
-      buildsKeyOrToken(fn.node)
+      buildsKeyOrToken(fn.node) ||
+      mayReturnToken(fn.node, program) ||
+      prescan(program).holders.some((name) => constructedIn(fn.node).has(name)) ||
+      this.wrapsRelevantCode(fn)
     );
+  }
+
+  /** True for a closure over a function of the analysed file or one that leads to a lock: `(work) => withLock(key, () => timed(work))`. */
+  private wrapsRelevantCode({ node, scope }: Function): boolean {
+    for (let at: Scope | null = scope; at?.activation.fn; at = at.parent)
+      for (const [name, value] of at.names)
+        if (
+          value.kind === 'function' &&
+          (value.scope.activation.module.tag === '' || this.reachesLock(value)) &&
+          identifiersIn(node).has(name)
+        )
+          return true;
+    return false;
   }
 
   canSkip(fn: Function): boolean {
@@ -130,16 +151,23 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
-    const hasLockCode = prescan(program).lockFunctions.size > 0;
+    const { lockFunctions, holders } = prescan(program);
+    const hasLockCode = lockFunctions.size > 0;
     if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
-    return hasLockCode || isConstant(program, name) || exportsClient(program, name);
+    return (
+      hasLockCode ||
+      holders.some((holder) => constructedIn(program).has(holder)) ||
+      isConstant(program, name) ||
+      exportsClient(program, name) ||
+      mayGenerateToken(program)
+    );
   }
 
-  /** Only a class that may acquire a lock is instantiated. */
+  /** Only a class that may acquire a lock or make its token is instantiated. */
   shouldInstantiate({ node, scope }: Class): boolean {
     const [start, end] = node.range;
     const { acquireCalls } = prescan(scope.activation.module.program);
-    return nodesBetween(acquireCalls, start, end).length > 0;
+    return nodesBetween(acquireCalls, start, end).length > 0 || mayGenerateToken(node);
   }
 
   prefersBranch(node: Node, { activation }: Scope): boolean {
@@ -235,8 +263,12 @@ const isNamespace = ({ body }: ClassNode): boolean =>
 /** True if evaluating the node at load time makes a call. */
 const calls = (node: Node): boolean =>
   (node.type === 'CallExpression' && !/^(?:freeze|require)$/.test(calledName(node))) ||
-  node.type === 'NewExpression' ||
+  (node.type === 'NewExpression' && !isEmptyCollection(node)) ||
   (!isFunction(node) && [...childrenOf(node)].some(calls));
+
+/** Such a table may hold the tokens of all requests. */
+const isEmptyCollection = ({ callee, arguments: given }: TSESTree.NewExpression): boolean =>
+  given.length === 0 && /^(?:Weak)?(?:Map|Set)$/.test(lastName(callee));
 
 /** The script or callee of a lock operation that the models could only guess at. */
 function opaquePartOf(

@@ -96,6 +96,8 @@ export interface Host {
   readonly annotationAt?: (node: Node) => 'lock' | 'not-a-lock' | null;
   /** True if a caller in another file uses this acquire or release as part of a lock. */
   readonly isConfirmedByCaller?: (site: Node) => boolean;
+  /** The offsets of this file's acquires whose callers in other files all keep the tokens of two requests apart. */
+  readonly separatedByCallers?: ReadonlySet<number>;
   /** Called before each run. It cancels the analysis by throwing. */
   readonly checkCancelled?: () => void;
 }
@@ -105,6 +107,8 @@ export interface CrossFileFacts {
   readonly taken: ReadonlyMap<string, string>;
   /** Includes releases that compare no token. */
   readonly released: ReadonlyMap<string, string>;
+  /** The patterns in `taken` whose holders all release the lock themselves, without the help of this file. */
+  readonly selfReleased?: ReadonlySet<string>;
 }
 
 export function createContext(program: Program, host: Host): AnalysisContext {

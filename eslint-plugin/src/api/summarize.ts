@@ -20,7 +20,7 @@ import { placeOf } from '../semantic/place.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { listAssumptions } from '../project/assumptions.js';
 import type { RuleEntries } from '../workspace/config.js';
-import { findReferences } from '../project/cross-check.js';
+import { findReferences } from '../project/key-search/references.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
 import { attempt } from '../workspace/errors.js';
 import {

@@ -18,14 +18,12 @@ export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set
     const location = blamed && locate(blamed.call);
     if (!location || names.length < calls.length) return false;
     if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
+    // One caller is enough, and a short one is the cheapest to analyse.
     return model.workspace
       .search(file.path, names)
-      .some(
-        (path) =>
-          path !== file.path &&
-          mayCall(model, path, file.path) &&
-          listConfirmedSites(model, path).includes(idOfLocation(location)),
-      );
+      .filter((path) => path !== file.path && mayCall(model, path, file.path))
+      .sort((a, b) => model.readCode(a).length - model.readCode(b).length)
+      .some((path) => listConfirmedSites(model, path).includes(idOfLocation(location)));
   };
   return new Set(candidates.filter(isConfirmed).map(({ site }) => site));
 }
@@ -53,15 +51,8 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
   ];
 }
 
-function mayCall(model: ProjectModel, caller: string, helper: string): boolean {
-  const { index } = model.workspace;
-  return (
-    model.isApplicationCode(caller) &&
-    model.mayContainLock(caller) &&
-    (index.mayImport(caller, helper) ||
-      model.helpers.isUsedIn(model.readCode(caller), index.importsOf(caller)))
-  );
-}
+const mayCall = (model: ProjectModel, caller: string, helper: string): boolean =>
+  model.isApplicationCode(caller) && model.mayContainLock(caller) && model.mayUse(caller, helper);
 
 /** Where a defect of each command of a file's confirmed locks would be reported. */
 const listConfirmedSites = (model: ProjectModel, path: string): string[] =>

@@ -1,7 +1,8 @@
 /** Joins the fragments of file summaries into one record per lock. */
 import { distinct, groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
-import { crossCheck } from './cross-check.js';
+import { listForcedBases } from './basis.js';
+import { crossCheck } from './key-search/index.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import type { ProjectModel } from './model.js';
 import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from './records.js';
@@ -38,7 +39,9 @@ export function joinLock(
   );
   const inherited = inheritFromHelpers(merged, summaryOf);
   const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, summaryOf)];
-  const lock = mergeFragments({ ...merged, gaps });
+  const { language } = model.settingsFor(selected.uses[0].path);
+  const basis = [...merged.basis, ...listForcedBases(merged.uses, language)];
+  const lock = mergeFragments({ ...merged, basis, gaps });
   const collect = (kind: 'findings' | 'suppressed'): Finding[] => {
     const own = files.flatMap((file) => file[kind].get(lock.id) ?? []);
     return [...new Set([...own, ...inherited[kind]])].sort(compareLocations);

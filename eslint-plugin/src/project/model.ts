@@ -1,11 +1,9 @@
 /** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
-import { dirname } from 'node:path';
 import type { SourceFile as Module } from 'lockproof-engine';
 import { createOpenFile, type OpenFile } from './open-file.js';
 import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../workspace/prefilter.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
-import { mayDependOnRedis } from '../workspace/dependencies.js';
 import { Cache } from '../workspace/cache.js';
 import { attempt } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
@@ -16,21 +14,23 @@ import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/in
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
+import { mayReceiveLock } from './providers.js';
 import { createSourceFile } from './source-file.js';
 
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 const MAX_IMPORTED_CHARS = 300_000;
 
-/** Cache sizes, in characters of source. A tree takes about 40 bytes per character; traces add to that. */
-const PARSED_CAPACITY = 1_500_000;
-const OPEN_CAPACITY = 600_000;
-const OPEN_OVERHEAD = 10_000;
+/** In characters of source. A tree takes about 40 bytes per character. */
+const PARSED_CAPACITY = 3_000_000;
+/** In interpreter steps of the traces that are kept. */
+const OPEN_CAPACITY = 700_000;
+const OPEN_OVERHEAD = 500;
 const DERIVED_ENTRIES = 20_000;
 
-/** Heuristic for imports worth executing: they may lead to Redis, or hold the constants and re-exports that keys are made of. */
+/** Heuristic for imports worth executing: they may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])/i;
+  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*(?:['"`{]|new (?:Weak)?(?:Map|Set)\b))/i;
 
 /** A small module is also executed if it may build a key or a token. */
 const MAX_BUILDER_CHARS = 4_000;
@@ -57,15 +57,15 @@ export class ProjectModel {
   private current: { revision: number } | null = null;
 
   constructor(workspace: Workspace, options: ModelOptions) {
-    const { inputs, store } = workspace;
+    const { inputs } = workspace;
     this.workspace = workspace;
     this.frontendFor = options.frontendFor;
     this.settingsFor = options.settingsFor;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
-    const sizeOf = (file: { path: string } | Error | null): number =>
-      file && 'path' in file ? (store.readText(file.path)?.length ?? 0) : 1;
-    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY, sizeOf);
-    this.opened = new Cache(inputs, OPEN_CAPACITY, (file) => sizeOf(file) + OPEN_OVERHEAD);
+    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY, (file) =>
+      file instanceof Error ? 1 : file.sourceCode.text.length,
+    );
+    this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY, () => OPEN_OVERHEAD);
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
   }
 
@@ -149,7 +149,7 @@ export class ProjectModel {
     );
   }
 
-  /** True if a file's text shows a lock, the user has declared one, or its imports lead to a helper that it may call. */
+  /** True if a file's text shows a lock, the user has declared one, or it may call a helper that it imports or receives. */
   isRelevant(path: string, text: string, listImports: () => readonly string[]): boolean {
     const settings = this.settingsFor(path);
     return (
@@ -158,9 +158,23 @@ export class ProjectModel {
       hasAnnotation(text) ||
       (settings.imports &&
         isScript(path) &&
-        this.mayReachRedis(path) &&
-        this.helpers.isUsedIn(text, listImports()))
+        (this.helpers.isUsedIn(text, listImports()) || mayReceiveLock(this, path, text)))
     );
+  }
+
+  /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
+  mayUse(path: string, module: string): boolean {
+    const { index } = this.workspace;
+    const names = new Set(this.helpers.exportedBy(module).map(({ name }) => name));
+    return (
+      index.mayImport(path, module) ||
+      index.importsOf(path).some((each) => this.helpers.exportedBy(each).some(({ name }) => names.has(name)))
+    );
+  }
+
+  /** Counts the traces of an analysis towards the size of the cache. */
+  retain(path: string, steps: number): void {
+    this.opened.addWeight(path, steps);
   }
 
   /** False for tests and generated files, whose commands are no part of the application's locks. */
@@ -182,10 +196,6 @@ export class ProjectModel {
     }
     this.opened.trim();
     this.derived.trim();
-  }
-
-  private mayReachRedis(path: string): boolean {
-    return this.derive('redis', dirname(path), () => mayDependOnRedis(this.workspace.store, path));
   }
 
   private parseText(path: string, text: string | null): SourceFile | Error {

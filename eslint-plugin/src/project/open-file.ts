@@ -6,14 +6,15 @@ import { findLocks, type Lock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { findConfirmedByCallers } from './callers.js';
-import { crossCheck } from './cross-check.js';
+import { crossCheck } from './key-search/index.js';
 import { foldersAbove, join } from '../workspace/files.js';
 import { describeLock } from './fragments.js';
-import { isScript } from '../workspace/languages.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { ProjectModel } from './model.js';
 import { findCrossFileFacts } from './partners.js';
+import { listProviders } from './providers.js';
 import type { LockFragment } from './records.js';
+import { findSeparatedByCallers } from './token-callers.js';
 import type { Program } from '../support/types.js';
 import type { SourceFile } from '../semantic/sources.js';
 
@@ -42,18 +43,28 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
     return () => model.workspace.inputs.track(reads, memoized);
   };
   const localHost = lazy(() => createHost(model, source));
-  const localLocks = tracked(() => findLocks(facts(), localHost()));
+  const analyze = (given: Host): Locks => {
+    const found = findLocks(facts(), given);
+    model.retain(
+      path,
+      found.verdict.traces.reduce((sum, { run }) => sum + run.steps + run.hiddenSteps, 0),
+    );
+    return found;
+  };
+  const localLocks = tracked(() => analyze(localHost()));
   const host = tracked((): Host => {
     const crossFile = findCrossFileFacts(model, file);
     const confirmed = findConfirmedByCallers(model, file);
-    if (!crossFile && confirmed.size === 0) return localHost();
+    const separatedByCallers = findSeparatedByCallers(file);
+    if (!crossFile && confirmed.size + separatedByCallers.size === 0) return localHost();
     return {
       ...localHost(),
       ...(crossFile && { crossFile }),
       isConfirmedByCaller: (site) => confirmed.has(site),
+      separatedByCallers,
     };
   });
-  const locks = tracked(() => (host() === localHost() ? localLocks() : findLocks(facts(), host())));
+  const locks = tracked(() => (host() === localHost() ? localLocks() : analyze(host())));
   const parse = (text: string): Program | null => model.parseEdited(path, text);
   const file: OpenFile = {
     ...source,
@@ -69,8 +80,8 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
   return file;
 }
 
-function createHost(model: ProjectModel, { path, traits, settings }: SourceFile): Host {
-  const { index, resolver } = model.workspace;
+function createHost(model: ProjectModel, { path, project, traits, settings }: SourceFile): Host {
+  const { resolver } = model.workspace;
   // Client versions come from the manifests, so a change to one must invalidate the analysis.
   for (const folder of foldersAbove(path)) model.workspace.store.exists(join(folder, 'package.json'));
   return {
@@ -83,7 +94,7 @@ function createHost(model: ProjectModel, { path, traits, settings }: SourceFile)
     },
     mayExport(from, specifier, name) {
       const module = resolver.resolve(from, specifier);
-      return module !== null && (!isScript(module) || index.mayExport(module, name));
+      return module !== null && project.mayExport(module, name);
     },
     ...(settings.imports && !traits.language && { types: createTypeHost(model) }),
     names: settings,
@@ -94,6 +105,8 @@ function createHost(model: ProjectModel, { path, traits, settings }: SourceFile)
     checkCancelled: model.checkCancelled,
   };
 }
+
+const specifierOf = (from: string, path: string): string => `./${relative(dirname(from), path)}`;
 
 function createTypeHost(model: ProjectModel): NonNullable<Host['types']> {
   const { workspace } = model;
@@ -106,6 +119,7 @@ function createTypeHost(model: ProjectModel): NonNullable<Host['types']> {
       workspace.index
         .subtypesOf(workspace.list(from), name)
         .filter((path) => path !== from && model.isApplicationCode(path))
-        .map((path) => `./${relative(dirname(from), path)}`),
+        .map((path) => specifierOf(from, path)),
+    providersOf: (from, method) => listProviders(model, from, method).map((path) => specifierOf(from, path)),
   };
 }

@@ -2,11 +2,13 @@
 import type { CrossFileFacts } from 'lockproof-engine';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../locks/groups.js';
+import { listHolds, type Hold } from '../locks/holds.js';
 import type { OpenFile } from './open-file.js';
 import { maySendAcquire } from '../workspace/prefilter.js';
 import type { TextFilter } from '../workspace/source-index.js';
 import { attempt } from '../workspace/errors.js';
-import { findKeyFiles, findLiteralFiles, literalPartsOf } from './key-search.js';
+import { findKeyFiles, findLiteralFiles } from './key-search/files.js';
+import { literalPartsOf } from '../semantic/key-patterns.js';
 import type { ProjectModel } from './model.js';
 import { pairGroups, type FileGroup } from '../locks/pairing.js';
 import type { Partners } from '../workspace/settings.js';
@@ -20,6 +22,11 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
   return {
     taken: new Map(Object.entries(partners.taken)),
     released: new Map(Object.entries(partners.released)),
+    selfReleased: new Set(
+      settings.imports
+        ? Object.keys(partners.taken).filter((pattern) => isSelfReleased(model, pattern, path))
+        : [],
+    ),
   };
 }
 
@@ -39,6 +46,19 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
       .flatMap((path) => readGroups(model, path).filter((other) => other.pattern === pattern)),
   );
 }
+
+function isSelfReleased(model: ProjectModel, pattern: string, from: string): boolean {
+  const holds = findKeyFiles(model, pattern, from)
+    .filter((path) => path !== from && model.mayContainLock(path))
+    .flatMap((path) => readHolds(model, path).filter((hold) => hold.pattern === pattern));
+  return holds.length > 0 && holds.every(({ releasedThrough }) => releasedThrough?.includes(from) === false);
+}
+
+const readHolds = (model: ProjectModel, path: string): Hold[] =>
+  model.derive('holds', path, () => {
+    const locks = attempt(() => model.open(path)?.localLocks());
+    return !locks || locks instanceof Error ? [] : listHolds(locks);
+  });
 
 function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
   const isLockLike =

@@ -3,6 +3,7 @@ import type { ParsedFile } from '../frontends/parse/index.js';
 import { readFile } from '../semantic/file.js';
 import { registerFile, type SourceFile, type Sources } from '../semantic/sources.js';
 import { lazy } from '../support/once.js';
+import { isScript } from '../workspace/languages.js';
 import type { ProjectModel } from './model.js';
 
 export function createSourceFile(model: ProjectModel, parsed: ParsedFile): SourceFile {
@@ -25,6 +26,8 @@ function createSources(model: ProjectModel, from: string): Sources {
     files: workspace.store,
     textOf: workspace.store.readText,
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
+    mayExport: (path, name) => !isScript(path) || workspace.index.mayExport(path, name),
+    mayUse: (path, module) => model.mayUse(path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
     listForeignSources: () => workspace.list(from).foreignSources,
     isIndexComplete: () => workspace.list(from).isComplete,

@@ -1,3 +1,4 @@
+import { basename } from '../workspace/files.js';
 import { defineRule } from './define-rule.js';
 import { describeRelease } from './messages.js';
 import { orderingProblems } from './ordering.js';
@@ -25,8 +26,8 @@ export default defineRule<
       zh: '执行到这里时，第 {{line}} 行已经释放了 {{key}}，再次释放会抛出异常。请只在 `finally` 中释放一次。',
     },
     releaseByNonHolder: {
-      en: "This deletes {{key}} without having acquired it. The request that acquires it on line {{acquire}} releases it itself, so this can only delete another request's lock.",
-      zh: '这里没有加锁就删除 {{key}}。第 {{acquire}} 行加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
+      en: "This deletes {{key}} without having acquired it. The request that acquires it {{holder}} releases it itself, so this can only delete another request's lock.",
+      zh: '这里没有加锁就删除 {{key}}。{{holder}}加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
     },
     releaseWithoutAcquire: {
       en: "This release also runs when the acquire on line {{line}} failed to lock {{key}}: request A was refused, yet it deletes B's lock.",
@@ -39,7 +40,13 @@ export default defineRule<
   },
   check({ locks, language, options, report }) {
     if (!language && options.checkSecondRelease) orderingProblems(locks, 'releasedTwice').forEach(report);
-    orderingProblems(locks, 'releaseByNonHolder').forEach(report);
+    for (const { data, ...problem } of orderingProblems(locks, 'releaseByNonHolder')) {
+      const file = problem.lock.elsewhere && basename(problem.lock.elsewhere);
+      const holder = file
+        ? { en: `in ${file}`, zh: `在 ${file} 中` }
+        : { en: `on line ${data.acquire}`, zh: `第 ${data.acquire} 行` };
+      report({ ...problem, data: { ...data, holder } });
+    }
     for (const { defect, act, lock, finding } of locks.findingsOf(
       'releaseWithoutAcquire',
       'releaseOfNothing',

@@ -13,7 +13,7 @@ import {
   type Definition,
 } from './definitions.js';
 import { patternOf } from './functions.js';
-import { fileOf, nodesIn, openProgram, projectOf, sourceOf, textOf } from './sources.js';
+import { fileOf, nodesIn, openProgram, projectOf, sourceOf } from './sources.js';
 import { groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
 import { FILE, type Reach } from './reach.js';
@@ -40,16 +40,31 @@ export function requireModule(specifier: Node, reach: Reach): readonly Definitio
   });
 }
 
-const assignmentsIn = (root: Node): TSESTree.AssignmentExpression[] =>
-  nodesIn(root).filter((node) => node.type === 'AssignmentExpression');
-
-function assignedExports(program: Program, suffix: string, reach: Reach): Definition[] {
-  if (!sourceOf(program).text.includes('exports')) return [];
-  const targets = [`module.exports${suffix}`, `exports${suffix}`];
-  return assignmentsIn(program).flatMap(({ left, right }) =>
-    targets.includes(textOf(left)) ? definitionsOf(right, reach) : [],
-  );
+/** `module.exports.lock`; null if a part is neither a name nor a member with a known name. */
+export function dottedNameOf(node: Node): string | null {
+  if (node.type === 'Identifier') return node.name;
+  const object = node.type === 'MemberExpression' ? dottedNameOf(node.object) : null;
+  const name = object && propertyName(node);
+  return name ? `${object}.${name}` : null;
 }
+
+/** A file's assignments, by the dotted name of their target. */
+const assignmentsIn = once((program: Node) =>
+  groupBy(
+    nodesIn(program).filter((node) => node.type === 'AssignmentExpression'),
+    ({ left }) => dottedNameOf(left),
+  ),
+);
+
+const assignedTo = (target: string, program: Node, reach: Reach): Definition[] =>
+  (assignmentsIn(program).get(target) ?? []).flatMap(({ right }) => definitionsOf(right, reach));
+
+const isEsModule = once(({ body }: Program) => body.some(({ type }) => type.startsWith('Export')));
+
+const assignedExports = (program: Program, suffix: string, reach: Reach): Definition[] =>
+  isEsModule(program)
+    ? []
+    : [`module.exports${suffix}`, `exports${suffix}`].flatMap((target) => assignedTo(target, program, reach));
 
 /** Objects whose lookup is in progress: `export *` and spreads may form cycles. */
 const visiting: { node: Node | null; name: string }[] = [];
@@ -105,9 +120,7 @@ function implementedMethod(contract: Contract, name: string, reach: Reach): read
 }
 
 const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string, reach: Reach): Definition[] =>
-  assignmentsIn(sourceOf(fn).ast).flatMap(({ left, right }) =>
-    textOf(left) === `${fn.id?.name ?? ''}.prototype.${name}` ? definitionsOf(right, reach) : [],
-  );
+  assignedTo(`${fn.id?.name ?? ''}.prototype.${name}`, sourceOf(fn).ast, reach);
 
 const evaluateMember = (
   { kind, value }: TSESTree.Property | TSESTree.MethodDefinition,
@@ -192,8 +205,7 @@ function exportOf(program: Program, name: string, reach: Reach): readonly Defini
 function mayExport(specifier: TSESTree.StringLiteral, name: string): boolean {
   const project = projectOf(specifier);
   const path = project.resolve(fileOf(specifier).path, specifier.value);
-  const text = (path && project.textOf(path)) ?? '';
-  return text.includes(name) || text.includes('export *');
+  return path !== null && project.mayExport(path, name);
 }
 
 function exportedBy(statement: Node, name: string, reach: Reach): readonly Definition[] {

@@ -18,9 +18,9 @@ import {
   searchFiles,
   sourceOf,
   spanOf,
-  textOf,
 } from './sources.js';
 import { isScript } from '../workspace/languages.js';
+import { dottedNameOf } from './members.js';
 import { memoizeByReach } from './memoize.js';
 import { bindingOf, readsOf } from './variables.js';
 import { PROJECT, type Reach } from './reach.js';
@@ -71,7 +71,10 @@ class ReferenceSearch {
       this.search(node, propertyName(parent), isFileLocal(parent));
     else if (parent?.type !== 'AssignmentExpression') this.references.add(node);
     else if (parent.right === node)
-      this.search(node, textOf(parent.left) === 'module.exports' ? 'default' : propertyName(parent.left));
+      this.search(
+        node,
+        dottedNameOf(parent.left) === 'module.exports' ? 'default' : propertyName(parent.left),
+      );
   }
 
   private followVariable(id: Node, declaration: Node): void {
@@ -139,7 +142,7 @@ const nodesByName = once((program: Node) =>
 
 /** True for a call whose target is not in the project. The functions of `Object` do not count. */
 export const isForeignCall = (node: Node | undefined): node is Invocation =>
-  isInvocation(node) && !textOf(node.callee).startsWith('Object.') && !targetOf(node.callee);
+  isInvocation(node) && !dottedNameOf(node.callee)?.startsWith('Object.') && !targetOf(node.callee);
 
 /** The member expression or local name through which a node reads an export or a property. */
 function accessOf(node: Node, name: string): Node | null {
@@ -191,10 +194,18 @@ const mayReference = (text: string, name: string): boolean =>
 export const moduleNameOf = (path: string): string =>
   path.replace(/(?:[\\/]index)?\.\w+$/, '').replace(/^.*[\\/]/, '');
 
+const hasExports = once((program: Node) =>
+  nodesIn(program).some((node) =>
+    node.type === 'Identifier'
+      ? node.name === 'exports'
+      : node.type.startsWith('Export') || node.type === 'TSExportAssignment',
+  ),
+);
+
 const isFileLocal = (member: Node & { key: Node }): boolean =>
   member.key.type === 'PrivateIdentifier' ||
   ('accessibility' in member && member.accessibility === 'private') ||
-  !/\bexports?\b/.test(sourceOf(member).text) ||
+  !hasExports(sourceOf(member).ast) ||
   isConfined(member.type === 'Property' ? member.parent : classOf(member));
 
 /** True for a class or object that is only instantiated, named and accessed by member, so that no other file can get it. */

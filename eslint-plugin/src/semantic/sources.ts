@@ -25,6 +25,10 @@ export interface Sources {
   readonly files: Pick<FileStore, 'exists' | 'listFolder' | 'readText'>;
   readonly textOf: (path: string) => string | null;
   readonly resolve: (from: string, specifier: string) => string | null;
+  /** False if neither a module nor those behind its `export *` have the export. */
+  readonly mayExport: (path: string, name: string) => boolean;
+  /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
+  readonly mayUse: (path: string, module: string) => boolean;
   /** Includes tests. `text` must not start or end in the middle of a word. */
   readonly filesContaining: (text: string, filter?: TextFilter) => string[];
   /** Code in languages that are not analysed, such as PHP or shell. */

@@ -58,7 +58,7 @@ export class Inputs {
 interface Entry<T> {
   readonly value: T;
   readonly reads: Set<string>;
-  readonly weight: number;
+  weight: number;
   revision: number;
   usedAt: number;
 }
@@ -100,6 +100,14 @@ export class Cache<T> {
     this.entries.set(key, entry);
     this.weight += entry.weight;
     return entry.value;
+  }
+
+  /** For a value whose lazy parts have grown. */
+  addWeight(key: string, weight: number): void {
+    const entry = this.entries.get(key);
+    if (!entry) return;
+    entry.weight += weight;
+    this.weight += weight;
   }
 
   /** Evicts the least recently used entries, and returns whether it did. Never called while a request holds nodes. */

@@ -38,7 +38,7 @@ function installedVersion(filename: Filename, name: string): string | null {
   return typeof version === 'string' ? version : null;
 }
 
-export const DEPENDENCIES = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
+const DEPENDENCIES = ['dependencies', 'devDependencies', 'peerDependencies', 'optionalDependencies'];
 
 /** The range of a package's versions that a manifest asks for. */
 function rangeIn(manifest: JsonFile | null, name: string): string | null {

@@ -11,8 +11,12 @@ import { commandsOfKind } from 'lockproof-engine/commands';
 const LOCK =
   /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:]/;
 
-/** Commands that can form a lock without any of those words, except in a client adapter that forwards every command. */
-const CONDITIONAL = /\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists)\(/;
+/**
+ * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
+ * is read, or that has five arguments, may get its NX from another file.
+ */
+const CONDITIONAL =
+  /\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?:(?<=[=!(] ?await [\w.]+)|(?=\((?:[^,;]{1,80},){4})))\(/;
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */

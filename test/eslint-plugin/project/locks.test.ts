@@ -148,7 +148,7 @@ test('the acquire is found beyond many nearer files with the key', async () => {
     'jobs/end.js': using(`redis.del(${KEY})`, 'finish'),
     'web/a.js': CORRECT,
   });
-  expect(await findings('jobs/end.js')).toEqual(['2 blindDelete']);
+  expect(await findings('jobs/end.js')).toEqual(['2 releaseByNonHolder']);
 });
 
 test('summaries from another thread join to the same record', async () => {

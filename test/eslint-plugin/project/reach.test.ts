@@ -173,3 +173,150 @@ test('the other half of a lock is found among any number of files that name its 
   };
   expect(await rulesOf(files, 'a/main.ts')).toEqual(['require-unique-token']);
 });
+
+describe('a file that receives its lock from its importer', () => {
+  const OBJECT = `{
+    async acquire(name) {
+      const token = crypto.randomUUID();
+      if (!(await redis.set('gate:' + name, token, 'PX', 9000, 'NX'))) throw new Error('taken');
+      return { async release() { if (!(await redis.eval(${COMPARE}, 1, 'gate:' + name, token))) console.warn('lost'); } };
+    },
+  }`;
+  const user = (gates: string): string => `const held = await ${gates}.acquire(id);
+    if (await isEmpty(id)) return;
+    try { await lift(id); } finally { await held.release(); }`;
+
+  test.each([
+    [
+      'an object made in a function',
+      `interface Gates { acquire(name: string): Promise<Held> }
+      export class Crane { constructor(private gates: Gates) {} async load(id) { ${user('this.gates')} } }`,
+      `function start() { const gates = ${OBJECT}; return new Crane(gates); }`,
+    ],
+    [
+      'an instance, without any type',
+      `export async function Crane(id, deps) { ${user('deps.gates')} }`,
+      `class Gates ${OBJECT.replace(/,\s*\}$/, '}')} Crane(1, { gates: new Gates() });`,
+    ],
+  ])('is analysed with %s', async (_, main, wiring) => {
+    const files = { 'main.ts': main, 'start.ts': `${CLIENT}import { Crane } from './main'; ${wiring}` };
+    expect(await rulesOf(files)).toEqual(['require-release']);
+  });
+
+  test('is not analysed with an object of a file that does not import it', async () => {
+    const main = `export async function load(id, deps) { ${user('deps.pool')} }`;
+    expect(await rulesOf({ 'main.ts': main, 'other.ts': `${CLIENT}const gates = ${OBJECT};` })).toEqual([]);
+  });
+});
+
+test('of two implementations of an interface, the one that reaches Redis is followed', async () => {
+  const files = {
+    'port.ts': 'export interface Port { occupy(key: string, ms: number): Promise<string> }',
+    'berths.ts': `import type { Port } from './port';${BERTHS.replace('class Berths', 'class Berths implements Port')}`,
+    'memory.ts': `import type { Port } from './port';
+      export class Memory implements Port { async occupy(key: string) { return this.tryLock(key); } }`,
+    'main.ts': `import type { Port } from './port';
+      export async function load(id, locks: Port) { ${leak('locks')} }`.replaceAll('vacate', 'unlock'),
+  };
+  const named = Object.entries(files).map(
+    ([name, text]) => [name, text.replaceAll('occupy', 'lock').replaceAll('vacate', 'unlock')] as const,
+  );
+  expect(await rulesOf(Object.fromEntries(named))).toEqual(['require-release']);
+});
+
+describe('a helper is reached', () => {
+  const IMPORT = "import { Berths } from './berths';\n";
+
+  test.each([
+    ['in an exported table', `${IMPORT}export const docks = { north: new Berths() };`, 'docks.north'],
+    [
+      'behind a registry',
+      `${IMPORT}const known = new Map();
+      export function docks() { let one = known.get(1); if (!one) known.set(1, (one = new Berths())); return one; }`,
+      'docks()',
+    ],
+    [
+      'among the exports of a CommonJS module',
+      `const { Berths } = require('./berths'); const north = new Berths(); const broken = null.size;
+      const docks = { north }; module.exports = { broken, docks };`,
+      'docks.north',
+    ],
+  ])('%s', async (_, docks, receiver) => {
+    const main = `import { docks } from './docks'; export async function load(id) { const b = ${receiver}; ${leak('b')} }`;
+    expect(await rulesOf({ 'berths.ts': BERTHS, 'docks.ts': docks, 'main.ts': main })).toEqual([
+      'require-release',
+    ]);
+  });
+
+  test('behind a decorator function', async () => {
+    const berths = `${CLIENT}const twice = (fn) => async (...args) => { try { return await fn(...args); } catch { return fn(...args); } };
+      export const occupy = twice(async (key, ms) => {
+        const token = crypto.randomUUID();
+        if (!(await redis.set(key, token, 'PX', ms, 'NX'))) throw new Error('taken');
+        return token;
+      });
+      export const vacate = twice(async (key, token) => { if (!(await redis.eval(${COMPARE}, 1, key, token))) console.warn('lost'); });`;
+    const main = `import * as b from './berths'; export async function load(id) { ${leak('b')} }`;
+    expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
+  });
+
+  test('although no manifest lists a Redis client', async () => {
+    const files = {
+      'package.json': '{ "dependencies": { "express": "5" } }',
+      'berths.ts': BERTHS,
+      'main.ts': `${IMPORT}export async function load(id, b: Berths) { ${leak('b')} }`,
+    };
+    expect(await rulesOf(files)).toEqual(['require-release']);
+  });
+});
+
+test("a wrapper's inner callback runs the caller's work, in which lodash's `get` is no command", async () => {
+  const jobs = `${CLIENT}async function guard(key, job) {
+    const token = crypto.randomUUID();
+    if (!(await redis.set(key, token, 'PX', 60000, 'NX'))) return;
+    try { await job(); } finally { if (!(await redis.eval(${COMPARE}, 1, key, token))) console.warn('lost'); }
+  }
+  export const schedule = (name, job) => guard('job:' + name, async () => { console.time(name); await job(); console.timeEnd(name); });`;
+  const main = `import { get } from 'lodash'; import { schedule } from './jobs';
+    async function tidy() { await sweep(get(settings, 'rooms').length); process.exit(0); }
+    schedule('tidy', tidy);`;
+  expect(await rulesOf({ 'jobs.ts': jobs, 'main.ts': main })).toEqual(['require-release']);
+});
+
+test('a SET may get its NX from another file', async () => {
+  const main = `${CLIENT}import { ONCE } from './flags';
+    export async function load(id) {
+      if (!(await redis.set('berth:' + id, crypto.randomUUID(), 'PX', 9000, ONCE))) return;
+      try { await lift(id); } finally { await redis.del('berth:' + id); }
+    }`;
+  expect(await rulesOf({ 'flags.ts': "export const ONCE = 'NX';", 'main.ts': main })).toEqual([
+    'no-blind-release',
+  ]);
+});
+
+describe('a file that only deletes a key', () => {
+  const files = (holder: string): Record<string, string> => ({
+    'locks.ts': `${CLIENT}export const keyOf = (id) => 'berth:lock:' + id;
+      export const lock = (key) => redis.set(key, '1', 'PX', 9000, 'NX');
+      export const unlock = (key) => redis.del(key);`,
+    'crane.ts': `import { keyOf, lock, unlock } from './locks'; import { onDone } from './main';
+      export async function load(id) { if (!(await lock(keyOf(id)))) return; ${holder} }`,
+    'main.ts': `import { keyOf, unlock } from './locks'; export async function onDone(id) { await record(id); await unlock(keyOf(id)); }`,
+  });
+
+  test('is no holder if the holders in other files release it themselves', async () => {
+    const { findings } = await setUp(
+      files('try { await lift(id); } finally { await unlock(keyOf(id)); }'),
+    ).summarize('main.ts');
+    expect(findings).toMatchObject([
+      { messageId: 'releaseByNonHolder', harm: expect.stringContaining('in crane.ts') as string },
+    ]);
+  });
+
+  test.each([
+    ['leaves the key held on success', 'if (await isEmpty(id)) return unlock(keyOf(id)); await enqueue(id);'],
+    ['releases through it', 'try { await lift(id); } finally { await onDone(id); }'],
+  ])('may act for a holder that %s', async (_, holder) => {
+    expect(await rulesOf(files(holder))).not.toContain('no-release-without-acquire');
+  });
+});

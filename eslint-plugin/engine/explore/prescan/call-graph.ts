@@ -57,7 +57,10 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
     if (isFunction(node) || node.type === 'CatchClause') {
       const region = {
         node,
-        name: 'id' in node && node.id ? node.id.name : inferredName(parent, node),
+        name:
+          'id' in node && node.id
+            ? node.id.name
+            : (inferredName(parent, node) ?? (outer.length === 0 ? nameOfWrapped(parent) : null)),
         calls: [],
       };
       graph.regions.push(region);
@@ -85,6 +88,10 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
   visit(program, program, []);
   return graph;
 }
+
+/** `const acquire = retrying(async (key) => …)` is called by the name of its wrapper's result. */
+const nameOfWrapped = (call: Node): string | null =>
+  call.type === 'CallExpression' ? (inferredName(call.parent, call) ?? nameOfWrapped(call.parent)) : null;
 
 function addCall({ calls, callsByName, scripts }: CallGraph, call: ScannedCall): void {
   calls.push(call);

@@ -5,6 +5,7 @@ import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocab
 import { boundNames, childrenOf, contains, isFunction, type Node, type TSESTree } from '../../syntax.js';
 import { MAP_METHODS, regionsReaching, type CallGraph, type Region, type ScannedCall } from './call-graph.js';
 import { isVisibleAcquire, type CallRole } from './roles.js';
+import { leavesTokenToCaller } from './token-sources.js';
 
 export interface OwnHelper {
   readonly node: Node;
@@ -36,8 +37,11 @@ export function findHelpers(
   };
   for (const region of acquiring)
     if (lendsLock(region)) add(region, 'acquire');
-    else if (releasing.has(region)) criticalSections.add(region.node);
-    else if (handsLockOn(region, region.calls.filter(isAcquiring))) add(region, 'acquire');
+    else if (releasing.has(region)) {
+      criticalSections.add(region.node);
+      const own = region.calls.flatMap(({ node }) => (lockCalls.has(node) ? node : []));
+      if (leavesTokenToCaller(region.node, own)) add(region, 'acquire');
+    } else if (handsLockOn(region, region.calls.filter(isAcquiring))) add(region, 'acquire');
   if (helpers.length > 0)
     for (const region of new Set(releases.flatMap(({ enclosing }) => enclosing)))
       if (!acquiring.has(region)) add(region, 'release');

@@ -15,6 +15,7 @@ import {
   type Node,
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
+import { constructedIn } from './constructed.js';
 import { prescanWith, type Prescan } from './index.js';
 import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
 import { rolesOf, type CallRole } from './roles.js';
@@ -33,9 +34,13 @@ type HelperHost = Pick<Host, 'annotationAt' | 'helpersOf' | 'names'>;
 
 /** Prescans a file with the roles of its imported and configured helpers. */
 export function linkFile(file: SourceFile, host: HelperHost): Prescan {
-  const imported = importHelpers(file, host, 'imports').map(({ name, role }) => [name, role] as const);
+  const imported = importHelpers(file, host, 'imports');
   return prescanWith(file.program, {
-    roles: new Map([...imported, ...rolesOf(host.names.wrappers)]),
+    roles: new Map([
+      ...imported.map(({ name, role }) => [name, role] as const),
+      ...rolesOf(host.names.wrappers),
+    ]),
+    holders: imported.map(({ holder }) => holder),
     hasLockKeys: !!host.names.lockKeys?.length,
     annotationAt: host.annotationAt,
   });
@@ -117,6 +122,8 @@ function givesAccess(value: Node, helper: Helper): boolean {
   if (node.type === 'Identifier') return node.name === holder || typeNameIn(node.typeAnnotation) === holder;
   if (isFunction(node) && typeNameIn(node.returnType) === holder) return true;
   if (!identifiersIn(node).has(holder)) return false;
+  if (isFunction(node) && constructedIn(node).has(holder) && !identifiersIn(node).has(name))
+    return resultsOf(node).length > 0;
   if (node.type === 'CallExpression' && (name === holder || calledName(node) === name)) return false;
   const parts = isFunction(node)
     ? resultsOf(node)

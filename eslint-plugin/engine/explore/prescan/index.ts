@@ -2,7 +2,7 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
+import { ancestorsOf, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
 import {
   buildCallGraph,
   MAP_METHODS,
@@ -42,6 +42,8 @@ export interface Prescan {
   readonly scripts: ReadonlyMap<string, Node>;
   /** Functions that acquire or release on behalf of their caller. */
   readonly helpers: readonly OwnHelper[];
+  /** The names that lead to a helper: imported ones, and the classes of `helpers`. */
+  readonly holders: readonly string[];
   /** Functions that acquire and release around their own work. Their callers cannot misuse the lock. */
   readonly criticalSections: ReadonlySet<Node>;
 }
@@ -50,7 +52,7 @@ const scans = new WeakMap<Program, { readonly signature: string; readonly scan: 
 
 /** Scans a file, unless it has been scanned with equal declarations. */
 export function prescanWith(program: Program, declarations: Declarations): Prescan {
-  const signature = [declarations.hasLockKeys, ...declarations.roles].join();
+  const signature = [declarations.hasLockKeys, declarations.holders, ...declarations.roles].join();
   const cached = scans.get(program);
   const scan = cached?.signature === signature ? cached.scan : scanProgram(program, declarations);
   scans.set(program, { signature, scan });
@@ -66,7 +68,10 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
   const { scripts } = graph;
   // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock.
   const isRelevant =
-    scripts.size > 0 || graph.calls.some(({ name, role, node }) => role && !isBareRelease(name, node));
+    scripts.size > 0 ||
+    graph.calls.some(
+      ({ name, role, node }) => role && (declarations.roles.has(name) || !isBareRelease(name, node)),
+    );
   const { calls, regions } = isRelevant ? graph : { calls: [], regions: [] };
   const callsWhere = (test: (call: ScannedCall) => unknown): Node[] =>
     calls.filter(test).map(({ node }) => node);
@@ -85,6 +90,10 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
         role === 'acquire' &&
         ((declarations.roles.has(name) && !MAP_METHODS.has(name)) || isVisibleAcquire(node, name)),
     ),
+  );
+  const { helpers, criticalSections } = findHelpers(graph, lockCalls);
+  const classes = helpers.flatMap(({ node }) =>
+    ancestorsOf(node).flatMap((each) => (each.type === 'ClassDeclaration' ? (each.id?.name ?? []) : [])),
   );
   return {
     lockFunctions: new Set(relevantNodes.filter(isFunction)),
@@ -110,7 +119,9 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     ),
     catches: relevantNodes.filter((node) => protectedBlockOf(node)),
     scripts,
-    ...findHelpers(graph, lockCalls),
+    helpers,
+    holders: [...new Set([...(declarations.holders ?? []), ...classes])],
+    criticalSections,
   };
 }
 

@@ -232,6 +232,8 @@ export interface Declarations {
   readonly annotationAt?: Host['annotationAt'];
   /** Imported and configured lock helpers. */
   readonly roles: CallRoles;
+  /** The imported names that lead to a helper. */
+  readonly holders?: readonly string[];
   readonly hasLockKeys: boolean;
 }
 
