@@ -3,7 +3,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import plugin from 'eslint-plugin-lockproof';
 import { format, resolveConfig } from 'prettier';
-import { accidents } from './generate/accidents/page.mjs';
 import { manifest, manifestTexts, settingsTable } from './generate/extension.mjs';
 import { PAGES, pageName } from './generate/page-name.mjs';
 import { fillRulePage } from './generate/page.mjs';
@@ -30,10 +29,6 @@ const EXTENSION_TEXTS = [
   { path: 'extension/README.md', fill: settingsTable('en') },
   { path: 'extension/README.zh-CN.md', fill: settingsTable('zh') },
 ];
-const ACCIDENT_PAGES = LANGUAGES.map((language) => ({
-  path: pageName('docs/accidents', language),
-  fill: (text) => between(text, 'accidents', accidents(language)),
-}));
 /** The pictures of the extension's walkthrough. */
 const PICTURES = LANGUAGES.flatMap((language) => {
   // eslint-disable-next-line lockproof/no-nested-acquire, lockproof/no-unchecked-acquire -- `play` acts out three requests
@@ -44,7 +39,7 @@ const PICTURES = LANGUAGES.flatMap((language) => {
     { path: `extension/media/repaired${end}`, fill: draw(runtime) },
   ];
 });
-const TEXTS = [...RULE_TEXTS, ...EXTENSION_TEXTS, ...ACCIDENT_PAGES, ...PICTURES];
+const TEXTS = [...RULE_TEXTS, ...EXTENSION_TEXTS, ...PICTURES];
 
 const check = process.argv.includes('--check');
 const stale = [];
