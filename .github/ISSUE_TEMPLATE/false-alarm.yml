@@ -6,7 +6,7 @@ body:
     id: code
     attributes:
       label: The code
-      description: The function that acquires the lock and the one that releases it. `npx lockproof report FILE:LINE` prints them with your names replaced.
+      description: The function that acquires the lock and the one that releases it. `npx --no lockproof report FILE:LINE` prints them with your names replaced.
       render: ts
     validations:
       required: true

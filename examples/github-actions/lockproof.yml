@@ -22,7 +22,7 @@ jobs:
       - run: npm ci
       - run: npx --no lockproof check --format github --sarif lockproof.sarif
       - uses: github/codeql-action/upload-sarif@v4
-        # A finding ends the step before with an error.
+        # Without code scanning, remove this step. It also runs after a finding has failed the one before.
         if: ${{ !cancelled() }}
         with:
           sarif_file: lockproof.sarif

@@ -25,8 +25,7 @@ beforeAll(async () => {
   writeProject(shop, 'module', {});
   cpSync(join(root, 'test/full/fixtures/shop'), shop, { recursive: true });
   await install(shop, ['ioredis']);
-  // install-git.test.ts covers the git URL.
-  for (const { command } of installs.filter((each) => !each.command.includes('GIT_URL'))) {
+  for (const { command } of installs) {
     for (const part of command.split(' && ')) expect(await run(shop, part)).toMatchObject({ code: 0 });
   }
 });

@@ -10,7 +10,10 @@ const readme = readFileSync(join(root, 'eslint-plugin/README.md'), 'utf8');
 const { fences } = readMarkdown('eslint-plugin/README.md', readme);
 const block = (purpose: string): string =>
   fences.find(({ info }) => info.endsWith(` ${purpose}`))?.code ?? '';
-const packages = /^npm install --save-dev (eslint .*)$/m.exec(readme)?.[1]?.split(' ') ?? [];
+const packages = [
+  'eslint-plugin-lockproof',
+  ...(/^npm install --save-dev (eslint .*)$/m.exec(readme)?.[1]?.split(' ') ?? []),
+];
 
 let folder: string;
 const tarballs: Record<string, string> = {};

@@ -22,7 +22,7 @@ test('after the documented install, a repaired service runs without development 
   const cwd = createService();
   mkdirSync(join(cwd, 'vendor'));
   for (const workspace of ['runtime', 'eslint-plugin']) await pack(workspace, join(cwd, 'vendor'));
-  await run('sh', ['-c', /^npm install \.\/vendor.*/m.exec(read('runtime/docs/cli.md'))?.[0] ?? 'false'], {
+  await run('sh', ['-c', /^npm install \.\/vendor.*/m.exec(read('README.md'))?.[0] ?? 'false'], {
     cwd,
   });
   for (const name of ['lockproof', 'eslint-plugin-lockproof']) {
