@@ -22,15 +22,15 @@ function declared(): Map<string, string[]> {
   return events;
 }
 
-/** The same by a page: a heading for each channel, a row for each field. */
+/** The same by a page: a row for each type, which ends with its fields beside `key`. */
 function documented(page: string): Map<string, string[]> {
-  const events = new Map<string, string[]>();
-  for (const section of page.split(/^## /m).slice(1)) {
-    const channel = /^`(lockproof:[a-z-]+)`/.exec(section)?.[1];
-    if (channel === undefined) continue;
-    events.set(channel, Array.from(section.matchAll(/^\| `(\w+)`/gm), ([, field = '']) => field).sort());
-  }
-  return events;
+  const rows = page.matchAll(/^\| `([a-z-]+)` +\|[^|]+\|([^|]+)\|$/gm);
+  return new Map(
+    Array.from(rows, ([, type = '', fields = '']) => [
+      `lockproof:${type}`,
+      ['key', ...(fields.match(/\w+/g) ?? [])].sort(),
+    ]),
+  );
 }
 
 /** Names in backquotes that OpenTelemetry gets. */
