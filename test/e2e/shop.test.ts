@@ -1,12 +1,25 @@
-/** A fix across files: previewed, applied, and undone in one step. */
+/** One window on a Node shop with a Go file beside it: fixes in Go and across files, and a lock that both languages use. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { createShop, type Project } from '../extension/support/project.js';
+import { WRONG } from '../support/wrong-go.js';
 import { poll } from './workbench/poll.js';
 import { ownVscode } from './workbench/vscode.js';
 
+const IMPORTS = 'import (\n\t"context"\n\t"time"\n\n\t"github.com/redis/go-redis/v9"\n)\n';
+const CANCEL = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export const cancel = (id) => redis.del(\`label:lock:\${id}\`);
+`;
+
 const vscode = await ownVscode();
+const shop = createShop();
+afterAll(shop.remove);
+shop.write('copied.txt', WRONG.replace('\n\n', `\n\n${IMPORTS}\n`).replace('order:lock:', 'label:lock:'));
+shop.write('label.go', '');
+const workbench = await vscode.open(shop.folder);
+const { page } = workbench;
 
 const textsOf = ({ folder }: Project) =>
   Object.fromEntries(
@@ -17,17 +30,29 @@ const textsOf = ({ folder }: Project) =>
     }),
   );
 
+it('checks Go code that is pasted, and repairs it with quick fixes', async () => {
+  await workbench.pasteFile('copied.txt', 'label.go');
+  const [token] = await workbench.waitForProblems('lockproof', [
+    'lockproof/require-unique-token',
+    'lockproof/no-blind-release',
+    'lockproof/require-release',
+  ]);
+  if (!token) throw new Error('the fixed value has no row');
+  const [fix = ''] = await workbench.openQuickFixes(token.line, token.column);
+  await workbench.screenshot('go');
+  await workbench.chooseQuickFix(fix);
+  await workbench.waitForProblems('lockproof', []);
+  await workbench.save();
+  expect(shop.read('label.go')).toMatch(/releaseLock\(.*rdb, key, token\)/);
+});
+
 it('fixes a lock and its callers after a preview, and undoes that in one step', async () => {
-  const shop = createShop();
-  onTestFinished(shop.remove);
   const before = textsOf(shop);
-  const workbench = await vscode.open(shop.folder);
-  const { page } = workbench;
   await workbench.openFile('src/locks.ts');
   await workbench.waitForSquiggle('error');
   await (await workbench.openHover(11, 12)).getByText('Fix', { exact: true }).click();
 
-  const rows = page.locator('.part.panel .monaco-list-row');
+  const rows = page.locator('.bulk-edit-panel .monaco-list-row');
   await rows.filter({ hasText: 'locks.ts' }).waitFor();
   await page.locator('.monaco-hover:visible').waitFor({ state: 'hidden' });
   await workbench.screenshot('repair-preview');
@@ -70,4 +95,14 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
   await workbench.screenshot('repair-refused');
   await page.getByRole('button', { name: 'Open all.ts:2' }).click();
   await page.locator('.tab.active[data-resource-name="all.ts"]').waitFor();
+});
+
+it('shows a lock that Go acquires and Node deletes as one', async () => {
+  shop.write('cancel.js', CANCEL);
+  await workbench.runCommand('Lockproof: Scan Workspace');
+  const rows = workbench.lockRows;
+  await rows.filter({ hasText: 'label:lock:*' }).filter({ hasText: '2 files' }).waitFor();
+  await rows.filter({ hasText: 'cancel.js:3' }).waitFor();
+  await rows.filter({ hasText: 'label.go' }).first().waitFor();
+  await workbench.screenshot('go-locks');
 });
