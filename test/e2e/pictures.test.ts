@@ -32,18 +32,18 @@ const LANGUAGES = [
     end: '',
     drawing: 'race.svg',
     title: 'Show the race',
-    command: 'Lockproof: Scan Workspace',
+    view: 'Redis Locks',
   },
   {
     locale: 'zh-cn',
     end: '.zh-CN',
     drawing: 'race.zh-cn.svg',
     title: '显示竞态',
-    command: 'Lockproof: 扫描工作区',
+    view: 'Redis 锁',
   },
 ] as const;
 
-describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, command }) => {
+describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, view }) => {
   const vscode = await ownVscode({ locale, settings: SETTINGS });
 
   it('speaks the language of VS Code', async () => {
@@ -72,7 +72,11 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, com
     await hover.getByText(title).click();
     await page.setViewportSize({ width: 1400, height: 620 });
     for (const [name, text] of Object.entries(OTHER_LOCKS)) project.write(name, text);
-    await workbench.runCommand(command);
+    await page.locator('.part.activitybar').getByRole('tab', { name: view }).click();
+    const scan = page.locator('.part.sidebar .welcome-view .monaco-button');
+    await scan.waitFor();
+    await workbench.saveArtifact(`empty-view${end}`);
+    await scan.click();
     await workbench.lockRows.first().waitFor();
     await page.locator('.notification-list-item .monaco-button').first().waitFor();
     await workbench.runCommand('Notifications: Clear All Notifications');
