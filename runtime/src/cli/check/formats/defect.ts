@@ -90,8 +90,7 @@ function formatFix(finding: ReportedFinding, run: Run): string[] {
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const { project, setup } = run.analyzer;
-  const fix = await project.planFix(findings[0], { verify: setup.verifiesFixes });
+  const fix = await run.analyzer.project.planFix(findings[0]);
   return fix.kind === 'declined' ? [] : drawPreview(fix, findings, run);
 }
 
