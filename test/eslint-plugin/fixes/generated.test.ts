@@ -3,9 +3,10 @@ import fc from 'fast-check';
 import { createClient } from 'redis';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
-import { fixProject } from './fix-project.js';
+import { fixProject, type Files, type Fixed } from './fix-project.js';
 import { checkFixes } from './generator/oracle.js';
 import { traits, writeProject, type Traits } from './generator/programs.js';
+import { printResult } from './golden/print-result.js';
 
 const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 5_000 : 100));
 const seed = Number(process.env.SEED ?? 1);
@@ -16,15 +17,23 @@ afterAll(() => {
   nodeRedis.destroy();
 });
 
+const describeRun = (chosen: Traits, before: Files, fixed: Fixed): string =>
+  [
+    JSON.stringify(chosen),
+    ...Object.entries(before).map(([name, text]) => `-- ${name} --\n${text}`),
+    printResult(before, fixed),
+  ].join('\n');
+
 test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 2_000 }, async () => {
   const completed: boolean[] = [];
-  const property = fc.asyncProperty(traits, async (chosen) => {
+  for (const chosen of fc.sample(fc.noBias(traits), { numRuns, seed })) {
     const before = writeProject(chosen);
     const fixed = await fixProject(before, { apply: chosen.suggestions ? 'alternative' : 'safe' });
-    await checkFixes(chosen, before, fixed, { ioredis, nodeRedis });
+    const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
+    // A long run goes on after a failure, so that it shows all of them.
+    expect.soft(failure, describeRun(chosen, before, fixed)).toBeUndefined();
     if (chosen.reader === 'none') completed.push(fixed.applied.length > 0 && fixed.left.length === 0);
-  });
-  await fc.assert(property, { numRuns, seed, plugins: [fc.unbiased()] });
+  }
   // Declining everything would pass too. A reader may rule a fix out, so only programs without one count.
   expect(completed.filter(Boolean).length / completed.length).toBeGreaterThan(0.6);
 });
