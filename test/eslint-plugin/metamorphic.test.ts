@@ -1,0 +1,76 @@
+/**
+ * Renaming locals, or moving constants, scripts and helpers to another file, changes no verdict and never makes a fix safer.
+ * By default a sample of the fixtures is run. `SHARE=1` runs all, and `SEED=2` makes other choices.
+ */
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { isScript, manifest, type Files } from './fixes/fix-project.js';
+import { renameLocals } from './fixes/golden/rename-locals.js';
+import { moveDeclarations, moveStrings, type Choose } from './metamorphic/moves.js';
+import { listPrograms, type Program } from './metamorphic/programs.js';
+import { setUp } from './project/support.js';
+
+const { SEED = '1', SHARE = process.env.FULL ? '1' : '0.1' } = process.env;
+
+/** A number in [0, 1) that depends only on the seed and the labels, so that a new fixture leaves the other choices alone. */
+const draw = (...labels: string[]): number =>
+  createHash('sha256')
+    .update([SEED, ...labels].join('\0'))
+    .digest()
+    .readUInt32BE() /
+  2 ** 32;
+
+/** Returns the files that replace one file, or null if the change does not apply to it. */
+type Change = (path: string, text: string, choose: Choose, program: Program) => Files | null;
+
+const CHANGES: Readonly<Record<string, Change>> = {
+  'locals are renamed': (path, text, _, { keepNames }) => ({ [path]: renameLocals(path, text, keepNames) }),
+  'strings move': (path, text, choose) => moveStrings(path, text, choose),
+  'strings move to CommonJS': (path, text, choose) => moveStrings(path, text, choose, 'commonjs'),
+  'some declarations move': moveDeclarations,
+  'all declarations move': (path, text) => moveDeclarations(path, text, () => true),
+};
+
+const VERDICTS = ['wrong', 'undecided', 'pass'] as const;
+const FIX_KINDS = ['declined', 'unsafe', 'safe'] as const;
+
+interface Result {
+  /** The worst among the locks. */
+  readonly verdict: (typeof VERDICTS)[number] | undefined;
+  /** For each rule that reports, its least safe fix as an index into `FIX_KINDS`. */
+  readonly safety: ReadonlyMap<string, number>;
+}
+
+async function check(files: Files): Promise<Result> {
+  const { project, locks, summarize } = setUp({ 'package.json': manifest(true), ...files });
+  const verdicts = (await locks()).map(({ verdict }) => verdict);
+  const safety = new Map<string, number>();
+  for (const path of Object.keys(files).filter(isScript))
+    for (const finding of (await summarize(path)).findings) {
+      const { kind } = await project.planFix(finding);
+      safety.set(finding.rule, Math.min(FIX_KINDS.indexOf(kind), safety.get(finding.rule) ?? Infinity));
+    }
+  return { verdict: VERDICTS.find((verdict) => verdicts.includes(verdict)), safety };
+}
+
+const verdictOf = ({ verdict, safety }: Result): object => ({ verdict, rules: [...safety.keys()].sort() });
+
+const programs = listPrograms().filter(
+  ({ name, files }) => Object.keys(files).some(isScript) && draw(name) < Number(SHARE),
+);
+
+test.each(programs.map((program) => [program.name, program] as const))('%s', async (name, program) => {
+  const original = await check(program.files);
+  for (const [title, change] of Object.entries(CHANGES)) {
+    const choose: Choose = (text) => draw(name, title, text) < 0.5;
+    const changed = Object.entries(program.files).flatMap(([path, text]) =>
+      isScript(path) ? Object.entries(change(path, text, choose, program) ?? {}) : [],
+    );
+    if (changed.length === 0) continue;
+    const result = await check({ ...program.files, ...Object.fromEntries(changed) });
+    const context = `When ${title}:\n${changed.map(([path, text]) => `-- ${path} --\n${text}`).join('')}`;
+    expect.soft(verdictOf(result), context).toEqual(verdictOf(original));
+    const safer = [...result.safety].filter(([rule, kind]) => kind > (original.safety.get(rule) ?? kind));
+    expect.soft(safer, context).toEqual([]);
+  }
+});

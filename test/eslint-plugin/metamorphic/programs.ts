@@ -1,0 +1,33 @@
+/** The JavaScript and TypeScript fixtures of the other tests, each as a project. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isScript, type Files } from '../fixes/fix-project.js';
+import { readCase } from '../fixes/golden/case-file.js';
+
+export interface Program {
+  readonly name: string;
+  readonly files: Files;
+  /** Local names that the result rightly depends on. */
+  readonly keepNames: readonly string[];
+}
+
+const FIXTURES = join(import.meta.dirname, '../fixtures');
+
+function readPrograms(name: string): Program[] {
+  const text = readFileSync(join(FIXTURES, name), 'utf8');
+  if (name.endsWith('.txtar')) return [{ name, ...readCase(text) }];
+  const main = name.endsWith('.ts') ? 'main.ts' : 'main.js';
+  if (!name.startsWith('verdicts')) return [{ name, files: { [main]: text }, keepNames: [] }];
+  return Array.from(text.matchAll(/^\/{4} (.*)\n((?:(?!\/{4} ).*\n)*)/gm), ([, title = '', code = '']) => ({
+    name: `${name}: ${title}`,
+    files: { [main]: code },
+    // In a module that only releases, this name is the evidence that the key is a lock.
+    keepNames: ['lockKey'],
+  }));
+}
+
+export const listPrograms = (): Program[] =>
+  readdirSync(FIXTURES, { recursive: true, encoding: 'utf8' })
+    .filter((name) => isScript(name) || name.endsWith('.txtar'))
+    .sort()
+    .flatMap(readPrograms);
