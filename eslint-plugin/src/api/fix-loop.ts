@@ -1,4 +1,5 @@
-/** Applies fixes in memory, one at a time, so that each is planned and verified on the result of those before it. */
+/** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
+import { areIndependent, chainFixes } from '../fixes/index.js';
 import type { Rewrite } from '../fixes/result.js';
 import type { FileSummary, Finding } from '../project/records.js';
 
@@ -29,27 +30,32 @@ export async function* applyFixes(
   choose: ChooseFix,
 ): AsyncGenerator<AppliedRewrite> {
   const budgets = new Map<FileToFix, number>();
-  const findNext = async (file: FileToFix): Promise<AppliedRewrite | null> => {
+  const findNext = async (file: FileToFix): Promise<AppliedRewrite[]> => {
     const summary = await project.summarize(file);
     const budget = budgets.get(file) ?? summary.findings.length * MAX_FIXES_PER_FINDING;
+    const batch: AppliedRewrite[] = [];
     for (const finding of budget > 0 ? summary.findings : []) {
+      if (batch.some((earlier) => earlier.finding.lockId === finding.lockId)) continue;
       const fix = await choose(finding, summary);
       if (!fix) continue;
-      budgets.set(file, budget - 1);
-      return { finding, fix };
+      if (!batch.every((earlier) => areIndependent(earlier.fix, fix))) break;
+      batch.push({ finding, fix });
+      if (!fix.footprint) break;
     }
-    return null;
+    if (batch.length > 0) budgets.set(file, budget - batch.length);
+    return chainFixes(batch);
   };
   // The files that have had nothing to fix since the last change.
   const settled = new Set<FileToFix>();
   while (settled.size < files.length)
     for (const file of files) {
       if (settled.has(file)) continue;
-      for (let next = await findNext(file); next; next = await findNext(file)) {
-        for (const { path, after } of next.fix.files) project.setText(path, after);
-        settled.clear();
-        yield next;
-      }
+      for (let batch = await findNext(file); batch.length > 0; batch = await findNext(file))
+        for (const next of batch) {
+          for (const { path, after } of next.fix.files) project.setText(path, after);
+          settled.clear();
+          yield next;
+        }
       settled.add(file);
     }
 }

@@ -1,7 +1,8 @@
 /** The entry points for fixes. Rules describe a finding; the fix is chosen, written and verified here. */
 export { byHand, splitMessage } from './by-hand.js';
 export { offerFix } from './offer.js';
-export { planFix, planFixes, type PlanOptions } from './plan/index.js';
+export { declineUnplanned, planFix, planFixes, type PlanOptions } from './plan/index.js';
+export { areIndependent, chainFixes } from './plan/footprint.js';
 export { fixedRace } from './race.js';
 export type { FixRequest } from './request.js';
 export { SUGGESTIONS } from './texts.js';

@@ -30,6 +30,16 @@ export interface Rewrite {
   readonly notes: readonly Text[];
   /** Files that import `lockproof` afterwards although their package does not depend on it yet. */
   readonly needsRuntime: readonly string[];
+  /** Absent if the fix has to be applied on its own. */
+  readonly footprint?: Footprint;
+}
+
+/** What a fix of one file depends on. */
+export interface Footprint {
+  /** The functions that it edits, and the shared names that it stops reading. */
+  readonly claims: readonly string[];
+  /** Its edits outside functions, such as imports. */
+  readonly header: string;
 }
 
 export interface Declined {

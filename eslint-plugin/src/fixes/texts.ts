@@ -82,12 +82,36 @@ export const REASONS = {
     zh: '其他调用方可能依赖它传入的 context 的时限',
   },
   callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  cannotAwait: {
+    en: '`await` cannot wait for it there: use an async function, and a call that returns its promise',
+    zh: '那里无法用 `await` 等待它：请改用 async 函数，并让这次调用返回它的 Promise',
+  },
+  checkApart: {
+    en: 'the check and its command cannot be merged as they stand: replace both by one atomic command',
+    zh: '检查和命令按现在的写法无法合并：请把两者换成一条原子命令',
+  },
+  commitApart: {
+    en: 'the release and the commit cannot swap places: move the release after the end of the transaction',
+    zh: '释放锁和提交无法直接对调：请把释放锁移到事务结束之后',
+  },
   declaredAgain: {
     en: 'a helper is also declared by a type, an overload or a decorator: add the token parameter there too',
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
   },
+  defectRemains: {
+    en: 'the rewritten lock still had a defect when it was run: give each request a token, and compare it in each release and renewal',
+    zh: '改写后的锁在运行时仍有缺陷：请给每个请求一个令牌，并在每次释放和续期时比较它',
+  },
+  deferredOperand: {
+    en: 'an operand of the deferred call changes later: copy it to a variable first',
+    zh: 'defer 调用的参数之后还会改变：请先把它复制到变量里',
+  },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
   dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
+  expiryApart: {
+    en: 'the EXPIRE does not directly follow the acquire: pass the TTL to the acquire, and remove the EXPIRE',
+    zh: 'EXPIRE 没有紧跟在加锁之后：请把 TTL 传给加锁命令，再删掉 EXPIRE',
+  },
   fixedSignature: {
     en: 'a helper is passed on or declared a second time, so its signature cannot change',
     zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名',
@@ -102,18 +126,34 @@ export const REASONS = {
     en: 'lockproof could not write valid code for this layout',
     zh: 'lockproof 无法为这种写法生成有效的代码',
   },
+  jumpsOver: {
+    en: 'a `goto` would jump over the new token: declare the token above it',
+    zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
+  },
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
+  nameTaken: {
+    en: 'the names for the token are in use: rename one of those variables',
+    zh: '令牌可用的名称都已被占用：请重命名其中一个变量',
+  },
   newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
   noCommonScope: {
     en: 'the acquire and its release share no block that could hold a token',
     zh: '加锁和释放锁没有共同的代码块来保存令牌',
+  },
+  noFixer: {
+    en: 'lockproof has no automatic fix for it',
+    zh: 'lockproof 对它没有自动修复',
   },
   noRequest: {
     en: 'no function that acquires the lock leads to this command: store the token with the job, and pass it here',
     zh: '没有任何加锁的函数会执行到这条命令：请把令牌随任务保存，再传到这里',
   },
   notAwaited: { en: 'the call has to be awaited first', zh: '要先用 await 等待这次调用' },
+  notReported: {
+    en: 'the finding is no longer reported',
+    zh: '这个问题已不再被报告',
+  },
   onTimer: {
     en: 'an error thrown in a timer would not reach the work',
     zh: '定时器里抛出的错误无法传给业务代码',
@@ -133,7 +173,15 @@ export const REASONS = {
     zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传',
   },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
+  outsideClass: {
+    en: 'the script needs a helper method, and this command is not in a class',
+    zh: '脚本需要一个辅助方法，而这条命令不在类里',
+  },
   ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
+  planFailed: {
+    en: 'planning the fix failed',
+    zh: '生成修复时出错',
+  },
   recursiveHelper: {
     en: 'the helpers call each other in a cycle: pass the token through each of these calls',
     zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
@@ -148,9 +196,17 @@ export const REASONS = {
   },
   sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
   severalKeys: { en: 'one of its commands acts on several keys', zh: '有一条命令涉及多个键' },
+  sharedLine: {
+    en: 'a statement shares its line with other code: give it a line and a block of its own',
+    zh: '有一条语句与其他代码同行：请让它单独占一行，并放进自己的代码块',
+  },
   sharedState: {
     en: 'the token is kept where the next acquire of this process overwrites it',
     zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',
+  },
+  sharesToken: {
+    en: 'two requests would still share a token: make a new one for each acquire',
+    zh: '两个请求仍会共用令牌：请在每次加锁时生成新令牌',
   },
   shutdownRelease: {
     en: 'a shutdown hook releases the lock too: keep the tokens of the held locks where it can read them',
@@ -183,6 +239,10 @@ export const REASONS = {
     en: "a call may or may not reach a helper: declare its receiver's type, or pass the token there",
     zh: '无法确定一处调用是否会执行辅助函数：请声明其接收对象的类型，或在那里传入令牌',
   },
+  unusedVariable: {
+    en: 'a variable would become unused, which Go rejects: remove it together with the old value',
+    zh: '有变量会变成未使用，Go 不允许这样：请连同旧值一起删掉它',
+  },
   valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
   valueType: {
     en: 'the value of the lock has to be a string first',
@@ -198,6 +258,10 @@ export const REASONS = {
     zh: '加锁和释放锁的代码要一起改',
   },
   withoutNx: { en: 'the acquire has to use NX first', zh: '要先让加锁命令使用 NX' },
+  workNotInTry: {
+    en: 'the work cannot be wrapped as it stands: put it in a `try`, and the release in its `finally`',
+    zh: '业务代码按现在的写法无法自动包裹：请把它放进 `try`，把释放锁放进 `finally`',
+  },
   yourData: { en: 'the right condition depends on your data', zh: '合适的条件取决于你的数据' },
 } satisfies Texts<string>;
 

@@ -1,4 +1,5 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
+import { spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../project/caller-files.js';
 import { once } from '../../support/once.js';
@@ -11,6 +12,7 @@ import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
+import { footprintOf } from './footprint.js';
 import type { Span } from '../../support/types.js';
 import { createVerifiers, type Verifiers } from './verify.js';
 
@@ -33,7 +35,10 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
   const changes = [...groupBy(caveats, ({ change }) => change).values()].map(([{ change, at }]) =>
     withLocation(CHANGES[change], file, at),
   );
+  const [only, another] = files;
+  const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
   return {
+    ...(isLocal && { footprint: footprintOf(file.facts().sourceCode, only) }),
     kind: caveats.length > 0 ? 'unsafe' : 'safe',
     id: draft.title,
     title: SUGGESTIONS[draft.title],
@@ -82,12 +87,12 @@ export function verifiersFor(
 
 /** After a fix, two requests must have their own tokens, or a finding that says otherwise must remain where it is shown. */
 function verifyCallers({ file, lock }: FixRequest, verifiers: Verifiers, files: readonly FileChange[]): void {
-  const { project } = file;
+  const [{ project }, acquire] = [file, lock?.acquire];
   const addsDefect = verifiers.changed.some((verifier) => {
     const { before, after } = verifier.countTokenDefects();
     return after > before;
   });
-  if (addsDefect) throw new Obstacle('wholeLock');
+  if (addsDefect) throw new Obstacle('sharesToken', acquire ? spanOf(acquire.call) : null);
   for (const path of lock ? listCallerFiles(file, lock) : []) {
     const caller = files.some((change) => change.path === path) ? null : file.open(path);
     if (!caller || caller.locks().locks.length === 0) continue;
@@ -102,7 +107,7 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const verifiers = verifiersFor(file, draft, files);
   if (!finding) return [];
   const [own] = verifiers.changed;
-  if (!own?.removesFinding(finding)) throw new Obstacle('wholeLock');
+  if (!own?.removesFinding(finding)) throw new Obstacle('defectRemains');
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files);
   if (draft.isCorrection) return [];
   const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());

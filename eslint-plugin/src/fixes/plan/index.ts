@@ -1,7 +1,8 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
-import type { Fix, Rewrite } from '../result.js';
+import type { Declined, Fix, Rewrite } from '../result.js';
+import { REASONS, type Reason } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
 import { attempt, Obstacle, type Candidate, type Draft } from './draft.js';
 
@@ -10,6 +11,17 @@ export interface PlanOptions {
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
+}
+
+/** The answer for a finding that has gone, or whose planning has thrown. */
+export function declineUnplanned(error?: Error): Declined {
+  const { en, zh } = REASONS[error ? 'planFailed' : 'notReported'];
+  return {
+    kind: 'declined',
+    reason: error ? 'planFailed' : 'notReported',
+    message: error ? { en: `${en} (${error.message})`, zh: `${zh}（${error.message}）` } : { en, zh },
+    blockedAt: null,
+  };
 }
 
 export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
@@ -33,7 +45,24 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     else if (fix.kind === 'safe') return { fix, draft };
     else unsafe ??= { fix, draft };
   }
-  return unsafe ?? { fix: declineFix(request.file, obstacle ?? new Obstacle('largerEdit')), draft: null };
+  return unsafe ?? { fix: declineFix(request.file, obstacle ?? explainMissingFix(request)), draft: null };
+}
+
+/** For each message whose fix needs a certain layout, what to do in any other. */
+const LAYOUT_REASONS: Readonly<Partial<Record<string, Reason>>> = {
+  checkThenSet: 'checkApart',
+  exitsLocked: 'workNotInTry',
+  floatingRelease: 'cannotAwait',
+  leavesLocked: 'workNotInTry',
+  nonAtomicExpiry: 'expiryApart',
+  releaseBeforeCommit: 'commitApart',
+  throwsLocked: 'workNotInTry',
+  unawaitedWork: 'cannotAwait',
+};
+
+function explainMissingFix({ file, messageId, node }: FixRequest): Obstacle {
+  const reason = LAYOUT_REASONS[messageId];
+  return reason ? new Obstacle(reason, { path: file.path, range: node.range }) : new Obstacle('noFixer');
 }
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {

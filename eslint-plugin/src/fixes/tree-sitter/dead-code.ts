@@ -57,6 +57,6 @@ function findDeadDeclaration(variable: Syntax, edits: readonly Edit[], dialect: 
     listVariables(declaration).filter(binderOf).length === 1
   )
     return isLocal || (isLiteral(value) && isFileLocal(definition, dialect)) ? declaration : null;
-  if (isLocal && source.path.endsWith('.go')) throw obstacleAt(source, 'largerEdit', definition);
+  if (isLocal && source.path.endsWith('.go')) throw obstacleAt(source, 'unusedVariable', definition);
   return null;
 }

@@ -31,7 +31,7 @@ function surroundings(node: Syntax): { before: string; after: string } {
 /** The indentation of a statement. Throws if it shares its lines with other code, where new lines could change the meaning. */
 export function marginOf(statement: Syntax): string {
   const { before, after } = surroundings(statement);
-  if (before.trim() !== '' || !/^\s*(?:$|#|\/\/)/.test(after)) throw new Obstacle('largerEdit');
+  if (before.trim() !== '' || !/^\s*(?:$|#|\/\/)/.test(after)) throw new Obstacle('sharedLine');
   return before;
 }
 
@@ -62,7 +62,7 @@ export const insertAfter = (statement: Syntax, lines: readonly string[]): Edit =
   );
 
 export function replaceStatement(statement: Syntax, lines: readonly string[]): Edit {
-  if (!isInBlock(statement)) throw new Obstacle('largerEdit');
+  if (!isInBlock(statement)) throw new Obstacle('sharedLine');
   return replace(statement, lines.join(`\n${marginOf(statement)}`));
 }
 

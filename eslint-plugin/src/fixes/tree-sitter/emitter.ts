@@ -106,7 +106,7 @@ function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> 
 
 function rewriteAcquire({ value }: Acquire, { stored }: Token, source: Source): Edit[] {
   if (stored === null || stored === value.text) return [];
-  if (!isPure(value)) throw obstacleAt(source, 'largerEdit', value);
+  if (!isPure(value)) throw obstacleAt(source, 'sideEffect', value);
   return [replace(value, stored)];
 }
 
@@ -127,7 +127,7 @@ function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dial
     .locks()
     .findingsOf('compareInClient', 'compareThenRenew')
     .some(({ act }) => act.call.range[0] === call.startIndex);
-  if (!check && comparesInClient) throw obstacleAt(source, 'largerEdit', call);
+  if (!check && comparesInClient) throw obstacleAt(source, 'checkApart', call);
   if (!check) return [replace(call, guarded)];
   if (!keepsValue && !(value && isSameValue(check.owner, value)))
     throw obstacleAt(source, 'ownerRead', check.owner);
@@ -136,6 +136,6 @@ function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dial
   if (merged) return merged;
   // A check that stays must still succeed for the owner.
   if (!keepsValue || source.file.language?.comparesBytes(source.text, source.finding))
-    throw obstacleAt(source, 'largerEdit', check.branch);
+    throw obstacleAt(source, 'checkApart', check.branch);
   return [replace(call, guarded)];
 }

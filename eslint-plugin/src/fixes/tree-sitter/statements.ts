@@ -28,7 +28,7 @@ export function insertReplyTest(call: Syntax, write: (reply: string) => string[]
   const [target] = targetsOf(reply);
   const statement = statementOf(call);
   if (target?.type !== 'identifier' || reply.parent?.parent?.id !== statement.id)
-    throw new Obstacle('largerEdit');
+    throw new Obstacle('replyPassedOn');
   return insertAfter(statement, write(target.text));
 }
 
@@ -91,13 +91,13 @@ export function removeLateExpire(
     !inSameFunction(statement, acquire) ||
     commandOf(acquire)?.client.text !== expire.client.text
   )
-    throw new Obstacle('largerEdit');
+    throw new Obstacle('expiryApart');
   const isAvailable = (variable: Syntax): boolean =>
     findDefinitions(variable.text, scopeOf(acquire)).every(
       ({ endIndex }) => endIndex < statementOf(acquire).startIndex,
     );
   if (!expire.args.flatMap(listVariables).every(isAvailable))
-    throw obstacleAt(source, 'largerEdit', statement);
+    throw obstacleAt(source, 'outOfScope', statement);
   return { expire, edit: removeStatement(withEmptiedBranch(statement)), caveats: checkClient(expire) };
 }
 
@@ -111,7 +111,7 @@ function withEmptiedBranch(statement: Syntax): Syntax {
     field(branch, 'alternative') ||
     listStatements(field(branch, 'consequence'))[0]?.id !== statement.id
   )
-    throw new Obstacle('largerEdit');
+    throw new Obstacle('expiryApart');
   return withEmptiedBranch(branch);
 }
 

@@ -94,7 +94,7 @@ async function prepareAnalyzer(
   options: CheckOptions,
   texts: Texts,
 ): Promise<Prepared> {
-  const { preset, rules, fix, trustsProject } = options;
+  const { preset, rules, trustsProject } = options;
   const configure = async (paths: readonly string[]): Promise<Omit<Prepared, 'files'>> => {
     const { configs, failures } = await readEslintConfigs(trustsProject ? paths : [], texts);
     const setup = {
@@ -103,7 +103,7 @@ async function prepareAnalyzer(
       preset,
       rules,
       configs,
-      verifiesFixes: fix !== null,
+      verifiesFixes: true,
     };
     return { analyzer: new Analyzer(model, setup), failures };
   };

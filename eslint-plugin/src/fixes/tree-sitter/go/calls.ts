@@ -107,7 +107,7 @@ function logLoss(call: Syntax, source: Source, file: GoFile, writer: GoWriter): 
   const changesLater = listVariables(call).some(({ text }) =>
     findDefinitions(text, scopeOf(call)).some(({ startIndex }) => startIndex > call.startIndex),
   );
-  if (changesLater || closest(call, ['for_statement'])) throw obstacleAt(source, 'largerEdit', call);
+  if (changesLater || closest(call, ['for_statement'])) throw obstacleAt(source, 'deferredOperand', call);
   return {
     title: 'reportLoss',
     edits: [replaceStatement(statement, ['defer func() {', ...lines.map((line) => `\t${line}`), '}()'])],

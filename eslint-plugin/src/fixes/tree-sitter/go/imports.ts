@@ -37,14 +37,14 @@ export class GoImports {
   /** Returns the package's name in this file. @param at where the name is used, unless that is in a helper */
   use(path: string, at?: Syntax): string {
     const name = this.find(path) ?? this.add(path);
-    if (at && findDefinitions(name, scopeOf(at)).length > 0) throw new Obstacle('largerEdit');
+    if (at && findDefinitions(name, scopeOf(at)).length > 0) throw new Obstacle('importClash');
     return name;
   }
 
   private add(path: string): string {
     const plain = defaultPackageName(path);
     const name = [plain, `${isStandard(path) ? 'std' : 'go'}${plain}`].find((each) => !this.isTaken(each));
-    if (name === undefined) throw new Obstacle('largerEdit');
+    if (name === undefined) throw new Obstacle('importClash');
     this.wanted.set(path, name);
     return name;
   }

@@ -48,7 +48,7 @@ export function createGoDialect(source: Source): Dialect {
       const jump = scopeOf(before)
         .descendantsOfType('goto_statement')
         .find(({ startIndex }) => startIndex < before.startIndex);
-      if (jump) throw obstacleAt(source, 'largerEdit', jump);
+      if (jump) throw obstacleAt(source, 'jumpsOver', jump);
       return `${name} := ${value}`;
     },
     tokenParameter: (name) => `${name} string`,

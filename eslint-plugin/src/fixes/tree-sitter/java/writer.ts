@@ -20,7 +20,7 @@ export interface JavaWriter extends Writer {
 export function createJavaWriter(source: Source): JavaWriter {
   const { root, text, finding } = source;
   const home = childrenOf(root).find(({ endIndex }) => endIndex >= finding.site.range[1]);
-  if (home?.type !== 'class_declaration') throw new Obstacle('largerEdit');
+  if (home?.type !== 'class_declaration') throw new Obstacle('outsideClass');
   const imports = new JavaImports(root);
   const helpers = new Helpers(home.text);
   const writer: JavaWriter = {
@@ -31,7 +31,8 @@ export function createJavaWriter(source: Source): JavaWriter {
       const { call, name, client, key } = command;
       // The helper returns a primitive where the client may return a boxed value.
       const needsObject = call.nextSibling?.text === '.' || childrenOf(call.parent).some(isNull);
-      if (needsObject || !contains(home, call)) throw obstacleAt(source, 'largerEdit', call);
+      if (needsObject || !contains(home, call))
+        throw obstacleAt(source, needsObject ? 'replyPassedOn' : 'outsideClass', call);
       const verb = name === 'del' ? 'release' : 'renew';
       const helper = helpers.use([`${verb}OwnedLock`], javaGuardTemplate(command, writer));
       return `${helper}(${[client.text, key.text, token, ...(name === 'del' ? [] : [ttlInMilliseconds(command)])].join(', ')})`;

@@ -50,7 +50,7 @@ export class PythonImports {
     if (direct) return direct;
     if (parent) return `${parent}.${member}`;
     const isFree = this.countBindings(module) === 0;
-    if (!isFree && this.countBindings(member) > 0) throw new Obstacle('largerEdit');
+    if (!isFree && this.countBindings(member) > 0) throw new Obstacle('importClash');
     this.added.add(isFree ? `import ${module}` : `from ${module} import ${member}`);
     return isFree ? `${module}.${member}` : member;
   }

@@ -1,0 +1,59 @@
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createProject } from 'eslint-plugin-lockproof/project';
+import { expect, onTestFinished, test } from 'vitest';
+import { fixProject, manifest } from './fix-project.js';
+
+const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+
+const section = (name: string, value: string): string => `
+export async function ${name}(id) {
+  if (!(await redis.set('${name}:lock:' + id, ${value}, 'EX', 30, 'NX'))) return;
+  try {
+    await work(id);
+  } finally {
+    await redis.del('${name}:lock:' + id);
+  }
+}
+`;
+
+/** Returns the fixed text, and how many versions of the file a fix was planned on. */
+async function applyFixes(text: string): Promise<{ text: string; versions: number }> {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-loop-')));
+  onTestFinished(() => {
+    rmSync(root, { recursive: true, force: true });
+  });
+  const path = join(root, 'run.js');
+  writeFileSync(join(root, 'package.json'), manifest(true));
+  writeFileSync(path, text);
+  const project = createProject({ root });
+  const summaries = new Set<object>();
+  let current = text;
+  for await (const { fix } of project.applyFixes([{ path, explicit: false }], {
+    async choose(finding, summary) {
+      summaries.add(summary);
+      const planned = await project.planFix(finding);
+      return planned.kind === 'safe' ? planned : null;
+    },
+  })) {
+    const [change] = fix.files;
+    expect(change?.before).toBe(current);
+    current = change?.after ?? current;
+  }
+  return { text: current, versions: summaries.size };
+}
+
+test('fixes independent locks from one analysis, with the result of fixing them one by one', async () => {
+  const text = HEAD + ['pack', 'bill', 'ship'].map((name) => section(name, "'1'")).join('');
+  const { files } = await fixProject({ 'run.js': text });
+  expect(await applyFixes(text)).toEqual({ text: files['run.js'], versions: 1 });
+});
+
+test('removes a constant that two fixes stop reading', async () => {
+  const { text, versions } = await applyFixes(
+    `${HEAD}const BUSY = '1';\n${section('pack', 'BUSY')}${section('bill', 'BUSY')}`,
+  );
+  expect(text).not.toContain('BUSY');
+  expect(versions).toBe(2);
+});
