@@ -5,7 +5,7 @@ import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree }
 import { parametersOf, promiseInto, resultsOf } from './functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
 import { callersOf } from './references.js';
-import { nodesIn } from './sources.js';
+import { findFile, nodesIn } from './sources.js';
 import { memoizeByReach } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
 import { PROJECT, type Reach } from './reach.js';
@@ -72,7 +72,9 @@ function evaluateCast(node: Node, reach: Reach): readonly Definition[] {
 function evaluate(node: Node, reach: Reach): readonly Definition[] {
   switch (node.type) {
     case 'Identifier':
-      return isEmptyValue(node) ? [{ kind: 'value', node }] : evaluateVariable(node, reach);
+      return isEmptyValue(node)
+        ? [{ kind: 'value', node }]
+        : (ownModule(node) ?? evaluateVariable(node, reach));
     case 'ThisExpression':
       return evaluateThis(node, reach);
     case 'Super':
@@ -82,7 +84,7 @@ function evaluate(node: Node, reach: Reach): readonly Definition[] {
           : UNKNOWN,
       );
     case 'MemberExpression':
-      return select(valuesOf(node.object, reach), propertyName(node), reach);
+      return ownModule(node) ?? select(valuesOf(node.object, reach), propertyName(node), reach);
     case 'TSQualifiedName':
       return select(valuesOf(node.left, reach), node.right.name, reach);
     case 'ConditionalExpression':
@@ -113,6 +115,16 @@ function evaluate(node: Node, reach: Reach): readonly Definition[] {
     default:
       return [{ kind: 'value', node }];
   }
+}
+
+/** In CommonJS, a module calls its own exports through `exports` or `module.exports`. */
+function ownModule(node: Node): readonly Definition[] | null {
+  if (propertyName(node) !== 'exports') return null;
+  const root = node.type === 'MemberExpression' ? node.object : node;
+  const isGlobal =
+    root.type === 'Identifier' && (root === node || root.name === 'module') && !bindingOf(root)?.defs.length;
+  const program = isGlobal ? findFile(node)?.sourceCode.ast : undefined;
+  return program ? [{ kind: 'module', node: program }] : null;
 }
 
 export const select = (
@@ -146,6 +158,12 @@ function evaluateThis(node: Node, reach: Reach): readonly Definition[] {
   const scope = ancestorsOf(node).find(
     (one) => one.type === 'PropertyDefinition' || (isFunction(one) && one.type !== 'ArrowFunctionExpression'),
   );
+  const [first] = scope && isFunction(scope) ? scope.params : [];
+  const declared =
+    first?.type === 'Identifier' && first.name === 'this'
+      ? evaluateType(first.typeAnnotation?.typeAnnotation, reach)
+      : [];
+  if (declared.length > 0) return declared;
   const member = scope?.type === 'PropertyDefinition' ? scope : scope?.parent;
   if (member?.type === 'Property') return [{ kind: 'value', node: member.parent }];
   const holder =

@@ -1,9 +1,18 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
 import { functionOf, unwrap } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../../support/types.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { isReassigned } from '../../../semantic/variables.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { isLoop, resultsOf } from '../../../semantic/functions.js';
-import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
+import {
+  conditionsOf,
+  holderOf,
+  outcomeAt,
+  testsOf,
+  widenTest,
+  type Test,
+} from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { chainOf, type Site } from './route/sites.js';
 
@@ -25,11 +34,20 @@ const BRANCHES = new Set(['ConditionalExpression', 'IfStatement', 'LogicalExpres
 /** As in `force || (await acquire())`. */
 function findSkippingBranch(acquire: Site, release: Site): Node | null {
   const { call } = acquire;
-  if (outcomeAt(release.call, call) === true) return null;
+  if (outcomeAt(release.call, call) === true || requiresConjunction(call, release)) return null;
   const branches = [call, ...ancestorsOf(call)].filter(
     (node) => BRANCHES.has(node.parent?.type ?? '') && !contains(node, release.call),
   );
   return branches.flatMap(conditionsOf).find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null;
+}
+
+/** True for `const mine = isDirty && (await acquire())` with a release under `if (mine)`. */
+function requiresConjunction(acquire: CallExpression, release: Site): boolean {
+  const { node, isPositive } = widenTest(replyNode(acquire));
+  const { parent } = node;
+  const variable =
+    isPositive && parent?.type === 'LogicalExpression' && parent.operator === '&&' ? holderOf(parent) : null;
+  return !!variable && !isReassigned(variable) && listTermsAt(release).includes(`true ${variable.name}`);
 }
 
 /** As in a helper that has `if (force) return true` before its SET, or after a refusal. */
@@ -55,10 +73,17 @@ function findOverriddenRefusal(acquire: Site, release: Site): Node | null {
   const tests = chainOf(acquire)
     .slice(isEnforced ? 1 : 0)
     .flatMap(({ call }) => testsOf(call));
+  // The `name` of `name && !(await acquire())` decides whether the acquire is sent, which `findSkippingBranch` judges.
+  const isPrecondition = ({ parent, range }: Node): boolean =>
+    parent?.type === 'LogicalExpression' &&
+    range[1] <= acquire.call.range[0] &&
+    contains(parent.right, acquire.call);
   const isRetry = (node: Node): boolean =>
     release.partners.flatMap(chainOf).some(({ call }) => contains(node, call));
   return (
-    tests.flatMap(listOverrides).find((node) => !isRetry(node) && !readsOnlyClient(node, acquire)) ?? null
+    tests
+      .flatMap(listOverrides)
+      .find((node) => !isRetry(node) && !isPrecondition(node) && !readsOnlyClient(node, acquire)) ?? null
   );
 }
 
@@ -85,12 +110,14 @@ function listOverrides(test: Test): Node[] {
 
 /** @param needed a condition of the acquire. A request that fails it is harmless if it has no client, or skips the release too. */
 function mayBeForced(needed: Condition, acquire: Site, release: Site): boolean {
-  const atRelease = chainOf(release).flatMap(({ call }) =>
-    [call, ...ancestorsOf(call)].flatMap(conditionsOf),
-  );
-  const known = atRelease.flatMap(listTerms);
+  const known = listTermsAt(release);
   return !readsOnlyClient(needed[0], acquire) && !listTerms(needed).every((term) => known.includes(term));
 }
+
+const listTermsAt = (release: Site): string[] =>
+  chainOf(release)
+    .flatMap(({ call }) => [call, ...ancestorsOf(call)].flatMap(conditionsOf))
+    .flatMap(listTerms);
 
 /** What a condition implies, as text: `!(a || !b)` gives `false a` and `true b`. */
 function listTerms([node, isTrue]: Condition): string[] {

@@ -36,6 +36,10 @@ export interface LockFacts extends KeyUses {
     readonly isUnique: boolean;
     /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
     readonly isAccepted: boolean;
+    /** True if it belongs to an object that is not shown to serve one request. */
+    readonly isShared: boolean;
+    /** True if each acquire has its own, but keeps it where the next one overwrites it. */
+    readonly isMisplaced: boolean;
     /** The acquire, if the traces show that it has no NX. */
     readonly plainSet: Node | null;
   };
@@ -49,7 +53,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   readonly alwaysThrows: boolean;
   private readonly reported: Node;
   private readonly search: Search;
-  private readonly value: LockFacts['value'];
+  readonly value: LockFacts['value'];
   private readonly leader: Node | null;
   private readonly isUnique: boolean;
 
@@ -110,7 +114,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   private carryThroughHelpers(): TokenPlan | null {
-    const { sites, search, isUnique } = this;
+    const { sites, search } = this;
+    const isUnique = this.isUnique || this.value.isMisplaced;
     const returned = attempt(() => new ReturningRoute(sites, search, isUnique).carry());
     const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.

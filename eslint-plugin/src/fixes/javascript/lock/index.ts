@@ -1,5 +1,5 @@
 /** Fixes for the ownership of a lock: the whole lock where possible, otherwise the one command. */
-import { TOKEN_DEFECTS, type Defect } from 'lockproof-engine';
+import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { Lock } from '../../../locks/index.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -10,6 +10,7 @@ import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import { identifyClient } from './client.js';
 import { JavaScriptEmitter, type LockFacts } from './emitter.js';
+import { perAcquisitionClass } from './route/field.js';
 import { RouteRecord } from './route/record.js';
 import { isPaired } from './route/sites.js';
 import { findRequests } from './route/requests.js';
@@ -41,12 +42,21 @@ function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
   const isAccepted = !hasValueFinding(file, lock) && !(lock.acquire && lock.token.followsFromKey);
   const all = findRequests(found.uses, search);
   // One id for the process is enough only while its requests do not overlap, and a request can have its own.
-  const isOfProcess =
-    lock.bases.some(({ name }) => name === 'singleHolder') &&
+  const restsOn = (basis: BasisName): boolean =>
+    lock.bases.some(({ name }) => name === basis) &&
     all.some((site) => site.use.role === 'release' && isPaired(site));
+  const isShared = restsOn('objectPerRequest') && !perAcquisitionClass(all);
   const value = {
     isAccepted,
-    isUnique: isAccepted && (!lock.acquire || lock.token.isOwn) && !isOfProcess,
+    isUnique: isAccepted && (!lock.acquire || lock.token.isOwn) && !restsOn('singleHolder') && !isShared,
+    isShared,
+    isMisplaced:
+      !!findingOf(file, lock, 'sharedSlot') &&
+      !findingOf(
+        file,
+        lock,
+        ...TOKEN_DEFECTS.filter((defect) => defect !== 'sharedSlot' && defect !== 'lostRelease'),
+      ),
     plainSet: findingOf(file, lock, 'checkThenSet', 'setWithoutNx') && (lock.acquire?.call ?? null),
   };
   const facts = { ...found, all, search, value };
@@ -86,7 +96,8 @@ function* planOwnership(
     return;
   }
   // All holders store the same value. An atomic comparison would remove the finding but not the race.
-  const hidesRace = !!lock.acquire && lock.token.followsFromKey && !hasValueFinding(file, lock);
+  const hidesRace =
+    !!lock.acquire && (lock.token.followsFromKey || first.value.isShared) && !hasValueFinding(file, lock);
   const plans: ((emitter: JavaScriptEmitter) => Iterable<Candidate>)[] = [
     planLock,
     (emitter) => (read && !hidesRace ? [attempt(() => makeCheckAtomic(emitter, reported, read))] : []),

@@ -1,7 +1,7 @@
 /** The state of one attempt to give a lock a token. */
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
 import { calledOn, calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
-import { resolve } from '../../../semantic/values.js';
+import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
@@ -127,6 +127,18 @@ function joinToken(value: Node, random: string): string {
 function convertedBy(call: CallExpression): Node | null | undefined {
   if (qualifiedNameOf(call.callee) === 'String') return call.arguments[0];
   return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
+}
+
+const RANDOM_IDS = /^(?:crypto\.(?:webcrypto\.)?randomUUID|uuid[./]v[1467]|nanoid\.nanoid|ulid\.ulid)$/;
+
+/** True for a name that holds the whole result of a function such as `randomUUID` or `nanoid`. */
+export function isRandomId(value: Node): boolean {
+  const call = soleValueOf(value);
+  return (
+    call?.type === 'CallExpression' &&
+    call.arguments.length === 0 &&
+    RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '')
+  );
 }
 
 export function isRecord(value: Node): boolean {

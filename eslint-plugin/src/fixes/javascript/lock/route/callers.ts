@@ -14,9 +14,10 @@ import { valuesOf } from '../../../../semantic/definitions.js';
 import { invocationOf } from '../../../../semantic/functions.js';
 import type { Reach } from '../../../../semantic/reach.js';
 import { callersOf, findCallers } from '../../../../semantic/references.js';
-import { nodesIn, searchPrograms, spanOf } from '../../../../semantic/sources.js';
+import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../../semantic/sources.js';
 import { memoize } from '../../../../semantic/memoize.js';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
+import { installedMajor } from '../../../../workspace/packages.js';
 import type { Reason } from '../../../texts.js';
 import type { RouteRecord } from './record.js';
 
@@ -97,7 +98,7 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   const found = [fn, ...familyOf(fn).overridden].map((method) =>
     isExhaustive ? findCallers(method, reach, true) : callersOf(method, reach),
   );
-  const possible = found.flatMap((callers) => callers.possible);
+  const possible = found.flatMap((callers) => callers.possible).filter((node) => !isExportOfDependency(node));
   const confirmed = possible.filter((node) => standsFor(node, fn, search));
   const calls = [
     ...found.flatMap((callers, index) =>
@@ -107,7 +108,7 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
     ),
     ...confirmed.flatMap((node) => invocationOf(node) ?? []),
   ];
-  const passedOn = found.flatMap((callers) => callers.passedOn)[0];
+  const passedOn = found.flatMap((callers) => callers.passedOn).find((node) => !readsOwnProperty(node));
   const other = passedOn ?? possible.find((node) => !confirmed.includes(node));
   const path = found.find(({ unreadable }) => unreadable)?.unreadable;
   return {
@@ -118,6 +119,19 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   };
 }
 
+/** What an installed package exports is not the project's. What its functions return may be, as with a container. */
+const isExportOfDependency = (node: Node): boolean =>
+  !!invocationOf(node) &&
+  valuesOf(node).length > 0 &&
+  valuesOf(node).every(
+    (one) =>
+      one.kind === 'package' && one.member !== null && installedMajor(fileOf(node).path, one.name) !== null,
+  );
+
+/** True for the `lock` of `lock.prefix`, which does not call it. */
+const readsOwnProperty = ({ parent }: Node): boolean =>
+  parent?.type === 'MemberExpression' && !['apply', 'bind', 'call', null].includes(propertyName(parent));
+
 /** True if a namesake that the search could not resolve is a declaration of the function, or is shown to call it. */
 function standsFor(node: Node, fn: FunctionNode, { record }: Search): boolean {
   const { types, signatures } = familyOf(fn);
@@ -125,7 +139,10 @@ function standsFor(node: Node, fn: FunctionNode, { record }: Search): boolean {
   if (!call)
     return signatures.some((own) => own === node || own.parent === node || own.parent.parent === node);
   const targets = valuesOf(node);
-  if (targets.some((one) => one.node === fn) && targets.every((one) => one.node && isFunction(one.node)))
+  if (
+    targets.some((one) => one.node === fn) &&
+    targets.every(({ kind, node: target }) => kind === 'unknown' || (target && isFunction(target)))
+  )
     return true;
   const callee = unwrap(node);
   const receivers = callee.type === 'MemberExpression' ? valuesOf(callee.object) : [];

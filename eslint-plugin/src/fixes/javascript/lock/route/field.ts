@@ -14,7 +14,7 @@ import { insertAfter, insertBefore, lines } from '../../text/edits.js';
 import { isRecord, labelToken, stringRef, TokenPlan } from '../token.js';
 import { findDeclarationPlace, isValueOfInstance } from './instance.js';
 import { isSharedByIterations } from '../shared-state.js';
-import { isAcquire, isPaired, type Site } from './sites.js';
+import { hasPairedCaller, isAcquire, isPaired, type Site } from './sites.js';
 
 /** The class of the lock, if every request makes its own object and releases through that object. */
 export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
@@ -31,10 +31,9 @@ export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
       );
     return (
       isInInstanceMethod(site.call) &&
-      site.partners.length === 0 &&
-      !!site.helper &&
-      !site.helper.escape &&
-      site.helper.callers.every(usesOwnObject)
+      (site.partners.length > 0 && !isAcquire(site)
+        ? site.partners.every(hasPairedCaller)
+        : !!site.helper && !site.helper.escape && site.helper.callers.every(usesOwnObject))
     );
   };
   return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;

@@ -3,13 +3,16 @@
  * the key whoever holds it, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`.
  */
 import { ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
-import { isInCleanup } from '../../../../semantic/functions.js';
+import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
+import { libraryOf } from '../../../../semantic/clients.js';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { PROJECT } from '../../../../semantic/reach.js';
+import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
 import { fileOf, nodesIn, projectOf, sourceOf, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { append, insertAfter, lines, replace } from '../../text/edits.js';
+import { append, insertAfter, lines, replace, statementsIn } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
 import { familyOf } from './callers.js';
 import { leadsBack } from './requests.js';
@@ -58,8 +61,24 @@ function mayFollowWork(call: Node): boolean {
   return (
     isInCleanup(call) ||
     isInFinally(call) ||
-    (!!fn && nodesIn(fn).some(({ type, range }) => type === 'AwaitExpression' && range[1] < call.range[0]))
+    (!!fn &&
+      nodesIn(fn).some(
+        (node) =>
+          node.type === 'AwaitExpression' &&
+          node.range[1] < call.range[0] &&
+          !onlySendsCommand(node.argument),
+      ))
   );
+}
+
+/** True for `redis.ttl(key)`, and for a function that only returns such a reply. */
+function onlySendsCommand(expression: Node, isInner = false): boolean {
+  const call = unwrap(expression);
+  if (call.type !== 'CallExpression') return false;
+  const [receiver, fn] = [calledOn(call), isInner ? null : targetOf(call.callee)];
+  if (!fn) return !!receiver && !!libraryOf(receiver, PROJECT);
+  const [result, another] = resultsOf(fn);
+  return !!result && !another && (statementsIn(fn.body)?.length ?? 1) === 1 && onlySendsCommand(result, true);
 }
 
 type Name = Extract<Node, { type: 'Identifier' }>;

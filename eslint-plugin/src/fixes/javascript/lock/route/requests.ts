@@ -3,12 +3,19 @@
  * from each command to its callers, one level at a time, until every release has met an acquire. Two sites meet if a trace has sent
  * both on one acquisition or, where no trace leads, if they spell the same key in one function.
  */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
-import { activationOf, chainedCall, isInCleanup, isLoop } from '../../../../semantic/functions.js';
+import {
+  activationOf,
+  chainedCall,
+  isInCleanup,
+  isInvocation,
+  isLoop,
+} from '../../../../semantic/functions.js';
 import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
+import { readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { Use } from '../uses.js';
 import { listCalls, type Search } from './callers.js';
@@ -35,14 +42,21 @@ export function findRequests(uses: readonly Use[], search: Search): Site[] {
     if (sites.every((site) => isAcquire(site) || !isOpen(site) || isPaired(site))) spare--;
     const searched = new Set(sites.flatMap(({ helper }) => helper?.fn ?? []));
     if (spare < 0 || searched.size > MAX_SEARCHED_FUNCTIONS || sites.length > MAX_SITES) break;
-    level = level.filter(isOpen).flatMap((site) => climb(site, sites, search));
+    level = level
+      .filter((site) => isOpen(site) && (site.partners.length === 0 || spare === MAX_SPARE_LEVELS))
+      .flatMap((site) => climb(site, sites, search));
     sites.push(...level);
   }
   return roots;
 }
 
-/** True if no site from here down has met a partner. */
-const isOpen = (site: Site | null): boolean => !site || (site.partners.length === 0 && isOpen(site.inner));
+/** True if no site from here down has met its partner. A renewal, or a release after an error, leaves an acquire held. */
+const isOpen = (site: Site | null): boolean =>
+  !site ||
+  (site.partners.every((partner) => isAcquire(site) && leavesLockHeld(partner)) && isOpen(site.inner));
+
+const leavesLockHeld = ({ use, call }: Site): boolean =>
+  use.role !== 'release' || ancestorsOf(call).some(({ type }) => type === 'CatchClause');
 
 const INLINE_PLACES = new Set([
   'ArrayExpression',
@@ -53,8 +67,19 @@ const INLINE_PLACES = new Set([
   'ReturnStatement',
 ]);
 
-/** True for a function that has no name to be called by. A token reaches it as a closure. */
-const isInline = (fn: FunctionNode): boolean => INLINE_PLACES.has(wrapped(fn).parent?.type ?? '');
+/** True for a function whose calls cannot be given an argument. A token reaches it as a closure. */
+const isInline = (fn: FunctionNode): boolean =>
+  INLINE_PLACES.has(wrapped(fn).parent?.type ?? '') || isLocalCallback(fn);
+
+/** True for the `attempt` of `setTimeout(attempt)`, if it is declared in a function. */
+function isLocalCallback(fn: FunctionNode): boolean {
+  const declaration = fn.parent.type === 'VariableDeclarator' ? fn.parent : fn;
+  const variable =
+    functionOf(fn) && declaration.id && variableNamed(declaration.parent, propertyName(declaration.id) ?? '');
+  return (
+    !!variable && readsOf(variable).some((read) => isInvocation(read.parent) && read.parent.callee !== read)
+  );
+}
 
 /** The function whose callers lead to the site. */
 export function helperAround(site: Site): FunctionNode | undefined {
@@ -127,7 +152,7 @@ export const isOneOfBatch = (acquire: Site, other: Site): boolean =>
   !hasSameKey(acquire, other) && isKeyOfBatch(acquire, other);
 
 function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolean {
-  // A named function is shared by its callers, so only a closure without a name can be a part of the request around it.
+  // A named function is shared by its callers, so only a closure can be a part of the request around it.
   const limit = helperAround(acquire) ?? ancestorsOf(acquire.call).at(-1);
   if (!limit || !contains(limit, other.call) || contains(acquire.call, other.call)) return false;
   if (isAssertedBusy(acquire.call)) return false;

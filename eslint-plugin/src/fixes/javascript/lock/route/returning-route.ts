@@ -13,15 +13,15 @@ import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
-import { append, prepend, replace } from '../../text/edits.js';
+import { append, insertAfter, prepend, replace } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
-import { stringRef, type TokenRef } from '../token.js';
+import { isRecord, stringRef, type TokenRef } from '../token.js';
 import { leadsBack } from './requests.js';
-import { Route, slotOf, TOKEN_NAMES } from './route.js';
+import { findNestedAcquire, Route, slotOf, TOKEN_NAMES } from './route.js';
 import { hasSameKey } from './same-key.js';
-import { isAcquire, isPaired, type Site } from './sites.js';
+import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
 
 export class ReturningRoute extends Route {
   private readonly returning = new Set<FunctionNode>();
@@ -32,6 +32,8 @@ export class ReturningRoute extends Route {
   }
 
   protected override tokenAtCommand(root: Site): TokenRef {
+    const nested = isAcquire(root) && withCallers(root).find(findNestedAcquire);
+    if (nested) decline('callersToken', nested.call);
     if (isAcquire(root) && root.partners.length === 0) this.returnToken(root);
     return super.tokenAtCommand(root);
   }
@@ -60,13 +62,15 @@ export class ReturningRoute extends Route {
           wanted: namesFor(holder?.name),
         });
     for (const site of sites) {
+      const isAssigned =
+        !!acquire.inner && !!findSilentEnd(acquire.inner) && isDeclaredBefore(acquire.call, others);
       const isNarrowed =
         outcomeAt(site.call, acquire.call) === true &&
         functionOf(site.call) === functionOf(acquire.call) &&
         !testsOf(acquire.call)
           .slice(1)
           .some(({ node }) => holderOf(node));
-      this.supplied.set(site, stringRef(name, !isNarrowed));
+      this.supplied.set(site, stringRef(name, !isNarrowed && !isAssigned));
     }
     return stringRef(name, true);
   }
@@ -86,8 +90,13 @@ export class ReturningRoute extends Route {
     }
     const results = resultsOf(fn);
     const successes = results.filter((result) => !isEmptyValue(result));
-    if (successes.length === 0) decline('callersToken', call);
-    this.signatures.returnToken(fn);
+    const last = findSilentEnd(site);
+    if (successes.length === 0 && !last) decline('callersToken', call);
+    this.signatures.returnToken(fn, !last);
+    if (last) {
+      this.plan.edits.push(insertAfter(last, `return ${this.declareToken([site], [last]).text};`));
+      return;
+    }
     this.plan.edits.push(...results.filter(isEmptyValue).map((result) => replace(result, 'null')));
     if (!inner || successes.some((result) => result !== replyNode(call))) {
       const { text } = inner ? this.receiveToken([site], successes) : this.declareToken([site], successes);
@@ -121,8 +130,34 @@ export class ReturningRoute extends Route {
         prepend(result, result === call ? '(await ' : '('),
         append(result, `) ? ${token} : null`),
       );
+    else if (result.type === 'CallExpression' && result.arguments[0]?.type === 'Identifier')
+      this.plan.edits.push(replace(result, `${result.arguments[0].name} ? ${token} : null`));
     else this.plan.edits.push(append(result, ` ? ${token} : null`));
   }
+}
+
+/**
+ * The last statement of a helper that returns nothing, because it throws if the lock is busy. Its callers would make the token, unless
+ * that is a record which only the helper can fill.
+ */
+function findSilentEnd({ helper, inner, use }: Site): Node | undefined {
+  const body = helper?.fn.body;
+  if (inner || !use.value || !isRecord(use.value) || body?.type !== 'BlockStatement') return undefined;
+  const isPlain = helper?.callers.every(({ partners }) => partners.length > 0);
+  const returns = nodesIn(body).some(
+    (node) => node.type === 'ReturnStatement' && functionOf(node) === helper?.fn,
+  );
+  return isPlain && !returns && body.body.length > 1 && !contains(body.body.at(-1) ?? body, use.call)
+    ? body.body.at(-1)
+    : undefined;
+}
+
+/** True if the call is a statement of the block that has all the readers. */
+function isDeclaredBefore(call: CallExpression, readers: readonly Node[]): boolean {
+  const statement = replyNode(call).parent;
+  return (
+    statement?.type === 'ExpressionStatement' && readers.every((reader) => contains(statement.parent, reader))
+  );
 }
 
 const isReplyOfSet = (node: Node): boolean =>

@@ -15,14 +15,15 @@ import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../sem
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
-import { existingRef, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
+import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
-import { isKeptPerProcess } from '../shared-state.js';
+import { isKeptPerProcess, isSharedByIterations } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
-import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
+import { replaceSlots } from './slots.js';
+import { connect, hasPairedCaller, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
@@ -49,8 +50,9 @@ export class Route {
 
   carry(): TokenPlan {
     for (const site of this.roots.flatMap(pairedSitesOf))
-      if (!this.supplied.has(site)) this.supply(connect([site], ({ partners }) => partners));
+      if (!this.supplied.has(site) && !findNestedAcquire(site)) this.supply(requestOf(site));
     for (const root of this.roots) this.plan.refs.set(root.use, this.tokenAtCommand(root));
+    replaceSlots(this.plan);
     this.signatures.check();
     return this.plan;
   }
@@ -79,7 +81,7 @@ export class Route {
     const value = operandAt(acquire);
     const isKept =
       value &&
-      this.isUnique &&
+      (this.isUnique || (isRandomId(value) && !acquires.some((one) => isSharedByIterations(value, one)))) &&
       acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
       isLocalConstant(value, places);
     const ref = isKept
@@ -114,6 +116,8 @@ export class Route {
     if (known) return known;
     const recursion = this.findRecursion(site);
     if (recursion) return recursion;
+    const nested = findNestedAcquire(site);
+    if (nested && nested !== site) return this.tokenAt(nested);
     if (isPaired(site) || leadsBack(site)) return this.receive(site);
     if (isAcquire(site)) return site.inner ? this.declareToken([site]) : this.receive(site);
     if (mayBeShutdownHook(site) && this.roots.some(isPaired))
@@ -176,6 +180,12 @@ export class Route {
     return existingRef(slot, site.call);
   }
 }
+
+const requestOf = (site: Site): Site[] => connect([site], ({ partners }) => partners);
+
+/** The acquire of this site's request, if that request is a part of a caller's, and so gets its token from there. */
+export const findNestedAcquire = (site: Site): Site | undefined =>
+  requestOf(site).find((one) => isAcquire(one) && one.partners.length > 0 && hasPairedCaller(one));
 
 /** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
 function findHome(places: readonly Node[], acquire: Site): Node | null {

@@ -15,8 +15,9 @@ const identify = (node: Node): string => identityOf(evaluateString(node));
 export function hasSameKey(acquire: Site, other: Site): boolean {
   const [first, second] = [keyAt(acquire), keyAt(other)];
   if (!acquire.inner || !other.inner) return identityOf(first) === identityOf(second);
-  if (receivesHandle(other, acquire) && keyPatternOf(second) === '*') return true;
-  if (haveOtherReceivers(acquire, other)) return false;
+  const hasHandle = receivesHandle(other, acquire);
+  if (hasHandle && keyPatternOf(second) === '*') return true;
+  if (!hasHandle && haveOtherReceivers(acquire, other)) return false;
   if (identityOf(first) === identityOf(second)) return true;
   // Two helpers may each compute the key from the same arguments, in steps that cannot be evaluated.
   const spell = (parts: readonly Part[]): string =>

@@ -18,7 +18,7 @@ import {
   textOf,
 } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../manifest.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { statementOf } from '../../text/edits.js';
@@ -46,6 +46,11 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
   const routed = listCalls(fn, search).calls;
   const missed = calls.find((call) => !routed.includes(call));
   if (missed) decline('fixedSignature', missed);
+  // A call that may also reach an unknown function can take a further argument, but no other change.
+  const open = calls.find(
+    (call) => call.arguments.length > (change.position ?? -1) && mayReachUnknown(call, fn),
+  );
+  if (open) decline('unresolvedCall', open);
   const rival = rivalsOf(fn, calls).find((other) => !toleratesChange(other, change));
   if (rival) decline('otherImplementation', rival);
   plan.signatures.push(spanOf(fn));
@@ -58,6 +63,11 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
   if (outsider) plan.caveats.push({ change: 'newSignature', at: spanOf(outsider) });
   const test = findDependentTest(change, search.reach.tests);
   if (test) plan.caveats.push({ change: 'testsSignature', at: spanOf(test) });
+}
+
+function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean {
+  const targets = valuesOf(callee);
+  return targets.some(({ node }) => node === fn) && targets.some(({ kind }) => kind === 'unknown');
 }
 
 const readsArguments = (fn: FunctionNode): boolean =>

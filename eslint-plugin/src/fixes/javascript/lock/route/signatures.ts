@@ -72,9 +72,9 @@ export class SignatureChanges {
   }
 
   /** Updates the declared and the documented result of a helper that returned a boolean. */
-  returnToken(fn: FunctionNode): void {
+  returnToken(fn: FunctionNode, isNullable: boolean): void {
     this.changed.push({ fn, position: null });
-    this.plan.edits.push(...[fn, ...familyOf(fn).signatures].flatMap(retypeResult));
+    this.plan.edits.push(...[fn, ...familyOf(fn).signatures].flatMap((one) => retypeResult(one, isNullable)));
   }
 
   /** Searches the project for other users of the signatures. It is the costliest step, so it comes last. */
@@ -166,7 +166,7 @@ function documentParameter(fn: Declaration, name: string, type: string, position
   ];
 }
 
-function retypeResult(fn: Declaration): DraftEdit[] {
+function retypeResult(fn: Declaration, isNullable: boolean): DraftEdit[] {
   const comment = docCommentOf(fn);
   const start = comment?.value.search(/\breturns?\b/i) ?? -1;
   const words: Readonly<Record<string, string>> = {
@@ -183,5 +183,10 @@ function retypeResult(fn: Declaration): DraftEdit[] {
             return replaceRange(fn, [offset, offset + whole.length], words[word.toLowerCase()] ?? whole);
           },
         );
-  return fn.returnType ? [...doc, replace(fn.returnType.typeAnnotation, 'Promise<string | null>')] : doc;
+  return fn.returnType
+    ? [
+        ...doc,
+        replace(fn.returnType.typeAnnotation, isNullable ? 'Promise<string | null>' : 'Promise<string>'),
+      ]
+    : doc;
 }

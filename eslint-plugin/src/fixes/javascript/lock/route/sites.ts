@@ -30,9 +30,15 @@ export const needsToken = ({ role }: Use): boolean =>
 /** The site and the sites below it, outermost first. */
 export const chainOf = (site: Site): Site[] => [site, ...(site.inner ? chainOf(site.inner) : [])];
 
-/** The paired sites that a site is reached from. */
-export const pairedSitesOf = (site: Site): Site[] =>
-  site.partners.length > 0 ? [site] : (site.helper?.callers.flatMap(pairedSitesOf) ?? []);
+/** The paired sites that a site is reached from. An acquire may meet a renewal in its own function, and a release in a caller. */
+export const pairedSitesOf = (site: Site): Site[] => [
+  ...(site.partners.length > 0 ? [site] : []),
+  ...(site.partners.length > 0 && !isAcquire(site)
+    ? []
+    : (site.helper?.callers.flatMap(pairedSitesOf) ?? [])),
+];
+
+export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.some(isPaired);
 
 export const isPaired = (site: Site): boolean => pairedSitesOf(site).length > 0;
 

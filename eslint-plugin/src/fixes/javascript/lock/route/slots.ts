@@ -1,0 +1,150 @@
+/**
+ * Code often keeps a token in a field or a map between the acquire and the release, where the next acquire overwrites it. Once the
+ * release is given its token, it reads that instead, and a slot without other readers is removed.
+ */
+import { contains, propertyName } from 'lockproof-engine/syntax';
+import { calleeName, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
+import { activationOf, chainedCall } from '../../../../semantic/functions.js';
+import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../../semantic/sources.js';
+import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
+import type { Node } from '../../../../support/types.js';
+import { isPure } from '../../text/dead-code.js';
+import { removeStatement, replace, statementsIn } from '../../text/edits.js';
+import type { TokenPlan } from '../token.js';
+import type { Use } from '../uses.js';
+
+interface Slot {
+  /** Null if other files may use the slot. */
+  readonly declaration: Node | null;
+  readonly accesses: readonly Node[];
+}
+
+export function replaceSlots(plan: TokenPlan): void {
+  const uses = [...plan.refs.keys()];
+  const [acquire, another] = uses.filter(({ role }) => role === 'acquire');
+  const slot = acquire && !another ? findSlot(acquire) : null;
+  if (!slot) return;
+  const remaining = new Set(slot.accesses);
+  for (const [use, { text }] of plan.refs)
+    for (const access of use === acquire ? [] : remaining) {
+      const read = contains(functionOf(use.call) ?? use.call, access) && asRead(access);
+      if (!read) continue;
+      remaining.delete(access);
+      replaceRead(plan, read, text, uses);
+    }
+  const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
+  if (!slot.declaration || writes.length < remaining.size) return;
+  plan.edits.push(...[slot.declaration, ...writes].map((node) => removeStatement(node)));
+  plan.replaced.push(...writes);
+}
+
+/** The field or outer variable to which the acquire's function assigns the stored value, itself or as an entry. */
+function findSlot({ value, call }: Use): Slot | null {
+  const variable = value && bindingOf(unwrap(value));
+  const targets = (variable ? readsOf(variable) : []).flatMap((read): Node | [] => {
+    const { parent } = read;
+    if (parent?.type === 'AssignmentExpression')
+      return parent.left.type === 'MemberExpression' && parent.left.computed
+        ? parent.left.object
+        : parent.left;
+    const isEntry = parent?.type === 'CallExpression' && parent !== call && parent.arguments.length === 2;
+    return isEntry && parent.callee.type === 'MemberExpression' && calleeName(parent) === 'set'
+      ? parent.callee.object
+      : [];
+  });
+  const [target, other] = targets;
+  if (!target || other) return null;
+  return target.type === 'Identifier' ? describeVariable(target, call) : describeField(target);
+}
+
+function describeVariable(name: Node, acquire: Node): Slot | null {
+  const variable = bindingOf(name);
+  const declarator: Node | undefined = variable?.defs[0]?.node;
+  if (!variable || declarator?.type !== 'VariableDeclarator' || contains(activationOf(acquire), declarator))
+    return null;
+  const { parent } = declarator;
+  return {
+    declaration: parent.declarations.length === 1 && statementsIn(parent.parent) ? parent : null,
+    accesses: variable.references.filter(({ init }) => !init).map(({ identifier }) => identifier),
+  };
+}
+
+function describeField(target: Node): Slot | null {
+  const owner =
+    target.type === 'MemberExpression' && target.object.type === 'ThisExpression' ? classOf(target) : null;
+  if (!owner) return null;
+  const name = propertyName(target);
+  const field = owner.body.body.find((member) => propertyName(member) === name);
+  const isPrivate =
+    field?.type === 'PropertyDefinition' &&
+    (field.accessibility === 'private' || field.key.type === 'PrivateIdentifier');
+  return {
+    declaration: isPrivate ? field : null,
+    accesses: nodesIn(owner).filter(
+      (node) => node.type === 'MemberExpression' && propertyName(node) === name,
+    ),
+  };
+}
+
+/** The slot itself, `slot[key]` or `slot.method(key)`. */
+function entryOf(access: Node): Node {
+  const { parent } = access;
+  const isIndexed = parent?.type === 'MemberExpression' && parent.object === access && parent.computed;
+  return isIndexed ? parent : (chainedCall(access) ?? access);
+}
+
+/** The expression that yields the token, or tests for it. */
+function asRead(access: Node): Node | null {
+  const entry = entryOf(access);
+  const { parent } = wrapped(entry);
+  if (entry.type === 'CallExpression')
+    return calleeName(entry) === 'get' || (calleeName(entry) === 'has' && isCondition(entry)) ? entry : null;
+  const isWritten =
+    (parent?.type === 'AssignmentExpression' && parent.left === entry) ||
+    (parent?.type === 'UnaryExpression' && parent.operator === 'delete');
+  return isWritten || parent?.type === 'MemberExpression' ? null : entry;
+}
+
+/** The statement that does nothing but store or clear the token. */
+function asWrite(access: Node): Node | null {
+  const entry = entryOf(access);
+  const action = entry.type === 'CallExpression' ? entry : entry.parent;
+  const statement = action?.parent;
+  if (statement?.type !== 'ExpressionStatement') return null;
+  const operands =
+    action?.type === 'CallExpression'
+      ? entry === action && action.arguments
+      : action?.type === 'AssignmentExpression'
+        ? action.left === entry && [action.right]
+        : action?.type === 'UnaryExpression' && [];
+  if (!operands || !operands.every(isPure)) return null;
+  // `if (ok) tokens.set(key, token);` goes as a whole.
+  const branch = statementsIn(statement.parent)?.length === 1 ? statement.parent : statement;
+  const { parent } = branch;
+  if (
+    parent?.type === 'IfStatement' &&
+    !parent.alternate &&
+    isPure(parent.test) &&
+    statementsIn(parent.parent)
+  )
+    return parent;
+  return statementsIn(statement.parent) ? statement : null;
+}
+
+/** The operands of the lock's commands are left to the rewrite of those. */
+function replaceRead(plan: TokenPlan, read: Node, token: string, uses: readonly Use[]): void {
+  const isRewritten = (node: Node): boolean =>
+    uses.some(({ value, guard }) => [value, guard?.test.node].some((part) => part && contains(part, node)));
+  const whole = wrapped(read);
+  const alias = whole.parent?.type === 'VariableDeclarator' ? holderOf(whole) : null;
+  const declaration = whole.parent?.parent;
+  const isInlined =
+    alias &&
+    !isReassigned(alias) &&
+    declaration?.type === 'VariableDeclaration' &&
+    declaration.declarations.length === 1;
+  if (isInlined) plan.edits.push(removeStatement(declaration));
+  for (const node of isInlined ? readsOf(alias) : [whole])
+    if (!isRewritten(node)) plan.edits.push(replace(node, token));
+}
