@@ -5,7 +5,16 @@
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
 import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../support/types.js';
-import { calledOn, calleeName, functionsAround, isClass, parentOf, unwrap, wrapped } from './ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionsAround,
+  isClass,
+  parentOf,
+  stringValue,
+  unwrap,
+  wrapped,
+} from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
 import { replyNode } from './commands.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
@@ -82,12 +91,21 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   const sources = valuesOf(receiver && !method ? receiver : callee);
   if (
     sources.length > 0 &&
-    sources.every((one) => one.kind === 'package' && isLogApi(one.name, method ?? ''))
+    sources.every(
+      (one) =>
+        one.kind === 'package' && (isLogApi(one.name, method ?? '') || writesLogLine(call, method ?? '')),
+    )
   )
     return 'log';
   const injected = targetOf(callee);
   return injected ? effectOfCode(injected) : 'other';
 }, 'none');
+
+/** For any other package: a method for a log level that gets a message, and whose result is dropped. */
+const writesLogLine = (call: Invocation, method: string): boolean =>
+  isLogMethod(method) &&
+  call.parent.type === 'ExpressionStatement' &&
+  call.arguments.some((one) => /\p{L}\s+\p{L}/u.test(stringValue(one) ?? ''));
 
 const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
   let effect: Effect = 'none';

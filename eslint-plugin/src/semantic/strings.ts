@@ -58,11 +58,10 @@ function evaluateBuiltIn(
       return [...(argument ? next(argument) : []), { text, node: resolve(first) }];
     });
   if (name === 'toString' && receiver && !first) return next(receiver);
-  const separator = stringValue(first);
   const joined = name === 'join' && receiver && listElements(receiver, stack, reach);
-  if (joined && separator !== null)
+  if (joined && first)
     return joined.flatMap((element, index) => [
-      { text: index > 0 ? separator : '', node: call },
+      ...(index > 0 ? next(first) : []),
       ...next(element.node, element.stack),
     ]);
   if ((name === 'toLowerCase' || name === 'toUpperCase') && receiver)

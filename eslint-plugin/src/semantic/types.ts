@@ -5,10 +5,11 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { soleValueOf } from './values.js';
 import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
-import { definitionsOf, targetOf, valuesOf } from './definitions.js';
+import { definitionsOf, isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { patternOf, resultsOf } from './functions.js';
 import { memoize } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
+import { isTypeScript } from './sources.js';
 
 /** `empty` is null, undefined or false. `object` includes dates, arrays and `true`. */
 type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';
@@ -114,6 +115,15 @@ function inferName(node: TSESTree.Identifier | TSESTree.MemberExpression): Types
 }
 
 function inferFromDefinitions(name: Node): Types {
+  // TypeScript gives a parameter the type of its default value.
+  const declared = bindingOf(name)?.identifiers[0]?.parent;
+  if (
+    declared?.type === 'AssignmentPattern' &&
+    declared.parent.type !== 'Property' &&
+    isTypeScript(name) &&
+    !isEmptyValue(declared.right)
+  )
+    return typesOf(declared.right);
   const value = soleValueOf(name);
   const variable = bindingOf(name);
   if (value && (!variable || writesOf(variable).length === 1)) return typesOf(value);

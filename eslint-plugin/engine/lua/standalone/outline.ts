@@ -7,6 +7,8 @@ export interface ScriptOutline {
   /** The kind of each `redis.call`, in source order; null for a command that is unknown or computed. */
   readonly commands: readonly (CommandKind | null)[];
   readonly strings: readonly string[];
+  /** Equal for scripts that differ only in layout, quotes, the case of commands, or an `else` around the last `return`. */
+  readonly shape: string;
   /** True if it reads KEYS and takes no names from other files, as the fragments that BullMQ joins do. */
   readonly isWhole: boolean;
   /** True if it decodes, searches or converts anything but its arguments. */
@@ -45,6 +47,7 @@ export function outlineScript(text: string): ScriptOutline | null {
       nodes.some((node) => isNamed(node, 'KEYS')) &&
       !nodes.some((node) => isNamed(node, 'require')) &&
       !parsed.comments.some(({ value }) => value.includes('@include')),
+    shape: nodes.flatMap(describeNode).join(' '),
     inspectsValue: nodes.some(inspectsValue),
     comparedArgument: compared.flatMap((node) => positionIn('ARGV', node) ?? [])[0] ?? null,
     argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),
@@ -58,6 +61,21 @@ function listNodes(value: unknown): lua.Node[] {
   if (typeof value !== 'object' || value === null) return [];
   const below = Object.values(value).flatMap(listNodes);
   return 'type' in value ? [value as lua.Node, ...below] : below;
+}
+
+function describeNode(node: lua.Node): string[] {
+  if (node.type === 'ElseClause') return [];
+  if (node.type === 'StringLiteral') return [stringValue(node).toLowerCase()];
+  if (node.type === 'IfClause') return [`if ${node.body.length}`];
+  return [
+    node.type === 'Identifier'
+      ? node.name
+      : 'operator' in node
+        ? node.operator
+        : 'raw' in node
+          ? node.raw
+          : node.type,
+  ];
 }
 
 const isNamed = (node: lua.Node, ...names: readonly string[]): boolean =>

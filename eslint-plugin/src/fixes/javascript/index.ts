@@ -26,6 +26,8 @@ import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './loc
 import { fixOwnership, swapInRuntime } from './lock/index.js';
 import { ORDERING_FIXERS } from './ordering/index.js';
 import type { OpenFile } from '../../project/open-file.js';
+import { planCheckFix } from './lock/compare-read.js';
+import { dropsStaleComment } from './text/comments.js';
 
 /** Messages whose fix rewrites the whole lock. */
 const OWNERSHIP = new Set<string>([
@@ -116,8 +118,11 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
         ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
         : null;
     const read = messageId.startsWith('compare') ? located?.other?.call : undefined;
-    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node, read))
+    const check = read && planCheckFix(file, lock, node, read);
+    if (check?.isPreferred) yield keepComments(request, check.write());
+    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node))
       yield keepComments(request, candidate);
+    if (check?.isPreferred === false) yield keepComments(request, check.write());
   }
   yield keepComments(
     request,
@@ -146,13 +151,15 @@ function locate({ file, messageId, node, finding }: FixRequest): Located | undef
   return found && { ...found, file };
 }
 
-/** Rejects a draft that would drop a comment, other than the doc comment of a declaration that it removes. */
+/** Rejects a draft that would drop a comment, other than one that describes only code which it removes. */
 function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;
-  for (const {
-    path = file.path,
-    range: [start, end],
-  } of candidate.edits) {
+  for (const edit of candidate.edits) {
+    const {
+      path = file.path,
+      range: [start, end],
+    } = edit;
+    if (dropsStaleComment(edit)) continue;
     const comments = (path === file.path ? file : file.open(path))?.facts().sourceCode.getAllComments() ?? [];
     const dropped = comments.find(
       ({ range, value }) =>

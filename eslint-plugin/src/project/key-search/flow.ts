@@ -30,7 +30,8 @@ import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js
 import { isWrapper, listKeys } from './keys.js';
 import { findTextReaders, listMentions, pointAt, type Mention } from './mentions.js';
 import { listPatterns, listSpellings } from './spellings.js';
-import { escapeRegExp } from '../../support/regexp.js';
+import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
+import type { TextFilter } from '../../workspace/source-index.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
@@ -174,21 +175,24 @@ function mayJoinWord(text: string, word: string, words: readonly string[]): bool
 const outermostString = (node: Node): Node =>
   node.parent && isConcatenation(node.parent) ? outermostString(node.parent) : node;
 
-/** A glob whose words all come from callers, such as `${prefix}:*`. */
-const BUILDS_GLOB = {
-  id: 'builds glob',
-  test: (text: string) => /(?:\}|\+\s*['"])\W{0,3}\*['"`]/.test(text) && /\b(?:keys|scan\w*)\(/.test(text),
-};
+/** A glob may end inside a word, or get all its words from callers, so no word of the key leads to it. */
+const mayScanFor = (own: string): TextFilter => ({
+  id: `scans for ${own}`,
+  test: (text) =>
+    [...text.matchAll(/['"`]((?:[^\s'"`*]{0,80}\*)+[^\s'"`*]{0,80})['"`]/g)].some(({ 1: written = '' }) =>
+      matchesGlob(written.replaceAll(/\$\{[^}]*\}|^(?=[:_.-])/g, '*'), own),
+    ) && /\b(?:keys|scan\w*)\(/.test(text),
+});
 
 function traceWiderKeys(from: Node, own: string): Flow[] {
   const mayBeWider = ({ pattern, isGlob: hasStar }: Mention): boolean =>
-    isDistinctive(pattern) && (hasStar ? isListedBy(own, pattern) : mayOverlap(own, pattern));
+    hasStar ? isListedBy(own, pattern) : isDistinctive(pattern) && mayOverlap(own, pattern);
   const programs = [
     ...wordsOf(own)
       .flatMap((word) => searchMentions(from, word, `wider than ${own}`, mayBeWider))
       .flatMap((path) => openProgram(from, path) ?? []),
     ...['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
-      searchPrograms(from, name, BUILDS_GLOB),
+      searchPrograms(from, name, mayScanFor(own)),
     ),
   ];
   const strings = [...new Set(programs)].flatMap(stringsIn);
@@ -196,7 +200,7 @@ function traceWiderKeys(from: Node, own: string): Flow[] {
     strings
       .filter(
         ({ node, text }) =>
-          wordsOf(own).some((word) => text.includes(word)) || (/^\W{0,5}\*$/.test(text) && isGlob(node)),
+          wordsOf(own).some((word) => text.includes(word)) || (text.includes('*') && isGlob(node)),
       )
       .map(({ node }) => outermostString(node))
       .filter((node) => isWider(node, own)),

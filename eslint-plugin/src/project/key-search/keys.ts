@@ -1,14 +1,15 @@
 /** The expressions from which the search for a lock's key starts. */
-import { contains, functionName } from 'lockproof-engine/syntax';
+import { contains, functionName, isFunction } from 'lockproof-engine/syntax';
 import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import type { Lock } from '../../locks/index.js';
 import { functionOf } from '../../semantic/ast.js';
 import { targetOf } from '../../semantic/definitions.js';
-import { activationOf, asParameter } from '../../semantic/functions.js';
+import { activationOf, asParameter, parametersOf } from '../../semantic/functions.js';
 import { placeOf } from '../../semantic/place.js';
 import { fileOf, textOf } from '../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import { bindingOf } from '../../semantic/variables.js';
 
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
 export function listKeys({ acquire, releases, renewals }: Lock): Node[] {
@@ -37,8 +38,18 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
   return (
     isGeneric &&
     !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
-    parts.some(({ node }) => asParameter(node)?.fn === fn)
+    parts.some(
+      ({ node }) => asParameter(node)?.fn === fn || (restIndexOf(node) !== null && functionOf(node) === fn),
+    )
   );
+}
+
+/** The position of the rest parameter that a node names. */
+export function restIndexOf(node: Node): number | null {
+  const rest = bindingOf(node)?.identifiers[0]?.parent;
+  return rest?.type === 'RestElement' && isFunction(rest.parent)
+    ? parametersOf(rest.parent).length - 1
+    : null;
 }
 
 /** The caller of an acquire helper may pass only a part of the key. */

@@ -8,7 +8,7 @@ import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { fileOf, isTypeScript, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
 import { formatCall, operandText, quote } from '../text/edits.js';
-import { clientText, identifyClient } from './client.js';
+import { clientText, identifyClient, type Client } from './client.js';
 import { type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
@@ -31,8 +31,9 @@ export interface CallOptions {
   readonly keepsTtl: boolean;
 }
 
-const ifOwner = (command: string): string[] => [
-  "\tif redis.call('get', KEYS[1]) == ARGV[1] then",
+/** @param mayBeMissing lets an empty string stand for a missing key */
+const ifOwner = (command: string, mayBeMissing = false): string[] => [
+  `\tif ${mayBeMissing ? "(redis.call('get', KEYS[1]) or '')" : "redis.call('get', KEYS[1])"} == ARGV[1] then`,
   `\t\treturn redis.call(${command})`,
   '\tend',
   '\treturn 0',
@@ -45,7 +46,7 @@ export function writeAtomicCall(
   { throws, keepsTtl }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
-  const { library, certainty } = identifyClient(command);
+  const { library, certainty } = identifyClient(command, use.wrappers.length > 0);
   if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
   if (
     valuesOf(use.key).some(
@@ -56,10 +57,14 @@ export function writeAtomicCall(
   )
     decline('severalKeys', call);
   const [client, key] = [clientText(use), textOf(use.key)];
-  const ttl = use.role === 'renew' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
+  const newValue = use.role === 'overwrite' ? readNewValue(use, library) : null;
+  const ttl = use.role !== 'release' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const conditions = isOptionalChain(call) ? [client] : [];
   // Only the runtime can tell how an unidentified client spells `eval`.
-  if (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key)) || !library) {
+  if (
+    !library ||
+    (!newValue && (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key))))
+  ) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
       ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
@@ -85,14 +90,20 @@ export function writeAtomicCall(
       precondition: conditions[0] ?? null,
     };
   }
-  const script = ttl
-    ? plan.names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
-    : plan.names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
+  const script = newValue
+    ? plan.names.script(
+        call,
+        'UPDATE_LOCK_SCRIPT',
+        ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable),
+      )
+    : ttl
+      ? plan.names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
+      : plan.names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
   // These two clients convert arguments themselves; the others accept only strings.
   const converts = library === 'upstash' || library === 'ioredis';
   const values = [
     token.isString || library === 'upstash' || (converts && !isTypeScript(call))
-      ? token.text
+      ? token.text + (newValue && token.isNullable ? ` ?? ${quote(call, '')}` : '')
       : `String(${token.text})`,
     ...(ttl
       ? [
@@ -103,6 +114,7 @@ export function writeAtomicCall(
               : `String(${ttl.text})`,
         ]
       : []),
+    ...(newValue ? [newValue] : []),
   ];
   const raw = [script, quote(call, '1'), key, ...values].join(', ');
   const forms = {
@@ -118,8 +130,19 @@ export function writeAtomicCall(
     write: (at, before) => formatCall(at, before, `${client}.${method}`, args),
     outcome: '',
     recordsLoss: false,
-    precondition: [...conditions, ...(token.isNullable ? [token.text] : [])].join(' && ') || null,
+    precondition:
+      [...conditions, ...(token.isNullable && !newValue ? [token.text] : [])].join(' && ') || null,
   };
+}
+
+/** The value of a plain SET with a TTL. The runtime has no such command, so the client has to be known. */
+function readNewValue(
+  { call, command: { value, options }, wrappers }: Use,
+  library: Client['library'],
+): string {
+  if (!library) decline('otherClient', call);
+  if (!value || wrappers.length > 0 || options.get || options.hidden) decline('otherCommand', call);
+  return hasType(value, 'string') ? textOf(value) : decline('valueType', value);
 }
 
 /** Clients take other keys than strings too. */

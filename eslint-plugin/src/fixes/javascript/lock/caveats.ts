@@ -5,7 +5,7 @@ import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from './bypass.js';
 import type { Mock } from './mocks.js';
-import { needsToken, pairedSitesOf, type Site } from './pairing.js';
+import { needsToken, pairedSitesOf, type Site } from './route/sites.js';
 import { isKeptPerProcess } from './shared-state.js';
 import type { TokenPlan } from './token.js';
 import type { Use } from './uses.js';

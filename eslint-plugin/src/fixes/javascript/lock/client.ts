@@ -13,16 +13,16 @@ import {
 } from '../../../semantic/ast.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { importOf } from '../../../semantic/values.js';
-import type { Node } from '../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { valuesOf, type Definition } from '../../../semantic/definitions.js';
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
-import { contains } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { Use } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
@@ -30,6 +30,7 @@ import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { restIndexOf } from '../../../project/key-search/keys.js';
 
 export interface Client {
   readonly library: ClientLibrary | null;
@@ -37,13 +38,18 @@ export interface Client {
   readonly certainty: 'guessed' | 'inferred' | 'traced';
 }
 
-/** Declines unless the command is a plain promise call on a real client. */
-export function identifyClient({ call, receiver, queued, callback, keys }: RedisCommand): Client {
-  if (queued) decline('inPipeline', call);
+/**
+ * Declines unless the command is a plain promise call on a real client.
+ * @param isBypassed true if the command is a wrapper's, and the fix passes one key to the client itself
+ */
+export function identifyClient(
+  { call, receiver, queued, callback, keys }: RedisCommand,
+  isBypassed = false,
+): Client {
+  if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   if (callback) decline('answersCallback', call);
   if (!receiver || !calledOn(call) || calleeName(call)?.endsWith('Async')) decline('sentElsewhere', call);
-  if (keys.length !== 1 || nodesIn(call).some(({ type }) => type === 'SpreadElement'))
-    decline('severalKeys', call);
+  if (keys.length !== 1 || (!isBypassed && hasSpread(call))) decline('severalKeys', call);
   const { path } = fileOf(call);
   const definitions = valuesOf(receiver);
   const traced = clientOf(receiver, PROJECT);
@@ -66,6 +72,23 @@ export function identifyClient({ call, receiver, queued, callback, keys }: Redis
   const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }
+
+/** A spread in the stored value, as in `JSON.stringify({ ...lock })`, adds no argument. */
+const hasSpread = ({ arguments: args }: CallExpression): boolean =>
+  args
+    .flatMap((one) => (one.type === 'ArrayExpression' ? one.elements : one))
+    .some((one) => one?.type === 'SpreadElement');
+
+/** After `await client.multi()` as a statement, the client itself queues the commands. */
+const followsMulti = (command: CallExpression, receiver: Node): boolean =>
+  nodesIn(functionOf(command) ?? command).some(
+    (call) =>
+      call.type === 'CallExpression' &&
+      call.range[1] <= command.range[0] &&
+      calleeName(call) === 'multi' &&
+      replyNode(call).parent?.type === 'ExpressionStatement' &&
+      textOf(calledOn(call) ?? call) === textOf(unwrap(receiver)),
+  );
 
 /** A proxy may forward only some commands. One that indexes an object by the requested name, and singles out none, forwards them all. */
 const isProxy = ({ node }: Definition): boolean =>
@@ -107,7 +130,24 @@ export function findClientText({ call, command, wrappers }: Use): string | null 
     : rootOf(receiver).type === 'ThisExpression' &&
       calledOn(call)?.type === 'ThisExpression' &&
       classOf(call) === classOf(fn);
-  return isInScope ? textOf(receiver) : null;
+  if (isInScope) return textOf(receiver);
+  const service = calledOn(call);
+  // A wrapper for several keys cannot get a copy for one.
+  const accessor = service && fn.params.at(-1)?.type === 'RestElement' ? findAccessor(fn, receiver) : null;
+  return service && accessor && `${operandText(service)}.${accessor}`;
+}
+
+/** The public member through which a wrapper's class hands out its client, such as `getClient()`. */
+function findAccessor(method: FunctionNode, client: Node): string | null {
+  const members = (classOf(method)?.body.body ?? []).filter((member) => member.type === 'MethodDefinition');
+  const accessor = members.find(({ accessibility, key, value, static: isStatic }) => {
+    const [only, another] = value.body?.body ?? [];
+    const result = only?.type === 'ReturnStatement' && !another ? only.argument : null;
+    const isPlain =
+      (accessibility ?? 'public') === 'public' && key.type === 'Identifier' && !isStatic && !value.async;
+    return isPlain && value.params.length === 0 && !!result && textOf(result) === textOf(client);
+  });
+  return accessor ? textOf(accessor.key) + (accessor.kind === 'get' ? '' : '()') : null;
 }
 
 export const clientText = (use: Use): string => findClientText(use) ?? decline('sentElsewhere', use.call);
@@ -116,9 +156,18 @@ export const clientText = (use: Use): string => findClientText(use) ?? decline('
 export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
   nodesIn(fn).every((node) => {
     if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
-    if (!isInvocation(node)) return node.type !== 'IfStatement';
+    if (!isInvocation(node)) return node.type !== 'IfStatement' || testsForKeys(node.test);
     return contains(call, node) || (isInCleanup(node) && isLogCall(node));
   });
+
+/** True for `keys.length` and `keys.length === 0` on a rest parameter, which the fix fills with one key. */
+function testsForKeys(test: Node): boolean {
+  if (test.type === 'UnaryExpression') return testsForKeys(test.argument);
+  if (test.type === 'BinaryExpression') return textOf(test.right) === '0' && testsForKeys(test.left);
+  return (
+    test.type === 'MemberExpression' && propertyName(test) === 'length' && restIndexOf(test.object) !== null
+  );
+}
 
 /** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */
 export function repliesWithBooleans(command: RedisCommand): boolean {

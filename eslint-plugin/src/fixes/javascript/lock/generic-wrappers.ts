@@ -5,17 +5,22 @@ import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
-import { asParameter, resultsOf } from '../../../semantic/functions.js';
+import { asParameter, resultsOf, type Invocation } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
 import type { CallStack } from '../../../semantic/strings.js';
 import type { Use } from './uses.js';
+import { restIndexOf } from '../../../project/key-search/keys.js';
 
 /** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
 export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {
-  return wrappers.reduce<Node | null>(
-    (node, call) => call.arguments[(node && asParameter(node))?.index ?? -1] ?? null,
-    operand ?? null,
-  );
+  return wrappers.reduce<Node | null>((node, call) => node && argumentFor(node, call), operand ?? null);
+}
+
+/** A rest parameter stands for its argument only if that is the only one. */
+function argumentFor(parameter: Node, { arguments: args }: Invocation): Node | null {
+  const rest = restIndexOf(parameter);
+  const argument = args[rest === args.length - 1 ? rest : (asParameter(parameter)?.index ?? -1)];
+  return argument && argument.type !== 'SpreadElement' ? argument : null;
 }
 
 /** A wrapper that parses the value compares something else than Redis would. */

@@ -18,6 +18,7 @@ import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import { findPlainCheck } from './rewrite.js';
 import type { Use } from './uses.js';
+import { isPure } from '../text/dead-code.js';
 
 export interface Guard {
   readonly read: Use;
@@ -103,14 +104,21 @@ const isLastTerm = (term: Node, condition: Node): boolean =>
 function standDirectlyBefore(declarations: readonly Node[], branch: Node): boolean {
   const statement = statementStartingWith(branch);
   const siblings = statementsIn(statement?.parent) ?? [];
-  const first = statement ? siblings.indexOf(statement) - declarations.length : -1;
-  return declarations.every(
-    (node, index) =>
-      node === siblings[first + index] &&
-      node.type === 'VariableDeclaration' &&
-      node.declarations.length === 1,
+  const end = statement ? siblings.indexOf(statement) : -1;
+  const start = declarations[0] ? siblings.indexOf(declarations[0]) : end;
+  return (
+    declarations.every(
+      (node) =>
+        siblings.includes(node) && node.type === 'VariableDeclaration' && node.declarations.length === 1,
+    ) && siblings.slice(start, end).every((one) => declarations.includes(one) || isInert(one))
   );
 }
+
+/** True for a statement that neither the check nor the command can notice. */
+const isInert = (statement: Node): boolean =>
+  statement.type === 'ExpressionStatement'
+    ? isLogCall(statement.expression)
+    : statement.type === 'VariableDeclaration' && isPure(statement);
 
 /** True if at most logging happens between the check and the command. */
 function followsDirectly(command: CallExpression, branch: Node): boolean {
@@ -127,5 +135,5 @@ function followsDirectly(command: CallExpression, branch: Node): boolean {
   if (!siblings || (statement.parent?.parent !== branch && !siblings.includes(branch))) return false;
   return siblings
     .slice(siblings.indexOf(branch) + 1, siblings.indexOf(statement))
-    .every((one) => one.type === 'ExpressionStatement' && isLogCall(one.expression));
+    .every((one) => one.type === 'ExpressionStatement' && isInert(one));
 }

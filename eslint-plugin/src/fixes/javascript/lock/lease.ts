@@ -23,7 +23,7 @@ import {
 } from '../text/edits.js';
 import { suitsRuntime, ttlOf } from './atomic-call.js';
 import { clientText } from './client.js';
-import type { Site } from './pairing.js';
+import type { Site } from './route/sites.js';
 import { bindResult } from './result-binding.js';
 import { stringRef, TokenPlan } from './token.js';
 import type { Use } from './uses.js';

@@ -3,7 +3,7 @@ import { functionOf } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { activationOf, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
+import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../../../semantic/functions.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
@@ -19,31 +19,42 @@ import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
-import { connect, hasSameKey, isAcquire, pairedSitesOf, type Site } from './pairing.js';
+import { hasSameKey } from './route/same-key.js';
+import { connect, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
 import type { TokenPlan, TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
 import { callAtomicTwin } from './wrapper.js';
 import { outlineScript } from 'lockproof-engine/lua';
+import { removeNotesOfRace } from '../text/comments.js';
+import { callersOf } from '../../../semantic/references.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
+import type { CallExpression } from '../../../support/types.js';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
   readonly all: readonly Site[];
   /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
   readonly alwaysThrows: boolean;
+  /** The statement with which the code already reacts to a lost lock. */
+  readonly onLoss?: string | null;
 }
 
 export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: LockContext): DraftEdit[] {
   const { call, guard, command } = use;
   const site = context.all.find((one) => one.call === call);
-  const isRenewal = use.role === 'renew';
+  const isRenewal = use.role !== 'release';
   if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);
-  if (command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
+  if (use.role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
     decline('newValue', call);
   const isPlain = !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
   const hasTwin = findClientText(use) === null;
-  const throws = context.alwaysThrows || !isPlain || !isDropped(call) || (!!site && hasErrorHandler(site));
+  const throws =
+    context.alwaysThrows ||
+    !isPlain ||
+    !(isDropped(call) || isReturnedInVain(plan, call)) ||
+    (!!site && hasErrorHandler(site));
   const atomic = requireHeld(
     plan,
     site,
@@ -64,11 +75,15 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     call,
     atomic,
     flag: isRenewal ? 'renewed' : 'released',
-    onLoss: handler?.statement ?? (atomic.recordsLoss ? null : warning),
+    onLoss: context.onLoss ?? handler?.statement ?? (atomic.recordsLoss ? null : warning),
     replies: repliesOf(use),
+    isReplyUnread: isReturnedInVain(plan, call),
   };
   plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
-  plan.edits.push(...(handler?.edits ?? []));
+  plan.edits.push(
+    ...(handler?.edits ?? []),
+    ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
+  );
   // The generated `…IfOwner` method keeps the wrapper's return value, so its result cannot replace the owner check.
   const merged = guard && (isPlain || !hasTwin) ? mergeGuard(rewriting, guard) : null;
   if (merged) return merged;
@@ -107,6 +122,16 @@ export function checkScriptReply(
     prepend(statement, `const ${name} = `),
     insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
   ];
+}
+
+/** True for the result of a helper whose signature changes anyway, if none of its callers reads it. */
+function isReturnedInVain({ signatures }: TokenPlan, call: CallExpression): boolean {
+  const fn = functionOf(call);
+  if (!fn || fn.returnType || !resultsOf(fn).includes(replyNode(call))) return false;
+  const { path, range } = spanOf(fn);
+  if (!signatures.some((one) => one.path === path && one.range === range)) return false;
+  const { calls, escape } = callersOf(fn, WITH_TESTS);
+  return !escape && calls.length > 0 && calls.every((one) => one.type === 'CallExpression' && isDropped(one));
 }
 
 const hasErrorHandler = (site: Site): boolean =>

@@ -19,10 +19,11 @@ const mockedMethod = (name: string): RegExp =>
   );
 
 const [MOCKED_DELETE, MOCKED_SET] = [mockedMethod('del|unlink'), mockedMethod('set|set[nN][xX]|setIf\\w+')];
-const EXPECTS_DELETE = /(?:del|unlink)\w*(?:\)\s*\.to(?:HaveBeen|BeCalled)|\.called|\.mock\.call)/i;
+const EXPECTS_DELETE =
+  /(?:del|unlink)(?:Async|Mock|Spy|Stub|Fn)?(?:\)\s*\.to(?:HaveBeen|BeCalled)|\.called|\.mock\.call)/i;
 const MOCKS_CLIENT = {
   id: 'mock',
-  test: (text: string) => MOCKED_DELETE.test(text) && MOCKED_SET.test(text),
+  test: (text: string) => EXPECTS_DELETE.test(text) || (MOCKED_DELETE.test(text) && MOCKED_SET.test(text)),
 };
 
 export function findMocks(node: Node): Mock[] {
@@ -37,6 +38,7 @@ export function findMocks(node: Node): Mock[] {
       listSpecifiers(text).some(
         (specifier) => specifier.includes(moduleNameOf(own)) && project.resolve(path, specifier) === own,
       );
+    if (!isDirect && !MOCKED_SET.test(text)) return [];
     return [
       { path, isDirect, hasEval: mockedMethod('eval').test(text), expectsDelete: EXPECTS_DELETE.test(text) },
     ];

@@ -29,6 +29,7 @@ import {
 import type { Names } from '../text/names.js';
 import type { AtomicCall } from './atomic-call.js';
 import type { Guard } from './guard.js';
+import { removeWithComments } from '../text/comments.js';
 
 export interface Rewriting {
   readonly names: Names;
@@ -40,6 +41,8 @@ export interface Rewriting {
   readonly onLoss: string | null;
   /** What the old command replied for success and for failure. */
   readonly replies: readonly [success: string, failure: string];
+  /** True if the reply is returned, and no caller reads it. */
+  readonly isReplyUnread: boolean;
 }
 
 /** `const released = await …;`, as a statement in front of `at`. */
@@ -79,37 +82,50 @@ function writeStatements(rewriting: Rewriting, at: Node): string {
 }
 
 export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
-  const { call, atomic, onLoss, replies } = rewriting;
+  const { call, atomic, onLoss, replies, isReplyUnread } = rewriting;
   const reply = replyNode(call);
   const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && contains(node, call));
-  if (isAwaited && reply.parent?.type === 'ExpressionStatement')
-    return [replaceStatement(reply.parent, writeStatements(rewriting, reply.parent))];
+  const fn = functionOf(call);
+  const isLastReturn =
+    !!fn?.async && reply.parent?.type === 'ReturnStatement' && statementsIn(fn.body)?.at(-1) === reply.parent;
+  if (
+    reply.parent &&
+    (isLastReturn ? isReplyUnread : isAwaited && reply.parent.type === 'ExpressionStatement')
+  )
+    return replaceKeepingComments([reply.parent], writeStatements(rewriting, reply.parent));
   const mayAwait =
-    isAwaited ||
-    (reply.parent?.type === 'ReturnStatement' && functionOf(call)?.async && !isErrorHandled(call));
-  if (!mayAwait || (!onLoss && isDropped(call))) return rewritePromise(rewriting);
+    isAwaited || (reply.parent?.type === 'ReturnStatement' && fn?.async && !isErrorHandled(call));
+  if (!mayAwait || (!onLoss && (isReplyUnread || isDropped(call)))) return rewritePromise(rewriting);
   const statement = statementStartingWith(reply);
-  if (!statement)
-    return onLoss
-      ? rewritePromise(rewriting)
-      : [replaceOperand(reply, `${writeOutcome(atomic, call)} ? ${replies.join(' : ')}`)];
-  const { name, code } = declareOutcome(rewriting, statement);
-  const declared = lines(code, ...writeLossCheck(rewriting, statement, name));
   const isBoolean = atomic.recordsLoss && !atomic.precondition;
-  const substitute = (node: Node): DraftEdit => {
+  // A script of the fix replies 1 or 0 itself, but TypeScript does not know that.
+  const isSameReply =
+    !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
+  const substitute = (node: Node, outcome: string): DraftEdit => {
     const test = widenTest(node);
     if (test.node === node && !isCondition(node))
-      return replaceOperand(node, `${name} ? ${replies.join(' : ')}`);
-    return replaceRange(
-      node,
-      withParentheses(test.node),
-      !test.isPositive ? `!${name}` : isBoolean || isCondition(test.node) ? name : `Boolean(${name})`,
-    );
+      return isSameReply
+        ? replace(node, outcome)
+        : replaceOperand(node, `${outcome} ? ${replies.join(' : ')}`);
+    const truth = isBoolean || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
+    return replaceRange(node, withParentheses(test.node), test.isPositive ? truth : `!${outcome}`);
   };
+  if (!statement && onLoss) return rewritePromise(rewriting);
+  if (!statement) {
+    const { node, isPositive } = widenTest(reply);
+    if (!atomic.precondition && !atomic.outcome && isPositive && node !== reply && !isCondition(node))
+      return [replace(node, `Boolean(await ${atomic.write(call, 'isHeld = Boolean(await ')})`)];
+    const outcome = writeOutcome(atomic, call);
+    return [substitute(reply, atomic.precondition ? `(${outcome})` : outcome)];
+  }
+  const { name, code } = declareOutcome(rewriting, statement);
   const read = onlyReadOf(reply);
+  const { node: tested, isPositive } = widenTest(read ?? reply);
+  const isHandled = !!tested.parent && handlesLoss(tested.parent, isPositive);
+  const declared = lines(code, ...(isHandled ? [] : writeLossCheck(rewriting, statement, name)));
   return read
-    ? [replace(statement, declared), substitute(read)]
-    : [prepend(statement, lines(declared, '')), substitute(reply)];
+    ? [replace(statement, declared), substitute(read, name)]
+    : [prepend(statement, lines(declared, '')), substitute(reply, name)];
 }
 
 /** The one read of the constant that holds a reply. */
@@ -128,8 +144,8 @@ function onlyReadOf(reply: Node): Node | null {
 }
 
 /** For a command whose promise is passed on, chained or not awaited. */
-function rewritePromise({ call, atomic, onLoss, flag, replies }: Rewriting): DraftEdit[] {
-  const result = isDropped(call) ? null : `${flag} ? ${replies.join(' : ')}`;
+function rewritePromise({ call, atomic, onLoss, flag, replies, isReplyUnread }: Rewriting): DraftEdit[] {
+  const result = isReplyUnread || isDropped(call) ? null : `${flag} ? ${replies.join(' : ')}`;
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
   const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
   const callback = onLoss
@@ -158,7 +174,7 @@ export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | nu
   const { removable, branch, test } = guard;
   if (!removable) return null;
   const reply = replyNode(rewriting.call);
-  const removed = removable.map((declaration) => removeStatement(declaration));
+  const removed = removable.map(removeRead);
   const whole = findPlainCheck(branch, reply);
   if (whole && test.node.parent === branch)
     return [...removed, ...replaceKeepingComments(whole, writeStatements(rewriting, whole[0]))];
@@ -198,6 +214,9 @@ export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | nu
   const tested = replaceRange(test.node, withParentheses(test.node), test.isPositive ? name : `!${name}`);
   return [...head, tested, ...(own ? [removeStatement(own)] : assumeSuccess(reply, rewriting.replies[0]))];
 }
+
+/** The comment above the GET is about the whole check, and the one behind it only about the value. */
+const removeRead = (declaration: Node): DraftEdit => removeWithComments(declaration, false);
 
 const onlyStatementOf = (node: Node): Node | undefined =>
   node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;

@@ -12,6 +12,7 @@ import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
 import { outlineScript } from 'lockproof-engine/lua';
 import { roleOfCommand } from '../../../semantic/roles.js';
+import { isNamedAsLog } from '../../../semantic/logging.js';
 
 interface Description {
   readonly role: Use['role'];
@@ -51,7 +52,18 @@ export function describeCommand(
 
 /** True for a part of a log line. The message of an error does not count, because callers see it. */
 function isOnlyLogged(node: Node): boolean {
-  return logCallAround(node)?.parent?.type === 'ExpressionStatement';
+  const call = logCallAround(node) ?? findMessageCall(node);
+  return call?.parent?.type === 'ExpressionStatement';
+}
+
+/** A logger that cannot be resolved counts for a value within a sentence, from which no code would read it back. */
+function findMessageCall({ parent: message }: Node): Node | null {
+  const isSentence =
+    message?.type === 'TemplateLiteral' &&
+    message.quasis.some(({ value }) => /\p{L}\s+\p{L}/u.test(value.raw));
+  return isSentence && message.parent.type === 'CallExpression' && isNamedAsLog(message.parent)
+    ? message.parent
+    : null;
 }
 
 function describeRead(call: CallExpression): Description {

@@ -23,6 +23,7 @@ import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { isCollection } from '../../../semantic/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
+import { callsMissingExport } from '../../../semantic/missing-exports.js';
 
 export interface Use extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -46,7 +47,7 @@ export interface KeyUses {
   readonly gaps: readonly Span[];
 }
 
-export function findUses(file: OpenFile, lock: Lock, _reported?: Node): KeyUses {
+export function findUses(file: OpenFile, lock: Lock): KeyUses {
   return describeOnce(recordOf(file, lock))(lock);
 }
 
@@ -121,7 +122,12 @@ function readSink(
   const receiver = calledOn(sender);
   if (receiver && isCollection(receiver, PROJECT))
     return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
-  if (HARMLESS_COMMANDS.test(calleeName(sender) ?? '') || isLibraryAcquire(sender)) return null;
+  if (
+    HARMLESS_COMMANDS.test(calleeName(sender) ?? '') ||
+    isLibraryAcquire(sender) ||
+    callsMissingExport(sender)
+  )
+    return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? '')) return readsListedKeys(sender, stack) ? 'reader' : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
   let key = command?.keys.find((one) => contains(node, one)) ?? null;

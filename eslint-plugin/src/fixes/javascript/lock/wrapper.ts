@@ -10,6 +10,10 @@ import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
+import { signaturesOf } from '../../../semantic/contracts.js';
+import { annotationOf, namedType } from '../../../semantic/type-annotations.js';
+import { resolve } from '../../../semantic/values.js';
+import type { ClassNode, Node } from '../../../support/types.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
@@ -45,7 +49,8 @@ export function callAtomicTwin(
     hasFallback ||
     method.override ||
     call.arguments.length !== fn.params.length ||
-    valuesOf(receiver).some(({ kind }) => kind === 'shape')
+    valuesOf(receiver).some(({ kind }) => kind === 'shape') ||
+    (isTypeScript(call) && signaturesOf(fn).length > 0 && !hasClassType(receiver, method.parent.parent))
   )
     decline('sentElsewhere', call);
   const name = textOf(method.key) + OWNER_SUFFIX;
@@ -84,4 +89,10 @@ export function callAtomicTwin(
     recordsLoss: true,
     precondition: token.isNullable ? token.text : null,
   };
+}
+
+/** False if the receiver's type may be an interface or a base class, which would lack the copy. */
+function hasClassType(receiver: Node, owner: ClassNode): boolean {
+  const declared = namedType(annotationOf(receiver));
+  return declared ? declared.name === owner.id?.name : resolve(receiver).type === 'NewExpression';
 }

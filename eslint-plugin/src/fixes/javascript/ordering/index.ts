@@ -5,13 +5,14 @@ import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { textOf } from '../../../semantic/sources.js';
+import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { awaitWork } from '../local/control-flow.js';
 import { swapInRuntime } from '../lock/index.js';
 import { addRenewal } from '../renewal/index.js';
-import { append, operandText, prepend, replace } from '../text/edits.js';
+import { append, block, operandText, prepend, replace } from '../text/edits.js';
 import { releaseAfterCommit } from './release-after-commit.js';
 import { releaseInFinally } from './release-in-finally.js';
+import { writeOwnWarning } from '../text/logger.js';
 
 export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => Candidate>> = {
   floatingRelease: awaitRelease,
@@ -58,9 +59,13 @@ function catchRejection({ node, finding }: FixRequest): Candidate {
   const isDropped =
     call.parent?.type === 'AwaitExpression' && call.parent.parent.type === 'ExpressionStatement';
   if (!isDropped || finding?.related?.site !== node) return null;
+  const warning = writeOwnWarning(node, '`Could not release the lock: ${String(error)}`');
+  const handler = warning
+    ? block(`(error${isTypeScript(node) ? ': unknown' : ''}) =>`, `${warning};`)
+    : 'console.warn';
   return {
     title: 'awaitRelease',
-    edits: [append(node, '.catch(console.warn)')],
+    edits: [append(node, `.catch(${handler})`)],
     caveats: [{ change: 'behaviour' }],
   };
 }

@@ -1,15 +1,16 @@
-/** Removes the constants, private fields and imports whose last reader a draft replaces. */
-import { calledOn, calleeName, classOf } from '../../../semantic/ast.js';
+/** Removes the variables, private fields and imports whose last reader a draft replaces. */
+import { calledOn, calleeName, classOf, unwrap } from '../../../semantic/ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { memoize } from '../../../semantic/memoize.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import { startWithComments } from '../import/header.js';
-import { removeStatement, replaceRange, statementsIn } from './edits.js';
+import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
+import { replaceRange, statementsIn } from './edits.js';
+import { removeWithComments } from './comments.js';
+import { scriptOf } from '../../../semantic/scripts.js';
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>
@@ -41,7 +42,7 @@ export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly 
     );
   const pending = replaced.flatMap(nodesIn);
   for (const node of pending) {
-    const found = node.type === 'MemberExpression' ? findField(node) : findConstant(node);
+    const found = node.type === 'MemberExpression' ? findField(node) : findVariable(node);
     if (!found?.reads.includes(node) || !found.reads.every(isGone) || found.declarations.some(isGone))
       continue;
     if (edits.some(({ path, text }) => path === fileOf(node).path && mentions(text, node))) continue;
@@ -106,24 +107,56 @@ interface Binding {
   readonly reads: readonly Node[];
 }
 
-function findConstant(node: Node): Binding | null {
+function findVariable(node: Node): Binding | null {
   const variable = bindingOf(node);
   const declared: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || !declared || isReassigned(variable)) return null;
+  const [name, another] = variable?.identifiers ?? [];
+  if (!variable || !declared || !name || another) return null;
   const reads = readsOf(variable);
   if (declared.parent.type === 'ImportDeclaration') {
     if (declared.parent.specifiers.length === 1) return { reads, declarations: [declared.parent] };
     return declared.type === 'ImportSpecifier' ? { reads, declarations: [declared] } : null;
   }
-  if (
-    declared.type !== 'VariableDeclarator' ||
-    declared.id.type !== 'Identifier' ||
-    !declared.init ||
-    !isPure(declared.init)
-  )
-    return null;
-  return declared.parent.declarations.length === 1 && statementsIn(declared.parent.parent)
-    ? { reads, declarations: [declared.parent] }
+  if (declared.type !== 'VariableDeclarator' || !statementsIn(declared.parent.parent)) return null;
+  const declaration = findRemovablePart(declared, name);
+  const writes = writesOf(variable).flatMap(({ identifier, init }) =>
+    init ? [] : [removableWriteOf(identifier)],
+  );
+  return declaration && writes.every((write) => write !== null)
+    ? { reads, declarations: [declaration, ...writes] }
+    : null;
+}
+
+/** What can go from a declaration together with one of its names. */
+function findRemovablePart(declarator: TSESTree.VariableDeclarator, name: Node): Node | null {
+  const { id, init, parent: declaration } = declarator;
+  const isAlone = declaration.declarations.length === 1;
+  if (id !== name) {
+    if (id.type !== 'ObjectPattern' || name.parent?.parent !== id) return null;
+    if (id.properties.some(({ type }) => type === 'RestElement')) return null;
+    if (id.properties.length > 1) return name.parent;
+  }
+  if (!init || isPure(init) || loadsScript(init)) return isAlone ? declaration : declarator;
+  return id !== name && isAlone && init.type === 'AwaitExpression' ? id : null;
+}
+
+/** Loading a script changes nothing that other code could see. */
+const loadsScript = (expression: Node): boolean => {
+  const call = unwrap(expression);
+  return (
+    call.type === 'CallExpression' && /^script(?:Load)?$/.test(calleeName(call) ?? '') && !!scriptOf(call)
+  );
+};
+
+/** The statement that does nothing but assign to this variable or field. */
+function removableWriteOf(target: Node): Node | null {
+  const { parent } = target;
+  return parent?.type === 'AssignmentExpression' &&
+    parent.left === target &&
+    isPure(parent.right) &&
+    parent.parent.type === 'ExpressionStatement' &&
+    statementsIn(parent.parent.parent)
+    ? parent.parent
     : null;
 }
 
@@ -135,38 +168,26 @@ function findField(node: Node): Binding | null {
   const accesses = nodesIn(owner).filter(
     (one) => one.type === 'MemberExpression' && propertyName(one) === propertyName(node),
   );
-  const writeOf = (access: Node): Node | null => {
-    const { parent } = access;
-    return parent?.type === 'AssignmentExpression' &&
-      parent.left === access &&
-      isPure(parent.right) &&
-      parent.parent.type === 'ExpressionStatement' &&
-      statementsIn(parent.parent.parent)
-      ? parent.parent
-      : null;
-  };
   return {
-    reads: accesses.filter((access) => !writeOf(access)),
-    declarations: [field, ...accesses.flatMap((access) => writeOf(access) ?? [])],
+    reads: accesses.filter((access) => !removableWriteOf(access)),
+    declarations: [field, ...accesses.flatMap((access) => removableWriteOf(access) ?? [])],
   };
 }
 
 function removeDeclaration(node: Node): DraftEdit {
-  const source = sourceOf(node);
-  if (node.type === 'ImportSpecifier' && node.parent.type === 'ImportDeclaration') {
-    const { specifiers } = node.parent;
-    const index = specifiers.indexOf(node);
-    const [previous, next] = [specifiers[index - 1], specifiers[index + 1]];
-    return replaceRange(
-      node,
-      next
-        ? [node.range[0], next.range[0]]
-        : [previous?.type === 'ImportSpecifier' ? previous.range[1] : node.range[0], node.range[1]],
-      '',
-    );
-  }
-  // A doc comment describes this declaration alone; any other comment may be about the lines that follow.
-  const start = startWithComments(source, node);
-  const hasDoc = start > 0 && source.text.startsWith('/**', start) && node.type !== 'ImportDeclaration';
-  return removeStatement(node, hasDoc ? start : node.range[0]);
+  if (node.type === 'ImportSpecifier' && node.parent.type === 'ImportDeclaration')
+    return removeListItem(node, node.parent.specifiers);
+  if (node.type === 'VariableDeclarator') return removeListItem(node, node.parent.declarations);
+  // `const { id } = await ready` still has to wait.
+  if (node.type === 'ObjectPattern' && node.parent.type === 'VariableDeclarator' && node.parent.init)
+    return replaceRange(node, [node.parent.parent.range[0], node.parent.init.range[0]], '');
+  if (node.type === 'Property') return removeListItem(node, node.parent.properties);
+  return removeWithComments(node);
+}
+
+function removeListItem(item: Node, items: readonly Node[]): DraftEdit {
+  const index = items.indexOf(item);
+  const [previous, next] = [items[index - 1], items[index + 1]];
+  const start = previous?.type === item.type ? previous.range[1] : item.range[0];
+  return replaceRange(item, next ? [item.range[0], next.range[0]] : [start, item.range[1]], '');
 }

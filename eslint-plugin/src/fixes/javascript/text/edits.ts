@@ -1,14 +1,14 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
-import { once } from '../../../support/once.js';
 import { parentOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import type { Node, Range, SourceCode } from '../../../support/types.js';
+import type { Node, Range } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { chainedCall } from '../../../semantic/functions.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine, newlineOf } from '../import/text.js';
+import { layoutOf } from './layout.js';
 
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
 const BREAK = '\0';
@@ -21,21 +21,10 @@ export const block = (head: string, ...body: readonly string[]): string =>
 export const indentOf = (node: Node): string =>
   /^\s*/.exec(sourceOf(node).lines[node.loc.start.line - 1] ?? '')?.[0] ?? '';
 
-const indentStepOf = once(({ text }: SourceCode) => /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ');
-
-/** Heuristic: the usual formatter width that nearly all lines of a longer file fit. */
-const widthOf = once(({ lines: all }: SourceCode): number => {
-  const code = all.filter((line) => !/^\s*(?:[/*'"`]|import )/.test(line));
-  const widths = code.length > 40 ? [80, 100] : [100];
-  return (
-    widths.find((width) => code.filter(({ length }) => length > width).length <= code.length / 100) ?? 120
-  );
-});
-
 function render(at: Node, code: string): string {
   const source = sourceOf(at);
   const styled = code.split(BREAK).map((line, index, { length }) => {
-    const text = line.replace(/^\t+/, (tabs) => indentStepOf(source).repeat(tabs.length));
+    const text = line.replace(/^\t+/, (tabs) => layoutOf(at).indent.repeat(tabs.length));
     const margin = index === 0 || (line === '' && index < length - 1) ? '' : indentOf(at);
     return margin + (styleOf(source).semicolon ? text : text.replace(/;$/, ''));
   });
@@ -46,12 +35,15 @@ export const quote = (at: Node, text: string): string =>
   styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
 
 const fitsLine = (at: Node, code: string): boolean =>
-  !code.includes(BREAK) && indentOf(at).length + code.length <= widthOf(sourceOf(at));
+  !code.includes(BREAK) && indentOf(at).length + code.length <= layoutOf(at).width;
 
 export function ifStatement(at: Node, test: string, then: string): string {
   const line = `if (${test}) ${then}`;
-  return fitsLine(at, line) ? line : block(`if (${test})`, then);
+  return fitsLine(at, line) && !layoutOf(at).needsBraces ? line : block(`if (${test})`, then);
 }
+
+const separate = (items: readonly string[], hasTrailingComma: boolean): string[] =>
+  items.map((item, index) => (hasTrailingComma || index < items.length - 1 ? `${item},` : item));
 
 /** A call, broken over lines as formatters do if it is too long. @param before the code in front of it on its line */
 export function formatCall(
@@ -66,8 +58,8 @@ export function formatCall(
   const options = args.at(-1) ?? '';
   const head = `${callee}(${flat.slice(0, -1).join(', ')},`;
   if (typeof options !== 'string' && fitsLine(at, `${before}${head} {`))
-    return `${block(head, ...options.map((option) => `${option},`))})`;
-  return lines(`${callee}(`, ...flat.map((one) => indent(`${one},`)), ')');
+    return `${block(head, ...separate(options, layoutOf(at).commaInObjects))})`;
+  return lines(`${callee}(`, ...separate(flat, layoutOf(at).commaInCalls).map(indent), ')');
 }
 
 /** The node's text, in parentheses unless it can stand before a dot or beside any operator. */
@@ -112,7 +104,8 @@ export function replaceOperand(node: Node, code: string): DraftEdit {
 
 /** The range of an operand with the parentheses around it. */
 export function withParentheses(node: Node): Range {
-  if (!/^(?:Binary|Logical|Unary|Conditional)Expression$/.test(node.parent?.type ?? '')) return node.range;
+  if (!/^(?:Binary|Logical|Unary|Conditional|Member)Expression$/.test(node.parent?.type ?? ''))
+    return node.range;
   const [before, after] = [sourceOf(node).getTokenBefore(node), sourceOf(node).getTokenAfter(node)];
   return before?.value === '(' && after?.value === ')' ? [before.range[0], after.range[1]] : node.range;
 }
@@ -168,9 +161,11 @@ export function replaceStatement(statement: Node, code: string): DraftEdit {
 }
 
 /** Removes a statement with its line, and a blank line that would be left over. */
-export function removeStatement(statement: Node, from = statement.range[0]): DraftEdit {
+export const removeStatement = (statement: Node): DraftEdit => removeLines(statement, statement.range[0]);
+
+/** The same for a range that starts or ends in a comment. */
+export function removeLines(statement: Node, from: number, to = ownRange(statement)[1]): DraftEdit {
   const { text } = sourceOf(statement);
-  const [, to] = ownRange(statement);
   const [above, below] = [text.slice(0, from), text.slice(to)];
   const start = above.lastIndexOf('\n') + 1;
   const [rest = '', lineEnd, blank = ''] = /^[ \t]*(\r?\n)?([ \t]*\r?\n)?/.exec(below) ?? [];

@@ -1,7 +1,14 @@
 /** Writes a warning through the logger that the file or the class already uses, in the form of one of its calls. */
 import { PROJECT } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
-import { calledOn, calleeName, classOf, functionsAround } from '../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionsAround,
+  objectProperty,
+  stringValue,
+} from '../../../semantic/ast.js';
 import { variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
@@ -15,20 +22,63 @@ import { propertyName } from 'lockproof-engine/syntax';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
+const LOGGER_NAME = /(?:^|[#_])log(?:ger)?$|Log(?:ger)?$|LOG(?:GER)?$/;
 const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 
 /** @param message an expression */
-export function writeWarning(at: Node, message: string): string {
-  const calls = listLogCalls(sourceOf(at).ast).filter(
+export const writeWarning = (at: Node, message: string): string =>
+  `${writeOwnWarning(at, message) ?? formatCall(at, '', 'console.warn', [message])};`;
+
+/** Null if no logger of the file is known to take a message. */
+export function writeOwnWarning(at: Node, message: string): string | null {
+  const program = sourceOf(at).ast;
+  const calls = listLogCalls(program).filter(
     (call) => isInScope(calledOn(call), at) && !mayHaveType(calledOn(call) ?? call, 'empty'),
   );
-  const [own] = calls.flatMap((model) => {
-    const [method, context] = [findMethod(model), listContext(model)];
-    return method && context
-      ? formatCall(at, '', `${textOf(calledOn(model) ?? model)}.${method}`, [...context, message])
-      : [];
+  const forms = calls.flatMap((model) => {
+    const logger = textOf(calledOn(model) ?? model);
+    const siblings = calls.filter((call) => textOf(calledOn(call) ?? call) === logger);
+    // One call may show that the logger has the method, and another what the method takes.
+    const [method] = siblings.flatMap((call) => findMethod(call) ?? []);
+    const args = listArguments(model, message);
+    return method && args ? { callee: `${logger}.${method}`, args } : [];
   });
-  return `${own ?? `console.warn(${message})`};`;
+  const callee = forms[0]?.callee ?? findLogFunction(at) ?? findUnusedLogger(at);
+  return callee && formatCall(at, '', callee, forms[0]?.args ?? [message]);
+}
+
+/** A function such as `logWarning(text)` or `logError(text, error?)` that the file calls. */
+function findLogFunction(at: Node): string | null {
+  const calls = nodesIn(sourceOf(at).ast).filter((node) => node.type === 'CallExpression');
+  const [model] = [/^(?:logWarn(?:ing)?|warn)$/, /^logError$/].flatMap((name) =>
+    calls.filter(
+      (call) =>
+        call.callee.type === 'Identifier' &&
+        name.test(call.callee.name) &&
+        isInScope(call.callee, at) &&
+        listArguments(call, '')?.length === 1,
+    ),
+  );
+  return model ? textOf(model.callee) : null;
+}
+
+/** A logger of a known package that the class or the module declares, and does not call. */
+function findUnusedLogger(at: Node): string | null {
+  const isPlain = (value: Node): boolean =>
+    valuesOf(value).every(
+      (one) => one.kind === 'package' && one.member === null && PLAIN_LOGGERS.test(one.name),
+    );
+  const field = (isInMethod(at) ? classOf(at)?.body.body : null)?.find(
+    (member) =>
+      member.type === 'PropertyDefinition' &&
+      !member.static &&
+      LOGGER_NAME.test(propertyName(member) ?? '') &&
+      member.value &&
+      isPlain(member.value),
+  );
+  if (field?.type === 'PropertyDefinition') return `this.${textOf(field.key)}.warn`;
+  const [name] = variableNamed(at, 'logger')?.identifiers ?? [];
+  return name && isInScope(name, at) && isPlain(name) ? 'logger.warn' : null;
 }
 
 const listLogCalls = once((program: Node) => {
@@ -42,9 +92,7 @@ const listLogCalls = once((program: Node) => {
 function isLogger(call: CallExpression): boolean {
   const logger = calledOn(call);
   if (!logger || qualifiedNameOf(logger) === 'console') return false;
-  return (
-    /(?:^|[#_])log(?:ger)?$|Log(?:ger)?$|LOG(?:GER)?$/.test(propertyName(logger) ?? '') || isLogCall(call)
-  );
+  return LOGGER_NAME.test(propertyName(logger) ?? '') || isLogCall(call);
 }
 
 function isInScope(logger: Node | null, at: Node): boolean {
@@ -56,13 +104,14 @@ function isInScope(logger: Node | null, at: Node): boolean {
     const isReady = !declared || declared.range[0] < at.range[0] || variable.scope.block.type === 'Program';
     return isReady && variable === variableNamed(logger, logger.name);
   }
-  const isInMethod = (node: Node): boolean => {
-    const member = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
-    return member?.type === 'MethodDefinition' && !member.static;
-  };
   return (
     logger?.type === 'ThisExpression' && classOf(logger) === classOf(at) && [logger, at].every(isInMethod)
   );
+}
+
+function isInMethod(node: Node): boolean {
+  const member = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
+  return member?.type === 'MethodDefinition' && !member.static;
 }
 
 const isPlainLogger = ({ callee }: CallExpression): boolean =>
@@ -80,18 +129,37 @@ function findMethod(model: CallExpression): string | null {
   return level === 'error' ? level : null;
 }
 
-/** The arguments before the message. Null if the logger may require a tag or fields of its own. */
-function listContext(model: CallExpression): string[] | null {
+/** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */
+function listArguments(model: CallExpression, message: string): string[] | null {
   const [first, second, third] = model.arguments;
   if (!first) return null;
-  if (isPlainLogger(model)) return [];
+  if (isPlainLogger(model)) return [message];
   const own = targetOf(model.callee);
+  const required = own && parametersOf(own).filter((one) => !isOptional(one));
   if (hasType(first, 'string')) {
-    const isEnough = own
-      ? parametersOf(own).filter((one) => !isOptional(one)).length <= 1
+    const isEnough = required
+      ? required.length <= 1
       : second?.type === 'ObjectExpression' && !isTypeScript(model);
-    return !second || isEnough ? [] : null;
+    // Without types, a missing error or object of fields is simply undefined.
+    const takesData =
+      !!second &&
+      !third &&
+      !isTypeScript(model) &&
+      !hasType(second, 'string') &&
+      /\s/.test(stringValue(first) ?? '');
+    return !second || isEnough || takesData ? [message] : null;
   }
-  const takesFields = first.type === 'ObjectExpression' && !!second && !third && hasType(second, 'string');
-  return takesFields && !isTypeScript(model) ? ['{}'] : null;
+  if (first.type !== 'ObjectExpression' || third) return null;
+  const type = required?.[0]?.type === 'Identifier' ? required[0].typeAnnotation?.typeAnnotation : undefined;
+  if (isTypeScript(model) && !(type && takesAnyFields(type))) return null;
+  if (second) return hasType(second, 'string') ? ['{}', message] : null;
+  const field = ['message', 'msg'].find((name) => objectProperty(first, name));
+  return field ? [`{ ${field}: ${message} }`] : null;
 }
+
+const takesAnyFields = (type: Node): boolean =>
+  type.type === 'TSUnionType'
+    ? type.types.some(takesAnyFields)
+    : type.type === 'TSTypeReference'
+      ? propertyName(type.typeName) === 'Record' && type.typeArguments?.params[0]?.type === 'TSStringKeyword'
+      : ['TSAnyKeyword', 'TSObjectKeyword', 'TSUnknownKeyword'].includes(type.type);

@@ -1,7 +1,7 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { once } from '../../../support/once.js';
 import { stringValue } from '../../../semantic/ast.js';
-import { variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
@@ -10,6 +10,8 @@ import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
 import { listImportSources } from '../import/declaration.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { outlineScript } from 'lockproof-engine/lua';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -40,8 +42,10 @@ export class Names {
   private readonly imports = new Map<string, Import>();
   private readonly constants = new Map<string, { name: string; value: string; firstUse: Node }>();
 
-  /** The first of the wanted names that neither shadows nor is shadowed within `scope`. */
-  declare(scope: Node, ...wanted: [string, ...string[]]): string {
+  /** The first of the wanted names that neither shadows nor is shadowed within a block or function. */
+  declare(place: Node, ...wanted: [string, ...string[]]): string {
+    // The cases of a switch share one scope.
+    const scope = place.type === 'SwitchCase' ? place.parent : place;
     const used = namesUsedIn(scope);
     const isFree = (name: string): boolean =>
       !used.has(name) &&
@@ -73,19 +77,15 @@ export class Names {
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
     if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
       return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
+    if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
     return `${this.import(at, 'randomUUID', listImportSources(source).includes('crypto') ? 'crypto' : 'node:crypto')}()`;
   }
 
-  /** A module constant with this Lua script. One that an earlier fix declared is used again. */
+  /** A module constant with this Lua script. One that the file already has is used again. */
   script(at: Node, wanted: string, script: readonly string[]): string {
     const program = ancestorsOf(at).at(-1) ?? at;
-    const declared: Node | undefined = variableNamed(at, wanted)?.defs[0]?.node;
-    const compact = (text: string): string => text.replaceAll(/\s/g, '');
-    if (
-      declared?.type === 'VariableDeclarator' &&
-      compact(stringValue(declared.init) ?? '') === compact(script.join(''))
-    )
-      return wanted;
+    const own = findScriptConstant(at, script.join('\n'));
+    if (own) return own;
     const id = `${wanted} ${fileOf(at).path}`;
     const constant = this.constants.get(id) ?? {
       name: this.declare(program, wanted),
@@ -126,6 +126,12 @@ export class Names {
   }
 }
 
+/** True if `crypto` names the whole module of Node.js here. */
+function qualifiesCrypto(at: Node): boolean {
+  const [name] = variableNamed(at, 'crypto')?.identifiers ?? [];
+  return !!name && name.range[0] < at.range[0] && qualifiedNameOf(name) === 'crypto';
+}
+
 /** True for a use of the global `crypto.randomUUID`, and for the `runtime = 'edge'` of Next.js. */
 function needsGlobalCrypto(node: Node): boolean {
   if (node.type === 'MemberExpression')
@@ -139,6 +145,23 @@ function needsGlobalCrypto(node: Node): boolean {
   return !!name && propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
 }
 
+function findScriptConstant(at: Node, script: string): string | undefined {
+  const declarators = sourceOf(at).ast.body.flatMap((statement) => {
+    const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+    return declaration?.type === 'VariableDeclaration' && declaration.kind === 'const'
+      ? declaration.declarations
+      : [];
+  });
+  return declarators.flatMap(({ id, init }) => {
+    const text = stringValue(init);
+    const isUsable =
+      id.type === 'Identifier' && id.range[0] < at.range[0] && variableNamed(at, id.name) === bindingOf(id);
+    return isUsable && text?.includes('KEYS') && outlineScript(text)?.shape === outlineScript(script)?.shape
+      ? id.name
+      : [];
+  })[0];
+}
+
 /** Constants go above the module's first function or class, so that they are initialised before any use. */
 function firstStatementWithCode(use: Node): Node {
   const statement =
@@ -149,7 +172,9 @@ function firstStatementWithCode(use: Node): Node {
           (node) =>
             node.type === 'ClassBody' ||
             (node.type === 'AwaitExpression' && node.parent.parent?.type !== 'Program') ||
-            node.type === 'FunctionDeclaration',
+            node.type === 'FunctionDeclaration' ||
+            // An overload must stay directly above its implementation.
+            node.type === 'TSDeclareFunction',
         ),
     ) ?? use;
   // Decorators may stand before `export`, outside the statement's range.

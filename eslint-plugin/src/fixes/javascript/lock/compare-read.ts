@@ -1,0 +1,196 @@
+/**
+ * Makes the command behind a client-side check atomic, whatever the check does with the value:
+ *
+ *     const raw = await redis.get(key);                 const raw = await redis.get(key);
+ *     if (isMine(raw)) await redis.del(key);            if (isMine(raw)) await releaseLease(redis, key, raw);
+ *
+ * What the code concluded from a value holds while the key still has that value. No value, caller or reader changes, so other uses
+ * of the key are no obstacle.
+ */
+import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { alwaysExits, ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import type { Lock } from '../../../locks/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { isEmptyValue } from '../../../semantic/definitions.js';
+import { chainedCall, isInCleanup, isLoop } from '../../../semantic/functions.js';
+import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { variableNamed, writesOf } from '../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { attempt, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { isPure, withoutDeadCode } from '../text/dead-code.js';
+import { insertBefore, replaceRange, statementOf, statementsIn, withParentheses } from '../text/edits.js';
+import { listCaveats } from './caveats.js';
+import { identifyClient } from './client.js';
+import { returnsRawValue } from './generic-wrappers.js';
+import { makeAtomic } from './make-atomic.js';
+import { findMocks } from './mocks.js';
+import { isKeptPerProcess } from './shared-state.js';
+import { assertValueFits, hasTextValue } from './stored-value.js';
+import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
+import { findUses, type Use } from './uses.js';
+
+export interface CheckFix {
+  /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
+  readonly isPreferred: boolean;
+  readonly write: () => Candidate;
+}
+
+/** Null if the fix does not apply. */
+export function planCheckFix(
+  file: OpenFile,
+  lock: Lock,
+  command: Node,
+  get: CallExpression,
+): CheckFix | null {
+  const isValueReported = file
+    .locks()
+    .findingsOf(...TOKEN_DEFECTS)
+    .some((one) => one.lock === lock);
+  // All holders store the same value. An atomic comparison would remove the finding but not the race.
+  if (lock.acquire && lock.token.followsFromKey && !isValueReported) return null;
+  const found = attempt(() => findUses(file, lock));
+  const uses = found instanceof Obstacle ? [] : found.uses;
+  const use = uses.find(({ call }) => call === command);
+  const read = use && (use.guard?.read ?? findLastRead(use, uses) ?? uses.find(({ call }) => call === get));
+  if (!use || !read || !['overwrite', 'release', 'renew'].includes(use.role) || use.isAtomic) return null;
+  // A wrapper may store the value in another form than its caller passes.
+  if (use.wrappers.length > 0 && uses.some(({ role, value }) => role === 'acquire' && !value)) return null;
+  return {
+    isPreferred: read.role === 'readValue' && !use.guard?.owner,
+    write: () =>
+      attempt(() => {
+        if (!isValueReported && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
+          decline('sharedState', use.guard.owner);
+        return writeCheckFix(use, read, uses);
+      }),
+  };
+}
+
+/** A finding names the first GET of a request, and a release may have its own. */
+const findLastRead = ({ call, key }: Use, uses: readonly Use[]): Use | undefined =>
+  uses.findLast(
+    (read) =>
+      read.command.op === 'get' &&
+      functionOf(read.call) === functionOf(call) &&
+      read.range[1] <= call.range[0] &&
+      contains(statementOf(read.call)?.parent ?? read.call, call) &&
+      textOf(read.key) === textOf(key),
+  );
+
+function writeCheckFix(use: Use, read: Use, uses: readonly Use[]): Draft {
+  const plan = new TokenPlan();
+  const acquires = uses.filter(({ role }) => role === 'acquire');
+  // If the check only compares the value with its owner, Redis can do that, and the GET goes.
+  const owner = use.guard?.removable && hasTextValue([use, ...acquires]) ? use.guard.owner : null;
+  const token = owner ? existingRef(owner, use.call) : nameValueRead(plan, use, read);
+  // With XX, a missing key stays missing.
+  if (token.isNullable && use.command.options.xx) decline('otherCommand', use.call);
+  plan.comparesReply = !owner;
+  assertValueFits(plan, [use, ...acquires]);
+  // A SET that stores anything but the value that was compared is more than a renewal.
+  const { value } = use.command;
+  const role = value && textOf(value) !== token.text ? 'overwrite' : use.role;
+  const edits = makeAtomic(plan, { ...use, role, guard: owner ? use.guard : null }, token, {
+    all: [],
+    alwaysThrows: !!owner,
+    onLoss: owner ? null : findRefusal(use, read),
+  });
+  const { edits: imports, importsRuntime } = plan.names.finish();
+  const mocks = findMocks(use.call).filter(({ hasEval, expectsDelete }) => !hasEval || expectsDelete);
+  return {
+    title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
+    edits: withoutDeadCode([...imports, ...plan.edits, ...edits], plan.replaced),
+    caveats: listCaveats(plan, [], mocks),
+    importsRuntime,
+    mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
+  };
+}
+
+/** The reply of the GET at the command. One that is used in place gets a variable first. */
+function nameValueRead(plan: TokenPlan, { call }: Use, read: Use): TokenRef {
+  // Upstash and some wrappers return what they have parsed.
+  if (!returnsRawValue(read) || identifyClient(read.command).library === 'upstash')
+    decline('valueType', read.call);
+  const reply = replyNode(read.call);
+  const isNullable = outcomeAt(call, read.call) !== true && !isNarrowedByChain(call, read.call);
+  const then = reply === read.call ? chainedCall(reply) : null;
+  const [callback] = then && calleeName(then) === 'then' ? then.arguments : [];
+  const [parameter] = callback && isFunction(callback) && contains(callback, call) ? callback.params : [];
+  const variable =
+    parameter?.type === 'Identifier' ? variableNamed(parameter, parameter.name) : holderOf(reply);
+  if (variable) {
+    const other = writesOf(variable).find(
+      ({ writeExpr = null }) => writeExpr !== reply && !isEmptyValue(writeExpr),
+    );
+    if (other || variableNamed(call, variable.name) !== variable)
+      decline('outOfScope', other?.identifier ?? read.call);
+    return stringRef(variable.name, isNullable);
+  }
+  const statement = statementOf(reply);
+  if (reply.type !== 'AwaitExpression' || !statement?.parent || !contains(statement.parent, call))
+    decline('outOfScope', read.call);
+  if (!mayMoveAhead(reply, statement)) decline('replyPassedOn', read.call);
+  const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
+  plan.edits.push(
+    insertBefore(statement, `const ${name} = ${textOf(reply)};`),
+    replaceRange(reply, withParentheses(reply), name),
+  );
+  return stringRef(name, isNullable);
+}
+
+/** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
+function isNarrowedByChain(place: Node, get: CallExpression): boolean {
+  const reads = readsOfReply(get);
+  return [place, ...ancestorsOf(place)]
+    .flatMap(conditionsOf)
+    .some(
+      ([condition, isTrue]) =>
+        isTrue &&
+        condition.type === 'ChainExpression' &&
+        reads.some(
+          ({ parent }) =>
+            parent?.type === 'MemberExpression' &&
+            parent.optional &&
+            contains(condition, parent) &&
+            parent.range[0] === condition.range[0],
+        ),
+    );
+}
+
+/** True if the statement always evaluates the expression, once, and has no effect before that. */
+const mayMoveAhead = (expression: Node, statement: Node): boolean =>
+  [expression, ...ancestorsOf(expression)]
+    .filter((node) => node !== statement && contains(statement, node))
+    .every((node) => conditionsOf(node).length === 0 && !(node.parent && isLoop(node.parent))) &&
+  nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
+
+/** The `return` or `throw` with which the code gives up after a failed check. A failed command then does the same. */
+function findRefusal({ call, role }: Use, read: Use): string | null {
+  const statement = statementOf(call);
+  const siblings = statementsIn(statement?.parent) ?? [];
+  const isLast = siblings.at(-1) === statement;
+  if (!statement || !isDropped(call) || isInCleanup(call) || (isLast && role === 'release')) return null;
+  const check = siblings
+    .slice(0, siblings.indexOf(statement))
+    .findLast(
+      (one) => one.range[1] > read.range[0] && one.type === 'IfStatement' && alwaysExits(one.consequent),
+    );
+  const [exit, another] =
+    check?.type === 'IfStatement' ? (statementsIn(check.consequent) ?? [check.consequent]) : [];
+  // A message with the value that was read would name this request as the other holder.
+  const isReusable =
+    exit &&
+    !another &&
+    exit.loc.start.line === exit.loc.end.line &&
+    functionOf(exit) === functionOf(read.call) &&
+    nodesIn(exit).every(
+      (node) =>
+        node.type !== 'Identifier' ||
+        (variableNamed(node, node.name)?.identifiers[0]?.range[0] ?? 0) <
+          (statementOf(read.call)?.range[0] ?? 0),
+    );
+  return isReusable ? textOf(exit).replace(/;?$/, ';') : null;
+}

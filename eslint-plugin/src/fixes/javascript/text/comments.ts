@@ -1,0 +1,61 @@
+/** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
+import { sourceOf } from '../../../semantic/sources.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { startWithComments } from '../import/header.js';
+import { endOfLine } from '../import/text.js';
+import { removeLines, statementOf, statementsIn } from './edits.js';
+
+const deliberate = new WeakSet<DraftEdit>();
+
+/** True for an edit from this module. Any other one that drops a comment is a mistake. */
+export const dropsStaleComment = (edit: DraftEdit): boolean => deliberate.has(edit);
+
+function mark(edit: DraftEdit): DraftEdit {
+  deliberate.add(edit);
+  return edit;
+}
+
+const isDirective = ({ value }: TSESTree.Comment): boolean =>
+  /eslint|lockproof|@ts-|-ignore|#region/.test(value);
+
+const commentsAbove = (statement: Node): TSESTree.Comment[] => {
+  const start = startWithComments(sourceOf(statement), statement);
+  return sourceOf(statement)
+    .getCommentsBefore(statement)
+    .filter(({ range }) => range[0] >= start);
+};
+
+/** Removes a statement with the comment behind it. The one above goes too, unless it may also be about the lines that follow. */
+export function removeWithComments(statement: Node, mayDropAbove = true): DraftEdit {
+  const source = sourceOf(statement);
+  const above = commentsAbove(statement);
+  const siblings = statementsIn(statement.parent) ?? [];
+  const next = siblings[siblings.indexOf(statement) + 1];
+  const standsAlone = !!next && next.loc.start.line > statement.loc.end.line + 1;
+  const isOwn =
+    mayDropAbove &&
+    statement.type !== 'ImportDeclaration' &&
+    !above.some(isDirective) &&
+    (standsAlone || !!above.at(-1)?.value.startsWith('*'));
+  const start = (isOwn ? above[0]?.range[0] : null) ?? statement.range[0];
+  const isAloneOnLine = source.getTokenBefore(statement)?.loc.end.line !== statement.loc.start.line;
+  const end = isAloneOnLine ? endOfLine(source, statement.range[1]) : null;
+  return mark(removeLines(statement, start, end ?? undefined));
+}
+
+/** Heuristic: a note that the command is not atomic yet. */
+const ADMITS_RACE =
+  /\b(?:not|non|isn't)[ -](?:\w+ )?atomic|\b(?:TODO|FIXME|ideally|should)\b.*\b(?:lua|atomic)|非原子|不是原子/i;
+
+/** The removals of such notes above these commands. */
+export function removeNotesOfRace(commands: readonly Node[]): DraftEdit[] {
+  return [...new Set(commands.flatMap((command) => statementOf(command) ?? []))].flatMap((statement) => {
+    const comments = commentsAbove(statement);
+    // One line of a longer comment cannot go alone.
+    const [note, another] = comments;
+    return note && !another && ADMITS_RACE.test(note.value)
+      ? mark(removeLines(statement, ...note.range))
+      : [];
+  });
+}

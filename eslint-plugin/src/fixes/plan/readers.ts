@@ -1,1 +1,0 @@
-export { listsKeys } from '../../project/key-search/mentions.js';

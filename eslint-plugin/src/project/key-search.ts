@@ -1,2 +1,0 @@
-export { findKeyFiles, findLiteralFiles } from './key-search/files.js';
-export { literalPartsOf } from '../semantic/key-patterns.js';
