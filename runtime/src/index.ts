@@ -1,6 +1,6 @@
 /** Redis locks that only their holder can release. */
 export type { AcquireOptions, LockKey, LockKeys, OptionsInput, ResumeOptions } from './arguments.js';
-export type { RedisClient } from './clients/index.js';
+export type { RedisClient, SingleClient } from './clients/index.js';
 export type { ReleaseOutcome } from './commands/release.js';
 export * from './deprecated.js';
 export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.js';

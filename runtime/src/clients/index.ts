@@ -17,7 +17,7 @@ import { upstash, type UpstashClient } from './upstash.js';
 export type RedisClient = SingleClient | readonly SingleClient[];
 
 /** A client of ioredis 5 or 6, iovalkey, node-redis 4, 5 or 6, valkey-glide 2, @upstash/redis 1, or Bun. */
-type SingleClient =
+export type SingleClient =
   IoredisClient | NodeRedisClient | GlideClient | UpstashClient | BunClient | EvalOnlyClient | OwnClient;
 
 /** A client that provides its own adapter, such as `InMemoryRedis`. */

@@ -1,6 +1,6 @@
 /** Events, statistics, TTL advice and token hashing. */
 export { advise as adviseTtl } from '../advice.js';
-export type { AdviceBasis, AdviceOptions, AdviceWarning, TtlAdvice } from '../advice.js';
+export type { AdviceBasis, AdviceOptions, AdviceStats, AdviceWarning, TtlAdvice } from '../advice.js';
 export { LOST_CHANNEL } from '../losses.js';
 export type { Distribution, LockStats } from '../metrics.js';
 export { channelOf } from './publish.js';
