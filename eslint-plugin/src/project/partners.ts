@@ -47,11 +47,20 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
   );
 }
 
+/** True if every holder of a key releases it itself. One that imports `from` may call its delete on a path that no run took. */
 function isSelfReleased(model: ProjectModel, pattern: string, from: string): boolean {
   const holds = findKeyFiles(model, pattern, from)
     .filter((path) => path !== from && model.mayContainLock(path))
-    .flatMap((path) => readHolds(model, path).filter((hold) => hold.pattern === pattern));
-  return holds.length > 0 && holds.every(({ releasedThrough }) => releasedThrough?.includes(from) === false);
+    .flatMap((path) =>
+      readHolds(model, path).flatMap((hold) => (hold.pattern === pattern ? { ...hold, path } : [])),
+    );
+  return (
+    holds.length > 0 &&
+    holds.every(
+      ({ path, releasedThrough }) =>
+        releasedThrough?.includes(from) === false && !model.workspace.index.mayImport(path, from),
+    )
+  );
 }
 
 const readHolds = (model: ProjectModel, path: string): Hold[] =>

@@ -326,6 +326,15 @@ expectReports('no-release-without-acquire', {
       await mail.send(id);
       await redis.del('wallet:lock:' + id); // ! releaseByNonHolder
     }`,
+  'but not a function that the holder may call': `
+    async function giveUp(id) {
+      await redis.del('wallet:lock:' + id);
+      process.exit(1);
+    }
+    async function post(id, entry) { if (!(await wallets.post(entry))) await giveUp(id); }
+    const postAll = (id, ...entries) =>
+      locked('wallet:lock:' + id, 8000, async () => { for (const entry of entries) await post(id, entry); });
+    export const open = (id) => postAll(id);`,
 });
 
 const releasing = (args: string, report = ''): string => `

@@ -299,7 +299,7 @@ describe('a file that only deletes a key', () => {
     'locks.ts': `${CLIENT}export const keyOf = (id) => 'berth:lock:' + id;
       export const lock = (key) => redis.set(key, '1', 'PX', 9000, 'NX');
       export const unlock = (key) => redis.del(key);`,
-    'crane.ts': `import { keyOf, lock, unlock } from './locks'; import { onDone } from './main';
+    'crane.ts': `import { keyOf, lock, unlock } from './locks'; ${holder.includes('onDone') ? "import { onDone } from './main';" : ''}
       export async function load(id) { if (!(await lock(keyOf(id)))) return; ${holder} }`,
     'main.ts': `import { keyOf, unlock } from './locks'; export async function onDone(id) { await record(id); await unlock(keyOf(id)); }`,
   });
