@@ -189,12 +189,14 @@ export class ProjectModel {
   }
 
   trim(): void {
+    const { opened, parsed } = this;
+    opened.trim();
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
-    if (this.parsed.trim()) {
-      this.opened.clear();
-      this.current = null;
+    if (parsed.trim((path) => opened.hasRead(path))) this.current = null;
+    if (parsed.isFull()) {
+      opened.clear();
+      parsed.trim();
     }
-    this.opened.trim();
     this.derived.trim();
   }
 

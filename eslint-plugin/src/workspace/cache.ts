@@ -110,14 +110,23 @@ export class Cache<T> {
     this.weight += weight;
   }
 
-  /** Evicts the least recently used entries, and returns whether it did. Never called while a request holds nodes. */
-  trim(): boolean {
-    if (this.weight <= this.capacity) return false;
+  /** Evicts the least recently used entries, and returns whether it was full. Never called while a request holds nodes. */
+  trim(isPinned: (key: string) => boolean = () => false): boolean {
+    if (!this.isFull()) return false;
     for (const [key] of [...this.entries].sort(([, a], [, b]) => a.usedAt - b.usedAt)) {
       if (this.weight <= this.capacity * 0.75) break;
-      this.remove(key);
+      if (!isPinned(key)) this.remove(key);
     }
     return true;
+  }
+
+  isFull(): boolean {
+    return this.weight > this.capacity;
+  }
+
+  /** True if a cached value depends on the input. */
+  hasRead(input: string): boolean {
+    return [...this.entries.values()].some(({ reads }) => reads.has(input));
   }
 
   clear(): void {

@@ -2,19 +2,19 @@
  * Reads the imports, exports and supertypes of a JavaScript or TypeScript module from its text, without building a tree. Every list
  * may have too many entries, such as an import inside a comment. They only choose the files that are parsed.
  */
-
-/** A substring would keep the text of its whole file in memory. */
-const copy = (text: string): string => ` ${text}`.slice(1);
+import { detach } from './words.js';
 
 const capturesOf = (pattern: RegExp, text: string): string[] =>
   Array.from(text.matchAll(pattern), ([, capture = '']) => capture);
 
 const namesIn = (list: string): string[] => list.match(/[\w$]+/g) ?? [];
 
-const SPECIFIER = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\s]+)['"]/g;
+/** Every file is searched, and a leading `\b` would keep the engine from skipping ahead to the keywords. */
+const SPECIFIER = /(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\s]+)['"]/g;
 
 /** Static, dynamic and type imports, re-exports and `require` calls. */
-export const listSpecifiers = (text: string): string[] => [...new Set(capturesOf(SPECIFIER, text))];
+export const listSpecifiers = (text: string): string[] =>
+  [...new Set(capturesOf(SPECIFIER, text))].map(detach);
 
 export interface ModuleExports {
   /** The names that the module declares or lists as exports; null for CommonJS, which may export any. */
@@ -45,9 +45,9 @@ export function readExports(text: string): ModuleExports {
   );
   const names = [...capturesOf(EXPORTED, text).flatMap(namesIn), ...capturesOf(FURTHER_VARIABLE, text)];
   return {
-    names: /\bexports\s*[.=[]|\bexport\s*=/.test(text) ? null : new Set(names.map(copy)),
-    stars: capturesOf(STAR, text).map(copy),
-    reExports: [...capturesOf(RE_EXPORT, text), ...passedOn].map(copy),
+    names: /\bexports\s*[.=[]|\bexport\s*=/.test(text) ? null : new Set(names.map(detach)),
+    stars: capturesOf(STAR, text).map(detach),
+    reExports: [...capturesOf(RE_EXPORT, text), ...passedOn].map(detach),
   };
 }
 

@@ -2,7 +2,7 @@
  * Plain facts about each source file, read from its text: what it imports, exports and implements, and its words. A fact is read
  * when it is first asked for, and dropped when its file changes. No file is parsed or lowered.
  */
-import { basename, dirname, extname } from 'node:path';
+import { basename, dirname, extname, isAbsolute } from 'node:path';
 import { addTo } from '../support/groups.js';
 import { Cache, type Inputs } from './cache.js';
 import { isGenerated } from './generated.js';
@@ -70,7 +70,8 @@ export class SourceIndex {
 
   /** The same for a text that the store may not have. */
   importsIn(path: string, text: string): string[] {
-    return this.resolveAll(path, listSpecifiers(text));
+    // Text from standard input or a test has no folder to resolve from.
+    return isAbsolute(path) ? this.resolveAll(path, listSpecifiers(text)) : [];
   }
 
   /**

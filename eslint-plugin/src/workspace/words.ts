@@ -46,11 +46,15 @@ export function hasWord(words: Words, hash: number): boolean {
 
 const isAlphanumeric = (code: number): boolean => ALPHANUMERIC[code] === 1;
 
+export const splitsWord = (text: string, at: number): boolean =>
+  isAlphanumeric(text.charCodeAt(at - 1)) && isAlphanumeric(text.charCodeAt(at));
+
+/** Copies a substring, which would keep the text of its whole file in memory. */
+export const detach = (text: string): string => ` ${text}`.slice(1);
+
 /** True if a text contains the needle, and not merely as part of a longer word. */
 export function containsWords(text: string, needle: string): boolean {
-  const splitsWord = (at: number): boolean =>
-    isAlphanumeric(text.charCodeAt(at - 1)) && isAlphanumeric(text.charCodeAt(at));
   for (let at = text.indexOf(needle); at >= 0; at = text.indexOf(needle, at + 1))
-    if (!splitsWord(at) && !splitsWord(at + needle.length)) return true;
+    if (!splitsWord(text, at) && !splitsWord(text, at + needle.length)) return true;
   return false;
 }
