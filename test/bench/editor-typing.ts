@@ -53,7 +53,8 @@ async function measure(path: string) {
   const code = median(keys.slice(WARM_UP));
   const comment = median(await type(ROUNDS, (typed) => `${text}\n// ${typed}\n`));
   const afterCancel = await sampleCpuMs(pid, ROUNDS, async (typed) => {
-    await document.change(inCode(typed));
+    // An edit that looks like lock code is analysed at once, even in a long file.
+    await document.change(`${text}\nconst lockKey${typed} = 1;\n`);
     const source = new CancellationTokenSource();
     const params = { textDocument: { uri: document.uri } };
     server.connection

@@ -1,6 +1,7 @@
 /**
  * `tsx test/bench/editor-workspace.ts FOLDER FILE…`: scans a TypeScript project, then types in each file. Reports the server's CPU
- * time per keystroke and for the refresh after typing, and its peak memory. Run it with the Node that VS Code ships. Linux only.
+ * time per keystroke, for the refresh after typing and for a key in lock code, and its peak memory. Run it with the Node that VS Code
+ * ships. Linux only.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -12,8 +13,9 @@ import { LanguageServer } from '../extension/support/language-server.js';
 import { cpuMsOf, median, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
 
 const WARM_UP = 9;
+const LOCK_KEYS = 5;
 const ROUNDS = 7;
-/** Slow typing: each key is analysed on its own. */
+/** Slow typing: each key is answered on its own. */
 const KEY_INTERVAL_MS = 700;
 /** Longer than any pause of the server. */
 const QUIET_MS = 4_000;
@@ -44,20 +46,27 @@ async function typeIn(name: string) {
   const parse = parseMsOf(join(folder, name), WARM_UP, ROUNDS);
   const document = await server.open(folder, name, 'typescript', text);
   await untilIdle(pid, QUIET_MS);
-  const keys: number[] = [];
-  for (let key = 1; key <= WARM_UP + ROUNDS; key++) {
-    // The first `try` block of the file stands for any method.
-    await document.change(text.replace('try {', `try { const typed${'x'.repeat(key)} = 1;`));
-    keys.push(await measureCpuMs(() => document.diagnostics().then(() => delay(KEY_INTERVAL_MS))));
+  async function type(variable: string, count: number): Promise<number[]> {
+    const keys: number[] = [];
+    for (let key = 1; key <= count; key++) {
+      // The first `try` block of the file stands for any method.
+      await document.change(text.replace('try {', `try { const ${variable}${'x'.repeat(key)} = 1;`));
+      keys.push(await measureCpuMs(() => document.diagnostics().then(() => delay(KEY_INTERVAL_MS))));
+    }
+    return keys;
   }
+  const key = median((await type('typed', WARM_UP + ROUNDS)).slice(WARM_UP));
   const refresh = await measureCpuMs(() => untilIdle(pid, QUIET_MS));
+  // A long file is analysed during typing only if the edited line looks like lock code.
+  const lockKey = median(await type('lockKey', LOCK_KEYS));
   await document.close();
-  const key = median(keys.slice(WARM_UP));
+  const withRatio = (ms: number): string => `${ms.toFixed(0)} ms, ${(ms / parse).toFixed(1)}×`;
   if (key > Math.max(MAX_RATIO * parse, MAX_SHORT_FILE_MS)) process.exitCode = 1;
   return {
     file: name,
     lines: text.split('\n').length,
-    key: `${key.toFixed(0)} ms, ${(key / parse).toFixed(1)}×`,
+    key: withRatio(key),
+    'key in lock code': withRatio(lockKey),
     'after typing': `${refresh.toFixed(0)} ms`,
     'peak MB': Math.round(peakMemoryMbOf(pid)),
   };

@@ -1,8 +1,34 @@
-/** Moves findings along with a text that does not parse at the moment. */
+/** Moves findings along with a text that has not been analysed: it does not parse, or the user is still typing. */
+import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EditorFinding } from './analysis/types.js';
 import { findChange } from './text-change.js';
+
+/** All findings at their new positions; null if the edits touch one of them, or lines that look like lock code. */
+export function carryOverAll(
+  findings: readonly EditorFinding[],
+  before: string,
+  document: TextDocument,
+): EditorFinding[] | null {
+  const after = document.getText();
+  const { start, end } = findChange(before, after);
+  const edited = [
+    linesAround(before, start, end),
+    linesAround(after, start, end + after.length - before.length),
+  ];
+  if (edited.some((lines) => mayContainLock(lines))) return null;
+  const moved = carryOver(findings, before, document);
+  return countPlaces(moved) === countPlaces(findings) ? moved : null;
+}
+
+function linesAround(text: string, start: number, end: number): string {
+  const lineEnd = text.indexOf('\n', end);
+  return text.slice(text.lastIndexOf('\n', start - 1) + 1, lineEnd < 0 ? undefined : lineEnd);
+}
+
+const countPlaces = (findings: readonly EditorFinding[]): number =>
+  findings.flatMap((finding) => [finding, ...finding.related]).length;
 
 /** The findings that the edits did not touch, at their new positions. Their races are no longer known to hold. */
 export function carryOver(

@@ -38,6 +38,8 @@ interface Services {
   readonly window: Window;
   readonly thread: AnalysisThread;
   readonly reportOf: (uri: string, token: CancellationToken) => Promise<Pick<Report, 'findings' | 'target'>>;
+  /** While the user types: the findings that are shown without an analysis. */
+  readonly estimateOf: (uri: string) => Report['findings'] | null;
   /** False if the last analysis of a document found nothing. */
   readonly mayHaveFindings: (uri: string) => boolean;
 }
@@ -72,9 +74,15 @@ export function handleFindingRequests(services: Services): void {
   });
 
   connection.onCodeAction(async ({ textDocument: { uri }, range, context }, token) => {
-    const fixFile = context.triggerKind === CodeActionTriggerKind.Invoked ? fixAll : fixOnSave;
+    const isInvoked = context.triggerKind === CodeActionTriggerKind.Invoked;
+    const fixFile = isInvoked ? fixAll : fixOnSave;
+    // An editor asks for its light bulb after every key.
+    const estimate = isInvoked ? null : services.estimateOf(uri);
+    const mayHaveFixes = !estimate || findingsIn(estimate, range).length > 0;
     return [
-      ...(asksForQuickFixes(context) ? await planQuickFixes(services, uri, range, token) : []),
+      ...(mayHaveFixes && asksForQuickFixes(context)
+        ? await planQuickFixes(services, uri, range, token)
+        : []),
       ...(asksForFixAll(uri, context) ? await fixFile(services, uri, token) : []),
     ];
   });

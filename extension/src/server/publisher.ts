@@ -15,6 +15,7 @@ import type {
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { RunOptions } from './analysis/thread.js';
+import type { EditorFinding } from './analysis/types.js';
 import { toDiagnostic } from './answers/diagnostics.js';
 import { debounced, type Debounced } from './debounced.js';
 import type { Reports } from './reports.js';
@@ -22,8 +23,8 @@ import type { Window } from './window.js';
 
 const PAUSE_MS = 200;
 const MAX_PAUSE_MS = 750;
-/** The other open documents wait for a longer pause in typing: an edit to a helper makes each caller's analysis stale. */
-const OTHERS_PAUSE_MS = 1_500;
+/** Typing has stopped. This is awaited by the other open documents, which an edit to a helper makes stale, and by a long one. */
+const TYPING_PAUSE_MS = 1_500;
 /** A slower analysis would not finish between two keystrokes. */
 const SLOW_MS = 100;
 
@@ -41,9 +42,13 @@ export class Publisher {
   readonly #edited = new Set<TextDocument>();
   readonly #scheduleEdited = debounced(PAUSE_MS, (token) => this.#deliverChanges([...this.#edited], token));
 
-  readonly schedule: Debounced = debounced(PAUSE_MS, (token) =>
-    this.#deliverChanges(this.#documents.all(), token),
-  );
+  /** True from an edit until the next delivery of all documents, which replaces every estimate. */
+  #isTyping = false;
+
+  readonly schedule: Debounced = debounced(PAUSE_MS, (token) => {
+    this.#isTyping = false;
+    return this.#deliverChanges(this.#documents.all(), token);
+  });
 
   constructor(
     connection: Connection,
@@ -62,9 +67,15 @@ export class Publisher {
   }
 
   markEdited(document: TextDocument): void {
+    this.#isTyping = true;
     this.#edited.add(document);
     this.#scheduleEdited(this.#pauseFor(document));
-    this.schedule(OTHERS_PAUSE_MS);
+    this.schedule(TYPING_PAUSE_MS);
+  }
+
+  /** The findings to show while the user types; null if the document is to be analysed. */
+  estimate(document: TextDocument): readonly EditorFinding[] | null {
+    return this.#isTyping ? this.#reports.estimate(document) : null;
   }
 
   async pull(
@@ -84,6 +95,7 @@ export class Publisher {
   /** Delivers all documents again, after the settings have changed. */
   refresh(): void {
     this.schedule.cancel();
+    this.#isTyping = false;
     if (this.#window.pullsDiagnostics) void this.#connection.languages.diagnostics.refresh();
     else this.schedule();
   }
@@ -94,12 +106,13 @@ export class Publisher {
   }
 
   async #diagnose(document: TextDocument, options: RunOptions): Promise<Diagnostic[]> {
-    const { findings } = await this.#reports.of(document, options);
+    const findings = this.estimate(document) ?? (await this.#reports.of(document, options)).findings;
     return findings.map((finding) => toDiagnostic(finding, this.#window.language));
   }
 
   /** Waits for a pause if the document is slow to analyse, so that a burst of keystrokes costs one analysis. */
   async #diagnoseWhileTyping(document: TextDocument, token: CancellationToken): Promise<Diagnostic[]> {
+    if (this.estimate(document)) return this.#diagnose(document, { token });
     const last = this.#lastPull.get(document);
     let version = last && last.ms > SLOW_MS ? last.version : document.version;
     while (version !== document.version) {

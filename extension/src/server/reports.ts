@@ -4,7 +4,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import type { StatusParams } from '../protocol/messages.js';
 import { isCancellation, QuarantinedError, type AnalysisThread, type RunOptions } from './analysis/thread.js';
 import type { Analysis, EditorFinding, Target } from './analysis/types.js';
-import { carryOver } from './carry-over.js';
+import { carryOver, carryOverAll } from './carry-over.js';
 import { modelPathOf } from './folders.js';
 import { resolveTarget } from './target.js';
 import { textsIn } from './texts.js';
@@ -18,6 +18,10 @@ export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
 
 /** How long a text that does not parse keeps its last findings, so that they do not flicker during typing. */
 const GRACE_MS = 2_000;
+
+/** In characters, about 500 lines. A shorter text is analysed after every key. */
+const LONG_TEXT = 16_000;
+const ANALYSED: ReadonlySet<StatusParams['state']> = new Set(['clean', 'findings', 'inconclusive']);
 
 interface Entry {
   readonly path: string;
@@ -71,6 +75,15 @@ export class Reports {
       this.#hooks.onStatus(status, document);
     }
     return report;
+  }
+
+  /** The last findings of a long document whose edits since then are away from its locks; null if it needs an analysis now. */
+  estimate(document: TextDocument): readonly EditorFinding[] | null {
+    const { lastParsed, status } = this.#entryOf(document);
+    const isCurrent = status?.version === document.version;
+    if (!lastParsed || !status || isCurrent || !ANALYSED.has(status.state)) return null;
+    const { findings, text } = lastParsed;
+    return text.length > LONG_TEXT ? carryOverAll(findings, text, document) : null;
   }
 
   /** Stays the same while the document is open. */

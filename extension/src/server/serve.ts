@@ -71,6 +71,10 @@ export function serve(connection: Connection): void {
       const document = documents.get(uri);
       return document ? reports.of(document, { token }) : { findings: [] };
     },
+    estimateOf: (uri) => {
+      const document = documents.get(uri);
+      return document ? publisher.estimate(document) : null;
+    },
     mayHaveFindings: (uri) => {
       const document = documents.get(uri);
       return document !== undefined && reports.statusOf(document)?.findings !== 0;
