@@ -28,6 +28,7 @@ import { ORDERING_FIXERS } from './ordering/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
 import { dropsStaleComment } from './text/comments.js';
+import { addRenewal } from './renewal/index.js';
 
 /** Messages whose fix rewrites the whole lock. */
 const OWNERSHIP = new Set<string>([
@@ -112,6 +113,13 @@ const FROM_SYNTAX: Fixers<FixRequest> = {
 export function* listCandidates(request: FixRequest): Generator<Candidate> {
   const { file, messageId, node, lock } = request;
   const located = locate(request);
+  // ESLint cannot edit the callbacks in other files.
+  if (messageId === 'unrenewedLease')
+    for (const reachesCallers of [true, false])
+      yield keepComments(
+        request,
+        attempt(() => addRenewal(request, reachesCallers)),
+      );
   if (lock && OWNERSHIP.has(messageId)) {
     const script =
       messageId === 'unguardedScript'
@@ -133,7 +141,7 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
 /** Offered beside the fix. */
 export function listAlternatives(request: FixRequest): Candidate[] {
   const { file, lock, messageId } = request;
-  return lock && (OWNERSHIP.has(messageId) || messageId === 'handWritten')
+  return lock && (OWNERSHIP.has(messageId) || messageId === 'handWritten' || messageId === 'unrenewedLease')
     ? [
         keepComments(
           request,

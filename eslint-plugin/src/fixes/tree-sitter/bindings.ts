@@ -90,7 +90,7 @@ export function soleDefinition(variable: Syntax, uses: readonly Syntax[]): Synta
 
 export function freeName(names: readonly string[], scopes: readonly Syntax[]): string {
   const name = names.find((each) => scopes.every((scope) => findReferences(each, scope).length === 0));
-  if (name === undefined) throw new Obstacle('largerEdit');
+  if (name === undefined) throw new Obstacle('nameTaken');
   return name;
 }
 

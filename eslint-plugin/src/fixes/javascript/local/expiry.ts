@@ -81,7 +81,7 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
   if (owner?.type === 'TryStatement' && owner.finalizer === branch && owner.handler)
     return replaceRange(owner, [owner.handler.range[1], owner.range[1]], '');
   if (owner?.type === 'TryStatement' && owner.block === branch)
-    return owner.finalizer ? decline('largerEdit', owner) : removeExpire(owner, acquire);
+    return owner.finalizer ? decline('expiryApart', owner) : removeExpire(owner, acquire);
   if (owner?.type === 'IfStatement' && owner.alternate === branch)
     return replaceRange(owner, [owner.consequent.range[1], owner.range[1]], '');
   if (
@@ -91,7 +91,7 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
     statementsIn(owner.parent)
   )
     return removeStatement(owner);
-  return siblings ? removeStatement(statement) : decline('largerEdit', statement);
+  return siblings ? removeStatement(statement) : decline('expiryApart', statement);
 }
 
 const DEFAULT_TTL_SECONDS = 600;

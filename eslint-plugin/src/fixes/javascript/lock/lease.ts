@@ -27,6 +27,7 @@ import type { Site } from './route/sites.js';
 import { bindResult } from './result-binding.js';
 import { stringRef, TokenPlan } from './token.js';
 import type { Use } from './uses.js';
+import { checkBeforeWrites } from '../renewal/checks.js';
 
 export interface Section {
   readonly acquire: Use;
@@ -173,13 +174,19 @@ export function wrapInWithLock({
   const { names } = plan;
   const error = names.declare(test, 'error', 'lockError');
   const key = textOf(acquire.key);
-  const call = `${names.import(work, 'withLock')}(${clientText(acquire)}, ${key}, { ${writeTtlOption(ttlMs)} }, async () => {`;
+  const name = names.declare(work, 'lease', 'lockLease');
+  const checks = checkBeforeWrites(
+    { acquire: acquire.call, name, work: [work.block], isHeldAt: () => true, reachesCallbacks: true },
+    '\t',
+  );
+  const call = `${names.import(work, 'withLock')}(${clientText(acquire)}, ${key}, { ${writeTtlOption(ttlMs)} }, async (${checks.length > 0 ? name : ''}) => {`;
   const isOther = `!(${error} instanceof ${names.import(work, 'LockBusyError')}) || ${error}.key !== ${/[a-z]/i.test(keyPatternOf(evaluateString(acquire.key))) ? key : `String(${key})`}`;
   const [start, end] = work.block.range;
   plan.edits.push(
     ...[...new Set([statement, test])].map((node) => removeStatement(node)),
     insertAt(work, start + 1, lines('', indent(`return await ${call}`))),
     ...indentRange(work, [start, end - 1]),
+    ...checks,
     replaceRange(
       work,
       [end - 1, work.range[1]],

@@ -239,7 +239,7 @@ export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node]
     : null;
 }
 
-function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: string): DraftEdit[] {
+export function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: string): DraftEdit[] {
   const source = sourceOf(first);
   const comments = source.getCommentsInside(first).map(({ range }) => source.text.slice(...range));
   return [

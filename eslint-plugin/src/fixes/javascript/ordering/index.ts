@@ -8,7 +8,6 @@ import type { FixRequest } from '../../request.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { awaitWork } from '../local/control-flow.js';
 import { swapInRuntime } from '../lock/index.js';
-import { addRenewal } from '../renewal/index.js';
 import { append, block, operandText, prepend, replace } from '../text/edits.js';
 import { releaseAfterCommit } from './release-after-commit.js';
 import { releaseInFinally } from './release-in-finally.js';
@@ -23,7 +22,6 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
   staleRead: () => new Obstacle('yourData'),
   throwsLocked: releaseInFinally,
   unawaitedWork: (request) => (canAwait(request) ? awaitWork(request.node) : null),
-  unrenewedLease: addRenewal,
   waitExceedsTtl: ({ file, lock }) =>
     (lock && swapInRuntime(file, lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
   wrongUnit: correctUnit,

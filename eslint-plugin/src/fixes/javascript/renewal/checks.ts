@@ -4,37 +4,45 @@ import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, stringValue, unwrap } from '../../../semantic/ast.js';
 import { isLoop } from '../../../semantic/functions.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { insertBefore, lines, replaceStatement, statementOf, statementsIn } from '../text/edits.js';
+import { insertAt, lines, replaceStatement, statementOf, statementsIn } from '../text/edits.js';
 import type { RenewingLease } from './section.js';
+import { startWithComments } from '../import/header.js';
 
-export function checkBeforeWrites(lease: RenewingLease): DraftEdit[] {
+/** @param margin for work that another edit indents */
+export function checkBeforeWrites(lease: RenewingLease, margin = ''): DraftEdit[] {
   const { acquire, name, work, isHeldAt } = lease;
   const nodes = work
     .flatMap(nodesIn)
-    .filter((node) => node.range[0] >= acquire.range[1] && isPartOfWork(node, lease));
+    .filter((node) => node.range[0] >= (acquire?.range[1] ?? 0) && isPartOfWork(node, lease));
   const awaits = nodes.filter(({ type }) => type === 'AwaitExpression');
   const followsAwait = (statement: Node): boolean =>
     awaits.some(
       (wait) =>
         wait.range[1] <= statement.range[0] ||
         ancestorsOf(statement).some(
-          (loop) => isLoop(loop) && contains(loop, wait) && !contains(loop, acquire),
+          (loop) =>
+            isLoop(loop) &&
+            contains(loop, wait) &&
+            work.some((part) => contains(part, loop)) &&
+            !(acquire && contains(loop, acquire)),
         ),
     );
   const statements = new Set(
-    nodes.filter((node) => isWrite(node, acquire)).flatMap((node) => innermostStatement(node) ?? []),
+    nodes
+      .filter((node) => isWrite(node, acquire ?? work[0] ?? node))
+      .flatMap((node) => innermostStatement(node) ?? []),
   );
   return [...statements]
-    .filter((statement) => followsAwait(statement) && outcomeAt(statement, acquire) !== false)
+    .filter((statement) => followsAwait(statement) && (!acquire || outcomeAt(statement, acquire) !== false))
     .filter((statement, index, all) => !isCovered(statement, all[index - 1], awaits))
     .map((statement) => {
       const check = `${name}${isHeldAt(statement) ? '.' : '?.'}throwIfLost();`;
       return statementsIn(statement.parent)
-        ? insertBefore(statement, check)
+        ? insertAt(statement, startWithComments(sourceOf(statement), statement), lines(check, margin))
         : replaceStatement(statement, lines(check, textOf(statement)));
     });
 }
@@ -58,7 +66,7 @@ function innermostStatement(node: Node): Node | null {
 /** Clean-up has to run after a loss too, and a callback that is not awaited may run after the release. */
 function isPartOfWork(node: Node, { acquire, work, reachesCallbacks }: RenewingLease): boolean {
   return [node, ...ancestorsOf(node)]
-    .filter((one) => !contains(one, acquire) && work.some((part) => contains(part, one)))
+    .filter((one) => !(acquire && contains(one, acquire)) && work.some((part) => contains(part, one)))
     .every((one) => {
       const { parent } = one;
       if (one.type === 'CatchClause' || (parent?.type === 'TryStatement' && parent.finalizer === one))

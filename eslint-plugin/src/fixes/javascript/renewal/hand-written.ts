@@ -9,18 +9,47 @@ import { fileOf, textOf } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
-import { Obstacle, decline, type Caveat } from '../../plan/draft.js';
+import { Obstacle, decline } from '../../plan/draft.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
-import { onlyDeletes } from '../lock/index.js';
-import { findUses } from '../lock/uses.js';
+import { findUses, type KeyUses } from '../lock/uses.js';
 import { isPure } from '../text/dead-code.js';
-import type { Names } from '../text/names.js';
-import { bindLease, releaseLease } from './replies.js';
-import { findSection, isAcquiredAt, type RenewingLease } from './section.js';
+import { bindLease, type Call } from './replies.js';
+import { assertInFinally, findRelease, isAcquiredAt, type RenewingLease } from './section.js';
+import type { TokenPlan } from '../lock/token.js';
+import { readRelease } from './release.js';
+import { formatCall, statementOf } from '../text/edits.js';
 
-export function swapInLease(file: OpenFile, names: Names, lock: Lock, command: RedisCommand): RenewingLease {
+export function swapInLease(
+  file: OpenFile,
+  plan: TokenPlan,
+  lock: Lock,
+  command: RedisCommand,
+): RenewingLease {
+  const { call, value } = command;
+  const [callee, args] = writeAcquire(plan, lock, command);
+  const releasing = findRelease(lock, call);
+  const found = findUses(file, lock);
+  const use = found.uses.find((one) => one.call === releasing) ?? decline('sentElsewhere', releasing);
+  const release = readRelease(use);
+  const { block } = assertInFinally(call, release.anchor);
+  const token = value && bindingOf(value);
+  const reader =
+    token?.scope.variableScope.block === functionOf(call) &&
+    readsOf(token).find((read) => ![call, ...release.replaced].some((part) => contains(part, read)));
+  if (reader) decline('ownerRead', reader);
+  assertNoOtherReader(lock, found, command, releasing);
+  const write = (before: string): string => formatCall(statementOf(call) ?? call, before, callee, args);
+  const lease = bindLease(plan.names, call, release.replaced, write, false);
+  const isHeldAt = (place: Node): boolean => isAcquiredAt(place, call);
+  plan.edits.push(...lease.edits, ...release.write(lease.name, isHeldAt(release.anchor)));
+  plan.replaced.push(call, ...release.replaced);
+  return { acquire: call, name: lease.name, work: [block], isHeldAt, reachesCallbacks: lease.isConstant };
+}
+
+/** The call of the runtime that replaces a SET NX. */
+export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command: RedisCommand): Call {
   const { call, op, options, receiver, keys, value } = command;
   if (op !== 'set' || options.get || options.hidden || !value || !isPure(value))
     decline('otherCommand', call);
@@ -34,61 +63,29 @@ export function swapInLease(file: OpenFile, names: Names, lock: Lock, command: R
     ttl.suitsLease || (options.spelling === 'positional' && (lock.ttl?.ms ?? Infinity) >= SHORTEST_TTL_MS);
   if (!isTtlValid) decline('unknownDuration', call);
   if (!suitsRuntime(key)) decline('otherCommand', key);
-  const { release, statement } = findSection(lock, call);
-  const releasing = findPlainRelease(release);
-  assertValueUnread(file, lock, command, value, release);
-  const lease = bindLease(names, call, release, [
-    names.import(call, 'tryAcquireLease'),
-    [textOf(receiver), textOf(key), [ttl.text === 'ttlMs' ? ttl.text : `ttlMs: ${ttl.text}`, 'renew: true']],
-  ]);
-  const isHeldAt = (place: Node): boolean => isAcquiredAt(place, call);
-  const caveats: Caveat[] = [{ change: 'runtimeErrors' }];
+  caveats.push({ change: 'runtimeErrors' });
   if (listsKeys(fileOf(call))) caveats.push({ change: 'unknownUse' });
   if (certainty === 'guessed') caveats.push({ change: 'unknownClient' });
-  return {
-    acquire: call,
-    name: lease.name,
-    work: [statement.block],
-    isHeldAt,
-    reachesCallbacks: lease.isConstant,
-    edits: [...lease.edits, ...releaseLease(releasing, lease.name, isHeldAt(release))],
-    replaced: [call, release],
-    caveats,
-  };
+  const settings = [ttl.text === 'ttlMs' ? ttl.text : `ttlMs: ${ttl.text}`, 'renew: true'];
+  return [names.import(call, 'tryAcquireLease'), [textOf(receiver), textOf(key), settings]];
 }
 
-/** A release that does more than remove this one key has to stay. */
-function findPlainRelease(call: Node): RedisCommand {
-  const command = fileOf(call).facts().commandOf.get(call) ?? decline('sentElsewhere', call);
-  if (command.op === 'releaseLease') return command;
-  identifyClient(command);
-  const isPlain = ['del', 'delex', 'script'].includes(command.op) && onlyDeletes(command);
-  return isPlain ? command : decline('otherCommand', call);
-}
-
-/** The lease stores another value, so nothing may depend on the old one. */
-function assertValueUnread(
-  file: OpenFile,
+/** The lease stores another value, so no other code may depend on the old one. */
+export function assertNoOtherReader(
   lock: Lock,
-  { call }: RedisCommand,
-  value: Node,
+  { uses, readers, gaps }: KeyUses,
+  { call, value }: Pick<RedisCommand, 'call' | 'value'>,
   release: Node,
 ): void {
-  const variable = bindingOf(value);
-  const isLocal = variable?.scope.variableScope.block === functionOf(call);
-  const read =
-    variable && isLocal && readsOf(variable).find((one) => !contains(call, one) && !contains(release, one));
-  if (read) decline('ownerRead', read);
-  const source = resolve(value);
+  const source = value && resolve(value);
   // To other code, one random token is as good as another.
   if (
     lock.token.isUnique &&
-    source.type === 'CallExpression' &&
+    source?.type === 'CallExpression' &&
     contains(functionOf(call) ?? call, source) &&
     calleeName(source) !== 'stringify'
   )
     return;
-  const { uses, readers, gaps } = findUses(file, lock);
   const reader = uses.find(
     (use) =>
       use.call !== release &&

@@ -5,33 +5,45 @@
  *     await save();                                              lease.throwIfLost(); await save();
  *
  * A renewing lease that is never released stays for ever, so the release has to be in a `finally` that nothing can bypass.
- * Locks whose commands a helper sends are left out.
  */
 import { decline, type Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { withoutDeadCode } from '../text/dead-code.js';
-import { Names } from '../text/names.js';
 import { checkBeforeWrites } from './checks.js';
 import { swapInLease } from './hand-written.js';
 import { turnOnRenewal } from './runtime-lease.js';
+import { TokenPlan } from '../lock/token.js';
+import { renewThroughHelpers } from './helpers.js';
+import { passLeaseToCallbacks } from './callbacks.js';
 
-export function addRenewal({ file, node, lock }: FixRequest): Draft {
-  const acquire = lock?.acquire;
-  if (!lock || acquire?.call !== node || acquire.isSentElsewhere) decline('sentElsewhere', node);
-  const command = acquire.command ?? decline('otherCommand', node);
-  const names = new Names();
-  const lease =
-    command.op === 'acquireLease' ? turnOnRenewal(lock, command) : swapInLease(file, names, lock, command);
-  const checks = checkBeforeWrites(lease);
+/** @param reachesCallers false leaves the callbacks that callers pass as they are */
+export function addRenewal({ file, node, lock }: FixRequest, reachesCallers: boolean): Draft {
+  if (!lock) decline('sentElsewhere', node);
+  const plan = new TokenPlan();
+  const { names } = plan;
+  const command = file.facts().commandOf.get(node);
+  const isOwnCommand = command && lock.acquire?.call === node && !lock.acquire.isSentElsewhere;
+  const leases = !isOwnCommand
+    ? renewThroughHelpers(file, plan, lock, node)
+    : [
+        command.op === 'acquireLease'
+          ? turnOnRenewal(plan, lock, command)
+          : swapInLease(file, plan, lock, command),
+      ];
+  const checks = leases.flatMap((lease) => [
+    ...checkBeforeWrites(lease),
+    ...(reachesCallers ? passLeaseToCallbacks(names, lease) : []),
+  ]);
   const { edits, importsRuntime } = names.finish();
   return {
     title: 'renewLease',
-    edits: withoutDeadCode([...edits, ...lease.edits, ...checks], lease.replaced),
+    edits: withoutDeadCode([...edits, ...plan.edits, ...checks], plan.replaced),
     caveats: [
       { change: 'renews' },
-      ...lease.caveats,
+      ...plan.caveats,
       ...(names.mayImport() ? [] : [{ change: 'addsDependency' } as const]),
     ],
     importsRuntime,
+    signatures: plan.signatures,
   };
 }

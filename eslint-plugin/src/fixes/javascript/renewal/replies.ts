@@ -1,9 +1,8 @@
-/** Rewrites the code that reads the replies of an acquire and a release, so that it reads the lease instead. */
+/** Rewrites the code that reads the reply of an acquire, so that it reads the lease instead. */
 import { contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { holderOf, isCondition, isDropped, widenTest, type Test } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { holderOf, isCondition, widenTest, type Test } from '../../../semantic/reply-uses.js';
 import { readsOf, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
@@ -17,6 +16,7 @@ import {
   statementStartingWith,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
+import { isEmptyValue } from '../../../semantic/definitions.js';
 
 interface Binding {
   readonly name: string;
@@ -24,40 +24,53 @@ interface Binding {
   readonly edits: readonly DraftEdit[];
 }
 
-type Call = readonly [callee: string, args: Parameters<typeof formatCall>[3]];
+export type Call = readonly [callee: string, args: Parameters<typeof formatCall>[3]];
 
-const asTest = ({ isPositive }: Test, operand: string): string => (isPositive ? operand : `!${operand}`);
+export const asTest = ({ isPositive }: Test, operand: string): string =>
+  isPositive ? operand : `!${operand}`;
 
 /** The test of a reply that is awaited directly. A handler in between would supply replies of the old kind. */
-function testOfReply(call: CallExpression): Test {
+export function testOfReply(call: CallExpression): Test {
   if (call.parent.type !== 'AwaitExpression' || replyNode(call) !== call.parent)
     decline('answersCallback', call);
   return widenTest(call.parent);
 }
 
-/** Each read becomes a test of truthiness. */
-const retest = (variable: Variable, name: string): DraftEdit[] =>
-  readsOf(variable).map((read) => {
-    const test = widenTest(read);
-    return isCondition(test.node) ? replace(test.node, asTest(test, name)) : decline('replyPassedOn', read);
-  });
+/** Each read becomes a test of truthiness, except within `readers`, which are rewritten whole. */
+export const retest = (variable: Variable, name: string, readers: readonly Node[]): DraftEdit[] =>
+  readsOf(variable)
+    .filter((read) => !readers.some((reader) => contains(reader, read)))
+    .map((read) => {
+      const test = widenTest(read);
+      return isCondition(test.node) ? replace(test.node, asTest(test, name)) : decline('replyPassedOn', read);
+    });
 
-/** Stores the lease in a variable that the release can see. It takes the place of the variable for the reply, if there is one. */
+/**
+ * Stores the lease in a variable that its readers can see. It takes the place of the variable for the reply, if there is one.
+ * @param write the new call, given the code in front of it on its line
+ * @param throwsWhenBusy true if the reply needs no test
+ */
 export function bindLease(
   names: Names,
   acquire: CallExpression,
-  release: Node,
-  [callee, args]: Call,
+  readers: readonly Node[],
+  write: (before: string) => string,
+  throwsWhenBusy: boolean,
 ): Binding {
   const test = testOfReply(acquire);
   const variable = holderOf(test.node);
-  if (!variable && !isCondition(test.node)) decline('whenBusy', acquire);
-  const first = firstCommonStatement([acquire, release]) ?? decline('outOfScope', acquire);
+  const isBare = throwsWhenBusy && test.node.parent?.type === 'ExpressionStatement';
+  if (!variable && !isBare && !isCondition(test.node)) decline('whenBusy', acquire);
+  const first = firstCommonStatement([acquire, ...readers]) ?? decline('outOfScope', acquire);
   const statement = statementOf(acquire) ?? first;
   const name = names.declare(functionOf(acquire) ?? first, 'lease', 'lockLease');
-  const awaited = (before: string): string =>
-    `await ${formatCall(statement, `${before} = await `, callee, args)}`;
+  const awaited = (before: string): string => `await ${write(`${before} = await `)}`;
   const declare = insertBefore(first, `let ${name};`);
+  if (isBare) {
+    const target = statement === first ? `const ${name}` : name;
+    const edit = replace(test.node, `${target} = ${awaited(target)}`);
+    return { name, isConstant: statement === first, edits: statement === first ? [edit] : [declare, edit] };
+  }
   if (!variable) {
     if (
       statement === first &&
@@ -71,11 +84,11 @@ export function bindLease(
     return { name, isConstant: false, edits: [declare, replace(test.node, assignment)] };
   }
   const declarator = findDeclarator(variable, test);
-  const edits = retest(variable, name);
+  const edits = retest(variable, name, readers);
   if (declarator.init !== test.node) {
     const assignment = test.node.parent ?? test.node;
     if (assignment.parent?.type !== 'ExpressionStatement') decline('replyPassedOn', assignment);
-    if (!contains(variable.scope.block, release)) decline('outOfScope', declarator);
+    if (!readers.every((reader) => contains(variable.scope.block, reader))) decline('outOfScope', declarator);
     edits.push(
       replace(declarator, name),
       replaceRange(statement, assignment.range, `${name} = ${awaited(name)}`),
@@ -89,11 +102,10 @@ export function bindLease(
 }
 
 /** The declaration of a variable that holds nothing but the reply, apart from a first value that means "not acquired". */
-function findDeclarator(variable: Variable, { node, isPositive }: Test): TSESTree.VariableDeclarator {
+export function findDeclarator(variable: Variable, { node, isPositive }: Test): TSESTree.VariableDeclarator {
   const declarator: Node | undefined = variable.defs[0]?.node;
   const other = writesOf(variable).find(
-    ({ writeExpr, init }) =>
-      writeExpr !== node && !(init && writeExpr?.type === 'Literal' && !writeExpr.value),
+    ({ writeExpr, init }) => writeExpr !== node && !(init && isEmptyValue(writeExpr ?? null)),
   );
   if (other) decline('replyPassedOn', other.identifier);
   const isOwn =
@@ -102,25 +114,4 @@ function findDeclarator(variable: Variable, { node, isPositive }: Test): TSESTre
     statementOf(declarator) === declarator.parent &&
     functionOf(declarator) === functionOf(node);
   return isOwn && isPositive ? declarator : decline('replyPassedOn', node);
-}
-
-/** @param isHeld false if the variable may be empty there */
-export function releaseLease({ op, call }: RedisCommand, lease: string, isHeld: boolean): DraftEdit[] {
-  const [client, , token] = call.arguments;
-  if (op === 'releaseLease' && client && token)
-    return [replaceRange(call, [client.range[0], token.range[1]], lease)];
-  const dot = isHeld ? '.' : '?.';
-  const release = `${lease}${dot}release()`;
-  if (isDropped(call)) return [replace(call, release)];
-  const test = testOfReply(call);
-  const variable = holderOf(test.node);
-  if (!variable && !isCondition(test.node)) decline('replyPassedOn', call);
-  const outcome = replace(test.node, asTest(test, `(await ${release})${dot}released`));
-  if (!variable) return [outcome];
-  const { id } = findDeclarator(variable, { ...test, isPositive: true });
-  return [
-    ...(textOf(id) === variable.name ? [] : [replace(id, variable.name)]),
-    outcome,
-    ...retest(variable, variable.name),
-  ];
 }

@@ -6,9 +6,10 @@ import { holderOf } from '../../../semantic/reply-uses.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import { decline } from '../../plan/draft.js';
 import { append, lines, statementsIn } from '../text/edits.js';
-import { findSection, isAcquiredAt, type RenewingLease } from './section.js';
+import { assertInFinally, findRelease, isAcquiredAt, type RenewingLease } from './section.js';
+import type { TokenPlan } from '../lock/token.js';
 
-export function turnOnRenewal(lock: Lock, { call, keys }: RedisCommand): RenewingLease {
+export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): RenewingLease {
   const reply = replyNode(call);
   const variable = holderOf(reply) ?? decline('outOfScope', call);
   const declaration = reply.parent?.parent;
@@ -19,14 +20,14 @@ export function turnOnRenewal(lock: Lock, { call, keys }: RedisCommand): Renewin
   if (!property && last !== keys[0]) decline('outOfScope', last);
   const separator = property && property.loc.start.line > last.loc.start.line ? lines(',', '') : ', ';
   const mayBeRefused = calleeName(call)?.startsWith('try') ?? true;
+  plan.edits.push(property ? append(property, `${separator}renew: true`) : append(last, ', { renew: true }'));
   return {
     acquire: call,
     name: variable.name,
-    work: isScoped ? (statementsIn(declaration.parent) ?? []) : [findSection(lock, call).statement.block],
+    work: isScoped
+      ? (statementsIn(declaration.parent) ?? [])
+      : [assertInFinally(call, findRelease(lock, call)).block],
     isHeldAt: (place) => !mayBeRefused || isAcquiredAt(place, call),
     reachesCallbacks: !isReassigned(variable),
-    edits: [property ? append(property, `${separator}renew: true`) : append(last, ', { renew: true }')],
-    replaced: [],
-    caveats: [],
   };
 }

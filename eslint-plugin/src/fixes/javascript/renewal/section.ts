@@ -4,16 +4,17 @@ import type { Lock } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { isLoop } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
-import { conditionsOf, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { bindingOf, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
+import { decline } from '../../plan/draft.js';
 import { isPure } from '../text/dead-code.js';
 
 /** A lock after its acquire has been rewritten to a renewing lease. */
 export interface RenewingLease {
-  readonly acquire: CallExpression;
+  /** Null in a callback that is given the lease. */
+  readonly acquire: CallExpression | null;
   /** The variable that holds the lease. */
   readonly name: string;
   /** The code that runs under the lock. */
@@ -22,23 +23,19 @@ export interface RenewingLease {
   readonly isHeldAt: (place: Node) => boolean;
   /** False if TypeScript cannot infer the variable's type inside a callback. */
   readonly reachesCallbacks: boolean;
-  readonly edits: readonly DraftEdit[];
-  /** The expressions that the edits drop. */
-  readonly replaced: readonly Node[];
-  readonly caveats: readonly Caveat[];
 }
 
-interface Section {
-  readonly release: CallExpression;
-  /** The statement whose `finally` releases the lock. */
-  readonly statement: TSESTree.TryStatement;
-}
-
-export function findSection({ releases }: Lock, acquire: CallExpression): Section {
+/** The only release in the function of the acquire. */
+export function findRelease({ releases }: Lock, acquire: CallExpression): CallExpression {
   const fn = functionOf(acquire);
   const [release, another] = releases.map(({ call }) => call).filter((call) => fn && contains(fn, call));
   if (!release) decline('sentElsewhere', acquire);
-  if (another) decline('releaseNotInFinally', another);
+  return another ? decline('releaseNotInFinally', another) : release;
+}
+
+/** Returns the statement whose `finally` releases the lock. */
+export function assertInFinally(acquire: CallExpression, release: Node): TSESTree.TryStatement {
+  const fn = functionOf(acquire);
   const statement = ancestorsOf(release)
     .filter((node) => node.type === 'TryStatement')
     .find(({ finalizer }) => finalizer && contains(finalizer, release));
@@ -47,11 +44,11 @@ export function findSection({ releases }: Lock, acquire: CallExpression): Sectio
     (contains(statement.block, acquire) ? undefined : findBypass(acquire, statement)) ??
     findBypassInFinally(acquire, release, statement.finalizer);
   if (obstacle) decline('releaseNotInFinally', obstacle);
-  return { release, statement };
+  return statement;
 }
 
 /** The code that may keep a request from getting to `target` after it has acquired the lock. */
-function findBypass(acquire: CallExpression, target: Node): Node | undefined {
+export function findBypass(acquire: CallExpression, target: Node): Node | undefined {
   const tests = testsOf(acquire).map(({ node }) => node);
   const condition = ancestorsOf(target).find(
     (node) =>
@@ -85,6 +82,28 @@ function findBypassInFinally(acquire: CallExpression, release: Node, finalizer: 
     nodesIn(finalizer).find(
       (node) =>
         node.range[1] <= release.range[0] && mayLeave(node, acquire) && outcomeAt(node, acquire) !== false,
+    )
+  );
+}
+
+/** The code in a release helper that may keep it from its release. It may return if it has no token. */
+export function findEarlyExit(release: Node, testsOfToken: readonly Test[]): Node | undefined {
+  const isDecidedByToken = (place: Node, hasToken: boolean): boolean =>
+    [place, ...ancestorsOf(place)]
+      .flatMap(conditionsOf)
+      .some(([condition, isTrue]) => isTokenTest(condition, isTrue === hasToken));
+  const isTokenTest = (condition: Node, isPositive: boolean): boolean =>
+    testsOfToken.some((test) => test.node === condition && test.isPositive === isPositive);
+  const fn = functionOf(release) ?? release;
+  const unrelated = [release, ...ancestorsOf(release)]
+    .filter((node) => contains(fn, node) && node !== fn)
+    .flatMap(conditionsOf)
+    .find(([condition, isTrue]) => !isTokenTest(condition, isTrue));
+  return (
+    unrelated?.[0] ??
+    nodesIn(fn).find(
+      (node) =>
+        node.range[1] <= release.range[0] && mayLeave(node, release) && !isDecidedByToken(node, false),
     )
   );
 }

@@ -5,6 +5,7 @@ import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
 import { removeLines, statementOf, statementsIn } from './edits.js';
+import { ancestorsOf } from 'lockproof-engine/syntax';
 
 const deliberate = new WeakSet<DraftEdit>();
 
@@ -42,6 +43,18 @@ export function removeWithComments(statement: Node, mayDropAbove = true): DraftE
   const isAloneOnLine = source.getTokenBefore(statement)?.loc.end.line !== statement.loc.start.line;
   const end = isAloneOnLine ? endOfLine(source, statement.range[1]) : null;
   return mark(removeLines(statement, start, end ?? undefined));
+}
+
+/** The comment above the declaration, method or member that holds a function or signature. */
+export function docCommentOf(fn: Node): TSESTree.Comment | undefined {
+  const declaration = [fn, ...ancestorsOf(fn)].find(
+    ({ parent }) =>
+      statementsIn(parent) ??
+      /^(?:ClassBody|ObjectExpression|TSInterfaceBody|TSTypeLiteral)$/.test(parent?.type ?? ''),
+  );
+  return sourceOf(fn)
+    .getCommentsBefore(declaration ?? fn)
+    .at(-1);
 }
 
 /** Heuristic: a note that the command is not atomic yet. */

@@ -29,23 +29,36 @@ const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, bo
   );
 }, false);
 
+/** True if an edit replaces the node, and the new code does not name it again. */
+export const isRemovedBy = (edits: readonly DraftEdit[], node: Node): boolean =>
+  edits.some(
+    ({ path, range, text }) =>
+      path === fileOf(node).path &&
+      range[0] <= node.range[0] &&
+      node.range[1] <= range[1] &&
+      !mentions(text, node),
+  );
+
+/** True if new code within the scope of a name mentions it. */
+export function isReadAgain(edits: readonly DraftEdit[], name: Node): boolean {
+  const scope: Node | undefined = bindingOf(name)?.scope.block;
+  const [start, end] = scope && scope.type !== 'Program' ? scope.range : [0, Infinity];
+  return edits.some(
+    ({ path, range, text }) =>
+      path === fileOf(name).path && start <= range[0] && range[1] <= end && mentions(text, name),
+  );
+}
+
 /** @param replaced the expressions that the edits drop */
 export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly Node[]): DraftEdit[] {
   const all = [...edits];
-  const isGone = (node: Node): boolean =>
-    all.some(
-      ({ path, range, text }) =>
-        path === fileOf(node).path &&
-        range[0] <= node.range[0] &&
-        node.range[1] <= range[1] &&
-        !mentions(text, node),
-    );
+  const isGone = (node: Node): boolean => isRemovedBy(all, node);
   const pending = replaced.flatMap(nodesIn);
   for (const node of pending) {
     const found = node.type === 'MemberExpression' ? findField(node) : findVariable(node);
     if (!found?.reads.includes(node) || !found.reads.every(isGone) || found.declarations.some(isGone))
       continue;
-    if (edits.some(({ path, text }) => path === fileOf(node).path && mentions(text, node))) continue;
+    if (isReadAgain(edits, node)) continue;
     if (replaceOnlySpecifier(found.declarations[0], all)) continue;
     const removals = found.declarations.map(removeDeclaration);
     if (

@@ -1,0 +1,98 @@
+/** Removes the parameters that a helper's new body no longer reads, and writes its calls to match. */
+import { parametersOf, patternOf } from '../../../semantic/functions.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import type { TokenPlan } from '../lock/token.js';
+import { docCommentOf } from '../text/comments.js';
+import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
+import { formatCall, replaceRange } from '../text/edits.js';
+
+export interface Signature {
+  /** @param lease the argument for the new parameter, if there is one */
+  readonly writeCall: (call: CallExpression, lease?: string) => string;
+  readonly listDropped: (call: CallExpression) => Node[];
+}
+
+/**
+ * Adds the edits of the body and of the signature to the plan.
+ * @param lease the new first parameter. Without one, the helper's result becomes a lease.
+ */
+export function reviseSignature(
+  plan: TokenPlan,
+  fn: FunctionNode,
+  edits: readonly DraftEdit[],
+  replaced: readonly Node[],
+  lease: { readonly name: string; readonly type: string } | null,
+): Signature {
+  const parameters = parametersOf(fn);
+  if (parameters.length < fn.params.length || parameters.some(({ type }) => type === 'RestElement'))
+    decline('fixedSignature', fn);
+  const cleaned = withoutDeadCode(edits, replaced);
+  const dead = parameters.filter((parameter) => {
+    const variable = bindingOf(patternOf(parameter));
+    const reads = variable ? readsOf(variable) : [];
+    return (
+      reads.length > 0 &&
+      isPure(parameter) &&
+      reads.every((read) => isRemovedBy(cleaned, read) && !isReadAgain(edits, read))
+    );
+  });
+  const isDropped = (_: Node, index: number): boolean => dead.some((one) => one === parameters[index]);
+  const kept = parameters.filter((parameter) => !dead.includes(parameter)).map(textOf);
+  plan.edits.push(...edits, ...reviseDocComment(fn, dead, lease?.name ?? null));
+  plan.replaced.push(...replaced, ...dead);
+  if (lease || dead.length > 0)
+    plan.edits.push(replaceParameters(fn, lease ? [lease.name + lease.type, ...kept] : kept));
+  return {
+    listDropped: (call) => call.arguments.filter(isDropped),
+    writeCall(call, argument) {
+      const obstacle = call.arguments.find(
+        (one, index) => one.type === 'SpreadElement' || (isDropped(one, index) && !isPure(one)),
+      );
+      if (obstacle) decline('sideEffect', obstacle);
+      if (!lease && dead.length === 0) return textOf(call);
+      const args = call.arguments.filter((one, index) => !isDropped(one, index)).map(textOf);
+      const callee = textOf(call.callee) + (call.typeArguments ? textOf(call.typeArguments) : '');
+      return formatCall(call, 'const lease = await ', callee, argument ? [argument, ...args] : args);
+    },
+  };
+}
+
+export function replaceParameters(fn: FunctionNode, parameters: readonly string[]): DraftEdit {
+  const source = sourceOf(fn);
+  const [first] = fn.params;
+  if (first && source.getTokenAfter(first)?.value === '=>')
+    return replaceRange(fn, first.range, `(${parameters.join(', ')})`);
+  const close = source.getTokenBefore(fn.returnType ?? fn.body, ({ value }) => value === ')');
+  const open = close && source.getTokenBefore(first ?? close, ({ value }) => value === '(');
+  if (!open || !close || source.getTokenBefore(fn.body)?.value === '(') decline('fixedSignature', fn);
+  return replaceRange(fn, [open.range[1], close.range[0]], parameters.join(', '));
+}
+
+/** Drops the tags of the removed parameters, and describes the lease. */
+function reviseDocComment(fn: FunctionNode, dead: readonly Node[], lease: string | null): DraftEdit[] {
+  const comment = docCommentOf(fn);
+  const names = dead.map((parameter) => bindingOf(patternOf(parameter))?.name);
+  const tags = [
+    ...(comment?.value ?? '').matchAll(
+      /(\r?\n[ \t]*\* )@(?:returns?|param (?:\{.*?\} )?\[?([\w$]+))[^\r\n]*/g,
+    ),
+  ];
+  const firstParameter = tags.find(([, , name]) => name);
+  return tags.flatMap((tag) => {
+    const [whole, margin = '', name] = tag;
+    const start = (comment?.range[0] ?? 0) + 2 + tag.index;
+    const added =
+      lease && tag === firstParameter ? `${margin}@param ${lease} The lease that the acquire returned` : '';
+    const own = name
+      ? names.includes(name)
+        ? ''
+        : whole
+      : lease
+        ? whole
+        : `${margin}@returns The lease, if the lock was acquired`;
+    return added + own === whole ? [] : replaceRange(fn, [start, start + whole.length], added + own);
+  });
+}
