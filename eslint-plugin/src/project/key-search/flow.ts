@@ -11,11 +11,11 @@ import {
 } from '../../semantic/key-patterns.js';
 import { IMPORTS } from '../../semantic/reach.js';
 import {
+  fileOf,
   limitSearch,
   nodesIn,
   openProgram,
   projectOf,
-  searchFiles,
   searchPrograms,
   spanOf,
   type SourceFile,
@@ -25,10 +25,9 @@ import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js'
 import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
 import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
-import { isScript } from '../../workspace/languages.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
 import { isWrapper, listKeys } from './keys.js';
-import { findTextReaders, listMentions, pointAt, type Mention } from './mentions.js';
+import { findMentions, findTextReaders, pointAt, type Mention } from './mentions.js';
 import { listPatterns, listSpellings } from './spellings.js';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
 import type { TextFilter } from '../../workspace/source-index.js';
@@ -124,14 +123,12 @@ const stringsIn = once((program: Node) =>
 const searchMentions = (
   from: Node,
   word: string,
-  id: string,
-  test: (mention: Mention, text: string) => boolean,
+  test: (mention: Mention, path: string) => boolean,
 ): readonly string[] =>
   limitSearch(
-    searchFiles(from, word, {
-      id,
-      test: (text) => listMentions(text, word).some((mention) => test(mention, text)),
-    }).filter(isScript),
+    findMentions(fileOf(from), word, true).flatMap(({ path, mentions }) =>
+      path === fileOf(from).path || mentions.some((mention) => test(mention, path)) ? path : [],
+    ),
   );
 
 /** Every spelling of a key has a literal with each of its words, so those with the rarest word lead to all spellings. */
@@ -145,9 +142,9 @@ function findPieces(from: Node, own: string): { nodes: Node[]; gaps: Span[] } {
   if (!word) return found;
   const isPiece = (string: string, text: string): boolean =>
     isPieceOf(own, string) && (isDistinctive(string) || mayJoinWord(text, word, words));
-  for (const path of searchMentions(from, word, `piece of ${own}`, (one, text) =>
-    isPiece(one.pattern, text),
-  )) {
+  const hasPiece = ({ pattern }: Mention, path: string): boolean =>
+    isPieceOf(own, pattern) && isPiece(pattern, project.textOf(path) ?? '');
+  for (const path of searchMentions(from, word, hasPiece)) {
     const text = project.textOf(path) ?? '';
     const program = openProgram(from, path);
     if (!program && isDistinctive(own)) found.gaps.push(...pointAt(path, text.indexOf(word)));
@@ -189,7 +186,7 @@ function traceWiderKeys(from: Node, own: string): Flow[] {
     hasStar ? isListedBy(own, pattern) : isDistinctive(pattern) && mayOverlap(own, pattern);
   const programs = [
     ...wordsOf(own)
-      .flatMap((word) => searchMentions(from, word, `wider than ${own}`, mayBeWider))
+      .flatMap((word) => searchMentions(from, word, mayBeWider))
       .flatMap((path) => openProgram(from, path) ?? []),
     ...['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
       searchPrograms(from, name, mayScanFor(own)),

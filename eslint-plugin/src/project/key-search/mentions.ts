@@ -4,15 +4,19 @@
  */
 import { covers, isDistinctive, isListedBy, mayOverlap, wordsOf } from '../../semantic/key-patterns.js';
 import type { SourceFile } from '../../semantic/sources.js';
+import { once } from '../../support/once.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
+import { detach, splitsWord } from '../../workspace/words.js';
 
 export interface Mention {
   /** The string, with a hole for each interpolation and concatenated operand. */
   readonly pattern: string;
   /** True if the `*` is written out, as for KEYS and SCAN. */
   readonly isGlob: boolean;
+  /** True if a GET starts before it on its line. */
+  readonly isInGet: boolean;
   /** Of the word in the text. */
   readonly offset: number;
 }
@@ -29,21 +33,59 @@ const END = /^([^'"`]*?)(?:['"`](\s*[+.])?|(\$\{[^}]*$))/;
 
 /** The strings that contain the word. */
 export function listMentions(text: string, word: string): Mention[] {
-  const whole = new RegExp(`(?:(?<![a-zA-Z\\d])|(?<=%[sdv]))${escapeRegExp(word)}(?![a-zA-Z\\d])`, 'g');
-  return [...text.matchAll(whole)].flatMap(({ index: offset }) => {
+  return findWord(text, word).flatMap((offset) => {
     const above = text.slice(Math.max(0, offset - MAX_STRING_CHARS), offset);
-    const [before, after] = [above.slice(above.lastIndexOf('\n') + 1), lineFrom(text, offset)];
+    const before = above.slice(above.lastIndexOf('\n') + 1);
     if (!/['"`}]/.test(before)) return [];
+    const after = lineFrom(text, offset);
     const spellings = [readString(before, after)];
     // `['job', 'lock', id].join(':')`
     if (/['"],/.test(before + after)) spellings.push(readString(...joinSegments(before, after)));
     const strings = spellings.flatMap((one) => (one ? [one, one.replaceAll(PLACEHOLDER, HOLE)] : []));
     return [...new Set(strings)].map((string) => ({
-      pattern: string.replaceAll(HOLE, '*').replaceAll(/\*+/g, '*'),
+      pattern: detach(string.replaceAll(HOLE, '*').replaceAll(/\*+/g, '*')),
       isGlob: string.includes('*'),
+      isInGet: isInGet(text, offset),
       offset,
     }));
   });
+}
+
+/** The offsets of a whole word. A placeholder such as `%s` does not join it. */
+function findWord(text: string, word: string): number[] {
+  const offsets: number[] = [];
+  for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + word.length)) {
+    const isStart = !splitsWord(text, at) || /%[sdv]/.test(text.slice(at - 2, at));
+    if (isStart && !splitsWord(text, at + word.length)) offsets.push(at);
+  }
+  return offsets;
+}
+
+interface FileMentions {
+  readonly path: string;
+  readonly mentions: readonly Mention[];
+}
+
+const mentionsByWord = once(() => new Map<string, readonly FileMentions[]>());
+
+/** The mentions of a word in the file itself, and in the application's files in JavaScript or in the other languages. */
+export function findMentions(file: SourceFile, word: string, inScripts: boolean): FileMentions[] {
+  const { path: own, project } = file;
+  const read = (path: string): FileMentions => ({
+    path,
+    mentions: listMentions(project.textOf(path) ?? '', word),
+  });
+  // The keys of a project share their commonest words.
+  const known = mentionsByWord(project.generation());
+  const id = `${String(inScripts)} ${word}`;
+  const others =
+    known.get(id) ??
+    project
+      .filesContaining(word, inScripts ? undefined : SENDS_GET)
+      .filter((path) => isScript(path) === inScripts && !project.isTest(path))
+      .map(read);
+  known.set(id, others);
+  return [...(isScript(own) === inScripts ? [read(own)] : []), ...others.filter(({ path }) => path !== own)];
 }
 
 const lineFrom = (text: string, offset: number): string =>
@@ -71,12 +113,16 @@ export const pointAt = (path: string, offset: number): Span[] =>
 
 /** `os.environ.get` reads the name of the key, not the key. */
 const GET = /(?<!\bos\.environ)\.(?:m|multi)?get\(/i;
+const SENDS_GET = { id: 'sends get', test: (text: string) => GET.test(text) };
 const LISTS_KEYS = /\b(?:keys|scan\w*)\(/i;
 
 const lineStartOf = (text: string, offset: number): number => text.lastIndexOf('\n', offset) + 1;
 
 const isInGet = (text: string, offset: number): boolean =>
   GET.test(text.slice(lineStartOf(text, offset), offset));
+
+const listsThenGets = (text: string, offset: number): boolean =>
+  LISTS_KEYS.test(text) && GET.test(text.slice(lineStartOf(text, offset)));
 
 /** The file itself, and the application's files with the word. Data flow covers JavaScript for a lock in JavaScript. */
 const listTextFiles = ({ path: own, project }: SourceFile, word: string): string[] =>
@@ -87,20 +133,18 @@ const listTextFiles = ({ path: own, project }: SourceFile, word: string): string
 /** The GETs of a key that may be this one, in the files that data flow does not cover. */
 export const findTextReaders = (file: SourceFile, pattern: string): Span[] => [
   ...wordsOf(pattern).flatMap((word) =>
-    listTextFiles(file, word).flatMap((path) => {
-      const text = file.project.textOf(path) ?? '';
-      const isRead = ({ pattern: other, isGlob, offset }: Mention): boolean =>
+    [
+      ...findMentions(file, word, false),
+      ...(isScript(file.path) ? [] : findMentions(file, word, true)),
+    ].flatMap(({ path, mentions }) => {
+      const isRead = ({ pattern: other, isGlob, isInGet, offset }: Mention): boolean =>
         isGlob
-          ? isListedBy(pattern, other) &&
-            LISTS_KEYS.test(text) &&
-            GET.test(text.slice(lineStartOf(text, offset)))
-          : isInGet(text, offset) &&
+          ? isListedBy(pattern, other) && listsThenGets(file.project.textOf(path) ?? '', offset)
+          : isInGet &&
             (covers(pattern, other) ||
               mayOverlap(pattern, other) ||
               (word === wordsOf(pattern).at(-1) && isListedBy(pattern, other)));
-      return listMentions(text, word)
-        .filter(isRead)
-        .flatMap(({ offset }) => pointAt(path, offset));
+      return mentions.filter(isRead).flatMap(({ offset }) => pointAt(path, offset));
     }),
   ),
   ...findForeignReaders(file, pattern),

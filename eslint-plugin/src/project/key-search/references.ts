@@ -2,7 +2,7 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import { addTo, groupBy } from '../../support/groups.js';
-import type { OpenFile } from '../open-file.js';
+import type { SourceFile } from '../../semantic/sources.js';
 import { calleeName, unwrap } from '../../semantic/ast.js';
 import { commandName, type RedisCommand } from '../../semantic/commands.js';
 import { placeOf } from '../../semantic/place.js';
@@ -29,8 +29,8 @@ type References = Map<string, (Use | Gap)[]>;
 export function findReferences(model: ProjectModel, path: string, pattern: string): readonly (Use | Gap)[] {
   const imports = listKeyImports(model, path, pattern);
   const references = model.derive('references', [path, ...imports].join('\n'), () => {
-    const file = model.open(path);
-    return file && attempt(() => listReferences(model, file, imports));
+    const file = model.parse(path);
+    return file instanceof Error ? file : attempt(() => listReferences(model, file, imports));
   });
   if (references instanceof Map) return references.get(pattern) ?? [];
   const text = model.readCode(path);
@@ -41,18 +41,30 @@ export function findReferences(model: ProjectModel, path: string, pattern: strin
 
 const MAY_RE_EXPORT = /\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./;
 
-function listReferences(model: ProjectModel, file: OpenFile, imports: readonly string[]): References {
-  const references: References = new Map();
-  const locks = model.mayContainLock(file.path) ? file.locks() : null;
-  for (const [pattern, commands] of groupBy(locks?.commands ?? [], patternOfKey))
-    if (pattern !== null) references.set(pattern, describeUses(file, commands));
+/** What a file's analysis saw. As plain data it outlives the traces, so the file is not analysed again for another key. */
+const readTraced = (model: ProjectModel, path: string): { uses: [string, Use[]][]; calls: Set<string> } =>
+  model.derive('traced', path, () => {
+    const file = model.mayContainLock(path) ? model.open(path) : null;
+    if (!file) return { uses: [], calls: new Set<string>() };
+    const { commands, isTraced } = file.locks();
+    return {
+      uses: [...groupBy(commands, patternOfKey)].flatMap(([pattern, sent]): [string, Use[]][] =>
+        pattern === null ? [] : [[pattern, describeUses(file, sent)]],
+      ),
+      calls: new Set(file.facts().calls.flatMap((call) => (isTraced(call) ? call.range.join() : []))),
+    };
+  });
+
+function listReferences(model: ProjectModel, file: SourceFile, imports: readonly string[]): References {
+  const traced = readTraced(model, file.path);
+  const references: References = new Map(traced.uses.map(([pattern, uses]) => [pattern, [...uses]]));
   const { calls, commandOf } = file.facts();
   // Parsing every import that an argument comes from would cost more than the analysis.
   const opens = (path: string): boolean => imports.includes(path) || MAY_RE_EXPORT.test(model.readCode(path));
   const reach = imports.length > 0 ? { ...FILE, opens } : FILE;
   const evaluate = (node: Node): string => keyPatternOf(evaluateString(node, [], reach));
   for (const call of calls) {
-    if (locks?.isTraced(call) || isHarmlessCall(call)) continue;
+    if (traced.calls.has(call.range.join()) || isHarmlessCall(call)) continue;
     const command = commandOf.get(call);
     for (const argument of call.arguments.flatMap(flattenArgument)) {
       const pattern = evaluate(keyYieldedBy(argument, reach));
@@ -86,7 +98,7 @@ function flattenArgument(argument: Node | null): Node[] {
 const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
 
 function describeCall(
-  { settings }: OpenFile,
+  { settings }: SourceFile,
   call: CallExpression,
   command: RedisCommand | null,
 ): (Use | Gap)[] {
