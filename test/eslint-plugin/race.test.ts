@@ -148,3 +148,47 @@ it('has nothing to draw where two requests do not meet', () => {
   });
   expect(raceOf('no-token-in-logs', code)).toBeNull();
 });
+
+const inLease = (before: string, work: string, options = '{ ttlMs: 3000 }') => `
+import { PrismaClient } from '@prisma/client';
+import { createLocks } from 'lockproof';
+const locks = createLocks(redis), prisma = new PrismaClient();
+export async function sell(id) {
+  ${before}
+  await locks.withLock('item:' + id, ${options}, async () => { ${work} });
+}`;
+
+const deedsOf = (rule: string, code: string) =>
+  raceOf(rule, code)?.steps.map((step) => step.replace(/:.*\|/s, ' |'));
+
+it('a stale read: B is run between the read and the acquire', () => {
+  const code = inLease(
+    'const item = await prisma.item.findUnique({ where: { id } });',
+    'await prisma.item.update({ where: { id }, data: { stock: item.stock - 1 } });',
+  );
+  expect(deedsOf('no-stale-read', code)).toEqual([
+    'A reads | free',
+    'B takes | B',
+    'B deletes | free',
+    'A takes | A',
+    'A writes | A !',
+  ]);
+});
+
+it('a wait beyond the TTL: B is run once the lock has expired', () => {
+  const code = inLease('', 'await sleep(9000); await send(id);', '{ ttlMs: 3000, renew: false }');
+  expect(deedsOf('no-guessed-ttl', code)).toEqual(['A takes | A', 'A outlives | free !', 'B takes | B']);
+});
+
+it('shows no step of B if the program keeps it from Redis', () => {
+  const code = `let hasRun = false;
+export async function run(key, work) {
+  if (hasRun) return;
+  hasRun = true;
+  const token = randomUUID();
+  if (!(await ${SET})) return;
+  await work();
+  await redis.eval(UNLOCK, 1, key, token);
+}`;
+  expect(deedsOf('require-release', code)).toEqual(['A takes | A', 'A throws | A !']);
+});

@@ -13,11 +13,20 @@ import type { Request } from '../interpreter/values.js';
 import type { KeyState, Server } from '../models/redis/server.js';
 import { callStack } from './key-context.js';
 
+/** Another meeting than the one above, for the race of an ordering defect. */
+export interface Arrival {
+  /** B starts when A next waits after the event with this index. */
+  readonly after: number;
+  readonly expires: boolean;
+  /** True if B runs to its end before A goes on. */
+  readonly finishes: boolean;
+}
+
 export interface Overlap {
   /** The number of A's acquire. */
   readonly acquire: number;
   /** What B repeats: the outside call at this depth of the acquire's call stack, or the steps from this index on. */
-  readonly repeats: { readonly depth: number } | { readonly step: number };
+  readonly repeats: { readonly depth: number; readonly arrival?: Arrival } | { readonly step: number };
   /** The ids of the inputs for which B receives another value than A. */
   readonly distinct: ReadonlySet<string>;
 }
@@ -44,18 +53,23 @@ function isAtWork(request: Request, overlap: Overlap, { scheduler }: Run, server
  */
 export function interruptWork(overlap: Overlap, depth: number, run: Run, server: Server): () => void {
   const { scheduler } = run;
+  const arrival = 'depth' in overlap.repeats ? overlap.repeats.arrival : undefined;
   let resumeB = (): void => undefined;
   scheduler.interruptWhen(
-    () => isAtWork('A', overlap, run, server),
+    () => (arrival ? run.events.length > arrival.after : isAtWork('A', overlap, run, server)),
     () => {
-      const acquire = server.commands[overlap.acquire];
-      const repeat = acquire && callStack(acquire).find((call) => call.depth === depth)?.repeat;
+      // B may arrive before A has acquired.
+      const inside = server.commands[overlap.acquire] ?? run.events[arrival?.after ?? -1]?.scope;
+      const repeat = inside && callStack(inside).find((call) => call.depth === depth)?.repeat;
       if (!repeat) return;
       const resumeA = scheduler.park();
-      server.expireKeys(keyOfRequest(server, overlap, 'A'));
+      if (arrival?.expires ?? true) server.expireKeys(keyOfRequest(server, overlap, 'A'));
       ignoreThrown(() => run.startSecondRequest(repeat));
       // A promise that A did not need an assumed wake-up for is one that B waits for because of A, as in a queue.
-      scheduler.runUntil(() => isAtWork('B', overlap, run, server), scheduler.assumedWakeups);
+      scheduler.runUntil(
+        () => !arrival?.finishes && isAtWork('B', overlap, run, server),
+        scheduler.assumedWakeups,
+      );
       resumeB = scheduler.park();
       run.parkSecondRequest();
       resumeA();

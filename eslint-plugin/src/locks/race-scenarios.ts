@@ -1,243 +1,282 @@
-/** The races of ordering defects. Each is a fixed interleaving of two requests, placed on the finding's own lines. */
-import type { DefectDetails } from 'lockproof-engine';
+/**
+ * The races of ordering defects and leaks. A's steps are the events whose order the checker found in a trace. B's steps come from
+ * running it at a given moment of that trace, and are left out if that fails. What would follow is a cost, not a step.
+ */
+import { callStack, type DefectDetails } from 'lockproof-engine';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
-import { placeOf } from '../semantic/place.js';
+import { locateStep, RELEASES, rivalDeeds, type RaceRun } from './race-steps.js';
 import type { Text } from '../support/text.js';
 import type { Node } from '../support/types.js';
 
-export interface RaceSites extends Partial<Pick<DefectDetails, 'counterpart'>> {
+interface RaceSites extends Partial<Pick<DefectDetails, 'counterpart'>> {
   /** The reported node. */
   readonly site: Node;
   readonly acquire?: Node | undefined;
   readonly release?: Node | null | undefined;
 }
 
-type Step = Pick<RaceStep, 'who' | 'deed' | 'holder' | 'isHarm'> & { text: Text; at: keyof RaceSites | null };
-type Who = Step['who'];
+interface Step extends Pick<RaceStep, 'who' | 'deed' | 'isHarm'> {
+  readonly text: Text;
+  readonly at: keyof RaceSites | null;
+}
 
-const step = (
-  who: Who,
-  deed: RaceDeed,
-  at: Step['at'],
-  holder: Step['holder'],
-  en: string,
-  zh: string,
-): Step => ({ who, deed, at, holder, text: { en, zh }, isHarm: false });
-const harm = (...args: Parameters<typeof step>): Step => ({ ...step(...args), isHarm: true });
-const acquires = (who: Who): Step => step(who, 'takes', 'acquire', who, 'acquires the lock', '加锁成功');
-const releases = (who: Who): Step => step(who, 'deletes', 'release', null, 'releases the lock', '释放锁');
+/** B's arrival. It counts only if the run gives these deeds. */
+interface Rival {
+  readonly after: 'acquire' | 'site' | 'release' | 'end';
+  readonly deeds: readonly (keyof typeof STEPS_OF_B)[];
+}
 
 interface Scenario {
-  readonly steps: readonly Step[];
+  readonly steps: readonly (Step | Rival)[];
   readonly cost: RaceCost;
   readonly costText: Text;
 }
 
-const BOTH_WORK = {
-  cost: 'bothWork',
-  costText: { en: 'A and B work at the same time.', zh: 'A 和 B 同时执行。' },
-} as const;
-const LOST_UPDATE = {
-  cost: 'overwritten',
-  costText: { en: 'One of the two updates is lost or repeated.', zh: '两次更新中有一次丢失或重复执行。' },
-} as const;
+const step = (deed: RaceDeed, at: Step['at'], en: string, zh: string): Step => ({
+  who: 'A',
+  deed,
+  at,
+  text: { en, zh },
+  isHarm: false,
+});
+const harm = (...args: Parameters<typeof step>): Step => ({ ...step(...args), isHarm: true });
+const rival = (after: Rival['after'], ...deeds: Rival['deeds']): Rival => ({ after, deeds });
 
-const staysHeld = (cause: Step): Scenario => ({
-  steps: [acquires('A'), cause, step('B', 'isRefused', 'acquire', 'A', 'is refused', '加锁失败')],
-  cost: 'lockedUntilExpiry',
-  costText: { en: 'No request gets the lock until it expires.', zh: '锁过期之前，其他请求都无法加锁。' },
+const ACQUIRE = step('takes', 'acquire', 'acquires the lock', '加锁成功');
+const RELEASE = step('deletes', 'release', RELEASES.en, RELEASES.zh);
+const STEPS_OF_B = {
+  takes: ACQUIRE,
+  deletes: RELEASE,
+  isRefused: step('isRefused', 'acquire', 'is refused', '加锁失败'),
+};
+
+const costs = (cost: RaceCost, en: string, zh: string): Omit<Scenario, 'steps'> => ({
+  cost,
+  costText: { en, zh },
+});
+
+const BOTH_WORK = costs('bothWork', 'A and B work at the same time.', 'A 和 B 同时执行。');
+const STAYS_HELD = costs(
+  'lockedUntilExpiry',
+  'No request gets the lock until it expires.',
+  '锁过期之前，其他请求都无法加锁。',
+);
+
+/** @param after `acquire` stops A for good while it holds the lock */
+const staysHeld = (cause: Step, after: Rival['after'] = 'end'): Scenario => ({
+  steps: [ACQUIRE, cause, rival(after, 'isRefused')],
+  ...STAYS_HELD,
 });
 
 const expiresEarly = (en: string, zh: string): Scenario => ({
-  steps: [acquires('A'), harm('A', 'outlives', 'site', null, en, zh), acquires('B')],
+  steps: [ACQUIRE, harm('outlives', 'site', en, zh), rival('site', 'takes')],
   ...BOTH_WORK,
 });
 
 const failsAfterWork = (cause: Step): Scenario => ({
   steps: [
-    acquires('A'),
+    ACQUIRE,
     cause,
-    harm('A', 'throws', 'site', null, 'finds no lock to release, and fails', '没有锁可以释放，抛出异常'),
+    harm('throws', 'site', 'finds no lock to release, and fails', '没有锁可以释放，抛出异常'),
   ],
-  cost: 'bothWork',
-  costText: {
-    en: 'Finished work counts as failed, and may be repeated.',
-    zh: '已经完成的任务被当作失败，可能重复执行。',
-  },
+  ...costs(
+    'bothWork',
+    'Finished work counts as failed, and may be repeated.',
+    '已经完成的任务被当作失败，可能重复执行。',
+  ),
 });
 
-const CANCELLED = staysHeld(
-  harm(
-    'A',
-    'leaves',
-    'site',
-    'A',
-    'sends no release: its context is cancelled',
-    '的 context 已取消，释放命令没有发出',
-  ),
-);
+const OUTLIVES = step('outlives', null, 'works past the TTL', '执行时间超过了 TTL');
+const SCRIPT_FAILS = harm('throws', 'site', 'runs the script, which fails', '执行脚本失败');
 
 const SCENARIOS = {
-  cancellableRelease: CANCELLED,
-  neverSent: CANCELLED,
-  exitsLocked: staysHeld(
-    harm('A', 'dies', 'site', 'A', 'ends the process before the release', '在释放锁之前结束进程'),
-  ),
-  leavesLocked: staysHeld(
-    harm('A', 'leaves', 'site', 'A', 'exits without releasing the lock', '没有释放锁就退出'),
-  ),
-  neverReleased: staysHeld(
-    harm('A', 'leaves', 'site', 'A', 'works and returns without a release', '执行完毕后直接返回，没有释放锁'),
-  ),
-  throwsLocked: staysHeld(
-    harm('A', 'throws', 'counterpart', 'A', 'fails and skips the release', '出错，跳过了释放锁'),
-  ),
-  invalidRelease: staysHeld(harm('A', 'throws', 'site', 'A', 'runs the script, which fails', '执行脚本失败')),
-  invalidScript: {
+  cancellableRelease: {
     steps: [
-      harm('A', 'throws', 'site', null, 'runs the script, which fails', '执行脚本失败'),
-      step('B', 'throws', 'site', null, 'fails in the same way', '同样失败'),
+      ACQUIRE,
+      harm('leaves', 'site', "releases with the request's context", '用请求的 context 释放锁'),
     ],
-    cost: 'lockedUntilExpiry',
-    costText: { en: 'This lock operation never succeeds.', zh: '这个锁操作永远不会成功。' },
+    ...costs(
+      'lockedUntilExpiry',
+      'If that context is cancelled, the release is not sent, and the lock stays until it expires.',
+      '如果这个 context 已取消，释放命令不会发出，锁会保留到过期。',
+    ),
   },
-  tooLong: staysHeld(
-    harm('A', 'dies', 'site', 'A', 'crashes with most of the TTL left', '崩溃，而 TTL 还剩很久'),
+  neverSent: staysHeld(
+    harm(
+      'leaves',
+      'site',
+      'sends no release: its context is cancelled',
+      '的 context 已取消，释放命令没有发出',
+    ),
+    'acquire',
   ),
+  exitsLocked: staysHeld(
+    harm('dies', 'site', 'ends the process before the release', '在释放锁之前结束进程'),
+    'acquire',
+  ),
+  leavesLocked: staysHeld(harm('leaves', 'site', 'exits without releasing the lock', '没有释放锁就退出')),
+  neverReleased: staysHeld(
+    harm('leaves', 'site', 'works and returns without a release', '执行完毕后直接返回，没有释放锁'),
+  ),
+  throwsLocked: staysHeld(harm('throws', 'counterpart', 'fails and skips the release', '出错，跳过了释放锁')),
+  invalidRelease: { steps: [ACQUIRE, SCRIPT_FAILS], ...STAYS_HELD },
+  invalidScript: {
+    steps: [SCRIPT_FAILS],
+    ...costs('lockedUntilExpiry', 'This lock operation never succeeds.', '这个锁操作永远不会成功。'),
+  },
+  tooLong: {
+    steps: [harm('takes', 'site', 'acquires the lock with this TTL', '以这个 TTL 加锁')],
+    ...costs(
+      'lockedUntilExpiry',
+      'If A crashes, no request gets the lock until it expires.',
+      '如果 A 崩溃，锁过期之前其他请求都无法加锁。',
+    ),
+  },
   tooShort: expiresEarly('is still working when the TTL ends', '还在执行，TTL 已到期'),
   waitExceedsTtl: expiresEarly('is still waiting when the TTL ends', '还在等待，TTL 已到期'),
   floatingRelease: {
     steps: [
-      acquires('A'),
-      step('A', 'leaves', 'site', 'A', 'starts the release and returns', '发起释放后直接返回'),
-      harm(
-        'A',
-        'dies',
-        'site',
-        'A',
-        'does not handle the failure of the release',
-        '释放失败，错误没有被处理',
-      ),
+      ACQUIRE,
+      harm('leaves', 'site', 'starts the release and drops its promise', '发起释放后丢弃了它的 Promise'),
     ],
-    cost: 'lockedUntilExpiry',
-    costText: { en: 'The unhandled rejection ends the process.', zh: '未处理的 rejection 会结束进程。' },
+    ...costs(
+      'lockedUntilExpiry',
+      'If the release fails, the unhandled rejection ends the process.',
+      '如果释放失败，未处理的 rejection 会结束进程。',
+    ),
   },
-  rejectingRelease: failsAfterWork(
-    step('A', 'outlives', null, null, 'works past the TTL', '执行时间超过了 TTL'),
-  ),
-  releasedTwice: failsAfterWork(releases('A')),
+  rejectingRelease: failsAfterWork(OUTLIVES),
+  releasedTwice: failsAfterWork(RELEASE),
   unawaitedWork: {
     steps: [
-      acquires('A'),
-      step('A', 'writes', 'site', 'A', 'starts the work without awaiting it', '启动任务，但没有等待'),
-      releases('A'),
-      acquires('B'),
-      harm('A', 'writes', 'site', 'B', 'is still working', '的任务仍在执行'),
+      ACQUIRE,
+      step('writes', 'site', 'starts the work without awaiting it', '启动任务，但没有等待'),
+      RELEASE,
+      rival('release', 'takes'),
+      harm('writes', 'site', 'is still working', '的任务仍在执行'),
     ],
     ...BOTH_WORK,
+  },
+  unguardedWrite: {
+    steps: [
+      ACQUIRE,
+      OUTLIVES,
+      rival('acquire', 'takes'),
+      harm('writes', 'site', 'writes without the lock', '已没有锁，却照常写入'),
+    ],
+    ...costs(
+      'overwritten',
+      "A's write can overwrite that of the next holder.",
+      'A 的写入可能覆盖下一个持有者的写入。',
+    ),
   },
   releaseBeforeCommit: {
     steps: [
-      acquires('A'),
-      harm(
-        'A',
-        'deletes',
-        'site',
-        null,
-        'releases the lock with its write uncommitted',
-        '释放锁，写入尚未提交',
-      ),
-      acquires('B'),
-      step('B', 'reads', null, 'B', 'reads the old data', '读到旧数据'),
-      step('A', 'writes', 'counterpart', 'B', 'commits', '提交事务'),
-      step(
-        'B',
-        'writes',
-        'counterpart',
-        null,
-        'commits a write based on the old data',
-        '提交基于旧数据的写入',
-      ),
+      ACQUIRE,
+      harm('deletes', 'site', 'releases the lock with its write uncommitted', '释放锁，写入尚未提交'),
+      rival('release', 'takes'),
+      step('writes', 'counterpart', 'commits', '提交事务'),
     ],
-    ...LOST_UPDATE,
+    ...costs(
+      'overwritten',
+      'The next holder reads the old data, so one of the two updates is lost or repeated.',
+      '下一个持有者读到旧数据，两次更新中有一次丢失或重复执行。',
+    ),
   },
   staleRead: {
     steps: [
-      acquires('B'),
-      step('A', 'reads', 'site', 'B', 'reads the record', '读取记录'),
-      step('B', 'writes', 'counterpart', 'B', 'changes the record', '修改记录'),
-      releases('B'),
-      acquires('A'),
-      harm('A', 'writes', 'counterpart', 'A', 'writes based on the old value', '按旧值写入'),
+      step('reads', 'site', 'reads the record', '读取记录'),
+      rival('site', 'takes', 'deletes'),
+      ACQUIRE,
+      harm('writes', 'counterpart', 'writes based on the old value', '按旧值写入'),
     ],
-    ...LOST_UPDATE,
+    ...costs(
+      'overwritten',
+      'An update that another holder made after the read is lost or repeated.',
+      '其他持有者在这次读取之后所做的更新会丢失或重复执行。',
+    ),
   },
   privateKey: {
     steps: [
-      step('A', 'takes', 'site', 'A', 'locks a key that it has just generated', '对刚生成的键加锁'),
-      harm('B', 'takes', 'site', 'B', 'locks a different key', '对另一个键加锁'),
+      harm('takes', 'site', 'locks a key that it has just generated', '对刚生成的键加锁'),
+      rival('acquire', 'takes'),
     ],
-    ...BOTH_WORK,
+    ...costs(
+      'bothWork',
+      'Each request locks another key, so all work at the same time.',
+      '每个请求锁的都是不同的键，因此会同时执行。',
+    ),
   },
   nestedAcquire: {
-    steps: [
-      acquires('A'),
-      harm('A', 'isRefused', 'site', 'A', 'is refused by its own lock', '被自己持有的锁挡住'),
-    ],
-    cost: 'lockedUntilExpiry',
-    costText: {
-      en: 'A fails, or waits until its own lock expires.',
-      zh: 'A 要么失败，要么等到自己的锁过期。',
-    },
+    steps: [ACQUIRE, harm('isRefused', 'site', 'is refused by its own lock', '被自己持有的锁挡住')],
+    ...costs(
+      'lockedUntilExpiry',
+      'A fails, or waits until its own lock expires.',
+      'A 要么失败，要么等到自己的锁过期。',
+    ),
   },
   lockOrder: {
-    steps: [
-      acquires('A'),
-      step('B', 'takes', null, 'A', 'acquires the second lock', '拿到第二把锁'),
-      harm('A', 'isRefused', 'site', 'A', 'needs the second lock', '需要第二把锁'),
-      step('B', 'isRefused', 'counterpart', 'A', 'needs the first lock', '需要第一把锁'),
-    ],
-    cost: 'lockedUntilExpiry',
-    costText: {
-      en: 'Both fail, or wait until a lock expires.',
-      zh: '两个请求都失败，或者等到其中一把锁过期。',
-    },
+    steps: [ACQUIRE, harm('takes', 'site', 'acquires the second lock', '再获取第二把锁')],
+    ...costs(
+      'lockedUntilExpiry',
+      'If another request acquires them in the opposite order, both fail or wait until a lock expires.',
+      '如果另一个请求按相反的顺序加锁，两个请求都会失败，或者等到其中一把锁过期。',
+    ),
   },
   releaseByNonHolder: {
     steps: [
-      acquires('B'),
-      harm(
-        'A',
-        'deletes',
-        'site',
-        null,
-        "deletes B's lock without having acquired it",
-        '没有加锁，却删除了 B 的锁',
-      ),
+      { ...ACQUIRE, who: 'B' },
+      harm('deletes', 'site', "deletes B's lock without having acquired it", '没有加锁，却删除了 B 的锁'),
     ],
-    cost: 'thirdEnters',
-    costText: { en: 'The next request works at the same time as B.', zh: '下一个请求会和 B 同时执行。' },
+    ...costs('thirdEnters', 'The next request works at the same time as B.', '下一个请求会和 B 同时执行。'),
   },
 } satisfies Record<string, Scenario>;
 
 export const hasScenario = (name: string): name is keyof typeof SCENARIOS => Object.hasOwn(SCENARIOS, name);
 
+/** @param run needed for B's steps */
 export function scenarioRace(
   name: keyof typeof SCENARIOS,
   sites: RaceSites,
   { key, ttlMs }: Pick<LockRace, 'key' | 'ttlMs'>,
+  run?: RaceRun,
 ): LockRace {
-  const { steps, ...cost } = SCENARIOS[name];
+  const { steps, ...cost }: Scenario = SCENARIOS[name];
+  const expires = steps.some((each) => 'deed' in each && each.deed === 'outlives');
+  const expand = ({ after, deeds }: Rival): Step[] => {
+    const actual =
+      run && rivalDeeds(run, { after: eventOf(after, sites, run), expires, finishes: deeds.length > 1 });
+    return actual?.join() === deeds.join() ? deeds.map((deed) => ({ ...STEPS_OF_B[deed], who: 'B' })) : [];
+  };
+  let holder: RaceStep['holder'] = null;
   return {
     key,
     ttlMs,
     ...cost,
-    steps: steps.map(({ at, ...rest }) => ({ ...locateStep((at && sites[at]) ?? null), ...rest })),
+    steps: steps
+      .flatMap((each) => ('deed' in each ? each : expand(each)))
+      .map(({ at, ...rest }) => {
+        if (rest.deed === 'takes') holder = rest.who;
+        if (rest.deed === 'deletes' || rest.deed === 'outlives') holder = null;
+        return { ...locateStep((at && sites[at]) ?? null), ...rest, holder };
+      }),
   };
 }
 
-export const locateStep = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => ({
-  within: site ? (placeOf(site).names[0] ?? null) : null,
-  range: site?.range ?? null,
-  redis: null,
-});
+/** The index of the event that B arrives after. A site without an event, such as a TTL, stands for the acquire. */
+function eventOf(moment: Rival['after'], { site }: RaceSites, { trace, keyState }: RaceRun): number {
+  const { events, commands } = trace;
+  const { acquire } = keyState;
+  if (moment === 'acquire') return acquire.eventIndex;
+  if (moment === 'end') return events.length - 1;
+  if (moment === 'release')
+    return (
+      commands.find(({ effects }) =>
+        effects.some((each) => each.kind === 'delete' && each.keyState === keyState),
+      )?.eventIndex ?? Infinity
+    );
+  const index = events.findIndex((event) =>
+    [event, ...callStack(event.scope)].some((call) => call.site === site),
+  );
+  return index < 0 ? acquire.eventIndex : index;
+}

@@ -1,8 +1,14 @@
-/** Reads the steps of a race from a trace in which A's lock expires and B acquires it. */
-import { localSite, type Command, type KeyState, type Trace } from 'lockproof-engine';
+/** Reads the steps of a race from traces. */
+import { localSite, runRival, type Command, type KeyState, type Trace } from 'lockproof-engine';
 import type { RaceDeed, RaceStep } from './race-diagram.js';
 import type { Node } from '../support/types.js';
-import { locateStep } from './race-scenarios.js';
+import { placeOf } from '../semantic/place.js';
+
+export const locateStep = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => ({
+  within: site ? (placeOf(site).names[0] ?? null) : null,
+  range: site?.range ?? null,
+  redis: null,
+});
 
 const stepAt = (site: Node | null, step: Pick<RaceStep, 'who' | 'deed' | 'holder'>): RaceStep => ({
   ...locateStep(site),
@@ -83,4 +89,23 @@ export function stepsOfTrace(trace: Trace, lock: KeyState, isAlike: boolean): Ra
   return steps;
 }
 
-const RELEASES = { en: 'releases the lock', zh: '释放锁' };
+export const RELEASES = { en: 'releases the lock', zh: '释放锁' };
+
+/** A path of request A, and its lock. */
+export interface RaceRun {
+  readonly trace: Trace;
+  readonly keyState: KeyState;
+}
+
+/** What request B does to the lock when it arrives during A's path; empty if it could not be run. */
+export function rivalDeeds(
+  { trace, keyState }: RaceRun,
+  arrival: Parameters<typeof runRival>[2],
+): RaceDeed[] {
+  const [attempt, ...later] = runRival(trace, keyState, arrival);
+  if (!attempt) return [];
+  if (attempt.effects.every(({ kind }) => kind === 'refused' || kind === 'read')) return ['isRefused'];
+  const releases =
+    arrival.finishes && later.some(({ effects }) => effects.some(({ kind }) => kind === 'delete'));
+  return releases ? ['takes', 'deletes'] : ['takes'];
+}

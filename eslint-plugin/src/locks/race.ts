@@ -13,8 +13,15 @@ import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 import type { Node } from '../support/types.js';
 import type { Lock } from './index.js';
 import { outlineOf } from './outline.js';
-import { hasScenario, locateStep, scenarioRace } from './race-scenarios.js';
-import { commandStep, describeExchange, stepsOfTrace, workBetween } from './race-steps.js';
+import { hasScenario, scenarioRace } from './race-scenarios.js';
+import {
+  commandStep,
+  describeExchange,
+  locateStep,
+  rivalDeeds,
+  stepsOfTrace,
+  workBetween,
+} from './race-steps.js';
 
 /** The harmful step of each defect. Other defects, such as a logged token, have no race. */
 const HARM: Partial<Record<Defect, RaceDeed>> = {
@@ -35,7 +42,6 @@ const HARM: Partial<Record<Defect, RaceDeed>> = {
   uncheckedAcquire: 'ignoresRefusal',
   uncheckedRelease: 'ignoresLoss',
   unguardedScript: 'deletes',
-  unguardedWrite: 'writes',
 };
 
 /** Null where nothing can be drawn. */
@@ -49,6 +55,7 @@ export function raceOf(finding: Finding, lock: Lock): LockRace | null {
       name,
       { site, acquire: lock.acquire?.call, ...details },
       { key: keyOf(finding, lock), ttlMs: details?.ttlMs ?? ttlMs },
+      { trace: finding.faultTrace ?? finding.baselineTrace, keyState },
     );
   if (isTokenDefect(defect)) {
     const steps = tokenSteps(finding);
@@ -70,7 +77,6 @@ export function keyOf({ details, keyState }: Finding, lock: Lock): string {
 
 function costOf(deed: RaceDeed): RaceCost {
   if (deed === 'deletes') return 'thirdEnters';
-  if (deed === 'writes') return 'overwritten';
   if (deed === 'dies' || deed === 'leaves' || deed === 'throws') return 'lockedForever';
   return 'bothWork';
 }
@@ -104,10 +110,14 @@ function leakSteps(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceSt
   const { keyState } = finding;
   const place = endOf(deed, finding);
   if (!place) return null;
+  const trace = finding.faultTrace ?? finding.baselineTrace;
+  // A crash stops A for good after its acquire.
+  const after = deed === 'dies' ? keyState.acquire.eventIndex : trace.events.length - 1;
+  const [attempt] = rivalDeeds({ trace, keyState }, { after, expires: false, finishes: false });
   return [
     commandStep('A', 'takesForever', keyState.acquire, 'A'),
     { ...locateStep(place), who: 'A', deed, holder: 'A', isHarm: true },
-    commandStep('B', 'isRefused', keyState.acquire, 'A'),
+    ...(attempt === 'isRefused' ? [commandStep('B', attempt, keyState.acquire, 'A')] : []),
   ];
 }
 
@@ -134,8 +144,8 @@ function contentionSteps(deed: RaceDeed, finding: Finding): RaceStep[] {
 function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
   const { defect, keyState, faultTrace, related } = finding;
   const harm = commandAt(finding);
-  if (!harm && deed !== 'writes') return null;
-  const takeover = faultTrace?.plan.interleaving?.at ?? harm?.number ?? Infinity;
+  if (!harm) return null;
+  const takeover = faultTrace?.plan.interleaving?.at ?? harm.number;
   const read = related === keyState.acquire ? null : related;
   const isEarly = !!read && read.number < takeover;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';

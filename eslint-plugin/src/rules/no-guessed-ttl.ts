@@ -81,7 +81,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
     }
     const max = options.checkLongTtl ? Number(options.maxTtlMs) : Infinity;
     const p99 = Number(options.p99Ms);
-    for (const { node, lock, acquire, ms } of listConstantTtls(locks)) {
+    for (const { node, lock, acquire, ms, run } of listConstantTtls(locks)) {
       const messageId = ms < p99 ? 'tooShort' : ms > max ? 'tooLong' : null;
       if (
         !messageId ||
@@ -94,6 +94,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
         messageId,
         { site: node, acquire: acquire.call },
         { key: acquire.key, ttlMs: ms },
+        run,
       );
       report({ node, lock, messageId, data, race });
     }
@@ -102,12 +103,14 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
 
 /** Each is located where it is chosen: at the command, or at the outermost wrapper call that passes it. */
 function listConstantTtls(locks: Locks) {
-  const ttls = locks.verdict.locks.flatMap(({ keyState, ttl }) => {
+  const ttls = locks.verdict.locks.flatMap(({ keyState, ttl, baselineTrace: trace }) => {
     if (!ttl) return [];
     const lock = locks.locks.find(({ acquire }) => acquire?.call === localSite(keyState.acquire));
     const isLocal = keyState.expiry?.activation.module.tag === '';
     const node = findTtlArguments(keyState)[0]?.site ?? (isLocal ? ttl.site : null);
-    return node && lock?.acquire ? { node, lock, acquire: lock.acquire, ms: ttl.ms } : [];
+    return node && lock?.acquire
+      ? { node, lock, acquire: lock.acquire, ms: ttl.ms, run: { trace, keyState } }
+      : [];
   });
   return distinct(ttls, ({ node }) => node);
 }

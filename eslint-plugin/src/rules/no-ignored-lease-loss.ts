@@ -1,6 +1,4 @@
 import { defineRule } from './define-rule.js';
-import { outlineOf } from '../locks/outline.js';
-import { scenarioRace } from '../locks/race-scenarios.js';
 import { lineOf, quote } from './messages.js';
 import { workLeftBehind } from '../semantic/unawaited.js';
 import type { Node } from '../support/types.js';
@@ -85,12 +83,7 @@ export default defineRule<MessageId>({
           if (reported.has(work)) continue;
           reported.add(work);
           const data = { what: quote(release.key), line: lineOf(release.call) };
-          const race = scenarioRace(
-            'unawaitedWork',
-            { site: work, acquire: lock.acquire?.call, release: release.call },
-            outlineOf(lock),
-          );
-          report({ node: work, lock, messageId: 'earlyRelease', data, race });
+          report({ node: work, lock, messageId: 'earlyRelease', data });
         }
     if (options.checkLoops !== true) return;
     for (const { act, lock, finding } of locks.findingsOf('deafLoop')) {

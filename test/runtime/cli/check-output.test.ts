@@ -141,7 +141,7 @@ export async function sell(id) {
 }
 `;
   const { stdout } = await check(project(LINTER, { 'a.js': text }), '--preset', 'strict');
-  expect(stdout).toMatch(/no-stale-read[^]*\n {4}1\. B .*\n {4}2\. A .* \(line 7\)\n/);
+  expect(stdout).toMatch(/no-stale-read[^]*\n {4}1\. A .* \(line 7\)\n {4}2\. B .*\n/);
 });
 
 test('--format github escapes its annotations, and starts paths at the repository', async () => {
