@@ -77,9 +77,12 @@ const needsResult = (release: Command, { baselineTrace, keyState, skips, traces 
 function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolean {
   const renewal = uses.find((use) => isHeartbeat(use) && comparesToken(use.command))?.command;
   if (!renewal) return false;
-  const usual = new Set(eventIds(baselineTrace.events));
+  // A call that merely receives another reply is no reaction, and neither is a variable that holds it.
+  const idOf = ({ kind, site, values: [value] }: TraceEvent): string =>
+    `${kind} ${site.range[0]} ${kind === 'write' && value?.kind === 'constant' ? value.id : ''}`;
+  const usual = new Set(baselineTrace.events.map(idOf));
   const { events } = replay({ interleaving: { at: renewal.number, when: 'reportedLost' } });
-  return eventIds(events).some((id) => !usual.has(id));
+  return events.some((event) => event.kind !== 'return' && !usual.has(idOf(event)));
 }
 
 /** The release script of a re-entrant lock renews the key while holds remain, and deletes it on another path. */

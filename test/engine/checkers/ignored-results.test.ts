@@ -33,6 +33,20 @@ expectMarked(['uncheckedRelease'], {
     if (!(await unlock(key, token))) console.warn('lost');`),
   "a helper's call with its own handler is best effort": underLock(`
     try { await pack(key); } finally { await unlock(key, token).catch(() => {}); }`),
+  'the branch that has the lock does not back out': `${START}
+    export async function ship(key) {
+      const token = randomUUID();
+      const isHeld = await redis.set(key, token, 'PX', 30000, 'NX');
+      if (isHeld) {
+        await pack(key);
+        await redis.eval(UNLOCK, 1, key, token); // ! uncheckedRelease
+        return true;
+      }
+      return false;
+    }`,
+  "a wrapper around its callers' work is the place to record a loss": underLock(`
+    try { await work(); } finally { await unlock(key, token).catch(() => {}); } // ! uncheckedRelease
+  `).replace('ship(key)', 'ship(key, work)'),
   'also with try and catch': underLock(`
     try { await pack(key); } finally {
       try { await unlock(key, token); } catch (error) { console.warn(error); }
@@ -44,6 +58,10 @@ expectMarked(['uncheckedRelease'], {
     } catch (error) { console.warn(error); }`),
   'the renewal records the loss': renewedBy(
     "if (!(await redis.eval(EXTEND, 1, key, token, 30000))) console.warn('lost');",
+  ),
+  'the renewal only passes its reply on': renewedBy(
+    'await settle([await redis.eval(EXTEND, 1, key, token, 30000)]);',
+    '// ! uncheckedRelease',
   ),
   'the renewal ignores it too': renewedBy(
     'await redis.eval(EXTEND, 1, key, token, 30000);',
