@@ -49,7 +49,11 @@ export function checkContendedAcquire(lock: LockContext): void {
     );
     return;
   }
-  const damage = findDamage(lock);
+  const changes = findDamage(lock);
+  // A request that judges the holder, removes its lock and acquires again means to take over. `checkTakeover` looks for a race in that.
+  const takesOver = changes.length > 0 && acquiresLater(lock) && branchesOnHolder(lock);
+  if (takesOver) restOn('forcedChange');
+  const damage = takesOver ? [] : changes;
   const works = worksWithoutLock(lock) && !acquiresLater(lock);
   const excuse = works ? findExcuseForWork(lock) : null;
   if (excuse) restOn(excuse);

@@ -2,6 +2,7 @@
  * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
  * overwrites B's lock.
  */
+import { hasCall } from '../classify/behaviour.js';
 import { isDeliberateRelease } from '../classify/deliberate-release.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
@@ -170,8 +171,8 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
       !isAcquireCheck(other, command, lock),
   );
   if (read) {
-    // The client checked the owner, and the script checks that the value is unchanged.
-    if (effect.range) return;
+    // The client checked the owner, and the command checks that the value is unchanged.
+    if (effect.range || (comparesToken(command) && comparesWithOwnRead(command, faultTrace))) return;
     report({
       defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
       site,
@@ -203,9 +204,18 @@ const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): bo
       name === 'get' && before < number && reply !== null && args.some(({ id }) => id === reply.id),
   );
 
-/** The GET with which an acquiring helper tests whether the key is free guards no command outside that helper. */
-const isAcquireCheck = (read: Command, command: Command, { keyState }: KeyContext): boolean =>
-  keyState.acquire.number >= 0 &&
-  creationKind(keyState) === 'write' &&
-  read.activation.fn === keyState.acquire.activation.fn &&
-  !callStack(command).includes(read.activation);
+/**
+ * True for a GET that belongs to the acquire, and so guards no release: the one with which a helper tests whether the key is free, and the one
+ * that reads the key back before the work to see who won.
+ */
+function isAcquireCheck(read: Command, command: Command, { keyState, baselineTrace }: KeyContext): boolean {
+  const { acquire } = keyState;
+  if (acquire.number < 0) return false;
+  if (creationKind(keyState) === 'write')
+    return read.activation.fn === acquire.activation.fn && !callStack(command).includes(read.activation);
+  return (
+    read.eventIndex === acquire.eventIndex + 1 &&
+    read.activation.fn === acquire.activation.fn &&
+    hasCall(baselineTrace.events.slice(read.eventIndex, command.eventIndex))
+  );
+}

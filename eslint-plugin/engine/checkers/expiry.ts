@@ -2,8 +2,11 @@
 import { entryOf, hasEffect, type KeyContext } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
+import { identifiersIn } from '../interpreter/facts.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import { lastName } from '../syntax.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn } = lock;
@@ -15,6 +18,10 @@ export function checkExpiry(lock: KeyContext): void {
   // A key that is never released may be meant to stay.
   const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
   if (!(isLate || isMissing) || recoversStaleLock(lock)) return;
+  if (isMissing && isReapedByAge(lock)) {
+    restOn('reapedByAge');
+    return;
+  }
   const site = blameSite(acquire, keyState.key);
   report(isLate ? { defect: 'nonAtomicExpiry', site, related: expiry } : { defect: 'missingExpiry', site });
 }
@@ -22,6 +29,16 @@ export function checkExpiry(lock: KeyContext): void {
 /** Options that can't be read may hold a TTL. */
 const mayCarryExpiry = ({ acquire }: KeyContext['keyState']): boolean =>
   acquire.args.slice(2).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
+
+/** A field that stores its time, in a hash that the file also reads as a whole. Fields had no TTL before Redis 7.4. */
+const isReapedByAge = ({ keyState, baselineTrace }: KeyContext): boolean =>
+  lastName(keyState.acquire.site).toLowerCase() === 'hsetnx' &&
+  leavesOf(keyState.value).some(isTime) &&
+  [...identifiersIn(baselineTrace.context.program)].some((name) => /^h(?:getall|scan\w*|vals)$/i.test(name));
+
+/** `Date.now()`, or the `now()` of a utility library. */
+const isTime = (value: Value): boolean =>
+  value.kind === 'fresh' ? value.source === 'clock' : value.kind === 'unknown' && value.name === 'now';
 
 const MAX_FLIPS = 4;
 

@@ -1,6 +1,7 @@
 /** Reports a refused request that reads the lock and then deletes or renews it: the holder may change in between. */
 import { dependsOnReply, guardsCommand } from '../explore/control-dependence.js';
 import {
+  comparesToken,
   damageToCompetitor,
   entryOf,
   hasEffect,
@@ -25,7 +26,7 @@ export function checkTakeover({ keyState, contended: { trace }, replay, report }
     if (
       !use ||
       !hasEffect(use, 'delete', 'extend') ||
-      use.effect.range ||
+      comparesToken(use.command) ||
       entryOf(use.command) !== entryOf(keyState.acquire)
     )
       continue;

@@ -1,6 +1,6 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
 import { initialValue } from '../explore/key-context.js';
-import { derivesFrom, leavesOf, type FreshSource, type Value } from '../interpreter/values.js';
+import { derivesFrom, leavesOf, somePart, type FreshSource, type Value } from '../interpreter/values.js';
 import { isRequestContextName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
 import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
@@ -31,7 +31,9 @@ export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
       // Competitors for a key share all of its parts.
       if (leavesOf(key).some(({ id }) => id === leaf.id) && !isOwnerName(leaf.name)) return 'id';
       if (isOwnerName(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'external';
-      return leaf === token && !isBusinessName(leaf.name) ? 'external' : 'id';
+      // A property of an argument is the request's data, unless it is named as a token.
+      const isOpaque = leaf.origin === 'parameter' || makerOfUnknown(leaf) !== 'caller';
+      return leaf === token && isOpaque && !isBusinessName(leaf.name) ? 'external' : 'id';
     }),
   );
 }
@@ -64,8 +66,17 @@ export function isUnique(sources: TokenSources): boolean {
 /** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
 export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
 
+/** ioredis stores every plain object as `[object Object]`. */
+const isStoredAsObjectTag = ({ value, acquire }: KeyState): boolean =>
+  acquire.client === 'ioredis' &&
+  value.kind === 'object' &&
+  value.proto === null &&
+  !value.properties.has('toString') &&
+  acquire.written[1] === value;
+
 /** The defect that the value shows by itself. A value of unknown origin has none. */
 export function valueDefectOf(keyState: KeyState): Defect | null {
+  if (isStoredAsObjectTag(keyState)) return 'fixedValue';
   const sources = tokenSourcesOf(keyState);
   if (isUnique(sources)) return null;
   if (sources.has('shared')) return 'sharedToken';
@@ -85,6 +96,7 @@ export function valueDefectOf(keyState: KeyState): Defect | null {
 export type TokenMaker = 'request' | 'caller' | 'process' | 'key' | 'unknown';
 
 export function makerOf(keyState: KeyState): TokenMaker {
+  if (isCutFromParts(initialValue(keyState))) return 'unknown';
   const makers = leavesOf(initialValue(keyState)).map((leaf): TokenMaker | 'clock' => {
     if (leaf.kind === 'reply') return 'request';
     if (leaf.kind === 'unknown') {
@@ -103,6 +115,18 @@ export function makerOf(keyState: KeyState): TokenMaker {
     (['request', 'caller', 'unknown', 'process'] as const).find((maker) => makers.includes(maker)) ?? 'key'
   );
 }
+
+/** True for `${host}-${uuid}`.slice(0, 12), which may lose its generated part. */
+const isCutFromParts = (value: Value): boolean =>
+  somePart(
+    value,
+    (part) =>
+      part.kind === 'unknown' &&
+      /^(?:slice|split|substr(?:ing)?)$/.test(part.name) &&
+      part.from[0]?.kind === 'template' &&
+      part.from[0].parts.length > 1,
+    (part) => (part.kind === 'unknown' && part.origin === 'computed' ? part.from : null),
+  );
 
 function makerOfUnknown(value: Value): TokenMaker {
   if (value.kind === 'fresh') return value.isGuessed ? 'unknown' : 'request';

@@ -9,20 +9,20 @@ import {
   isPartOfAcquire,
   valueArgument,
   type KeyContext,
+  type KeyUse,
   type Report,
 } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
 import { prescan } from '../explore/prescan/index.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
-import { isElectionName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { isReentry } from './non-atomic-acquire.js';
+import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
 import { isProcessProperty, tokenSourcesOf, valueDefectOf } from './token-sources.js';
 
@@ -54,18 +54,27 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (isDeliberateTakeover(lock)) return 'forcedChange';
   if (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
     return 'releasedInTime';
-  if (isElectedProcess(lock)) return 'singleHolder';
+  if (releases.length > 0 && releases.every((use) => cannotGetToken(use, lock))) return 'notReleased';
+  if (isOwnedByProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
   return isOwnersWrite || needsStableOwner(lock, valueDefectOf(keyState)) ? 'stableOwner' : null;
 }
 
-/** The host name with the process id identifies a process, which is the owner in an election. */
-function isElectedProcess({ keyState }: KeyContext): boolean {
-  const sources = tokenSourcesOf(keyState);
+/** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */
+function cannotGetToken({ command }: KeyUse, { keyState, baselineTrace }: KeyContext): boolean {
+  const { acquire, value } = keyState;
+  const generated = leavesOf(value).filter((part) => part.kind === 'fresh' && part.created === 'perRequest');
+  const isPassedOn = baselineTrace.events.some(
+    ({ kind, values }, index) =>
+      index !== acquire.eventIndex &&
+      kind !== 'log' &&
+      values.flatMap(leavesOf).some((each) => generated.some((part) => derivesFrom(each, part))),
+  );
   return (
-    sources.has('host') &&
-    sources.has('pid') &&
-    [keyState.pattern, ...callerNames(keyState.acquire)].some(isElectionName)
+    generated.length > 0 &&
+    !isPassedOn &&
+    comparesToken(command) &&
+    !isSameRequest(command, acquire, baselineTrace)
   );
 }
 

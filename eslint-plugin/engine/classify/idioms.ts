@@ -3,8 +3,11 @@ import { readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
+import { unreachedBy } from '../explore/path.js';
+import { prescan } from '../explore/prescan/index.js';
 import { derivesFrom } from '../interpreter/values.js';
 import { hasLockSegment, isAttemptName, isMarkerWord, namesLockKey } from '../knowledge/vocabulary.js';
+import { sharedPattern } from '../models/redis/keys.js';
 import {
   backsOff,
   hasCall,
@@ -186,6 +189,17 @@ export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean
     ({ kind, site, values }) =>
       kind === 'call' && isInFinally(site) && values.some((value) => derivesFrom(value, keyState.key)),
   );
+
+/** The file deletes a key that is spelt like this one, in code that no path has reached. */
+export const hasUnreachedRelease = ({ keyState, traces, baselineTrace }: Facts): boolean =>
+  unreachedBy(
+    traces.map((trace) => ({ trace })),
+    prescan(baselineTrace.context.program).releaseCalls,
+  ).some((call) => {
+    const [key] = call.type === 'CallExpression' ? call.arguments : [];
+    const parts = key?.type === 'TemplateLiteral' ? key.quasis.map(({ value }) => value.cooked) : [];
+    return (key?.type === 'Literal' ? key.value : parts.join('*')) === sharedPattern(keyState.pattern);
+  });
 
 /** A general-purpose `del(key)` beside the acquire is excluded: its caller is reported instead. */
 export const isConfirmedByCaller = (facts: Facts): boolean =>

@@ -1,5 +1,4 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { guardsCommand } from '../explore/control-dependence.js';
 import { callStack, hasEffect } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
@@ -26,10 +25,11 @@ export function isReleasedAfterWork(facts: Facts): boolean {
     const { command } = use;
     if (!hasEffect(use, 'delete') || !isSameRequest(command, keyState.acquire, baselineTrace)) return false;
     const work = workUnder(keyState, baselineTrace, command);
-    // A test of the stored value is an owner check, however weak.
-    const mayKeep =
-      workIfKept.length > 0 &&
-      !baselineTrace.commands.some((read) => guardsCommand(read, command, baselineTrace));
+    // A test of the key itself is an owner check, however weak.
+    const testsKey = facts.uses.some(
+      (read) => hasEffect(read, 'read') && read.command.eventIndex === command.eventIndex - 1,
+    );
+    const mayKeep = workIfKept.length > 0 && !testsKey;
     if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work))) return false;
     if (command.callStack.some(isInFinally)) return true;
     const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;

@@ -26,6 +26,7 @@ import type { Facts } from './facts.js';
 import {
   guardsWorkWithoutNx,
   hasAnySignOfLock,
+  hasUnreachedRelease,
   ignoresContention,
   ignoresRespectedAcquire,
   isBusyFlag,
@@ -195,7 +196,11 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    ['undecided', 'noReleaseFound', (f) => hasAnySignOfLock(f) || mayBeReleasedExternally(f)],
+    [
+      'undecided',
+      'noReleaseFound',
+      (f) => hasAnySignOfLock(f) || mayBeReleasedExternally(f) || hasUnreachedRelease(f),
+    ],
   ],
   otherwise: ['notALock', 'leftToExpire'],
 };

@@ -50,8 +50,10 @@ export function* eachItem(
       return;
     default:
   }
+  // The bytes of a generated value are as random as the whole.
+  const origin = value.kind === 'fresh' ? 'computed' : 'member';
   for (let index = 0; index < many; index++)
-    yield unknown(`${value.id}[${index}]`, 'member', {
+    yield unknown(`${value.id}[${index}]`, origin, {
       from: [value],
       name: value.kind === 'unknown' ? value.name : '',
     });

@@ -49,6 +49,10 @@ export const BASES = {
     '释放时拿到的是本次加锁的令牌',
   ),
   notReleased: assumption('the lock is left to expire', '这把锁留待自然过期'),
+  reapedByAge: assumption(
+    'other code removes entries whose stored time is too old',
+    '其他代码会清理所存时间过旧的条目',
+  ),
   releasedInTime: assumption(
     'the release arrives within the margin before the TTL',
     '释放命令能在 TTL 之前留出的余量内到达',
@@ -92,6 +96,11 @@ export const BASES = {
     kind: 'gap',
     en: 'Whether the token is unique depends on a caller that could not be followed',
     zh: '令牌是否唯一取决于调用方，而分析未能追踪该调用方',
+  },
+  listNotFollowed: {
+    kind: 'gap',
+    en: 'This release takes its keys from a list of held locks, and no run reached it with this key',
+    zh: '这次释放从已持有的锁的列表中取键，而没有哪次运行带着这个键执行到它',
   },
   overlapNotFollowed: {
     kind: 'gap',

@@ -20,3 +20,7 @@ export function uniquenessOf(path: string): 'known' | 'guessed' | null {
 /** Given an argument, these return the same id for the same input: name-based UUIDs, and parsers. */
 export const derivesFromArguments = (path: string): boolean =>
   /uuid[./]?(?:v[35]|parse|stringify|from_?string|new(?:sha1|md5))$|objectid$/i.test(path);
+
+/** These write their random bytes into the buffer that they are given. */
+export const fillsArgument = (name: string): boolean =>
+  name === 'getRandomValues' || name === 'randomFillSync';

@@ -4,6 +4,8 @@ import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
 import { raise } from '../interpreter/flow.js';
+import { bind } from '../interpreter/patterns.js';
+import { finish } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/scheduler.js';
 import {
@@ -21,7 +23,7 @@ import {
 import { memoizeByName } from '../memoize.js';
 import { contains, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
-import { derivesFromArguments, uniquenessOf } from '../knowledge/generators.js';
+import { derivesFromArguments, fillsArgument, uniquenessOf } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
 
 /** Generators of values that may collide. */
@@ -144,12 +146,18 @@ export class Platform {
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
     const derives = isDerived && args.length > 0;
-    if (source && !derives && functionsIn(args).length === 0)
-      return {
-        ...fresh(source, activation.idAt(site), run.loading ? 'once' : 'perRequest', activation.request),
+    if (source && !derives && functionsIn(args).length === 0) {
+      const created = run.loading ? 'once' : 'perRequest';
+      const generated = {
+        ...fresh(source, activation.idAt(site), created, activation.request),
         site,
         isGuessed,
       };
+      // `crypto.getRandomValues(bytes)`
+      const buffer = fillsArgument(name) && site.type === 'CallExpression' ? site.arguments[0] : undefined;
+      if (buffer?.type === 'Identifier') finish(run, bind(buffer, generated, scope, 'assign'));
+      return generated;
+    }
     if (receive && name === 'randomBytes')
       return callValue(
         receive,

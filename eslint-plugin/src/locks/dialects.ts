@@ -51,10 +51,15 @@ const PLAIN_SET = {
 export function mismatchOf(
   filename: string,
   command: RedisCommand,
-  locks: Pick<Locks, 'libraryAt'>,
+  locks: Pick<Locks, 'commands' | 'libraryAt'>,
 ): Mismatch | null {
   const { receiver, options, call } = command;
-  if (command.op !== 'set' || !receiver || !options.nx || command.callback) return null;
+  if (command.op !== 'set' || !receiver || command.callback) return null;
+  // A trace also knows an NX that another file spells.
+  const isAcquire = locks.commands.some(
+    ({ command: sent, effect }) => sent.site === call && effect.kind === 'acquire',
+  );
+  if (!options.nx && !(isAcquire && options.spelling === 'positional')) return null;
   const { spelling } = options;
   // A raw command has the same form in every client.
   const callee = unwrap(call.callee);

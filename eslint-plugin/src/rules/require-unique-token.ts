@@ -4,7 +4,7 @@ import { releaseIn } from '../locks/race.js';
 import { describeAcquire, describeSite, quote } from './messages.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
-import { TOKEN_DEFECTS, tokenOf, type Finding, type Token } from 'lockproof-engine';
+import { localSite, TOKEN_DEFECTS, tokenOf, type Finding, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
 
 type MessageId = (typeof TOKEN_DEFECTS)[number];
@@ -25,14 +25,27 @@ function describeValue({ keyState: { value } }: Finding, written: string | null 
 }
 
 /** A token defect that does not depend on the caller is reported in the helper's file. */
-const isReportedIn = (helper: Locks | null, { keyState: { acquire }, part }: Finding): boolean =>
+const isReportedIn = (
+  helper: Locks | null,
+  { keyState: { acquire }, part }: Finding,
+  path: string,
+): boolean =>
   part === null &&
   !!helper
     ?.findingsOf(...TOKEN_DEFECTS)
-    .some(
-      ({ finding }) =>
-        finding.part === null && finding.keyState.acquire.site.range[0] === acquire.site.range[0],
+    .some(({ finding: { site, keyState, part: given } }) =>
+      acquire.callStack.some(
+        (call) =>
+          findFile(call)?.path === path &&
+          call.range[0] === (given ? site : localSite(keyState.acquire)).range[0],
+      ),
     );
+
+/** The other files that the acquire goes through. */
+const listHelperFiles = ({ keyState }: Finding, own: string): Set<string> =>
+  new Set(
+    keyState.acquire.callStack.map((call) => findFile(call)?.path ?? own).filter((path) => path !== own),
+  );
 
 export default defineRule<MessageId>({
   name: 'require-unique-token',
@@ -70,8 +83,8 @@ export default defineRule<MessageId>({
   },
   check({ sourceCode, filename, locks, locksIn, report }) {
     for (const { defect, act, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
-      const helper = findFile(finding.keyState.acquire.site)?.path ?? filename;
-      if (helper !== filename && isReportedIn(locksIn(helper), finding)) continue;
+      if ([...listHelperFiles(finding, filename)].some((path) => isReportedIn(locksIn(path), finding, path)))
+        continue;
       const value = finding.part ?? act.command?.value;
       const release = releaseIn(finding);
       // On another path, the lock may store something else.

@@ -91,3 +91,61 @@ expectMarked(['droppedRenewal', 'swallowedLoss'], {
       setInterval(() => { lock.extend(9000, (error) => { if (error) stepDown(); }); }, 3000);
     }`,
 });
+
+const PROCESS = `${START} import os from 'node:os';
+    const ME = os.hostname() + ':' + process.pid;
+    const release = (key) => redis.eval(UNLOCK, 1, key, ME);`;
+
+expectMarked(['weakToken'], {
+  'a leader that is named by its host and start time': `${START} import os from 'node:os';
+    const ME = os.hostname() + ':' + Date.now();
+    export const campaign = () => redis.set('leader', ME, 'EX', 9, 'NX');
+    export const resign = () => redis.eval(UNLOCK, 1, 'leader', ME);`,
+  "a process's id in its main loop": `${PROCESS}
+    export async function serve(state) {
+      while (!state.stopped) {
+        if (!(await redis.set('lock:press', ME, 'EX', 9, 'NX'))) continue;
+        try { await print(); } finally { await release('lock:press'); }
+      }
+    }`,
+  'but not in each request': `${PROCESS}
+    export async function serve(desk) {
+      if (!(await redis.set('lock:' + desk, ME, 'EX', 9, 'NX'))) return; // ! weakToken
+      try { await print(); } finally { await release('lock:' + desk); }
+    }`,
+  'a key that only assigns a desk to a process': `${PROCESS}
+    export async function assign(desk) {
+      if (!(await redis.set('lock:' + desk, ME, 'EX', 9, 'NX'))) console.debug('assigned to another process');
+    }
+    export const close = (desk) => release('lock:' + desk);`,
+  'but not one whose caller learns the outcome': `${PROCESS}
+    export const lock = (desk) => redis.set('lock:' + desk, ME, 'EX', 9, 'NX'); // ! weakToken
+    export const unlock = (desk) => release('lock:' + desk);`,
+});
+
+const refused = (handling: string, release: string): string => `${LOCKS}
+    export async function run(desk) {
+      const token = randomUUID();
+      let held = await acquireLock(desk, token); ${handling}
+      try { await print(); } finally { ${release} }
+    }`;
+const RELEASE = 'await releaseLock(desk, token);';
+
+expectMarked(['uncheckedAcquire', 'releaseWithoutAcquire'], {
+  'a takeover from a holder that is gone': refused(
+    `if (!held && !(await clerks.find(await redis.get('lock:' + desk)))) {
+       await redis.del('lock:' + desk);
+       held = await acquireLock(desk, token);
+     }
+     if (!held) return;`,
+    RELEASE,
+  ),
+  'but not from any holder': refused(
+    `if (!held) {
+       await redis.del('lock:' + desk); // ! releaseWithoutAcquire
+       held = await acquireLock(desk, token);
+     }
+     if (!held) return;`,
+    RELEASE,
+  ),
+});

@@ -57,6 +57,12 @@ expectMarked(TOKEN_DEFECTS, {
         print((error) => redis.eval(UNLOCK, 1, ${FIXED}, latest, done));
       });
     }`,
+  'a token that is random on only one branch': `${START}
+    export async function run(desk) {
+      const token = process.env.MANY ? randomUUID() : os.hostname(); ${section(BY_DESK, 'token', 'weakToken')}
+    }`,
+  'an object, which the client stores as one fixed text': `${START}
+    export async function run(desk) { const token = { id: randomUUID() }; ${section(BY_DESK, 'token', 'fixedValue')} }`,
   'a limiter that lets several calls through': `${START}
     import pLimit from 'p-limit';
     const ME = randomUUID(), limit = pLimit(4);
@@ -314,6 +320,31 @@ describe('a lock without a defect of its token rests on', () => {
        }`,
       'failureIgnored',
       'twoRequests',
+    ],
+    'a value that no caller learns, beside a release by token': [
+      `export const lockFor = async (key) => (await redis.set(key, Date.now(), 'EX', 9, 'NX')) === 'OK';
+       export const releaseLock = (key, token) => redis.eval(UNLOCK, 1, key, token);`,
+      'notReleased',
+    ],
+    'a shutdown hook that deletes the keys of a set': [
+      `const open = new Set();
+       process.once('SIGTERM', async () => { for (const key of open) await redis.del(key); });
+       export async function run(key) {
+         const token = randomUUID(); open.add(key); try { ${section('key', 'token')} } finally { open.delete(key); }
+       }`,
+      'listNotFollowed',
+      'twoRequests',
+    ],
+    'a buffer that each call fills with random bytes': [
+      `export async function run(desk) {
+         const bytes = new Uint8Array(16); crypto.getRandomValues(bytes);
+         const token = Array.from(bytes, (byte) => byte.toString(16)).join(''); ${section(BY_DESK, 'token')}
+       }`,
+      'twoRequests',
+    ],
+    'a prefix of a text that ends in a UUID': [
+      `export async function run(desk, zone) { const token = (zone + '/' + randomUUID()).slice(0, 20); ${section(BY_DESK, 'token')} }`,
+      'tokenNotFollowed',
     ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,

@@ -27,6 +27,12 @@ expectMarked(
       if (!(await redis.hsetnx('printers', id, randomUUID()))) return; // ! missingExpiry
       try { await spool(id); } finally { await redis.hdel('printers', id); }
     }`,
+    'a field stores its time, and a sweep removes the old ones': `${START}
+    export async function print(id) {
+      if (!(await redis.hsetnx('printers', id, Date.now()))) return;
+      try { await spool(id); } finally { await redis.hdel('printers', id); }
+    }
+    export const sweep = async () => dropOld(await redis.hgetall('printers'));`,
     'a field gets its TTL in a second command': `${START}
     export async function print(id) {
       if (!(await redis.hsetnx('printer:' + id, 'owner', randomUUID()))) return; // ! nonAtomicExpiry
@@ -90,4 +96,29 @@ expectMarked(['blindDelete', 'cannotFail', 'checkThenSet', 'compareInClient', 'u
       return redis.call('sadd', KEYS[1], ARGV[2]) and 1\`;
     export const acquire = async (room, limit, guest) => (await redis.eval(ENTER, 2, room, room + ':limit', limit, guest)) === 1;
     export const release = (room) => redis.del(room + ':limit');`,
+});
+
+expectMarked(['blindDelete', 'compareInClient'], {
+  'a GET that tells who won does not guard the release after the work': `${START}
+    export async function print(key) {
+      const me = randomUUID();
+      await redis.set(key, me, 'EX', 9, 'NX');
+      if ((await redis.get(key)) !== me) return;
+      try { await spool(); } finally { await redis.del(key); } // ! blindDelete
+    }`,
+});
+
+expectMarked(['compareInClient'], {
+  'a stale lock is removed only if it still holds the value just read': `${START}
+    import { releaseLease } from 'lockproof';
+    export async function print(key) {
+      const stamp = Date.now() + ':' + randomUUID();
+      if (!(await redis.set(key, stamp, 'EX', 9, 'NX'))) {
+        const seen = await redis.get(key);
+        if (parseInt(seen) > Date.now() - 5000) return;
+        await releaseLease(redis, key, seen);
+        if (!(await redis.set(key, stamp, 'EX', 9, 'NX'))) return;
+      }
+      try { await spool(); } finally { await releaseLease(redis, key, stamp); }
+    }`,
 });

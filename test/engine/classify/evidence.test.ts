@@ -96,6 +96,11 @@ test.each([
   ['undecided noReleaseFound', pair('acquireLock', 'del')],
   [
     'undecided noReleaseFound',
+    `${request(`${ACQUIRE} await pack(id);`)}
+    export const afterwards = []; afterwards.push((id) => redis.del(\`crate:\${id}\`));`,
+  ],
+  [
+    'undecided noReleaseFound',
     request(`${ACQUIRE} try { await pack(id); } finally { await shelf.tidy(key); }`),
   ],
   [

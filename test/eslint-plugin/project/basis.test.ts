@@ -25,6 +25,21 @@ export async function ship(id) {
 }`;
 const CREATE = "const mutex = new Mutex('dock:lock');";
 
+const JOB = HELPER.replace(
+  'export async function ship(id, token) {',
+  'export class Job { token = crypto.randomUUID(); async ship(id) {',
+)
+  .replaceAll(', token', ', this.token')
+  .concat('}');
+
+const jobCaller = (job: string): string =>
+  `import { Job } from './job.js';\nconst JOB = new Job();\nexport const run = (id) => ${job}.ship(id);`;
+
+const withTokenFrom = (body: string): Record<string, string> => ({
+  'ids.js': `let kept;\nexport function getToken() { count('token'); ${body} }`,
+  'a.js': `import { getToken } from './ids.js';\n${CORRECT.replace('crypto.randomUUID()', 'getToken()')}`,
+});
+
 async function verdictsOf(files: Readonly<Record<string, string>>): Promise<string[]> {
   return (await setUp(files).locks()).map(({ verdict, basis, gaps, findings }) =>
     [
@@ -39,12 +54,52 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
   ['a token for each call', { 'a.js': CORRECT }, 'pass twoRequests'],
   ['a token from callers that are not here', { 'dock.js': HELPER }, 'pass twoRequests callerToken'],
   [
-    'a token from a caller that is not analysed',
+    'a fixed token from a caller in another file',
     {
       'dock.js': HELPER,
       'b.js': "import { ship } from './dock.js';\nexport const run = (id) => ship(id, 'b');",
     },
+    'wrong fixedValue',
+  ],
+  [
+    'a token from a caller that is not followed',
+    {
+      'dock.js': HELPER,
+      'b.js': "import * as dock from './dock.js';\nexport const run = (id) => traced(dock).ship(id, 'b');",
+    },
     'undecided callerNotFollowed',
+  ],
+  [
+    'an NX from another file, which node-redis ignores among positional options',
+    {
+      'package.json': '{ "dependencies": { "redis": "^4.6.0" } }',
+      'words.js': "export const IF_FREE = 'NX';",
+      'a.js': `import { IF_FREE } from './words.js'; import { createClient } from 'redis'; const redis = createClient();
+export async function ship(id) {
+  const key = 'dock:lock:' + id, token = crypto.randomUUID();
+  if (!(await redis.set(key, token, IF_FREE, 'PX', 8000))) return;
+  try { await load(id); } finally {
+    if (!(await redis.eval(${UNLOCK}, { keys: [key], arguments: [token] }))) console.warn('lost');
+  }
+}`,
+    },
+    'wrong otherDialect',
+  ],
+  ['a job that each request creates', { 'job.js': JOB, 'a.js': jobCaller('new Job()') }, 'pass twoRequests'],
+  ['one job for all requests', { 'job.js': JOB, 'a.js': jobCaller('JOB') }, 'wrong sharedToken'],
+  ['a module that makes a new token', withTokenFrom('return crypto.randomUUID();'), 'pass twoRequests'],
+  [
+    'a module that keeps its token',
+    withTokenFrom('return (kept ??= crypto.randomUUID());'),
+    'wrong sharedToken',
+  ],
+  [
+    'a forced release in another file',
+    {
+      'a.js': CORRECT,
+      'admin.js': `${CLIENT}export const forceUnlock = (id) => redis.del('dock:lock:' + id);`,
+    },
+    'pass twoRequests forcedChange',
   ],
   [
     'a token from code that is not read',
@@ -71,6 +126,25 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
   ],
 ])('%s', async (_, files, expected) => {
   expect(await verdictsOf(files)).toEqual([expected]);
+});
+
+test("a helper's weak token is not repeated at a caller, although a third file sends the command", async () => {
+  const { findings } = setUp({
+    'store.js': `${CLIENT}export const store = {
+      setNx: async (key, value) => (await redis.set(key, value, 'PX', 8000, 'NX')) === 'OK',
+      del: (key) => redis.del(key),
+    };`,
+    'gate.js': `import { store } from './store.js';
+export async function acquire() {
+  const stamp = Date.now();
+  if (!(await store.setNx('dock:lock', stamp))) throw new Error('busy');
+  return { release: () => store.del('dock:lock') };
+}`,
+    'a.js': `import { acquire } from './gate.js';
+export async function ship(id) { const held = await acquire(); try { await load(id); } finally { await held.release(); } }`,
+  });
+  expect(await findings('gate.js')).toContain('4 weakToken');
+  expect(await findings('a.js')).toEqual([]);
 });
 
 test('a shared token names the line that makes it, also in another file', async () => {

@@ -8,6 +8,7 @@ import { keyOnPath } from '../../classify/key-on-path.js';
 import { annotationOf, matchesSetting } from '../../explore/candidates.js';
 import type { KeyContext } from '../../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { exploreErrorHandlers } from './failing-work.js';
 import { checkFloatingRelease } from './floating-release.js';
@@ -58,7 +59,8 @@ export function findOtherPaths(
   locks: readonly ClassifiedKey[],
   classified: ReadonlySet<KeyState>,
 ): ClassifiedKey[] {
-  const idOf = ({ acquire, pattern }: KeyState): string => `${acquire.site.range[0]} ${pattern}`;
+  const idOf = ({ acquire, pattern }: KeyState): string =>
+    `${acquire.site.range[0]} ${sharedPattern(pattern) ?? pattern}`;
   const byKey = new Map(locks.map((lock) => [idOf(lock.keyState), lock]));
   const bySite = new Map(locks.map((lock) => [lock.keyState.acquire.site, lock]));
   const traces = locks[0]?.traces ?? [];

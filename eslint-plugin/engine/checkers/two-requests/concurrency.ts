@@ -64,7 +64,9 @@ export function findReasonNotToOverlap(
     const last = trace.plan.steps.at(-1);
     const remembersKey = !!last && 'entry' in last && last.entry.parameters.length === 0;
     if (kind !== 'sharedToken' && remembersKey && !isShared) return 'objectPerRequest';
-    return acquiresTwice(lock, repeats.step) ? 'singleHolder' : null;
+    if (acquiresTwice(lock, repeats.step)) return 'singleHolder';
+    // `start` and `stop` may manage the life of a process.
+    return isStartupName(call.fn && functionName(call.fn)) ? 'overlapNotFollowed' : null;
   }
   // A lock object or closure that is made for one key may well be made for one request.
   const isKeyCaptured = somePart(
@@ -135,7 +137,7 @@ function findSingleCall(call: Activation): BasisName | null {
 }
 
 /** `while (running) { acquire; work; release }` is started once in a process. A loop that ends after the work only retries the acquire. */
-function isMainLoop(acquire: Command, release: Command, call: Activation): boolean {
+export function isMainLoop(acquire: Command, release: Command, call: Activation): boolean {
   const sitesOf = (command: Command): Node[] => [
     command.site,
     ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),

@@ -27,7 +27,7 @@ import type { Node } from '../../syntax.js';
 import { findOtherPaths } from '../ordering/index.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
-import { findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
+import { checkUniqueToken, findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
 import { comparesKeptValue, comparesUntracedValue } from './release-token.js';
@@ -108,7 +108,12 @@ function judge(lock: KeyContext): boolean {
   const isReleased = !!release || fileWithPattern(crossFile?.released, pattern) !== null;
   const exemption = isReleased ? findTokenExemption(lock) : 'notReleased';
   if (exemption) restOn(exemption);
-  if (exemption || (defect && defect !== 'sharedToken')) return false;
+  if (exemption) return false;
+  if (defect && defect !== 'sharedToken') {
+    // The other checkers saw only one of the paths that share these call sites, and each may store another value.
+    if (release) checkUniqueToken(lock);
+    return !!release;
+  }
   if (release && !hasThreads && comparesUntracedValue(lock, release))
     restOn('releaseNotFollowed', localSite(release));
   const run = overlap(lock);
@@ -166,7 +171,8 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
       ? WITHOUT_RUN[maker]
       : maker === 'key' && 'step' in repeated.repeats
         ? 'stableOwner'
-        : findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome);
+        : (findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome) ??
+          deferToCallers(lock, repeated));
   if (reason) restOn(reason);
   else
     reportToken(lock, {
@@ -175,6 +181,15 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
       faultTrace: outcome.trace,
     });
   return !reason;
+}
+
+/** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
+function deferToCallers(
+  { keyState, baselineTrace }: KeyContext,
+  { isHandler }: RepeatedCall,
+): BasisName | null {
+  const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
+  return isSeparate && !isHandler ? 'objectPerRequest' : null;
 }
 
 const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {

@@ -52,7 +52,9 @@ export function runTwoRequests(
     foreignPartsOf(value, keyOfA).some(({ by }) => by === 'B' || (!!slot && 'depth' in repeats));
   if (presentsToken(isForeign, keyOfB, trace))
     return isSameEntry(write?.entry, keyOfB) ? { kind: 'sharedSlot', ...result, slot } : null;
+  // Only one request meets an injected failure, and the other may be meant to keep its key.
   const isLeftHeld =
+    !trace.plan.failingCall &&
     uses.some((use) => hasEffect(use, 'delete')) &&
     server.keyStates.includes(keyOfB) &&
     ofB.every(
@@ -60,7 +62,7 @@ export function runTwoRequests(
     );
   if (!isLeftHeld) return { kind: 'separate', ...result };
   const [flag] = writes;
-  return isSameEntry(flag?.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag?.site } : null;
+  return flag && isSameEntry(flag.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag.site } : null;
 }
 
 const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }: Trace): Command[] =>

@@ -250,6 +250,7 @@ export function operationResult(
   if (kind === 'delete' && library.outcome)
     return fulfilled(id, plainObject(`outcome:${id}`, [[library.outcome, bool(success)]]));
   if (!success) return fail(library.lost, call);
+  if (library.name === 'lockproof') return fulfilled(id, TRUE);
   return fulfilled(id, library.lost === 'unsuccessful' ? withSuccess(id, true) : clientReply(true, [true]));
 }
 
