@@ -55,10 +55,16 @@ export const isConcatenation = (node: Node): boolean =>
 /** The log call or error of whose message the node only becomes a part. */
 export function logCallAround(node: Node): Node | null {
   const consumer = ancestorsOf(node).find(
-    (one) => !isConcatenation(one) && one.type !== 'Property' && one.type !== 'ObjectExpression',
+    (one) => !isConcatenation(one) && !HOLDS_PARTS.has(one.type) && !formatsText(one),
   );
   return consumer && isLogCall(consumer) ? consumer : null;
 }
+
+const HOLDS_PARTS = new Set(['ArrayExpression', 'ObjectExpression', 'Property']);
+
+const formatsText = (node: Node): boolean =>
+  node.type === 'CallExpression' &&
+  /^(?:JSON\.stringify|String|util\.(?:format|inspect))$/.test(qualifiedNameOf(node.callee) ?? '');
 
 /** Null where the value is consumed. */
 function step(flow: Flow): Flow[] | null {

@@ -29,6 +29,7 @@ import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
 import { dropsStaleComment } from './text/comments.js';
 import { addRenewal } from './renewal/index.js';
+import { recordOf } from '../../project/key-search/index.js';
 
 /** Messages whose fix rewrites the whole lock. */
 const OWNERSHIP = new Set<string>([
@@ -58,7 +59,7 @@ const moveAcquire = ({ lock, act }: Located): Candidate =>
   (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
 
 const isEverReleased = (file: OpenFile, lock: Lock): boolean =>
-  file.recordOf(lock).uses.some(({ role }) => role === 'release');
+  recordOf(file, lock).uses.some(({ role }) => role === 'release');
 
 const fixExpiry = ({ act, other }: Located): Candidate =>
   other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());

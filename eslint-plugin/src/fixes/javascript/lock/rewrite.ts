@@ -13,6 +13,7 @@ import {
   append,
   block,
   ifStatement,
+  insertAfter,
   insertBefore,
   lines,
   prepend,
@@ -22,8 +23,8 @@ import {
   replaceRange,
   replaceStatement,
   statementOf,
-  statementStartingWith,
   statementsIn,
+  statementStartingWith,
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
@@ -92,7 +93,7 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
     reply.parent &&
     (isLastReturn ? isReplyUnread : isAwaited && reply.parent.type === 'ExpressionStatement')
   )
-    return replaceKeepingComments([reply.parent], writeStatements(rewriting, reply.parent));
+    return replaceOwnStatement(rewriting, reply.parent);
   const mayAwait =
     isAwaited || (reply.parent?.type === 'ReturnStatement' && fn?.async && !isErrorHandled(call));
   if (!mayAwait || (!onLoss && (isReplyUnread || isDropped(call)))) return rewritePromise(rewriting);
@@ -126,6 +127,20 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
   return read
     ? [replace(statement, declared), substitute(read, name)]
     : [prepend(statement, lines(declared, '')), substitute(reply, name)];
+}
+
+/** A comment behind the statement, such as a directive for the linter, stays behind the call. */
+function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[] {
+  const { atomic, onLoss } = rewriting;
+  const next = sourceOf(statement).getTokenAfter(statement, { includeComments: true });
+  const isCommented = next?.type === 'Line' && next.loc.start.line === statement.loc.end.line;
+  if (!isCommented || !onLoss || atomic.precondition || !statementsIn(statement.parent))
+    return replaceKeepingComments([statement], writeStatements(rewriting, statement));
+  const { name, code } = declareOutcome(rewriting, statement);
+  return [
+    ...replaceKeepingComments([statement], code),
+    insertAfter(statement, ifStatement(statement, `!${name}`, onLoss)),
+  ];
 }
 
 /** The one read of the constant that holds a reply. */

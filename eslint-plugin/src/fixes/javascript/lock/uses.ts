@@ -17,7 +17,6 @@ import type { KeySink } from '../../../project/key-search/flow.js';
 import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
 import { isWrapper } from '../../../project/key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
-import { once } from '../../../support/once.js';
 import { describeCommand, refineRole } from './roles.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
@@ -48,10 +47,13 @@ export interface KeyUses {
 }
 
 export function findUses(file: OpenFile, lock: Lock): KeyUses {
-  return describeOnce(recordOf(file, lock))(lock);
+  const record = recordOf(file, lock);
+  const found = described.get(record) ?? describeRecord(record, lock);
+  described.set(record, found);
+  return found;
 }
 
-const describeOnce = once((record: LockRecord) => once((lock: Lock) => describeRecord(record, lock)));
+const described = new WeakMap<LockRecord, KeyUses>();
 
 function describeRecord(record: LockRecord, lock: Lock): KeyUses {
   const acts = [...(lock.acquire ? [lock.acquire] : []), ...lock.releases, ...lock.renewals];

@@ -10,10 +10,10 @@ import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
-import { signaturesOf } from '../../../semantic/contracts.js';
 import { annotationOf, namedType } from '../../../semantic/type-annotations.js';
-import { resolve } from '../../../semantic/values.js';
-import type { ClassNode, Node } from '../../../support/types.js';
+import type { ClassNode, Node, TSESTree } from '../../../support/types.js';
+import { referencesTo } from '../../../semantic/references.js';
+import { invocationOf } from '../../../semantic/functions.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
@@ -50,7 +50,7 @@ export function callAtomicTwin(
     method.override ||
     call.arguments.length !== fn.params.length ||
     valuesOf(receiver).some(({ kind }) => kind === 'shape') ||
-    (isTypeScript(call) && signaturesOf(fn).length > 0 && !hasClassType(receiver, method.parent.parent))
+    (isTypeScript(call) && !hasClassType(receiver, method.parent.parent))
   )
     decline('sentElsewhere', call);
   const name = textOf(method.key) + OWNER_SUFFIX;
@@ -91,8 +91,34 @@ export function callAtomicTwin(
   };
 }
 
-/** False if the receiver's type may be an interface or a base class, which would lack the copy. */
+/** False if the receiver's type may be an interface, a base class or a part of the class, which would lack the copy. */
 function hasClassType(receiver: Node, owner: ClassNode): boolean {
-  const declared = namedType(annotationOf(receiver));
-  return declared ? declared.name === owner.id?.name : resolve(receiver).type === 'NewExpression';
+  const namesOwner = (type: TSESTree.TypeNode | null | undefined): boolean =>
+    !type || namedType(type)?.name === owner.id?.name;
+  const declared = annotationOf(receiver);
+  if (declared) return namesOwner(declared);
+  // An inferred type comes from the place that makes the object.
+  return referencesTo(owner)
+    .flatMap((node) => invocationOf(node) ?? [])
+    .every((made) => namesOwner(declaredTypeAt(made)));
+}
+
+/** The type that the variable, field, cast or function around an expression declares for it. */
+function declaredTypeAt(value: Node): TSESTree.TypeNode | null | undefined {
+  const { parent } = value;
+  switch (parent?.type) {
+    case 'VariableDeclarator':
+      return parent.id.typeAnnotation?.typeAnnotation;
+    case 'AssignmentExpression':
+      return annotationOf(parent.left);
+    case 'PropertyDefinition':
+      return parent.typeAnnotation?.typeAnnotation;
+    case 'TSAsExpression':
+      return parent.typeAnnotation;
+    case 'ArrowFunctionExpression':
+    case 'ReturnStatement':
+      return functionOf(value)?.returnType?.typeAnnotation;
+    default:
+      return null;
+  }
 }
