@@ -346,6 +346,16 @@ describe('a lock without a defect of its token rests on', () => {
       `export async function run(desk, zone) { const token = (zone + '/' + randomUUID()).slice(0, 20); ${section(BY_DESK, 'token')} }`,
       'tokenNotFollowed',
     ],
+    'a pattern that a callback fills with random digits': [
+      `export async function run(desk) {
+         const token = 'xxxx-xxxx'.replace(/x/g, () => crypto.randomBytes(1).toString('hex')); ${section(BY_DESK, 'token')}
+       }`,
+      'twoRequests',
+    ],
+    'a module variable around work that never waits': [
+      `let latest; export async function run() { latest = randomUUID(); ${section(FIXED, 'latest').replace('await print', 'print')} }`,
+      'releaseNotFollowed',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',

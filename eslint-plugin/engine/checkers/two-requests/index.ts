@@ -30,7 +30,7 @@ import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { checkUniqueToken, findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
-import { comparesKeptValue, comparesUntracedValue } from './release-token.js';
+import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
 import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 
 const STEPS_PER_LOCK = 30_000;
@@ -122,6 +122,8 @@ function judge(lock: KeyContext): boolean {
   const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
   if (isShared)
     reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
+  else if (release && !hasThreads && isKeptInSharedSlot(lock, release))
+    restOn('releaseNotFollowed', localSite(release));
   else restOn(WITHOUT_RUN[makerOf(keyState)]);
   return !!isShared;
 }

@@ -33,3 +33,15 @@ export const comparesKeptValue = ({ keyState, baselineTrace }: KeyContext, relea
     .some((arg) =>
       arg.kind === 'unknown' ? arg.origin === 'state' || arg.origin === 'result' : arg.kind === 'promise',
     );
+
+/** True if a request stores its token in a variable or field that outlives it. Only a second request shows whether the release reads it there. */
+export const isKeptInSharedSlot = ({ keyState, baselineTrace }: KeyContext, release: Command): boolean =>
+  comparesToken(release) &&
+  isSameRequest(release, keyState.acquire, baselineTrace) &&
+  baselineTrace.events.some(
+    ({ kind, name, values: [value] }) =>
+      kind === 'write' &&
+      name !== '' &&
+      value?.id === initialValue(keyState).id &&
+      containsFreshRandom(value),
+  );

@@ -1,4 +1,5 @@
 /** String and number methods. Concrete calls are evaluated; other results are identified by their inputs. */
+import { callValue } from '../calls.js';
 import {
   boundedId,
   clientReply,
@@ -47,7 +48,18 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
     if (result) return result;
     if (IDENTITY_PRESERVING.has(name)) return of;
-    const given = args.map((arg) => callSite.scope.run.refine(arg));
+    // The result of `replace` is made of what its callback returns.
+    const given = args.map((arg) =>
+      arg.kind === 'function'
+        ? callValue(
+            arg,
+            null,
+            [unknown(`match in ${of.id}`, 'computed', { from: [of] })],
+            callSite.site,
+            callSite.scope,
+          )
+        : callSite.scope.run.refine(arg),
+    );
     if (name === 'concat') return concat([of, ...given]);
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
       name,
