@@ -1,5 +1,5 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
-import { isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
+import { callStack, isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh, leavesOf } from '../interpreter/values.js';
@@ -16,6 +16,8 @@ type Fault = Partial<Plan> | null;
 interface Step {
   readonly effect: string;
   readonly held: ReadonlyMap<string, string | null>;
+  /** True for a log line that the fix adds. */
+  readonly isNewLog?: boolean;
 }
 
 export class PathComparison {
@@ -47,6 +49,14 @@ export class PathComparison {
       if (!fault && index < FIRST_FAULT_AFTER_WORK) continue;
       const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
       if (haveSameEffects(was, is)) continue;
+      if (
+        this.worksWithoutLock(fault) &&
+        haveSameEffects(
+          was,
+          is.filter(({ isNewLog }) => !isNewLog),
+        )
+      )
+        continue;
       const isSpared =
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
@@ -55,6 +65,22 @@ export class PathComparison {
     }
     const [first, second] = [before, after].map(runThreeRequests);
     return first && second && countHeld(first) !== countHeld(second) ? 'lockState' : null;
+  }
+
+  /** True if a request renews a lock that it has lost already, or if the interpreter has cut a waiting loop short. A warning is true then. */
+  private worksWithoutLock(fault: Fault): boolean {
+    const { context, plan } = this.after;
+    if (!fault?.interleaving) return false;
+    const refusals = execute(context, { ...plan, ...fault }).commands.filter(({ effects }) =>
+      effects.some(({ kind }) => kind === 'refused'),
+    );
+    const isLoop = new Set(refusals.map(({ site }) => site)).size < refusals.length;
+    return (
+      isLoop ||
+      this.after.commands.some(
+        (command) => this.isChanged(command.site) && command.effects.some(({ kind }) => kind === 'miss'),
+      )
+    );
   }
 
   /** True if the acquire fails, and the old code then fails again in a release of the lock that it never had. */
@@ -110,6 +136,10 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
+    // Modules and getters are evaluated on first use, which a fix may move.
+    const hasRequests = own.some(({ activation }) => isInRequest(activation));
+    const isInitialisation = (activation: Activation): boolean =>
+      (hasRequests && !isInRequest(activation)) || isGetter(activation);
     return events.flatMap(({ kind, id, site, scope }, index): Step[] => {
       // New code may log a failure, but must stay silent while all goes well and while the lock is merely busy.
       const isPartOfFix =
@@ -119,15 +149,17 @@ export class PathComparison {
           (kind === 'log' && (!!fault?.outage || (!fault && own.some(isFruitless)))));
       if (
         isPartOfFix ||
+        (kind !== 'return' && kind !== 'throw' && isInitialisation(scope.activation)) ||
         (id.startsWith('lost@') && !fault?.interleaving) ||
         own.some(({ eventIndex }) => eventIndex === index)
       )
         return [];
       if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
-      if (kind === 'log') return [{ effect: `log ${site.range[0]}`, held: new Map() }];
+      if (kind === 'log')
+        return [{ effect: `log ${site.range[0]}`, held: new Map(), isNewLog: this.isChanged(site) }];
       return [
         {
-          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id)}`,
+          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id.replaceAll(REPLY, '$1'))}`,
           held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
         },
       ];
@@ -136,6 +168,15 @@ export class PathComparison {
 }
 
 const FIRST_FAULT_AFTER_WORK = 2;
+
+/** A reply of Redis, such as `yes(1)`, equals the constant that a fix returns in its place. */
+const REPLY = /\b(?:yes|no)\(([^()]*)\)/g;
+
+const isInRequest = (activation: Activation): boolean =>
+  callStack({ activation }).some(({ repeat, background }) => repeat !== undefined || background);
+
+const isGetter = ({ fn }: Activation): boolean =>
+  fn?.parent.type === 'MethodDefinition' && fn.parent.kind === 'get';
 
 const isFruitless = ({ effects }: Command): boolean =>
   effects.every(({ kind }) => kind === 'read' || kind === 'miss');
@@ -163,7 +204,12 @@ function describeTtl(ttl: Ttl | null): string | null {
 
 function compareSteps(before: readonly Step[], after: readonly Step[]): Difference | null {
   if (!haveSameEffects(before, after)) return holdSame(before.at(-1), after.at(-1)) ? 'effects' : 'lockState';
-  return before.every((step, index) => holdSame(step, after[index])) ? null : 'lockState';
+  // A release that is not awaited ends sooner without its GET, and may then precede its caller's return.
+  const mayDiffer = ({ effect }: Step, index: number): boolean =>
+    effect.startsWith('return') && index < before.length - 1;
+  return before.every((step, index) => holdSame(step, after[index]) || mayDiffer(step, index))
+    ? null
+    : 'lockState';
 }
 
 /** A TTL that one side does not show, or has not set yet, counts as equal. */

@@ -20,7 +20,7 @@ import { isTokenDefect, type Defect } from '../knowledge/defects.js';
 import type { KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
-import { listEntries, translatePlan } from './replay.js';
+import { listEntries, pinBranches, translatePlan } from './replay.js';
 
 interface FixedProgram {
   /** Its nodes have their offsets from before the fix; new nodes have fractional ones. */
@@ -73,7 +73,13 @@ export class FixVerifier {
     this.context = createContext(fixed.program, host);
     const [original] = [...analysis.traces, ...analysis.findings.map(({ baselineTrace }) => baselineTrace)];
     if (original) this.context.files.shareTags(original.context.files);
-    this.entries = listEntries(this.context);
+    const touched = [...analysis.locks, ...analysis.findings]
+      .filter(({ baselineTrace }) => this.isTouched(baselineTrace))
+      .flatMap(({ baselineTrace }) => baselineTrace.plan.steps);
+    this.entries = listEntries(
+      this.context,
+      new Set(touched.flatMap((step) => ('entry' in step ? step.entry.node : []))),
+    );
   }
 
   /** True if the checkers, with their competing request, find neither this defect nor a new one, and the lock is still released. */
@@ -128,6 +134,7 @@ export class FixVerifier {
           !this.assumesLostLease(trace),
       )
       .slice(0, MAX_COMPARED_PATHS)
+      .map(pinBranches)
       .flatMap((before) => {
         const after = this.replay(before);
         return (after && new PathComparison(before, after, this.fixed.isChanged).findDifference()) ?? [];

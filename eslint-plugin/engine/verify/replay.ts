@@ -2,21 +2,31 @@
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
 import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
 import { prescan } from '../explore/prescan/index.js';
-import { startRun, type AnalysisContext, type Plan, type Step } from '../explore/trace.js';
+import { startRun, type AnalysisContext, type Plan, type Step, type Trace } from '../explore/trace.js';
 import { childrenOf, type Node, type Program } from '../syntax.js';
 
-export function listEntries(context: AnalysisContext): Entry[] {
+/** @param original a function that was an entry stays one, although a helper that the fix adds is not known to lead to Redis */
+export function listEntries(context: AnalysisContext, original: ReadonlySet<Node>): Entry[] {
   const { program } = context;
   const { lockFunctions, acquireCalls, releaseCalls } = prescan(program);
   const { module } = startRun(context, { steps: [] });
   return [
-    ...findEntries(module, lockFunctions),
+    ...findEntries(
+      module,
+      new Set([...lockFunctions, ...[...original].map((fn) => findCounterpart(fn, program))]),
+    ),
     ...enclosingHandlers(acquireCalls),
     ...enclosingLockMethods([...acquireCalls, ...releaseCalls]),
     ...blockEntries(acquireCalls, releaseCalls),
     topLevelEntry(program),
   ];
 }
+
+/** The same trace, with a plan that takes each of its branches. The default sides depend on the code in them, which a fix changes. */
+export const pinBranches = (trace: Trace): Trace => ({
+  ...trace,
+  plan: { ...trace.plan, branchOverrides: new Map(trace.run.branches.map(({ id, value }) => [id, value])) },
+});
 
 /** The same plan with the entries of the fixed program; null if one of them is gone. */
 export function translatePlan(plan: Plan, entries: readonly Entry[], program: Program): Plan | null {
