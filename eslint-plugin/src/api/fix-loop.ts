@@ -50,12 +50,12 @@ export async function* applyFixes(
   while (settled.size < files.length)
     for (const file of files) {
       if (settled.has(file)) continue;
-      for (let batch = await findNext(file); batch.length > 0; batch = await findNext(file))
-        for (const next of batch) {
-          for (const { path, after } of next.fix.files) project.setText(path, after);
-          settled.clear();
-          yield next;
-        }
+      for (let batch = await findNext(file); batch.length > 0; batch = await findNext(file)) {
+        // The last fix of a batch has the text with all of them.
+        for (const { path, after } of batch.at(-1)?.fix.files ?? []) project.setText(path, after);
+        settled.clear();
+        yield* batch;
+      }
       settled.add(file);
     }
 }
