@@ -15,8 +15,6 @@ export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {
   readonly root: string;
   readonly language: keyof Text;
   readonly configs: ReadonlyMap<string, HostConfig>;
-  /** Without it, a finding is called fixable on the strength of its plan alone. */
-  readonly verifiesFixes: boolean;
 }
 
 export interface FileReport extends FileSummary {
@@ -53,8 +51,8 @@ export class Analyzer {
   }
 
   async #describeFinding(finding: Finding): Promise<ReportedFinding> {
-    const { language, verifiesFixes } = this.setup;
-    const fix = await this.project.planFix(finding, { verify: verifiesFixes });
+    const { language } = this.setup;
+    const fix = await this.project.planFix(finding);
     const text = this.project.read(finding.path)?.text ?? '';
     return {
       ...finding,

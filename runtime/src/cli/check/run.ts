@@ -103,7 +103,6 @@ async function prepareAnalyzer(
       preset,
       rules,
       configs,
-      verifiesFixes: true,
     };
     return { analyzer: new Analyzer(model, setup), failures };
   };
