@@ -38,7 +38,21 @@ function findSkippingBranch(acquire: Site, release: Site): Node | null {
   const branches = [call, ...ancestorsOf(call)].filter(
     (node) => BRANCHES.has(node.parent?.type ?? '') && !contains(node, release.call),
   );
-  return branches.flatMap(conditionsOf).find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null;
+  // The other side of the branch may acquire too.
+  const hasAlternative = (branch: Node): boolean =>
+    release.partners.some(
+      (other) =>
+        !contains(branch, other.call) &&
+        [other.call, ...ancestorsOf(other.call)].some(
+          (side) => side.parent === branch.parent && conditionsOf(side).length > 0,
+        ),
+    );
+  return (
+    branches
+      .filter((branch) => !hasAlternative(branch))
+      .flatMap(conditionsOf)
+      .find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null
+  );
 }
 
 /** True for `const mine = isDirty && (await acquire())` with a release under `if (mine)`. */

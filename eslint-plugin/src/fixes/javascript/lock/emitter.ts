@@ -9,6 +9,7 @@ import { fileOf, spanOf } from '../../../semantic/sources.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
+import type { LockFacts } from './facts.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
@@ -24,26 +25,7 @@ import { mayBeShutdownHook } from './route/shutdown.js';
 import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
-import type { KeyUses, Use } from './uses.js';
-
-/** What is known about a lock before any finding is looked at. */
-export interface LockFacts extends KeyUses {
-  /** Every acquire, release and renewal of the key. */
-  readonly all: readonly Site[];
-  readonly search: Search;
-  readonly value: {
-    /** True if it differs between acquisitions. */
-    readonly isUnique: boolean;
-    /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
-    readonly isAccepted: boolean;
-    /** True if it belongs to an object that is not shown to serve one request. */
-    readonly isShared: boolean;
-    /** True if each acquire has its own, but keeps it where the next one overwrites it. */
-    readonly isMisplaced: boolean;
-    /** The acquire, if the traces show that it has no NX. */
-    readonly plainSet: Node | null;
-  };
-}
+import type { Use } from './uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -53,7 +35,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   readonly alwaysThrows: boolean;
   private readonly reported: Node;
   private readonly search: Search;
-  readonly value: LockFacts['value'];
+  private readonly value: LockFacts['value'];
   private readonly leader: Node | null;
   private readonly isUnique: boolean;
 

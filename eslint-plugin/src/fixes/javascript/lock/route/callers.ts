@@ -12,7 +12,8 @@ import {
 } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
 import { invocationOf } from '../../../../semantic/functions.js';
-import type { Reach } from '../../../../semantic/reach.js';
+import { libraryOf } from '../../../../semantic/clients.js';
+import { PROJECT, type Reach } from '../../../../semantic/reach.js';
 import { callersOf, findCallers } from '../../../../semantic/references.js';
 import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../../semantic/sources.js';
 import { memoize } from '../../../../semantic/memoize.js';
@@ -98,7 +99,9 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   const found = [fn, ...familyOf(fn).overridden].map((method) =>
     isExhaustive ? findCallers(method, reach, true) : callersOf(method, reach),
   );
-  const possible = found.flatMap((callers) => callers.possible).filter((node) => !isExportOfDependency(node));
+  const possible = found
+    .flatMap((callers) => callers.possible)
+    .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node));
   const confirmed = possible.filter((node) => standsFor(node, fn, search));
   const calls = [
     ...found.flatMap((callers, index) =>
@@ -127,6 +130,9 @@ const isExportOfDependency = (node: Node): boolean =>
     (one) =>
       one.kind === 'package' && one.member !== null && installedMajor(fileOf(node).path, one.name) !== null,
   );
+
+const isOfRedisClient = (node: Node): boolean =>
+  node.type === 'MemberExpression' && libraryOf(node.object, PROJECT) !== null;
 
 /** True for the `lock` of `lock.prefix`, which does not call it. */
 const readsOwnProperty = ({ parent }: Node): boolean =>

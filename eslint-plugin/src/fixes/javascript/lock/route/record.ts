@@ -3,6 +3,7 @@ import { callsBelow, commonCall, type Command } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../../../locks/index.js';
 import type { OpenFile } from '../../../../project/open-file.js';
+import { replyNode } from '../../../../semantic/commands.js';
 import { fileOf } from '../../../../semantic/sources.js';
 import { groupBy } from '../../../../support/groups.js';
 import { once } from '../../../../support/once.js';
@@ -25,6 +26,17 @@ const indexByCall = once(({ commands }: Locks) =>
 
 const isSentThrough = ({ callStack }: Command, site: Site): boolean =>
   chainOf(site).every(({ call }) => callStack.includes(call));
+
+/** True for the call of `await retry(callback)`, and for one whose promise is returned. */
+function isWaitedFor(site: Node | null): boolean {
+  const reply = site?.type === 'CallExpression' ? replyNode(site) : null;
+  const consumer = reply?.parent?.type;
+  return (
+    reply?.type === 'AwaitExpression' ||
+    consumer === 'ReturnStatement' ||
+    consumer === 'ArrowFunctionExpression'
+  );
+}
 
 export class RouteRecord {
   private readonly origin: OpenFile;
@@ -54,7 +66,7 @@ export class RouteRecord {
       // The interpreter runs a callback of external code once and at once. Two such callbacks may be handlers that run many times.
       const areHandlers =
         toAcquire.some(({ background }) => background !== shared.background) ||
-        [toAcquire, toOther].every((calls) => calls.some(({ repeat }) => repeat));
+        [toAcquire, toOther].every((calls) => calls.some(({ repeat, site }) => repeat && !isWaitedFor(site)));
       return areHandlers ? [] : { request, succeeded: kind === 'delete' || kind === 'extend' };
     });
     return meetings.find(({ succeeded }) => succeeded) ?? meetings[0] ?? null;

@@ -14,8 +14,8 @@ import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../../.
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { decline, Obstacle } from '../../../plan/draft.js';
-import { append, insertAfter, prepend, replace } from '../../text/edits.js';
+import { decline, Obstacle, type DraftEdit } from '../../../plan/draft.js';
+import { append, insertAfter, prepend, replace, replaceRange } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
 import { leadsBack } from './requests.js';
@@ -130,9 +130,7 @@ export class ReturningRoute extends Route {
         prepend(result, result === call ? '(await ' : '('),
         append(result, `) ? ${token} : null`),
       );
-    else if (result.type === 'CallExpression' && result.arguments[0]?.type === 'Identifier')
-      this.plan.edits.push(replace(result, `${result.arguments[0].name} ? ${token} : null`));
-    else this.plan.edits.push(append(result, ` ? ${token} : null`));
+    else this.plan.edits.push(...removeCoercion(result), append(result, ` ? ${token} : null`));
   }
 }
 
@@ -158,6 +156,17 @@ function isDeclaredBefore(call: CallExpression, readers: readonly Node[]): boole
   return (
     statement?.type === 'ExpressionStatement' && readers.every((reader) => contains(statement.parent, reader))
   );
+}
+
+/** Removes the `!!` or `Boolean` of a result that becomes a condition. */
+function removeCoercion(result: Node): DraftEdit[] {
+  const [start] = result.range;
+  if (result.type === 'CallExpression')
+    return result.arguments[0]?.type === 'Identifier'
+      ? [replace(result, result.arguments[0].name)]
+      : [replaceRange(result, result.callee.range, '')];
+  const isDoubled = result.type === 'UnaryExpression' && result.argument.type === 'UnaryExpression';
+  return isDoubled ? [replaceRange(result, [start, result.argument.range[0] + 1], '')] : [];
 }
 
 const isReplyOfSet = (node: Node): boolean =>

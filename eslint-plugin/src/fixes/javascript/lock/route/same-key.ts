@@ -1,5 +1,5 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
-import { calledOn, classOf, unwrap, wrapped } from '../../../../semantic/ast.js';
+import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
 import { isEmptyValue, valuesOf } from '../../../../semantic/definitions.js';
 import { activationOf, asParameter, isInCleanup, isLoop } from '../../../../semantic/functions.js';
 import { readsOfReply } from '../../../../semantic/reply-uses.js';
@@ -33,13 +33,19 @@ export function hasSameKey(acquire: Site, other: Site): boolean {
 function haveOtherReceivers(acquire: Site, other: Site): boolean {
   const [one, two] = [acquire, other]
     .map(({ call }) => calledOn(call))
-    .map((receiver) => receiver && [identify(receiver), textOf(receiver)].join());
+    .map((receiver) => receiver && (singletonOf(receiver) ?? [identify(receiver), textOf(receiver)].join()));
   return (
     !!one &&
     !!two &&
     one !== two &&
     classOf(acquire.inner?.call ?? acquire.call) === classOf(other.inner?.call ?? other.call)
   );
+}
+
+/** The object literal at the top of a module that an expression always names. */
+function singletonOf(expression: Node): Node | null {
+  const [only, another] = valuesOf(expression);
+  return only?.node?.type === 'ObjectExpression' && !another && !functionOf(only.node) ? only.node : null;
 }
 
 /** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */

@@ -6,7 +6,7 @@ import { listInterfaces, ownerOf } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
 import { invocationOf, parametersOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
-import { isForeignCall, moduleNameOf, referencesTo } from '../../../../semantic/references.js';
+import { callersOf, isForeignCall, moduleNameOf, referencesTo } from '../../../../semantic/references.js';
 import {
   fileOf,
   nodesIn,
@@ -54,9 +54,11 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
   const rival = rivalsOf(fn, calls).find((other) => !toleratesChange(other, change));
   if (rival) decline('otherImplementation', rival);
   plan.signatures.push(spanOf(fn));
+  const selected = findComputedCall(fn);
+  if (selected) plan.caveats.push({ change: 'newSignature', at: spanOf(selected) });
   if (!isExported) return;
   const outsider =
-    calls.length === 0
+    calls.length === 0 && !isInApplication(fn)
       ? fn
       : ([fn, ...familyOf(fn).signatures].find((node) => isPublished(fileOf(node).path)) ??
         findOutsideCaller(fn));
@@ -68,6 +70,29 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
 function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean {
   const targets = valuesOf(callee);
   return targets.some(({ node }) => node === fn) && targets.some(({ kind }) => kind === 'unknown');
+}
+
+/** True if the project uses another export of the function's module. Its callers would then be in sight too, so it has none. */
+function isInApplication(fn: FunctionNode): boolean {
+  const { path: home, project } = fileOf(fn);
+  // A framework may call the methods of an object that it is given. One that the project calls itself is a service.
+  const owner = ownerOf(fn);
+  if (owner)
+    return nodesIn(owner).some(
+      (other) =>
+        isFunction(other) &&
+        ownerOf(other) === owner &&
+        functionName(other) !== 'constructor' &&
+        callersOf(other).calls.some((call) => fileOf(call).path !== home),
+    );
+  return searchPrograms(fn, moduleNameOf(home)).some(
+    (program) =>
+      program.type === 'Program' &&
+      program.body.some(
+        (node) =>
+          node.type === 'ImportDeclaration' && project.resolve(fileOf(node).path, node.source.value) === home,
+      ),
+  );
 }
 
 const readsArguments = (fn: FunctionNode): boolean =>
@@ -180,6 +205,20 @@ function hasDeclarationFile(fn: FunctionNode): boolean {
 /** The interfaces of these frameworks declare their hooks, and no lock. */
 const isFrameworkHook = (contract: Node): boolean =>
   valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
+
+/** A call such as `this[action](id)` on the function's own object. */
+function findComputedCall(fn: FunctionNode): Node | undefined {
+  const owner = ownerOf(fn);
+  if (!owner) return undefined;
+  const objects = [
+    ...nodesIn(owner).filter(({ type }) => type === 'ThisExpression'),
+    ...(owner.type === 'ObjectExpression' ? referencesTo(owner) : []),
+  ];
+  return objects.find(
+    ({ parent }) =>
+      parent?.type === 'MemberExpression' && propertyName(parent) === null && invocationOf(parent),
+  );
+}
 
 /** A place through which code that no search by name finds may call the function. */
 function findOutsideCaller(fn: FunctionNode): Node | null {

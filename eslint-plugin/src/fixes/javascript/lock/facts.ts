@@ -1,0 +1,71 @@
+/** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
+import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
+import type { Lock } from '../../../locks/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import type { Reach } from '../../../semantic/reach.js';
+import { once } from '../../../support/once.js';
+import type { Node } from '../../../support/types.js';
+import type { Search } from './route/callers.js';
+import { perAcquisitionClass } from './route/field.js';
+import { RouteRecord } from './route/record.js';
+import { findRequests } from './route/requests.js';
+import { isPaired, type Site } from './route/sites.js';
+import { findUses, type KeyUses } from './uses.js';
+
+/** What is known about a lock before any finding is looked at. */
+export interface LockFacts extends KeyUses {
+  /** Every acquire, release and renewal of the key. */
+  readonly all: readonly Site[];
+  readonly search: Search;
+  readonly value: {
+    /** True if it differs between acquisitions. */
+    readonly isUnique: boolean;
+    /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
+    readonly isAccepted: boolean;
+    /** True if it belongs to an object that is not shown to serve one request. */
+    readonly isShared: boolean;
+    /** True if each acquire has its own, but keeps it where the next one overwrites it. */
+    readonly isMisplaced: boolean;
+    /** The acquire, if the traces show that it has no NX. */
+    readonly plainSet: Node | null;
+  };
+}
+
+/** The findings of one lock share its uses, and so the search for its requests. */
+const factsByUses = once<KeyUses, Map<Reach, LockFacts>>(() => new Map());
+
+export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
+  const found = findUses(file, lock);
+  const known = factsByUses(found).get(reach);
+  if (known) return known;
+  const search = { reach, record: new RouteRecord(file) };
+  const all = findRequests(found.uses, search);
+  const facts = { ...found, all, search, value: describeValue(file, lock, all) };
+  factsByUses(found).set(reach, facts);
+  return facts;
+}
+
+const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
+
+function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): LockFacts['value'] {
+  const { acquire, token, bases } = lock;
+  const defectsAmong = (...defects: readonly Defect[]): Defect[] =>
+    file
+      .locks()
+      .findingsOf(...defects)
+      .flatMap((one) => (one.lock === lock ? one.defect : []));
+  const defects = defectsAmong(...TOKEN_DEFECTS);
+  // An id of the process or of an object is enough only while requests do not overlap, and a request can have its own.
+  const restsOn = (basis: BasisName): boolean =>
+    bases.some(({ name }) => name === basis) &&
+    sites.some((site) => site.use.role === 'release' && isPaired(site));
+  const isAccepted = defects.length === 0 && !(acquire && token.followsFromKey);
+  const isShared = restsOn('objectPerRequest') && !perAcquisitionClass(sites);
+  return {
+    isAccepted,
+    isShared,
+    isUnique: isAccepted && (!acquire || token.isOwn) && !restsOn('singleHolder') && !isShared,
+    isMisplaced: defects.includes('sharedSlot') && defects.every((defect) => SLOT_DEFECTS.has(defect)),
+    plainSet: acquire && defectsAmong('checkThenSet', 'setWithoutNx').length > 0 ? acquire.call : null,
+  };
+}
