@@ -13,7 +13,7 @@ test('--format agent prints a line for each finding, with its fix', async () => 
   expect(stdout.split('\n')).toEqual([
     expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `a: b` → lockproof check --fix/),
     expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `a: b` without .* owns it → /),
-    '--fix fixes up to 1 problem. Checked 1 file: 1 problem (2 findings); 1 lock: 0 pass, 1 wrong, 0 undecided.',
+    '--fix fixes 1 problem. Checked 1 file: 1 problem (2 findings); 1 lock: 0 pass, 1 wrong, 0 undecided.',
     '',
   ]);
   expect(code).toBe(1);

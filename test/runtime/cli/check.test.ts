@@ -37,7 +37,7 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
   expect(before.stdout).toMatch(/^src\/a\.js:6:\d+ {2}error {2}lockproof\/no-blind-release\n/);
-  expect(before.stdout).toContain('--fix fixes up to 1 problem.\nChecked 2 files: 1 problem (2 findings); ');
+  expect(before.stdout).toContain('--fix fixes 1 problem.\nChecked 2 files: 1 problem (2 findings); ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
     /^Fixed 1 file\.\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,

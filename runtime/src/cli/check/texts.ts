@@ -164,10 +164,6 @@ export const catalog = {
   },
   next: {
     fix: { en: 'lockproof check --fix fixes it', zh: 'lockproof check --fix 可以自动修复' },
-    unverifiedFix: {
-      en: 'lockproof check --fix fixes it, if the fix passes verification',
-      zh: '运行 lockproof check --fix，修复通过验证后会自动应用',
-    },
     offer: message({
       en: (title: string) => `Fix with --fix: ${title}`,
       zh: (title) => `用 --fix 修复：${title}`,
@@ -340,10 +336,6 @@ export const catalog = {
   fixable: message({
     en: (count: number) => `--fix fixes ${plural(count, 'problem')}.`,
     zh: (count) => `--fix 可以修复 ${count} 个问题。`,
-  }),
-  maybeFixable: message({
-    en: (count: number) => `--fix fixes up to ${plural(count, 'problem')}.`,
-    zh: (count) => `--fix 最多可以修复 ${count} 个问题。`,
   }),
   noFiles: { en: 'No file to check.', zh: '没有可检查的文件。' },
   checked: message({

@@ -62,7 +62,7 @@ function describeFixable(
   const fixable = defects.filter(({ findings }) => findings[0].fix.kind === 'safe').length;
   // The fixes that `--fix` has left edit an excluded file.
   if (fixable === 0 || options.fix === 'write') return '';
-  return options.fix === 'preview' ? check.fixable(fixable) : check.maybeFixable(fixable);
+  return check.fixable(fixable);
 }
 
 /** One line for each reason. */

@@ -25,7 +25,6 @@ function describeFix({ fix }: ReportedFinding, { texts, options }: Run): string 
   const { next } = texts.check;
   if (fix.kind === 'declined') return next.byHand(fix.reason);
   if (fix.kind === 'unsafe') return next.unsafeFix(fix.title);
-  if (options.fix === null) return next.unverifiedFix;
   return options.fix === 'write' ? next.notApplied : next.fix;
 }
 
