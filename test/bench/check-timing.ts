@@ -15,11 +15,18 @@ export interface Timing {
   /** Seconds; `cpu` is user and system time of all threads. */
   readonly wall: number;
   readonly cpu: number;
+  /** The peak resident memory. */
+  readonly megabytes: number;
   readonly stdout: string;
 }
 
+/** Worker threads load this too, and the main thread ends last. */
+const PRINT_MEMORY = `data:text/javascript,import { writeSync } from 'node:fs';
+process.on('exit', () => writeSync(2, ' ' + process.resourceUsage().maxRSS + ' '));`;
+
 export function timeNode(args: readonly string[], cwd: string): Timing {
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', 'time "$@"', '-', process.execPath, ...args], {
+  const command = [process.execPath, '--import', PRINT_MEMORY, ...args];
+  const { status, stdout, stderr } = spawnSync('bash', ['-c', 'time "$@"', '-', ...command], {
     cwd,
     env: { ...process.env, LC_ALL: 'C', TIMEFORMAT: '%R %U %S' },
     encoding: 'utf8',
@@ -27,8 +34,8 @@ export function timeNode(args: readonly string[], cwd: string): Timing {
   });
   if (status === null || status > 2 || stdout === '')
     throw new Error(`${args.join(' ')} in ${cwd}: ${stderr}`);
-  const [wall = 0, user = 0, system = 0] = stderr.trim().split(/\s/).slice(-3).map(Number);
-  return { wall, cpu: user + system, stdout };
+  const [kilobytes = 0, wall = 0, user = 0, system = 0] = stderr.trim().split(/\s+/).slice(-4).map(Number);
+  return { wall, cpu: user + system, megabytes: kilobytes / 1024, stdout };
 }
 
 export function withTemporaryFolder<Result>(use: (folder: string) => Result): Result {

@@ -2,7 +2,7 @@
  * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--large] [PROJECT…]`
  *
  * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches ten labelled
- * repositories into `--checkouts`; with `--large`, five large projects with locks.
+ * repositories into `--checkouts`; with `--large`, five large projects with locks, of which PROJECT then selects some by name.
  */
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -45,8 +45,9 @@ const TOOLS = [
   ...(against ? [{ name: basename(against), checkout: against, args: argsFor(against) }] : []),
 ];
 
-function fetchRepositories(): string[] {
-  if (values.large) return checkOutProjects(values.checkouts).map(({ folder }) => folder);
+function listProjects(): string[] {
+  if (values.large) return checkOutProjects(values.checkouts, positionals).map(({ folder }) => folder);
+  if (positionals.length > 0) return positionals;
   const labelled = readLabels('javascript');
   return REPOSITORIES.flatMap((name) => labelled.find((each) => each.name === name) ?? []).map((repository) =>
     checkOut(repository, values.checkouts),
@@ -68,19 +69,20 @@ const measure = (project: string): (Timing & { name: string })[] =>
       });
   });
 
-const results = (positionals.length > 0 ? positionals : fetchRepositories()).map((project) => {
+const results = listProjects().map((project) => {
   const timings = measure(project);
-  const seconds = (tool: string, clock: 'wall' | 'cpu'): number =>
-    median(timings.filter(({ name }) => name === tool).map((timing) => timing[clock]));
-  const cells = TOOLS.map(
-    ({ name }) => `${name} ${seconds(name, 'wall').toFixed(2)} s (CPU ${seconds(name, 'cpu').toFixed(2)})`,
-  );
+  const medianOf = (tool: string, measure: 'wall' | 'cpu' | 'megabytes'): number =>
+    median(timings.filter(({ name }) => name === tool).map((timing) => timing[measure]));
+  const cells = TOOLS.map(({ name }) => {
+    const [wall, cpu] = [medianOf(name, 'wall'), medianOf(name, 'cpu')];
+    return `${name} ${wall.toFixed(2)} s (CPU ${cpu.toFixed(2)}, ${medianOf(name, 'megabytes').toFixed(0)} MB)`;
+  });
   console.log([...cells, basename(project)].join('\t'));
-  return seconds;
+  return medianOf;
 });
 
 for (const { name } of TOOLS.slice(1)) {
   const ratio = (clock: 'wall' | 'cpu'): string =>
-    median(results.map((seconds) => seconds('check', clock) / seconds(name, clock))).toFixed(2);
+    median(results.map((medianOf) => medianOf('check', clock) / medianOf(name, clock))).toFixed(2);
   console.log(`median of check / ${name}: wall ${ratio('wall')}, CPU ${ratio('cpu')}`);
 }

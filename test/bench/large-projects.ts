@@ -1,5 +1,6 @@
 /** Public commits of large projects that have Redis locks. `lint` is the folder that ESLint is timed on. */
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { checkOut } from '../../scripts/quality/checkout.js';
 import { root } from './check-timing.js';
 
@@ -27,10 +28,12 @@ export const checkOutProjects = (
   only: readonly string[] = [],
 ): { folder: string; lint: string }[] =>
   PROJECTS.filter(({ name }) => only.length === 0 || only.some((part) => name.includes(part))).map(
-    (project) => ({
-      folder: checkOut(project, cache),
-      lint: project.lint,
-    }),
+    (project) => {
+      const folder = checkOut(project, resolve(cache));
+      // Without a repository, a file's searches would end at its own package.
+      mkdirSync(join(folder, '.git'), { recursive: true });
+      return { folder, lint: project.lint };
+    },
   );
 
 export function median(numbers: readonly number[]): number {

@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { root, timeNode, withTemporaryFolder } from './check-timing.js';
+import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
 import { CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
 
 const { values, positionals } = parseArgs({
@@ -25,18 +25,20 @@ export default [
   ${hasRules ? 'lockproof.configs.recommended' : ''}
 ];`;
 
+const describe = ({ cpu, megabytes }: Timing): string =>
+  `CPU ${cpu.toFixed(1)} s, ${megabytes.toFixed(0)} MB`;
+
 const ratios = checkOutProjects(values.checkouts, positionals).map(({ folder, lint }) => {
-  const cpuOf = (hasRules: boolean): number =>
+  const lintWith = (hasRules: boolean): Timing =>
     withTemporaryFolder((temporary) => {
       const config = join(temporary, 'eslint.config.mjs');
       writeFileSync(config, configWith(hasRules));
       const eslint = join(root, 'node_modules/eslint/bin/eslint.js');
-      return timeNode([eslint, '--config', config, '--no-inline-config', '--format', 'json', lint], folder)
-        .cpu;
+      return timeNode([eslint, '--config', config, '--no-inline-config', '--format', 'json', lint], folder);
     });
-  const [without, withRules] = [cpuOf(false), cpuOf(true)];
-  console.log(`${without.toFixed(1)} s\t${withRules.toFixed(1)} s with the rules\t${basename(folder)}`);
-  return withRules / without;
+  const [without, withRules] = [lintWith(false), lintWith(true)];
+  console.log(`${describe(without)}\t${describe(withRules)} with the rules\t${basename(folder)}`);
+  return withRules.cpu / without.cpu;
 });
 
 console.log(
