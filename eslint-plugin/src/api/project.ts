@@ -1,7 +1,14 @@
 /** The project model for hosts other than ESLint. Requests are asynchronous only because frontends load on demand. */
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { fixedRace, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
+import {
+  declineUnplanned,
+  fixedRace,
+  planFix,
+  planFixes,
+  type FixRequest,
+  type PlanOptions,
+} from '../fixes/index.js';
 import type { Declined, Fix } from '../fixes/result.js';
 import { REASONS } from '../fixes/texts.js';
 import { groupBy } from '../support/groups.js';
@@ -65,13 +72,10 @@ const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
   groupBy(reports, ({ report }) => report.range[0]),
 );
 
-function declineFix({ path }: FindingId, error?: Error): Declined {
-  const reason = languageOfFile(path) === 'lua' ? 'callersToken' : 'largerEdit';
-  const message = error
-    ? { en: `planning the fix failed (${error.message})`, zh: `生成修复时出错（${error.message}）` }
-    : REASONS[reason];
-  return { kind: 'declined', reason, message, blockedAt: null };
-}
+const declineFix = ({ path }: FindingId, error?: Error): Declined =>
+  languageOfFile(path) === 'lua'
+    ? { kind: 'declined', reason: 'callersToken', message: REASONS.callersToken, blockedAt: null }
+    : declineUnplanned(error);
 
 class FrontendNeeded extends Interruption {
   readonly language: FrontendId;

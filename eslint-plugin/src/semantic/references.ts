@@ -19,6 +19,7 @@ import {
   sourceOf,
   spanOf,
 } from './sources.js';
+import type { TextFilter } from '../workspace/source-index.js';
 import { isScript } from '../workspace/languages.js';
 import { dottedNameOf } from './members.js';
 import { memoizeByReach } from './memoize.js';
@@ -169,8 +170,9 @@ function listCandidates(from: Node, name: string, reach: Reach, isExhaustive: bo
   const { path: home } = fileOf(from);
   const project = projectOf(from);
   const codeOf = (path: string): string => project.textOf(path) ?? '';
-  const paths = searchFiles(from, name === 'default' ? moduleNameOf(home) : name, undefined, reach).filter(
-    (path) => path === home || (isScript(path) && mayReference(codeOf(path), name)),
+  const text = name === 'default' ? moduleNameOf(home) : name;
+  const paths = searchFiles(from, text, referenceFilter(name), reach).filter(
+    (path) => path === home || isScript(path),
   );
   if (isExhaustive || paths.length <= MAX_FILES_PER_NAME) return paths;
   const owner = classOf(from)?.id?.name;
@@ -185,10 +187,11 @@ function listCandidates(from: Node, name: string, reach: Reach, isExhaustive: bo
 }
 
 /** Rules out files that have the name only in prose. */
-const mayReference = (text: string, name: string): boolean =>
-  name === 'default' ||
-  /\W/.test(name) ||
-  new RegExp(`(?:^|[.{,;/]|\\[['"]|abstract)[ \\t]*${name}\\b`, 'm').test(text);
+function referenceFilter(name: string): TextFilter | undefined {
+  if (name === 'default' || /\W/.test(name)) return undefined;
+  const reference = new RegExp(`${name}\\b(?<=(?:^|[.{,;/]|\\[['"]|abstract)[ \\t]*${name})`, 'm');
+  return { id: 'reference', test: (text) => reference.test(text) };
+}
 
 /** The word by which import specifiers name a file. */
 export const moduleNameOf = (path: string): string =>
