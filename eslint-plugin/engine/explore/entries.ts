@@ -52,7 +52,9 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
   const seen = new Set<Node>();
 
   const addFunction = (name: string, owner: string, fn: Value, self: Find, find: Find): void => {
-    if (fn.kind !== 'function' || !lockFunctions.has(fn.node) || seen.has(fn.node)) return;
+    if (fn.kind !== 'function' || !lockFunctions.has(fn.node)) return;
+    // Bound arguments, such as a token, are the same for all requests.
+    if (seen.has(fn.node) && !fn.bound?.args.length) return;
     seen.add(fn.node);
     entries.push({
       name,

@@ -1,7 +1,7 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
-import { contains, isFunction, nodesWithin, type Node } from '../syntax.js';
+import { ancestorsOf, contains, isFunction, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
-import { reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
+import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { prescan } from './prescan/index.js';
 import { receivesLockKey } from './prescan/named-keys.js';
 import { localSite } from './sites.js';
@@ -41,6 +41,48 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
       yield { entry, trace: found };
     }
   }
+}
+
+/** The paths on which work under a lock ends the process. The work's own branches are otherwise left on their default side. */
+export function* pathsToExits(known: readonly Path[], context: AnalysisContext): Generator<Path> {
+  const reached = new Set(known.map(({ trace }) => trace.run.exit?.site));
+  for (const goal of prescan(context.program).exitCalls.filter((call) => !reached.has(call))) {
+    const work = ancestorsOf(goal).findLast(isFunction);
+    const path = work && known.find(({ trace }) => !trace.plan.branchOverrides && runsUnderLock(work, trace));
+    const found = path && withEntryBudget(path, 'exits', () => steerToExit(goal, path.trace.plan, context));
+    if (found) yield { entry: path.entry, trace: found };
+  }
+}
+
+/** True if a function has an effect between an acquire and its release. */
+const runsUnderLock = (fn: Node, { commands, events }: Trace): boolean =>
+  commands.some(({ effects, eventIndex }) =>
+    effects.some(
+      ({ kind, keyState }) =>
+        kind === 'delete' &&
+        !!keyState &&
+        isLockCandidate(keyState) &&
+        events.slice(keyState.acquire.eventIndex, eventIndex).some(({ scope }) => scope.activation.fn === fn),
+    ),
+  );
+
+/** Work may end before its exit, by a `return` or an error. Each attempt also flips the last branch that came before the release. */
+function steerToExit(goal: Node, basePlan: Plan, context: AnalysisContext): Trace | null {
+  let plan: Plan = { ...basePlan, goal };
+  for (let attempt = 0; attempt <= MAX_DETOURS; attempt++) {
+    const trace = execute(context, plan);
+    if (trace.run.exit?.site === goal) return trace;
+    const end =
+      trace.commands.findLast(({ effects }) => effects.some(({ kind }) => kind === 'delete'))?.eventIndex ??
+      0;
+    const branch = trace.run.branches.findLast(
+      ({ id, site, eventIndex }) =>
+        eventIndex <= end && !!site && contains(context.program, site) && !plan.branchOverrides?.has(id),
+    );
+    if (!branch || trace.stopped) return null;
+    plan = flipBranch(plan, branch);
+  }
+  return null;
 }
 
 const namesLock = (call: Node): boolean => call.type === 'CallExpression' && receivesLockKey(call, new Set());

@@ -47,7 +47,7 @@ const STEPS_FOR_OTHER_ENTRIES = 4_000;
  */
 export function withEntryBudget<Result>(
   { entry, trace }: Path,
-  phase: 'flips' | 'goals',
+  phase: 'flips' | 'goals' | 'exits',
   work: () => Result,
 ): Result | undefined {
   const { budget, program } = trace.context;

@@ -30,7 +30,7 @@ const DERIVED_ENTRIES = 20_000;
 
 /** Heuristic for imports worth executing: they may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*(?:['"`{]|new (?:Weak)?(?:Map|Set)\b))/i;
+  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
 
 /** A small module is also executed if it may build a key or a token. */
 const MAX_BUILDER_CHARS = 4_000;

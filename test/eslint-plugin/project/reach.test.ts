@@ -283,6 +283,22 @@ test("a wrapper's inner callback runs the caller's work, in which lodash's `get`
   expect(await rulesOf({ 'jobs.ts': jobs, 'main.ts': main })).toEqual(['require-release']);
 });
 
+test('an exit is found behind a branch that the default path of a long job does not take', async () => {
+  const jobs = `${CLIENT}export async function guard(key, job) {
+    const token = crypto.randomUUID();
+    if (!(await redis.set(key, token, 'PX', 60000, 'NX'))) return;
+    try { await job(); } finally { if (!(await redis.eval(${COMPARE}, 1, key, token))) console.warn('lost'); }
+  }`;
+  const main = `import { guard } from './jobs';
+    async function tidy() {
+      ${'await sweep(rooms.next(), broom.size, 1);'.repeat(40)}
+      if (await isLate()) return;
+      if (await isDone()) process.exit(0);
+    }
+    guard('job:tidy', tidy);`;
+  expect(await rulesOf({ 'jobs.ts': jobs, 'main.ts': main })).toEqual(['require-release']);
+});
+
 test('a SET may get its NX from another file', async () => {
   const main = `${CLIENT}import { ONCE } from './flags';
     export async function load(id) {

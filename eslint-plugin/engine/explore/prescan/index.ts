@@ -2,7 +2,14 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
-import { ancestorsOf, isFunction, protectedBlockOf, type Node, type Program } from '../../syntax.js';
+import {
+  ancestorsOf,
+  isFunction,
+  protectedBlockOf,
+  receiverName,
+  type Node,
+  type Program,
+} from '../../syntax.js';
 import {
   buildCallGraph,
   MAP_METHODS,
@@ -32,6 +39,8 @@ export interface Prescan {
   readonly transitiveAcquireCalls: readonly Node[];
   /** Calls that may release or renew a lock. */
   readonly releaseCalls: readonly Node[];
+  /** The calls of `process.exit`. */
+  readonly exitCalls: readonly Node[];
   /** Other calls that receive a lock-like key. */
   readonly keyedCalls: readonly Node[];
   /** All calls with a role, and the calls of `lockFunctions`. */
@@ -113,6 +122,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
       (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),
     ),
     releaseCalls: callsWhere(({ role }) => role === 'release'),
+    exitCalls: callsWhere(({ name, node }) => name === 'exit' && receiverName(node) === 'process'),
     keyedCalls: callsWhere(({ role }) => role === 'receivesKey'),
     relevantCalls: new Set(
       callsWhere(({ role, name }) => role ?? (relevantNames.has(name) || isReleaseName(name))),
