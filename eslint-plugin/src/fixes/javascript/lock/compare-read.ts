@@ -62,12 +62,26 @@ export function planCheckFix(
     isPreferred: read.role === 'readValue' && !use.guard?.owner,
     write: () =>
       attempt(() => {
-        if (!isValueReported && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
+        if (
+          !isValueReported &&
+          !isOverlapUndecided(file, lock) &&
+          use.guard?.owner &&
+          isKeptPerProcess(use.guard.owner, use.key)
+        )
           decline('sharedState', use.guard.owner);
         return writeCheckFix(use, read, uses);
       }),
   };
 }
+
+/** Such a lock stays undecided after the fix, so a shared token does not pass unnoticed. */
+const isOverlapUndecided = (file: OpenFile, { releases: [release] }: Lock): boolean =>
+  file
+    .locks()
+    .locks.some(
+      ({ acquire, bases }) =>
+        acquire?.pattern === release?.pattern && bases.some(({ name }) => name === 'overlapNotFollowed'),
+    );
 
 /** A finding names the first GET of a request, and a release may have its own. */
 const findLastRead = ({ call, key }: Use, uses: readonly Use[]): Use | undefined =>
@@ -171,8 +185,10 @@ const mayMoveAhead = (expression: Node, statement: Node): boolean =>
 function findRefusal({ call, role }: Use, read: Use): string | null {
   const statement = statementOf(call);
   const siblings = statementsIn(statement?.parent) ?? [];
-  const isLast = siblings.at(-1) === statement;
-  if (!statement || !isDropped(call) || isInCleanup(call) || (isLast && role === 'release')) return null;
+  // After a release, only a result could claim a success that it did not have.
+  const next = statement && siblings[siblings.indexOf(statement) + 1];
+  const matters = role !== 'release' || next?.type === 'ReturnStatement';
+  if (!statement || !isDropped(call) || isInCleanup(call) || !matters) return null;
   const check = siblings
     .slice(0, siblings.indexOf(statement))
     .findLast(

@@ -114,8 +114,14 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
   if (!statement && onLoss) return rewritePromise(rewriting);
   if (!statement) {
     const { node, isPositive } = widenTest(reply);
-    if (!atomic.precondition && !atomic.outcome && isPositive && node !== reply && !isCondition(node))
-      return [replace(node, `Boolean(await ${atomic.write(call, 'isHeld = Boolean(await ')})`)];
+    if (
+      isBoolean &&
+      !atomic.outcome &&
+      isPositive &&
+      node !== reply &&
+      node.parent?.type === 'AssignmentExpression'
+    )
+      return [replace(node, `await ${atomic.write(call, `${textOf(node.parent.left)} = await `)}`)];
     const outcome = writeOutcome(atomic, call);
     return [substitute(reply, atomic.precondition ? `(${outcome})` : outcome)];
   }
