@@ -34,13 +34,10 @@ interface Subject extends Pick<ClientKind, 'keyPrefix'> {
   somebody: (client: RedisClient) => Somebody;
 }
 
-/** An attempt times out after 2 s of real time, which a starved process can exceed. No other failure is retried. */
-const AFTER_TIMEOUT = { count: 3, condition: /no reply within|timed out/ };
-
 /** What every client must do, on whatever server. Runs beside those of other clients, and one test after the other. */
 function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject): void {
   describe(name, { concurrent: true }, () => {
-    describe('', { concurrent: false, retry: AFTER_TIMEOUT }, () => {
+    describe('', { concurrent: false }, () => {
       let connected: Connected;
       let client: RedisClient;
       let observer: Somebody;
@@ -194,12 +191,9 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         expect(JSON.parse(JSON.stringify(lease))).toEqual({ key, ttlMs: 60_000 });
       });
 
-      test('runs work under the lock, and renews it beyond its TTL', async () => {
-        const result = await withLock(client, key, { ttlMs: 30_000 }, async (lease) => {
-          const unrenewedEnd = performance.now() + lease.ttlMs + 1_000;
-          const storedEnd = async (): Promise<number> =>
-            performance.now() + (await observer.pttl(prefix + key));
-          while (lease.held && (await storedEnd()) <= unrenewedEnd) await sleep(1_000);
+      test('runs work under the lock, renewing it past its TTL', async () => {
+        const result = await withLock(client, key, { ttlMs: 10_000 }, async (lease) => {
+          await sleep(12_000);
           expect(await stored()).toBe(lease.token);
           return 42;
         });
@@ -208,10 +202,9 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
       });
 
       test('work that ends without the lease rejects with its result, and sends nothing more', async () => {
-        const lost = await withLock(client, key, { ttlMs: 600_000 }, async (lease) => {
-          await observer.set(prefix + key, 'somebody-else', 600_000);
-          expect(await lease.renew()).toBe(false);
-          expect(lease.signal.aborted).toBe(true);
+        const lost = await withLock(client, key, { ttlMs: 10_000 }, async (lease) => {
+          await observer.set(prefix + key, 'somebody-else', 60_000);
+          await until('the loss is heard', () => lease.signal.aborted);
           expect(lease.held).toBe(false);
           expect(() => {
             lease.throwIfLost();
@@ -262,7 +255,7 @@ function contract({ name, keyPrefix: prefix = '', connect, somebody }: Subject):
         });
 
         test('an acquire says so, and a release is unconfirmed', async () => {
-          const lease = await acquireLease(closed.client, key, { ttlMs: 600_000 });
+          const lease = await acquireLease(closed.client, key, { ttlMs: 10_000 });
           closed.close();
           await expect(acquireLease(closed.client, `${key}:2`, { ttlMs: 10_000 })).rejects.toThrow(
             LockUnavailableError,

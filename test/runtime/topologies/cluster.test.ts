@@ -86,28 +86,18 @@ test('while a slot moves, locks are acquired, handed over and fenced', async () 
   const { tag, slot } = await tagOn(0, 'moving');
   const [from, to] = cluster.shards.map(({ primary }) => primary);
   if (!from || !to) throw new Error('no two shards');
-  // The TTL outlasts the test, so only a release frees a lock.
-  const options = { ttlMs: 1_800_000, waitMs: 1_800_000, fence: true };
-  // Clients retry a moving slot for seconds, so on a busy machine a release can time out and finish in the background.
-  const isNotLost = async (lease: LockLease): Promise<boolean> => {
-    const outcome = await lease.release();
-    return outcome.released || outcome.reason === 'unconfirmed';
-  };
+  const options = { ttlMs: 60_000, waitMs: 60_000, fence: true };
   const before = await clients.locks((client, i) =>
     createLocks(client, options).acquire(`${tag} ${String(i)}`),
   );
   await to.redis.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', from.id);
   await from.redis.call('CLUSTER', 'SETSLOT', slot, 'MIGRATING', to.id);
   const next = clients.locks((client, i) => createLocks(client, options).acquire(`${tag} ${String(i)}`));
-  expect(await clients.answers(before, isNotLost)).toEqual(clients.all(true));
+  expect(await clients.answers(before, (lease) => lease.release())).toEqual(clients.all({ released: true }));
   const during = await next;
   const rises = ({ fence }: LockLease, i: number): boolean => fence > (before[i]?.fence ?? Infinity);
   expect(await clients.answers(during, rises)).toEqual(clients.all(true));
-  expect(await clients.answers(during, isNotLost)).toEqual(clients.all(true));
-  for (const [i, { key }] of during.entries()) {
-    const fullKey = (clients.kinds[i]?.keyPrefix ?? '') + key;
-    await until(`${key} is free`, async () => (await somebody.get(fullKey)) === null);
-  }
+  expect(await clients.answers(during, (lease) => lease.release())).toEqual(clients.all({ released: true }));
   for (const node of [to, from]) await node.redis.call('CLUSTER', 'SETSLOT', slot, 'STABLE');
 });
 

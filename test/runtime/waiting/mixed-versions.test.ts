@@ -17,40 +17,24 @@ type Version = keyof typeof runtimes;
 /** A waiter that sleeps for the TTL outlasts the test. */
 const OPTIONS = { ttlMs: 1_800_000, waitMs: 1_800_000, fence: true };
 const TURNS = 120;
-const MAX_TURNS = 600;
-/** A fair share is a quarter. */
-const MIN_SHARE = 1 / 10;
 
 beforeEach(() => redis.flushall());
 
-/**
- * Runs one client for each entry of `versions`, and returns the errors and the smallest share of the turns that a version got.
- * Shares count once every client has had a turn, and a noisy sample grows until `minShare` or `MAX_TURNS` is reached.
- */
-async function compete(key: string, versions: Version[], minShare: number, ttlMs = OPTIONS.ttlMs) {
-  const turns: Version[] = [];
-  const served = new Set<number>();
+/** Runs one client for each entry of `versions`, and returns the holder's version and fencing token of each turn. */
+async function compete(key: string, versions: Version[], ttlMs = OPTIONS.ttlMs) {
+  const turns: { version: Version; fence: number }[] = [];
   const errors: string[] = [];
   let holders = 0;
-  let lastFence = 0;
-  let total = 0;
-  const shareOf = (version: Version): number =>
-    turns.filter((turn) => turn === version).length / turns.length;
-  const smallestShare = (): number => Math.min(...versions.map(shareOf));
-  let result: number | undefined;
-  const run = async (version: Version, client: number): Promise<void> => {
+  const run = async (version: Version): Promise<void> => {
     const locks = runtimes[version].createLocks(connect(), { ...OPTIONS, ttlMs });
     const work = async ({ fence }: current.LockLease): Promise<void> => {
       if (++holders > 1) errors.push('overlap');
-      if (fence <= lastFence) errors.push('the fencing token did not rise');
-      lastFence = fence;
-      if (served.add(client).size === versions.length) turns.push(version);
-      if (++total >= MAX_TURNS || (turns.length >= TURNS && smallestShare() > minShare))
-        result ??= smallestShare();
+      if (turns.some((turn) => turn.fence >= fence)) errors.push('the fencing token did not rise');
+      turns.push({ version, fence });
       await sleep(5);
       holders -= 1;
     };
-    while (result === undefined) {
+    while (turns.length < TURNS) {
       await locks.withLock(key, work).catch(async (error: unknown) => {
         errors.push(`${version}: ${String(error)}`);
         await sleep(20);
@@ -59,7 +43,9 @@ async function compete(key: string, versions: Version[], minShare: number, ttlMs
     await locks.close();
   };
   await Promise.all(versions.map(run));
-  return { errors, smallestShare: result };
+  const shareOf = (version: Version): number =>
+    turns.filter((turn) => turn.version === version).length / turns.length;
+  return { errors, smallestShare: Math.min(...versions.map(shareOf)) };
 }
 
 test.each<[string, Version[]]>([
@@ -69,13 +55,14 @@ test.each<[string, Version[]]>([
   ['job:{3}', ['v3', 'v3', 'v3', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
-  const { errors, smallestShare } = await compete(key, versions, MIN_SHARE);
+  const { errors, smallestShare } = await compete(key, versions);
   expect(errors).toEqual([]);
-  expect(smallestShare).toBeGreaterThan(MIN_SHARE);
+  // A fair share is a quarter.
+  expect(smallestShare).toBeGreaterThan(1 / 10);
 });
 
 test('all three versions exclude each other and get turns', async () => {
-  const { errors, smallestShare } = await compete('all', ['v1', 'v2', 'current'], 0, 5_000);
+  const { errors, smallestShare } = await compete('all', ['v1', 'v2', 'current'], 5_000);
   // The scripts of v1 fail on the queue entries of v2, with or without this runtime.
   expect(errors.filter((error) => !error.startsWith('v1:'))).toEqual([]);
   expect(smallestShare).toBeGreaterThan(0);
