@@ -17,6 +17,7 @@ import {
   type Trace,
 } from '../explore/trace.js';
 import { isTokenDefect, type Defect } from '../knowledge/defects.js';
+import { patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
@@ -118,6 +119,27 @@ export class FixVerifier {
       findings.filter(({ defect, baselineTrace }) => isTokenDefect(defect) && this.isTouched(baselineTrace))
         .length;
     return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
+  }
+
+  /** A changed call that releases the lock and, as in a loop, also deletes a key that is no lock. With a token, that key would stay. */
+  findSharedDelete(): Node | null {
+    const { findings, locks, traces } = this.analysis;
+    for (const { commands, server } of new Set([
+      ...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace),
+      ...traces,
+    ])) {
+      const acquired = new Set(server.acquired.map(({ pattern }) => pattern));
+      const deletes = commands.flatMap(({ callStack, effects }) => {
+        const call = callStack.find(this.fixed.isChanged);
+        const deleted = effects.filter(({ kind }) => kind === 'delete' || kind === 'miss');
+        return call ? deleted.map(({ key }) => ({ call, isLock: acquired.has(patternOf(key)) })) : [];
+      });
+      const shared = deletes.find(
+        ({ call, isLock }) => !isLock && deletes.some((other) => other.isLock && other.call === call),
+      );
+      if (shared) return shared.call;
+    }
+    return null;
   }
 
   findDifferences(): Difference[] {

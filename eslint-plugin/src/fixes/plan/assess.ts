@@ -110,6 +110,11 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   if (!own?.removesFinding(finding)) throw new Obstacle('defectRemains');
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files);
   if (draft.isCorrection) return [];
+  const [shared] =
+    draft.title === 'ownToken' || draft.title === 'releaseByToken'
+      ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])
+      : [];
+  if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));
   const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));

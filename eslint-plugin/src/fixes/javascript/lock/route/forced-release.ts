@@ -8,6 +8,7 @@ import { libraryOf } from '../../../../semantic/clients.js';
 import { targetOf } from '../../../../semantic/definitions.js';
 import { PROJECT } from '../../../../semantic/reach.js';
 import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
+import { conditionsOf, testsOf } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, projectOf, sourceOf, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
@@ -43,24 +44,33 @@ export function keepForcedRelease(plan: TokenPlan, site: Site, roots: readonly S
 }
 
 /** True if no request hands the lock on. Otherwise, a release without an acquire may be that of the holder. */
-function isAlwaysReleased({ partners, helper }: Site): boolean {
+function isAlwaysReleased({ partners, helper, call: acquire }: Site): boolean {
   if (partners.length === 0) return !!helper?.callers.length && helper.callers.every(isAlwaysReleased);
-  return partners.some(({ use, call }) => use.role === 'release' && isInFinally(call));
+  const tests = testsOf(acquire).map(({ node }) => node);
+  return partners.some(({ use, call }) => {
+    const cleanup = use.role === 'release' ? findFinally(call) : undefined;
+    const branches = [call, ...ancestorsOf(call)].filter(
+      (node) => cleanup && node !== cleanup && contains(cleanup, node),
+    );
+    return !!cleanup && branches.flatMap(conditionsOf).every(([condition]) => tests.includes(condition));
+  });
 }
 
-const isInFinally = (call: Node): boolean =>
-  ancestorsOf(call).some(
-    (node) =>
-      (node.parent?.type === 'TryStatement' && node.parent.finalizer === node) ||
-      (node.type === 'CallExpression' && calleeName(node) === 'finally' && !contains(node.callee, call)),
-  );
+/** The `finally` block or callback around a call. */
+const findFinally = (call: Node): Node | undefined =>
+  ancestorsOf(call).find((node) => {
+    const { parent } = node;
+    return parent?.type === 'TryStatement'
+      ? parent.finalizer === node
+      : parent?.type === 'CallExpression' && calleeName(parent) === 'finally' && parent.callee !== node;
+  });
 
 /** A release after awaited work, or in a clean-up, looks like that of a holder. */
 function mayFollowWork(call: Node): boolean {
   const fn = functionOf(call);
   return (
     isInCleanup(call) ||
-    isInFinally(call) ||
+    !!findFinally(call) ||
     (!!fn &&
       nodesIn(fn).some(
         (node) =>

@@ -7,19 +7,22 @@
  *     const token = randomUUID();
  *     if (await lock(id, token)) await unlock(id, token);
  */
-import { contains } from 'lockproof-engine/syntax';
-import { activationOf, asParameter } from '../../../../semantic/functions.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
+import { conditionsOf } from '../../../../semantic/reply-uses.js';
+import { activationOf, asParameter, invocationOf, isInvocation } from '../../../../semantic/functions.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { acceptsString } from '../../../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
+import { isPure } from '../../text/dead-code.js';
 import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
 import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
-import { isKeptPerProcess, isSharedByIterations } from '../shared-state.js';
+import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
 import { replaceSlots } from './slots.js';
@@ -100,12 +103,7 @@ export class Route {
   /** The old value becomes the token, or a part of it, if it can be evaluated in front of the statement. */
   private writeValue(acquire: Site, statement: Node, isAlone: boolean): string {
     const value = operandAt(acquire);
-    const isMovable =
-      value &&
-      isAlone &&
-      nodesIn(value).every(
-        (node) => !contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node)),
-      );
+    const isMovable = value && isAlone && mayMoveBefore(value, statement);
     if (isMovable && this.isUnique && value.type === 'CallExpression') return textOf(value);
     const { use, call } = acquire;
     return writeToken(this.plan, value ?? use.value ?? call, use.key, isMovable ? value : statement);
@@ -195,6 +193,28 @@ function findHome(places: readonly Node[], acquire: Site): Node | null {
   if (statement && contains(request, statement)) return statement;
   const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
   return body && places.every((place) => contains(body, place)) ? body : null;
+}
+
+/** Past a condition, a `try` or another statement, only a value may move that cannot throw and has not changed meanwhile. */
+function mayMoveBefore(value: Node, statement: Node): boolean {
+  const nodes = nodesIn(value);
+  if (nodes.some((node) => contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node))))
+    return false;
+  const between = [value, ...ancestorsOf(value)].filter(
+    (node) => node !== statement && contains(statement, node),
+  );
+  const isEvaluatedFirst =
+    between.length > 0 &&
+    between.every(
+      (node) => conditionsOf(node).length === 0 && !isFunction(node) && !node.type.endsWith('Statement'),
+    );
+  const isStable = (node: Node): boolean => {
+    const variable = bindingOf(node);
+    if (node.type !== 'MemberExpression') return !variable || !isReassigned(variable);
+    if (node.object.type === 'ThisExpression') return !isSharedState(node);
+    return qualifiedNameOf(node) !== null || (!!invocationOf(node) && isInvocation(node.object));
+  };
+  return isEvaluatedFirst || (isPure(value) && nodes.every(isStable));
 }
 
 /** The expression at a site that becomes the stored or expected value. */
