@@ -18,7 +18,12 @@ export function quote(text: string): string {
 }
 
 /** Such as `order:lock:*`; null if the key has no literal part, or a helper serves several keys. */
-export function keyPatternOf({ commands }: Lock): string | null {
+export const keyPatternOf = ({ commands }: Lock): string | null =>
+  // The release may delete other keys along with the lock's.
+  findOnlyPattern(commands.filter(({ command, effect }) => effect.keyState?.acquire === command)) ??
+  findOnlyPattern(commands);
+
+function findOnlyPattern(commands: Lock['commands']): string | null {
   const patterns = new Set(
     commands.map(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern),
   );

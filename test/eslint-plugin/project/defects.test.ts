@@ -49,6 +49,21 @@ test('two critical sections on one key are two defects, which name the pattern a
   expect(defects[0]?.findings[0].harm).toMatch(/^If request A outlives the TTL .*\.$/);
 });
 
+test("a DEL of several keys is reported under the lock's pattern", async () => {
+  const { defects } = await analyze({
+    'a.js': `${CLIENT}export const draft = (id, text) => redis.set('seat:draft:' + id, text, 'EX', 60);
+export async function reserve(id) {
+  if (!(await redis.get('seat:draft:' + id))) return false;
+  return (await redis.set('seat:lock:' + id, 1, 'EX', 8, 'NX')) === 'OK';
+}
+export const complete = (id) => redis.del('seat:draft:' + id, 'seat:lock:' + id);
+export const releaseSeat = (id) => redis.del('seat:lock:' + id);
+`,
+  });
+  const keys = defects.flatMap(({ findings }) => findings.map(({ keyPattern }) => keyPattern));
+  expect(new Set(keys)).toEqual(new Set(['seat:lock:*']));
+});
+
 test('a fixed value and its blind DEL in another file are one defect', async () => {
   const { defects } = await analyze({
     'start.js': `${CLIENT}export const start = (id) => redis.set('seat:lock:' + id, 1, 'EX', 8, 'NX');\n`,
