@@ -31,6 +31,8 @@ import { isKeptPerProcess } from './shared-state.js';
 import { assertValueFits, hasTextValue } from './stored-value.js';
 import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
 import { findUses, type Use } from './uses.js';
+import { factsOf } from './facts.js';
+import { PROJECT } from '../../../semantic/reach.js';
 
 export interface CheckFix {
   /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -69,6 +71,7 @@ export function planCheckFix(
           isKeptPerProcess(use.guard.owner, use.key)
         )
           decline('sharedState', use.guard.owner);
+        if (!isValueReported && factsOf(file, lock, PROJECT).value.isShared) decline('sharedState', use.call);
         return writeCheckFix(use, read, uses);
       }),
   };

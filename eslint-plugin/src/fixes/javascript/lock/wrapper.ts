@@ -1,19 +1,16 @@
-/** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that method which compares the token. */
-import { calledOn, functionOf } from '../../../semantic/ast.js';
+/** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
+import { functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { append, formatCall, insertAfter, lines, replace } from '../text/edits.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { append, formatCall, insertAfter, lines, replace, replaceRange } from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
-import { annotationOf, namedType } from '../../../semantic/type-annotations.js';
-import type { ClassNode, Node, TSESTree } from '../../../support/types.js';
-import { referencesTo } from '../../../semantic/references.js';
-import { invocationOf } from '../../../semantic/functions.js';
+import { insertIntoList } from './route/signatures.js';
+import { findHome } from './wrapper-home.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
@@ -24,17 +21,8 @@ export function callAtomicTwin(
 ): AtomicCall {
   const { call, command, wrappers } = use;
   const fn = functionOf(command.call);
-  const method = fn?.parent;
-  const [receiver, last, [key]] = [calledOn(call), fn?.params.at(-1), command.keys];
-  if (
-    !fn ||
-    method?.type !== 'MethodDefinition' ||
-    !receiver ||
-    !key ||
-    last?.type !== 'Identifier' ||
-    last.optional
-  )
-    decline('sentElsewhere', call);
+  const [last, [key]] = [fn?.params.at(-1), command.keys];
+  if (!fn || !key || last?.type !== 'Identifier' || last.optional) decline('sentElsewhere', call);
   const sendsMore = fileOf(fn)
     .facts()
     .commands.some((other) => other !== command && contains(fn, other.call));
@@ -47,78 +35,52 @@ export function callAtomicTwin(
     command.value ||
     sendsMore ||
     hasFallback ||
-    method.override ||
-    call.arguments.length !== fn.params.length ||
-    valuesOf(receiver).some(({ kind }) => kind === 'shape') ||
-    (isTypeScript(call) && !hasClassType(receiver, method.parent.parent))
+    call.arguments.length !== fn.params.length
   )
     decline('sentElsewhere', call);
-  const name = textOf(method.key) + OWNER_SUFFIX;
-  if (!plan.twins.has(method) && !method.parent.body.some((member) => propertyName(member) === name)) {
-    plan.twins.add(method);
+  const home = findHome(fn, call) ?? decline('sentElsewhere', call);
+  const name = home.name.name + OWNER_SUFFIX;
+  const exists = nodesIn(home.whole.parent ?? home.whole).some(
+    (node) => node.type === 'Identifier' && node.name === name,
+  );
+  if (!plan.twins.has(fn) && !exists) {
+    plan.twins.add(fn);
     const parameter = plan.names.declare(fn, 'token');
     const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
+    const added = `, ${parameter}${isTypeScript(fn) ? ': string' : ''}`;
+    const isBare = sourceOf(fn).getTokenAfter(last)?.value === '=>';
     const edits = [
-      replace(method.key, name),
-      append(last, `, ${parameter}${isTypeScript(fn) ? ': string' : ''}`),
+      replaceRange(fn, [home.name.range[0], home.name.range[0] + home.name.name.length], name),
+      isBare ? replace(last, `(${last.name}${added})`) : append(last, added),
       ...rewrite(inner, stringRef(parameter)),
     ];
-    const [start] = method.range;
+    const [start] = home.whole.range;
     const relative =
       normalizeEdits(
         edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
       ) ?? decline('sentElsewhere', call);
+    const copy = lines(
+      `/** Like \`${home.name.name}\`, but only while the key still holds this token. */`,
+      applyEdits(textOf(home.whole), relative),
+    );
     plan.edits.push(
-      insertAfter(
-        method,
-        lines(
-          '',
-          `/** Like \`${textOf(method.key)}\`, but only while the key still holds this token. */`,
-          applyEdits(textOf(method), relative),
-        ),
-      ),
+      home.whole.type === 'Property'
+        ? append(home.whole, lines(',', copy))
+        : insertAfter(home.whole, lines('', copy)),
+      ...home.listings.map((item) => insertIntoList([item], 1, name)),
     );
   }
+  const callee = home.source
+    ? plan.names.import(call, name, home.source)
+    : textOf(call.callee) + OWNER_SUFFIX;
   const args = [
     ...call.arguments.map(textOf),
     token.isString || !isTypeScript(call) ? token.text : `String(${token.text})`,
   ];
   return {
-    write: (at, before) => formatCall(at, before, textOf(call.callee) + OWNER_SUFFIX, args),
+    write: (at, before) => formatCall(at, before, callee, args),
     outcome: '',
     recordsLoss: true,
     precondition: token.isNullable ? token.text : null,
   };
-}
-
-/** False if the receiver's type may be an interface, a base class or a part of the class, which would lack the copy. */
-function hasClassType(receiver: Node, owner: ClassNode): boolean {
-  const namesOwner = (type: TSESTree.TypeNode | null | undefined): boolean =>
-    !type || namedType(type)?.name === owner.id?.name;
-  const declared = annotationOf(receiver);
-  if (declared) return namesOwner(declared);
-  // An inferred type comes from the place that makes the object.
-  return referencesTo(owner)
-    .flatMap((node) => invocationOf(node) ?? [])
-    .every((made) => namesOwner(declaredTypeAt(made)));
-}
-
-/** The type that the variable, field, cast or function around an expression declares for it. */
-function declaredTypeAt(value: Node): TSESTree.TypeNode | null | undefined {
-  const { parent } = value;
-  switch (parent?.type) {
-    case 'VariableDeclarator':
-      return parent.id.typeAnnotation?.typeAnnotation;
-    case 'AssignmentExpression':
-      return annotationOf(parent.left);
-    case 'PropertyDefinition':
-      return parent.typeAnnotation?.typeAnnotation;
-    case 'TSAsExpression':
-      return parent.typeAnnotation;
-    case 'ArrowFunctionExpression':
-    case 'ReturnStatement':
-      return functionOf(value)?.returnType?.typeAnnotation;
-    default:
-      return null;
-  }
 }

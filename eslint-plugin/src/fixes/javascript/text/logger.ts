@@ -5,11 +5,12 @@ import {
   calledOn,
   calleeName,
   classOf,
+  functionOf,
   functionsAround,
   objectProperty,
   stringValue,
 } from '../../../semantic/ast.js';
-import { variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
@@ -18,7 +19,10 @@ import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sourc
 import { formatCall } from './edits.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isLogCall } from '../../../semantic/logging.js';
-import { propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { groupBy } from '../../../support/groups.js';
+import { storedIn } from '../../../semantic/members.js';
+import { testsPresence } from '../../../semantic/reply-uses.js';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
@@ -32,19 +36,18 @@ export const writeWarning = (at: Node, message: string): string =>
 /** Null if no logger of the file is known to take a message. */
 export function writeOwnWarning(at: Node, message: string): string | null {
   const program = sourceOf(at).ast;
-  const calls = listLogCalls(program).filter(
-    (call) => isInScope(calledOn(call), at) && !mayHaveType(calledOn(call) ?? call, 'empty'),
-  );
-  const forms = calls.flatMap((model) => {
-    const logger = textOf(calledOn(model) ?? model);
-    const siblings = calls.filter((call) => textOf(calledOn(call) ?? call) === logger);
-    // One call may show that the logger has the method, and another what the method takes.
-    const [method] = siblings.flatMap((call) => findMethod(call) ?? []);
-    const args = listArguments(model, message);
-    return method && args ? { callee: `${logger}.${method}`, args } : [];
-  });
-  const callee = forms[0]?.callee ?? findLogFunction(at) ?? findUnusedLogger(at);
-  return callee && formatCall(at, '', callee, forms[0]?.args ?? [message]);
+  const inScope = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
+  const calls =
+    [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(([first]) =>
+      isAlwaysSet(calledOn(first) ?? first),
+    ) ?? [];
+  // One call may show that the logger has the method, and another what the method takes.
+  const [method] = calls.flatMap((call) => findMethod(call) ?? []);
+  const args = calls.map((model) => listArguments(model, message)).find((list) => list !== null);
+  const logger = calls[0] && calledOn(calls[0]);
+  if (logger && method && args) return formatCall(at, '', `${textOf(logger)}.${method}`, args);
+  const callee = findLogFunction(at) ?? findUnusedLogger(at);
+  return callee && formatCall(at, '', callee, [message]);
 }
 
 /** A function such as `logWarning(text)` or `logError(text, error?)` that the file calls. */
@@ -56,6 +59,7 @@ function findLogFunction(at: Node): string | null {
         call.callee.type === 'Identifier' &&
         name.test(call.callee.name) &&
         isInScope(call.callee, at) &&
+        isAlwaysSet(call.callee) &&
         listArguments(call, '')?.length === 1,
     ),
   );
@@ -106,6 +110,35 @@ function isInScope(logger: Node | null, at: Node): boolean {
   }
   return (
     logger?.type === 'ThisExpression' && classOf(logger) === classOf(at) && [logger, at].every(isInMethod)
+  );
+}
+
+/** False for a logger that the file tests for, or sets only later or on some paths. */
+function isAlwaysSet(logger: Node): boolean {
+  const variable = bindingOf(logger);
+  const owner =
+    logger.type === 'MemberExpression' && logger.object.type === 'ThisExpression' ? classOf(logger) : null;
+  const writes = owner ? storedIn(owner, propertyName(logger) ?? '') : [];
+  const isInitialised = (value: Node): boolean => {
+    const fn = functionOf(value);
+    const isAtStart = !fn || !contains(owner ?? fn, fn) || propertyName(fn.parent) === 'constructor';
+    return isAtStart && ancestorsOf(value).every((node) => node.type !== 'IfStatement');
+  };
+  const isTested = (node: Node): boolean =>
+    node.type === logger.type &&
+    textOf(node) === textOf(logger) &&
+    (testsPresence(node) ||
+      (!!node.parent &&
+        (node.parent.type === 'LogicalExpression' ||
+          ('optional' in node.parent && node.parent.optional === true))));
+  return (
+    !mayHaveType(logger, 'empty') &&
+    !(variable && isReassigned(variable)) &&
+    (writes.length === 0 || writes.some(isInitialised)) &&
+    !nodesIn(sourceOf(logger).ast).some(isTested) &&
+    (logger.type !== 'MemberExpression' ||
+      logger.object.type === 'ThisExpression' ||
+      isAlwaysSet(logger.object))
   );
 }
 
