@@ -136,8 +136,18 @@ function stopsCommands(baselineTrace: Trace, lost: Trace, { symbolicKey }: KeySt
   return lost.commands.filter(isWork).length < baselineTrace.commands.filter(isWork).length;
 }
 
-/** True if the loss adds no event and skips no call. */
+/** The holder's `throw` is no event if it is a handler, such as a worker's, whose caller is external. */
+function throwsOnLoss({ commands }: Trace, acquire: Command): boolean {
+  const usual = callStack(acquire);
+  const again = commands[acquire.number];
+  return (again ? callStack(again) : []).some(
+    ({ exit }, depth) => exit?.type === 'ThrowStatement' && exit !== usual[depth]?.exit,
+  );
+}
+
+/** True if the loss adds no event, skips no call and makes the holder throw no error. */
 function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acquire }: KeyState): boolean {
+  if (throwsOnLoss(lost, acquire)) return false;
   const step = stepIndexOf(baselineTrace, renewal);
   const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
   const before = countEvents(

@@ -82,7 +82,13 @@ export function valueDefectOf(keyState: KeyState): Defect | null {
   if (sources.has('shared')) return 'sharedToken';
   const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
   if (made.length > 0) return 'weakToken';
-  return leavesOf(keyState.value).every(({ kind }) => kind === 'constant') ? 'fixedValue' : 'businessValue';
+  const parts = leavesOf(keyState.value).filter(({ kind }) => kind !== 'constant');
+  if (parts.length === 0) return 'fixedValue';
+  // A part that was not followed is an id only if it comes from the request's input, or is named as one.
+  const isId = (part: Value): boolean =>
+    dependsOnInput(part) || (part.kind === 'unknown' && isBusinessName(part.name));
+  const maker = makerOf(keyState);
+  return (maker !== 'unknown' && maker !== 'request') || parts.some(isId) ? 'businessValue' : null;
 }
 
 /**

@@ -209,11 +209,17 @@ export function truth(value: Value): boolean | null {
         ? true
         : null;
     case 'unknown':
-      return null;
+      return isTime(value) || null;
     default:
       return true;
   }
 }
+
+/** A `Date`, or a time after the clock's. */
+const isTime = ({ origin, name, from }: Unknown): boolean =>
+  origin === 'computed' &&
+  (name === 'new Date' ||
+    (name === '+' && from.some((part) => part.kind === 'fresh' && part.source === 'clock')));
 
 /** Null if unknown. */
 export function isNullish(value: Value): boolean | null {

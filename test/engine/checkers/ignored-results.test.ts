@@ -98,3 +98,17 @@ expectMarked(['cannotFail', 'uncheckedAcquire'], {
       try { await step(); } finally { await redis.eval(UNLOCK, 1, key, token); }
     }));`,
 });
+
+const inWorker = (afterWork: string, marker = ''): string => `${START}
+  new Worker('parcels', async ({ key }) => {
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'PX', 30000, 'NX'))) return;
+    let isLost = false;
+    const timer = setInterval(async () => { if (!(await redis.eval(EXTEND, 1, key, token, 30000))) isLost = true; }, 9000); ${marker}
+    try { await pack(key); ${afterWork} } finally { clearInterval(timer); await redis.eval(UNLOCK, 1, key, token); }
+  });`;
+
+expectMarked(['droppedRenewal'], {
+  "a worker's handler fails its job after a loss": inWorker("if (isLost) throw new Error('lost');"),
+  'or never looks at the flag': inWorker('', '// ! droppedRenewal'),
+});

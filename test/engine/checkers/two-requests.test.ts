@@ -63,6 +63,11 @@ expectMarked(TOKEN_DEFECTS, {
     }`,
   'an object, which the client stores as one fixed text': `${START}
     export async function run(desk) { const token = { id: randomUUID() }; ${section(BY_DESK, 'token', 'fixedValue')} }`,
+  'a worker that names itself and subscribes in its constructor': `${START}
+    export class Press {
+      constructor(queue) { this.id = randomUUID(); queue.process((job) => this.run(job)); }
+      async run({ desk }) { ${section(BY_DESK, 'this.id', 'sharedToken')} }
+    }`,
   'a limiter that lets several calls through': `${START}
     import pLimit from 'p-limit';
     const ME = randomUUID(), limit = pLimit(4);
@@ -355,6 +360,12 @@ describe('a lock without a defect of its token rests on', () => {
     'a module variable around work that never waits': [
       `let latest; export async function run() { latest = randomUUID(); ${section(FIXED, 'latest').replace('await print', 'print')} }`,
       'releaseNotFollowed',
+    ],
+    'letters that are picked from a text which was not followed': [
+      `export async function run(desk) {
+         const token = [1, 2, 3].map(() => alphabet.shuffled()[0]).join(''); ${section(BY_DESK, 'token')}
+       }`,
+      'tokenNotFollowed',
     ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,

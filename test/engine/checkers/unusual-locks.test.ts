@@ -122,3 +122,17 @@ expectMarked(['compareInClient'], {
       try { await spool(); } finally { await releaseLease(redis, key, stamp); }
     }`,
 });
+
+const untilDeadline = (deadline: string): string => `${START}
+  const take = async (key, token) => ((await redis.set(key, token, 'PX', 9000, 'NX')) ? ${deadline} : null);
+  export async function print(key) {
+    const token = randomUUID();
+    const until = await take(key, token);
+    if (!until) return;
+    try { await spool(until); } finally { await redis.eval(UNLOCK, 1, key, token); }
+  }`;
+
+expectMarked(['leavesLocked'], {
+  'a deadline is never zero': untilDeadline('Date.now() + 9000'),
+  'nor is a date': untilDeadline('new Date(Date.now() + 9000)'),
+});

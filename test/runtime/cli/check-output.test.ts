@@ -42,7 +42,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
     undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock
       --locks gives the details, and how to settle an undecided lock.
 
-    --fix fixes up to 1 problem.
+    --fix fixes 1 problem.
     Checked 3 files: 1 problem (2 findings); 3 locks: 1 pass, 1 wrong, 1 undecided.
     "
   `);

@@ -65,8 +65,10 @@ export function findReasonNotToOverlap(
     const remembersKey = !!last && 'entry' in last && last.entry.parameters.length === 0;
     if (kind !== 'sharedToken' && remembersKey && !isShared) return 'objectPerRequest';
     if (acquiresTwice(lock, repeats.step)) return 'singleHolder';
-    // `start` and `stop` may manage the life of a process.
-    return isStartupName(call.fn && functionName(call.fn)) ? 'overlapNotFollowed' : null;
+    // `start` and `stop` may manage the life of a process, which then needs only one slot.
+    return kind !== 'sharedToken' && isStartupName(call.fn && functionName(call.fn))
+      ? 'overlapNotFollowed'
+      : null;
   }
   // A lock object or closure that is made for one key may well be made for one request.
   const isKeyCaptured = somePart(

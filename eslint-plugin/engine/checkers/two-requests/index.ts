@@ -2,38 +2,17 @@
  * Runs request B through the program, in the same heap as A, for each caller of a lock. Reports a token that both store or that they keep in
  * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
  */
-import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isSameRequest } from '../../classify/behaviour.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../../classify/index.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { withLockBudget } from '../../explore/budget.js';
-import {
-  callStack,
-  comparesToken,
-  hasEffect,
-  initialValue,
-  type KeyContext,
-} from '../../explore/key-context.js';
+import { callStack, type KeyContext } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
-import { assignmentsTo } from '../../interpreter/facts.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { hasFresh, leavesOf } from '../../interpreter/values.js';
-import type { BasisName } from '../../knowledge/basis.js';
-import { leavesTokenToProgram } from '../../knowledge/libraries.js';
-import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { findOtherPaths } from '../ordering/index.js';
-import { listFailurePaths } from '../release-after-failure.js';
-import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
-import { checkUniqueToken, findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
-import { findReasonNotToOverlap } from './concurrency.js';
-import { runTwoRequests, type Outcome } from './outcome.js';
-import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
-import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
-
-const STEPS_PER_LOCK = 30_000;
+import { runTwoRequests } from './outcome.js';
+import { findRepeatedCall } from './repeated-call.js';
+import { judge, judgeHalf, releaseOf } from './verdict.js';
 
 /** @returns the locks that have a finding and are not among `keys` */
 export function checkTwoRequests(
@@ -54,9 +33,12 @@ export function replayTwoRequests(key: KeyOnPath): Trace | null {
   return outcome && outcome.kind !== 'noOverlap' ? outcome.trace : null;
 }
 
-const releaseOf = ({ uses }: Pick<KeyContext, 'uses'>): Command | undefined =>
-  (uses.find((use) => hasEffect(use, 'delete')) ?? uses.find(({ effect }) => effect.attempted === 'delete'))
-    ?.command;
+/** A handler that a singleton's constructor registers runs while the file loads, and request B cannot repeat that. */
+const startsInConstructor = ({ keyState }: ClassifiedKey): boolean =>
+  callStack(keyState.acquire).some(
+    ({ repeat, caller }) =>
+      repeat && caller?.fn?.parent.type === 'MethodDefinition' && caller.fn.parent.kind === 'constructor',
+  );
 
 /** One path for each caller. A helper that this file calls is judged through its callers, which decide how long its token lives. */
 function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
@@ -66,7 +48,7 @@ function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
   const releasedSites = new Set(released.map(({ keyState }) => localSite(keyState.acquire)));
   const helpers = new Set<Node | null | undefined>(
     released
-      .filter(({ baselineTrace }) => baselineTrace.plan.steps.length === 1)
+      .filter((key) => key.baselineTrace.plan.steps.length === 1 && !startsInConstructor(key))
       .flatMap((key) =>
         callStack(key.keyState.acquire).flatMap(({ fn }) => (fn && fn !== entryOf(key) ? fn : [])),
       ),
@@ -80,164 +62,4 @@ function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
     if (!callers.has(signature)) callers.set(signature, key);
   }
   return [...callers.values()];
-}
-
-/** No run joins a release to an acquire in another file, so a token that it reads from shared state may be any request's. */
-function judgeHalf(lock: KeyContext): void {
-  const { baselineTrace, keyState, restOn } = lock;
-  const release = releaseOf(lock);
-  const isHalf = fileWithPattern(baselineTrace.context.crossFile?.taken, keyState.pattern) !== null;
-  if (isHalf && release && comparesKeptValue(lock, release)) restOn('releaseNotFollowed', localSite(release));
-  else restOn('releaseOnly');
-}
-
-/** @returns true if it reported a defect */
-function judge(lock: KeyContext): boolean {
-  const { keyState, baselineTrace, restOn } = lock;
-  const { acquire, pattern } = keyState;
-  const { crossFile, hasThreads } = baselineTrace.context;
-  const defect = valueDefectOf(keyState);
-  const release = releaseOf(lock);
-  if (acquire.library !== null && !(acquire.library === OPAQUE_WRAPPER && defect)) {
-    restOn('lockLibrary');
-    // The library makes the token, but the program may keep the handle where the next request overwrites it.
-    const run =
-      release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
-    return !!run && judgeRun(lock, run);
-  }
-  const isReleased = !!release || fileWithPattern(crossFile?.released, pattern) !== null;
-  const exemption = isReleased ? findTokenExemption(lock) : 'notReleased';
-  if (exemption) restOn(exemption);
-  if (exemption) return false;
-  if (defect && defect !== 'sharedToken') {
-    // The other checkers saw only one of the paths that share these call sites, and each may store another value.
-    if (release) checkUniqueToken(lock);
-    return !!release;
-  }
-  if (release && !hasThreads && comparesUntracedValue(lock, release))
-    restOn('releaseNotFollowed', localSite(release));
-  const run = overlap(lock);
-  if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
-  // A token generated once but stored under keys from callers is shared by all requests, even without a run.
-  const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
-  if (isShared)
-    reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
-  else if (release && !hasThreads && isKeptInSharedSlot(lock, release))
-    restOn('releaseNotFollowed', localSite(release));
-  else restOn(WITHOUT_RUN[makerOf(keyState)]);
-  return !!isShared;
-}
-
-/** A release in a `catch` may take its token from another place than the usual one. */
-function judgeErrorHandlers(lock: KeyContext, usual: Command): boolean {
-  const { baselineTrace, keyState } = lock;
-  const paths = withLockBudget(baselineTrace.context, keyState, () => listFailurePaths(lock)) ?? [];
-  return paths.some((path) => {
-    const release = releaseOf(path);
-    const isOther =
-      release && comparesToken(release) && release.callStack.some((call) => !usual.callStack.includes(call));
-    const run = isOther && path.baselineTrace.plan.failingCall && overlap(path);
-    return !!run && run.outcome.kind === 'sharedSlot' && judgeRun(path, run);
-  });
-}
-
-interface TwoRequests {
-  readonly repeated: RepeatedCall;
-  readonly outcome: Outcome;
-}
-
-function overlap(lock: KeyContext): TwoRequests | null {
-  const { baselineTrace, keyState } = lock;
-  const repeated = findRepeatedCall(lock, releaseOf(lock));
-  const account = `two requests ${localSite(keyState.acquire).range[0]} ${keyState.pattern}`;
-  const outcome =
-    repeated &&
-    baselineTrace.context.budget.spend(account, STEPS_PER_LOCK, () => runTwoRequests(lock, repeated.repeats));
-  return repeated && outcome ? { repeated, outcome } : null;
-}
-
-/** @returns true if it reported a defect */
-function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean {
-  const { keyState, baselineTrace, restOn } = lock;
-  const maker = makerOf(keyState);
-  if (outcome.kind === 'noOverlap' || outcome.kind === 'separate') {
-    for (const basis of basesOfRun(outcome, keyState)) restOn(basis);
-    const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
-    if (callback?.site)
-      restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
-    return false;
-  }
-  const isProven = outcome.kind !== 'sharedToken' || maker !== 'unknown' || isMadeBeforeRequest(lock);
-  const reason =
-    !isProven || (baselineTrace.context.hasThreads && !valueDefectOf(keyState))
-      ? WITHOUT_RUN[maker]
-      : maker === 'key' && 'step' in repeated.repeats
-        ? 'stableOwner'
-        : (findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome) ??
-          deferToCallers(lock, repeated));
-  if (reason) restOn(reason);
-  else
-    reportToken(lock, {
-      defect: maker === 'key' ? 'businessValue' : outcome.kind,
-      origin: outcome.slot ?? findOrigin(lock),
-      faultTrace: outcome.trace,
-    });
-  return !reason;
-}
-
-/** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
-function deferToCallers(
-  { keyState, baselineTrace }: KeyContext,
-  { isHandler }: RepeatedCall,
-): BasisName | null {
-  const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
-  return isSeparate && !isHandler ? 'objectPerRequest' : null;
-}
-
-const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {
-  request: 'tokenNotShared',
-  caller: 'callerToken',
-  process: 'singleHolder',
-  key: 'stableOwner',
-  unknown: 'tokenNotFollowed',
-};
-
-/** B received another value than A for each input of the token, so the run shows nothing about those inputs. */
-function basesOfRun({ kind }: Outcome, keyState: KeyState): BasisName[] {
-  const run = kind === 'noOverlap' ? 'noOverlap' : 'twoRequests';
-  const maker = makerOf(keyState);
-  if (maker === 'request') return [run];
-  // State that differs for two requests is a counter, which repeats in the next process unless a generated part precedes it.
-  if (maker === 'process' && kind === 'separate')
-    return [hasFresh(initialValue(keyState)) ? run : 'tokenNotFollowed'];
-  return kind === 'noOverlap' || maker === 'caller' ? [run, WITHOUT_RUN[maker]] : [WITHOUT_RUN[maker]];
-}
-
-/** The callback that holds the lock, if the token is made outside it. */
-function findCallbackAfterToken(
-  { keyState }: KeyContext,
-  { callbacks: [inner] }: RepeatedCall,
-): Activation | null {
-  if (!inner?.site || inner.module.tag !== '') return null;
-  const isMadeOutside = leavesOf(initialValue(keyState)).every(
-    (leaf) => leaf.kind !== 'fresh' || !leaf.id.includes(inner.callPath),
-  );
-  return isMadeOutside && makerOf(keyState) === 'request' ? inner : null;
-}
-
-/** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
-const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
-  leavesOf(initialValue(keyState)).some((leaf) =>
-    leaf.kind === 'fresh' ? leaf.isGuessed : leaf.kind === 'unknown' && leaf.origin === 'result',
-  );
-
-/** The call that generates the token, or the assignment of the state that holds it. */
-function findOrigin({ keyState, baselineTrace: { run, events } }: KeyContext): Node | undefined {
-  const origins = leavesOf(initialValue(keyState)).flatMap((leaf) => {
-    if (leaf.kind === 'fresh') return leaf.site ?? [];
-    if (leaf.kind !== 'unknown') return [];
-    if (leaf.origin === 'result') return events.find(({ result }) => result?.id === leaf.id)?.site ?? [];
-    return [...run.modules.values()].flatMap(({ program }) => assignmentsTo(leaf.name, program));
-  });
-  return origins[0];
 }
