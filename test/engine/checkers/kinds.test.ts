@@ -4,7 +4,7 @@ import { expectMarked, START } from './analyzed.js';
 expectMarked(['fixedValue', 'weakToken', 'blindDelete'], {
   'an object as the value': `${START}
     export async function print(desk, work) {
-      if (!(await redis.set('desk:' + desk, { since: Date.now() }, { nx: true, ex: 9 }))) return; // ! weakToken
+      if (!(await redis.set('desk:' + desk, { since: Date.now() }, { nx: true, ex: 9 }))) return; // ! fixedValue
       try { await work(); } finally { await redis.del('desk:' + desk); } // ! blindDelete
     }`,
   'a client that is called db': `
