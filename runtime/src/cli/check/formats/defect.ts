@@ -29,8 +29,7 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
   const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
   const unframed = findings.slice(MAX_FRAMED_FINDINGS).map(formatPosition);
   const firstCallers = callers.slice(0, MAX_CALLERS).map(({ path, line }) => formatPosition({ path, line }));
-  const sentences = [
-    harm,
+  const places = [
     unframed.length > 0 && texts.check.alsoAt(unframed),
     callers.length > 0 && texts.check.usedBy(callers.length, firstCallers),
   ];
@@ -38,8 +37,9 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
     `${formatPosition(finding)}  ${level}  ${rule}`,
     terminal.styled('bold', paragraph(headline, run)),
     ...drawFrame(listLabels(defect, run), finding.path, run),
-    ...sentences.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
+    ...(harm ? [paragraph(harm, run)] : []),
     ...formatRace(finding, run),
+    ...places.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
     ...formatFix(finding, run),
     ...(showsPreview ? await formatPreview(defect, run) : []),
   ];
