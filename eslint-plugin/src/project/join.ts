@@ -79,9 +79,14 @@ function inheritFromHelpers(
   if (confidence === 'undecided' && uses.some(({ role }) => role === 'acquire'))
     return { findings: [], gaps: [], suppressed: [] };
   const calls = uses.flatMap(({ path, callStack }) => callStack.filter((call) => call.path !== path));
+  const onStack = new Set(uses.flatMap(({ callStack }) => callStack.map(idOfLocation)));
   const helpers = distinct(calls, idOfLocation).flatMap((call) => {
     const { byUse, findings, suppressed } = indexOf(summaryOf(call.path));
-    return (byUse.get(idOfLocation(call)) ?? []).map(({ lock }) => ({
+    // The call may also lead to the commands of another lock, which is held around this one.
+    const owners = (byUse.get(idOfLocation(call)) ?? []).filter(({ use }) =>
+      onStack.has(idOfLocation(use.callStack[0] ?? use)),
+    );
+    return owners.map(({ lock }) => ({
       ...lock,
       findings: findings.get(lock.id) ?? [],
       suppressed: suppressed.get(lock.id) ?? [],
