@@ -34,6 +34,7 @@ import {
 import type { DeclaredTypes } from './declared-types.js';
 import { singletonAt } from './inner-entries.js';
 import { callStack } from './key-context.js';
+import { isLockCandidate } from './path.js';
 import { constructedIn } from './prescan/constructed.js';
 import { prescan } from './prescan/index.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
@@ -118,6 +119,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
     const { tag, program } = fn.scope.activation.module;
     if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
+    if (isCheckedInOwnFile(fn) && !this.server.keyStates.some(isLockCandidate)) return false;
     return (
       tag === '' ||
       this.reachesLock(fn) ||
@@ -293,6 +295,14 @@ const isWarmUp = (fn: Function, site: Node): boolean =>
 
 const isForeignSection = (fn: Node | null, { tag, program }: Module): boolean =>
   tag !== '' && !!fn && prescan(program).criticalSections.has(fn);
+
+/** True for another file's critical section whose lock is the same for every caller. Only a caller that holds a lock adds to it. */
+const isCheckedInOwnFile = ({
+  node,
+  scope: {
+    activation: { module },
+  },
+}: Function): boolean => module.tag !== '' && prescan(module.program).closedSections.has(node);
 
 /** Another file's critical section is entered to find nested acquires. Those that it calls in turn are left to that file's analysis. */
 const isDistantSection = (

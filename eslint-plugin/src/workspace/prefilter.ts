@@ -13,10 +13,10 @@ const LOCK =
 
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
- * is read, or that has five arguments, may get its NX from another file.
+ * is read, or that has a TTL and a further argument, may get its NX from another file.
  */
 const CONDITIONAL =
-  /\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?:(?<=[=!(] ?await [\w.]+)|(?=\((?:[^,;]{1,80},){4})))\(/;
+  /\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?:(?<=[=!(] ?await [\w.]+)|(?=\((?:[^,;]{1,80},){4})(?=[^;]{0,200}['"][EP]X)))\(/;
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */

@@ -299,6 +299,31 @@ test('an exit is found behind a branch that the default path of a long job does 
   expect(await rulesOf({ 'jobs.ts': jobs, 'main.ts': main })).toEqual(['require-release']);
 });
 
+describe("another file's whole critical section", () => {
+  const berths = `${CLIENT}export async function unload(id) {
+    const token = crypto.randomUUID();
+    if (!(await redis.set('berth:' + id, token, 'PX', 9000, 'NX'))) throw new Error('taken');
+    try { await lift(id); } finally { if (!(await redis.eval(${COMPARE}, 1, 'berth:' + id, token))) console.warn('lost'); }
+  }`;
+  const IMPORT = "import { unload } from './berths';";
+
+  test('is no lock of its caller', async () => {
+    const main = `${CLIENT}${IMPORT} export async function arrive(id) { if (await redis.exists('ship:' + id)) await redis.del('ship:' + id); await unload(id); }`;
+    const { locks } = await setUp({ 'berths.ts': berths, 'main.ts': main }).summarize('main.ts');
+    expect(locks).toEqual([]);
+  });
+
+  test('is entered while the caller holds a lock', async () => {
+    const main =
+      IMPORT + berths.replace('function unload', 'function arrive').replace('lift(id)', 'unload(id)');
+    const { findings } = setUp(
+      { 'berths.ts': berths, 'main.ts': main },
+      { onlyRules: ['no-nested-acquire'] },
+    );
+    expect(await findings('main.ts')).toEqual(['5 nestedAcquire']);
+  });
+});
+
 test('a SET may get its NX from another file', async () => {
   const main = `${CLIENT}import { ONCE } from './flags';
     export async function load(id) {

@@ -3,8 +3,16 @@ import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
 import { boundNames, childrenOf, contains, isFunction, type Node, type TSESTree } from '../../syntax.js';
-import { MAP_METHODS, regionsReaching, type CallGraph, type Region, type ScannedCall } from './call-graph.js';
-import { isVisibleAcquire, type CallRole } from './roles.js';
+import {
+  MAP_METHODS,
+  mayCallLocal,
+  regionsReaching,
+  type CallGraph,
+  type Region,
+  type ScannedCall,
+} from './call-graph.js';
+import { findClosedSections } from './closed-sections.js';
+import { isVisibleAcquire, type CallRole, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
 export interface OwnHelper {
@@ -17,10 +25,11 @@ export interface OwnHelper {
 export function findHelpers(
   graph: CallGraph,
   lockCalls: ReadonlySet<Node>,
-): { helpers: OwnHelper[]; criticalSections: Set<Node> } {
+  imported: CallRoles,
+): { helpers: OwnHelper[]; criticalSections: Set<Node>; closedSections: Set<Node> } {
   const criticalSections = new Set<Node>();
   const helpers: OwnHelper[] = [];
-  if (lockCalls.size === 0) return { helpers, criticalSections };
+  if (lockCalls.size === 0) return { helpers, criticalSections, closedSections: new Set() };
   const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
   const releases = graph.calls.filter(isRelease);
   const acquiring = regionsReaching(graph, acquires);
@@ -35,17 +44,23 @@ export function findHelpers(
     else if (name && !commandSpec(canonicalName(name)) && (name === 'add' || !MAP_METHODS.has(name)))
       helpers.push({ node, name, role });
   };
+  const closedSections = findClosedSections(
+    [...acquiring].filter((region) => releasing.has(region) && !lendsLock(region)),
+    ({ calls }) =>
+      calls.filter((call) => lockCalls.has(call.node) || (isAcquiring(call) && mayCallLocal(call))),
+    (call) => imported.has(call.name) || (acquirers.has(call.name) && mayCallLocal(call)),
+  );
   for (const region of acquiring)
     if (lendsLock(region)) add(region, 'acquire');
     else if (releasing.has(region)) {
       criticalSections.add(region.node);
       const own = region.calls.flatMap(({ node }) => (lockCalls.has(node) ? node : []));
-      if (leavesTokenToCaller(region.node, own)) add(region, 'acquire');
+      if (!closedSections.has(region.node) && leavesTokenToCaller(region.node, own)) add(region, 'acquire');
     } else if (handsLockOn(region, region.calls.filter(isAcquiring))) add(region, 'acquire');
   if (helpers.length > 0)
     for (const region of new Set(releases.flatMap(({ enclosing }) => enclosing)))
       if (!acquiring.has(region)) add(region, 'release');
-  return { helpers, criticalSections };
+  return { helpers, criticalSections, closedSections };
 }
 
 function isRelease({ node, name, role }: ScannedCall): boolean {

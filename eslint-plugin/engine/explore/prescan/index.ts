@@ -55,6 +55,8 @@ export interface Prescan {
   readonly holders: readonly string[];
   /** Functions that acquire and release around their own work. Their callers cannot misuse the lock. */
   readonly criticalSections: ReadonlySet<Node>;
+  /** The subset whose token and TTL are the same for every caller. */
+  readonly closedSections: ReadonlySet<Node>;
 }
 
 const scans = new WeakMap<Program, { readonly signature: string; readonly scan: Prescan }>();
@@ -100,7 +102,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
         ((declarations.roles.has(name) && !MAP_METHODS.has(name)) || isVisibleAcquire(node, name)),
     ),
   );
-  const { helpers, criticalSections } = findHelpers(graph, lockCalls);
+  const { helpers, ...sections } = findHelpers(graph, lockCalls, declarations.roles);
   const classes = helpers.flatMap(({ node }) =>
     ancestorsOf(node).flatMap((each) => (each.type === 'ClassDeclaration' ? (each.id?.name ?? []) : [])),
   );
@@ -131,7 +133,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     scripts,
     helpers,
     holders: [...new Set([...(declarations.holders ?? []), ...classes])],
-    criticalSections,
+    ...sections,
   };
 }
 

@@ -1,0 +1,46 @@
+/** Finds the critical sections whose lock is the same for every caller. Their own file's analysis is all that they need. */
+import { boundNames, childrenOf, isFunction, type Node } from '../../syntax.js';
+import type { Region, ScannedCall } from './call-graph.js';
+
+/**
+ * @param acquiresOf a section's acquires, and its calls of functions that acquire
+ * @param isHelperCall true for a call of a function in the project, which may keep a token of its own
+ */
+export function findClosedSections(
+  sections: readonly Region[],
+  acquiresOf: (section: Region) => readonly ScannedCall[],
+  isHelperCall: (call: ScannedCall) => boolean,
+): Set<Node> {
+  const closed = new Set<Region>();
+  const isClosed = (section: Region): boolean =>
+    acquiresOf(section).every((call) =>
+      isHelperCall(call)
+        ? [...closed].some(({ name }) => name === call.name)
+        : !takesInput(call, section.node),
+    );
+  for (let size = -1; size < closed.size;) {
+    size = closed.size;
+    for (const section of sections) if (!closed.has(section) && isClosed(section)) closed.add(section);
+  }
+  return new Set([...closed].map(({ node }) => node));
+}
+
+/** True if an acquire's token or TTL may come from `this` or a parameter, directly or through local variables. */
+function takesInput({ node: { arguments: operands } }: ScannedCall, fn: Node): boolean {
+  const inputs = new Set(isFunction(fn) ? fn.params.flatMap(boundNames) : []);
+  const isInput = (node: Node): boolean =>
+    node.type === 'ThisExpression' ||
+    (node.type === 'Identifier'
+      ? inputs.has(node.name)
+      : !isFunction(node) && childrenOf(node).some(isInput));
+  const visit = (node: Node): void => {
+    if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {
+      const [target, value] = 'id' in node ? [node.id, node.init] : [node.left, node.right];
+      if (value && isInput(value)) for (const name of boundNames(target)) inputs.add(name);
+    }
+    childrenOf(node).forEach(visit);
+  };
+  visit(fn);
+  // Without operands after the key, the receiver has them.
+  return operands.length < 2 || operands.slice(1).some(isInput);
+}
