@@ -130,6 +130,7 @@ export const REASONS = {
     en: 'a `goto` would jump over the new token: declare the token above it',
     zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
   },
+  // No fix is declined with this reason any more. It stays because it is a released value.
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
   nameTaken: {

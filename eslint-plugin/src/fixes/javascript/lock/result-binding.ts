@@ -22,7 +22,7 @@ import {
 } from '../text/edits.js';
 import type { TokenPlan } from './token.js';
 
-export interface ResultBinding {
+interface ResultBinding {
   readonly calls: readonly CallExpression[];
   /** The places that need the result. */
   readonly readers: readonly Node[];

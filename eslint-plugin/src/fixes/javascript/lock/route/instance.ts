@@ -92,7 +92,7 @@ const stateNamedBy = (node: Node): string | null => (isSharedState(node) ? prope
 export function findDeclarationPlace(owner: Node): Node | undefined {
   const runsOwnCode = (node: Node): boolean => {
     const target = node.type === 'CallExpression' ? targetOf(node.callee) : null;
-    return isFunction(node) || isClass(node) || (!!target && contains(owner, target));
+    return isFunction(node) || isClass(node) || (!!target && ancestorsOf(target).includes(owner));
   };
   return statementsIn(isFunction(owner) ? owner.body : owner)?.find((statement) =>
     nodesIn(statement).some(runsOwnCode),

@@ -10,7 +10,7 @@ import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { chainOf, type Site } from './sites.js';
 
-export interface Meeting {
+interface Meeting {
   /** The function of the deepest activation that both commands share. */
   readonly request: Node;
   /** True if the command released or renewed the lock, rather than only trying to. */

@@ -14,7 +14,7 @@ import {
   isLoop,
 } from '../../../../semantic/functions.js';
 import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
-import { nodesIn } from '../../../../semantic/sources.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { Use } from '../uses.js';
@@ -148,10 +148,11 @@ function pair(site: Site, acquires: readonly Site[], search: Search): void {
   }
 }
 
-export const isOneOfBatch = (acquire: Site, other: Site): boolean =>
+const isOneOfBatch = (acquire: Site, other: Site): boolean =>
   !hasSameKey(acquire, other) && isKeyOfBatch(acquire, other);
 
 function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolean {
+  if (fileOf(acquire.call) !== fileOf(other.call)) return false;
   // A named function is shared by its callers, so only a closure can be a part of the request around it.
   const limit = helperAround(acquire) ?? ancestorsOf(acquire.call).at(-1);
   if (!limit || !contains(limit, other.call) || contains(acquire.call, other.call)) return false;

@@ -39,6 +39,7 @@ export class Route {
   private readonly parameters = new Map<FunctionNode, TokenRef>();
   /** The blocks that declare new tokens. */
   private readonly scopes = new Map<TokenRef, Node>();
+  private readonly entered = new Set<Site>();
   private readonly search: Search;
   private readonly isUnique: boolean;
   private heldToken: TokenRef | undefined;
@@ -134,9 +135,19 @@ export class Route {
 
   /** A helper gets the token from all its callers, through the parameter that held the old value or through a new one. */
   private receive(site: Site): TokenRef {
-    const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
+    const { fn } = site.helper ?? decline('noRequest', site.call);
     // A handler that `fn` registers acquires many times for one call of `fn`.
     if (isAcquire(site) && !isPaired(site) && activationOf(site.call) !== fn) decline('noRequest', site.call);
+    // A renewal that acquires again may be in the request of its own acquire.
+    if (this.entered.has(site)) decline('recursiveHelper', site.call);
+    this.entered.add(site);
+    const ref = this.receiveFromCallers(site);
+    this.supplied.set(site, ref);
+    return ref;
+  }
+
+  private receiveFromCallers(site: Site): TokenRef {
+    const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
     const slot = slotOf(site);
     if (slot) return this.fillSlot(site, slot);
     const callers = keepForcedRelease(this.plan, site, this.roots) ?? all;

@@ -20,7 +20,7 @@ import {
   type Site,
 } from './sites.js';
 
-export interface Selection {
+interface Selection {
   readonly sites: readonly Site[];
   /** The class, function or module whose instance holds the lock, if no request does. */
   readonly leader: Node | null;
