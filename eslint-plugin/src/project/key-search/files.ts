@@ -69,6 +69,7 @@ function findNamesOfKey(model: ProjectModel, path: string, pattern: string): str
 export function listKeyImports(model: ProjectModel, path: string, pattern: string): string[] {
   const word = wordsOf(pattern).at(-1) ?? '';
   const mayDefine = (each: string): boolean =>
+    word !== '' &&
     model.workspace.index.mayMention(each, word) &&
     model.derive('endsKey', `${word} ${each}`, () =>
       listMentions(model.readCode(each), word).some((mention) =>

@@ -53,6 +53,7 @@ export function listMentions(text: string, word: string): Mention[] {
 
 /** The offsets of a whole word. A placeholder such as `%s` does not join it. */
 function findWord(text: string, word: string): number[] {
+  if (word === '') return [];
   const offsets: number[] = [];
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + word.length)) {
     const isStart = !splitsWord(text, at) || /%[sdv]/.test(text.slice(at - 2, at));
