@@ -1,6 +1,6 @@
 /**
- * Recognises calls that only report their arguments: loggers and errors. What the callee resolves to decides, never its name, so
- * a `warn` of an unknown object is an unknown call.
+ * Recognises calls that only report their arguments: loggers and errors. What the callee resolves to decides, so a `warn` of an
+ * unknown object is an unknown call.
  */
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
 import { contains } from 'lockproof-engine/syntax';
@@ -25,7 +25,7 @@ import { nodesIn } from './sources.js';
 import { resolve } from './values.js';
 import { bindingOf } from './variables.js';
 
-/** Heuristic: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. It may choose a diff's wording, but not make a fix safe. */
+/** Heuristic: `logger.warn`, `Warnf` in Go, or a function `logRefusal`. Alone, it must not make a fix safe. */
 export function isNamedAsLog(call: CallExpression): boolean {
   const name = calleeName(call) ?? '';
   return isLogMethod(name.replace(/(?:f|ln)$/, '')) || (!calledOn(call) && /^log[A-Z]/.test(name));
@@ -38,10 +38,10 @@ export function isLogCall(node: Node): boolean {
   return node.type === 'CallExpression' && effectOfCall(node) === 'log' && !passesResultOn(node);
 }
 
-function passesResultOn(call: CallExpression): boolean {
+const passesResultOn: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
   const fn = parentOf(replyNode(call))?.type === 'ExpressionStatement' ? null : targetOf(call.callee);
   return !!fn && !resultsOf(fn).every((result) => isEmptyValue(result) || isLogCall(unwrap(result)));
-}
+}, false);
 
 /** An instance of a built-in error or its subclass, or a thrown value that a package makes. */
 function createsError(call: Invocation): boolean {

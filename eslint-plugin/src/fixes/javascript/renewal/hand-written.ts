@@ -1,7 +1,6 @@
 /** Replaces a SET NX and its release by a renewing lease, which brings its own token. */
 import { SHORTEST_TTL_MS } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { OpenFile } from '../../../project/open-file.js';
 import type { Lock } from '../../../locks/index.js';
 import { calleeName, functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
@@ -13,37 +12,35 @@ import { Obstacle, decline } from '../../plan/draft.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
-import { findUses, type KeyUses } from '../lock/uses.js';
+import type { KeyUses } from '../lock/uses.js';
 import { isPure } from '../text/dead-code.js';
 import { bindLease, type Call } from './replies.js';
-import { assertInFinally, findRelease, isAcquiredAt, type RenewingLease } from './section.js';
+import { assertInFinally, isAcquiredAt, type RenewingLease } from './section.js';
 import type { TokenPlan } from '../lock/token.js';
-import { readRelease } from './release.js';
+import type { Release } from './release.js';
 import { formatCall, statementOf } from '../text/edits.js';
 
 export function swapInLease(
-  file: OpenFile,
   plan: TokenPlan,
   lock: Lock,
   command: RedisCommand,
+  found: KeyUses,
+  release: Release,
 ): RenewingLease {
   const { call, value } = command;
   const [callee, args] = writeAcquire(plan, lock, command);
-  const releasing = findRelease(lock, call);
-  const found = findUses(file, lock);
-  const use = found.uses.find((one) => one.call === releasing) ?? decline('sentElsewhere', releasing);
-  const release = readRelease(use);
   const { block } = assertInFinally(call, release.anchor);
   const token = value && bindingOf(value);
   const reader =
     token?.scope.variableScope.block === functionOf(call) &&
     readsOf(token).find((read) => ![call, ...release.replaced].some((part) => contains(part, read)));
   if (reader) decline('ownerRead', reader);
-  assertNoOtherReader(lock, found, command, releasing);
+  assertNoOtherReader(lock, found, command, release.command);
   const write = (before: string): string => formatCall(statementOf(call) ?? call, before, callee, args);
   const lease = bindLease(plan.names, call, release.replaced, write, false);
   const isHeldAt = (place: Node): boolean => isAcquiredAt(place, call);
-  plan.edits.push(...lease.edits, ...release.write(lease.name, isHeldAt(release.anchor)));
+  const releasing = release.write(lease.name, isHeldAt(release.anchor));
+  plan.edits.push(...lease.edits, ...releasing);
   plan.replaced.push(call, ...release.replaced);
   return { acquire: call, name: lease.name, work: [block], isHeldAt, reachesCallbacks: lease.isConstant };
 }

@@ -10,7 +10,7 @@ import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import type { Lock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { isEmptyValue } from '../../../semantic/definitions.js';
+import { isEmptyValue, targetOf } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../../semantic/functions.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { isDropped, testsOf, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
@@ -18,17 +18,17 @@ import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { familyOf } from '../lock/route/callers.js';
+import { familyOf, type Search } from '../lock/route/callers.js';
 import { RouteRecord } from '../lock/route/record.js';
 import { findRequests } from '../lock/route/requests.js';
 import { checkSignature } from '../lock/route/signature-users.js';
 import type { Site } from '../lock/route/sites.js';
 import type { TokenPlan } from '../lock/token.js';
-import { findUses, type Use } from '../lock/uses.js';
+import { findUses, type KeyUses, type Use } from '../lock/uses.js';
 import { formatCall, replace, statementOf } from '../text/edits.js';
 import { assertNoOtherReader, writeAcquire } from './hand-written.js';
 import { reviseSignature, type Signature } from './helper-signature.js';
-import { readRelease } from './release.js';
+import { readRelease, type Release } from './release.js';
 import { bindLease, type Call } from './replies.js';
 import { assertInFinally, findBypass, findEarlyExit, isAcquiredAt, type RenewingLease } from './section.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -45,6 +45,7 @@ export function renewThroughHelpers(
   lock: Lock,
   reported: Node,
 ): RenewingLease[] {
+  if (reported.type !== 'CallExpression' || !targetOf(reported.callee)) decline('otherClient', reported);
   const search = { reach: PROJECT, record: new RouteRecord(file) };
   const found = findUses(file, lock);
   const sites = findRequests(found.uses, search);
@@ -53,12 +54,7 @@ export function renewThroughHelpers(
   );
   if (!acquire?.helper || acquire.use.wrappers.length > 0) decline('sentElsewhere', reported);
   const { requests, release } = pairCallers(acquire.helper.callers, reported);
-  const fns = [acquire.helper.fn, release.fn];
-  for (const fn of fns) {
-    const [declared] = familyOf(fn).signatures;
-    if (declared) decline('declaredAgain', declared);
-    checkSignature(plan, search, { fn, position: null, together: fns, changesAlike: () => false });
-  }
+  checkSignatures(plan, search, [acquire.helper.fn, release.fn]);
   assertNoOtherReader(lock, found, acquire.use, release.use.call);
   const taking = returnLease(plan, lock, acquire.use, acquire.helper.fn);
   const isHeldAt = (place: Node, request: Request): boolean =>
@@ -90,6 +86,37 @@ export function renewThroughHelpers(
       reachesCallbacks: lease.isConstant,
     };
   });
+}
+
+/** For a SET in the request itself, whose release a helper sends. That helper takes the lease. */
+export function releaseThroughHelper(
+  file: OpenFile,
+  plan: TokenPlan,
+  { uses }: KeyUses,
+  set: CallExpression,
+): Release {
+  const search = { reach: PROJECT, record: new RouteRecord(file) };
+  const acquire =
+    findRequests(uses, search).find(({ call }) => call === set) ?? decline('sentElsewhere', set);
+  const { requests, release } = pairCallers([acquire], set);
+  const call = requests[0]?.release ?? decline('sentElsewhere', set);
+  checkSignatures(plan, search, [release.fn]);
+  return {
+    anchor: call,
+    command: release.use.call,
+    replaced: [call],
+    write: (lease, isHeld) => [
+      replace(call, takeLease(plan, release.use, release.fn, requests, isHeld).writeCall(call, lease)),
+    ],
+  };
+}
+
+function checkSignatures(plan: TokenPlan, search: Search, fns: readonly FunctionNode[]): void {
+  for (const fn of fns) {
+    const [declared] = familyOf(fn).signatures;
+    if (declared) decline('declaredAgain', declared);
+    checkSignature(plan, search, { fn, position: null, together: fns, changesAlike: () => false });
+  }
 }
 
 /** Each caller of the acquire helper has to call one release helper once, and that helper may have no other caller. */

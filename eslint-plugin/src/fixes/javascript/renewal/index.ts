@@ -13,8 +13,16 @@ import { checkBeforeWrites } from './checks.js';
 import { swapInLease } from './hand-written.js';
 import { turnOnRenewal } from './runtime-lease.js';
 import { TokenPlan } from '../lock/token.js';
-import { renewThroughHelpers } from './helpers.js';
+import { releaseThroughHelper, renewThroughHelpers } from './helpers.js';
 import { passLeaseToCallbacks } from './callbacks.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import type { Lock } from '../../../locks/index.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import type { RenewingLease } from './section.js';
+import { findUses } from '../lock/uses.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { contains } from 'lockproof-engine/syntax';
+import { readRelease } from './release.js';
 
 /** @param reachesCallers false leaves the callbacks that callers pass as they are */
 export function addRenewal({ file, node, lock }: FixRequest, reachesCallers: boolean): Draft {
@@ -28,7 +36,7 @@ export function addRenewal({ file, node, lock }: FixRequest, reachesCallers: boo
     : [
         command.op === 'acquireLease'
           ? turnOnRenewal(plan, lock, command)
-          : swapInLease(file, plan, lock, command),
+          : renewInPlace(file, plan, lock, command),
       ];
   const checks = leases.flatMap((lease) => [
     ...checkBeforeWrites(lease),
@@ -46,4 +54,15 @@ export function addRenewal({ file, node, lock }: FixRequest, reachesCallers: boo
     importsRuntime,
     signatures: plan.signatures,
   };
+}
+
+function renewInPlace(file: OpenFile, plan: TokenPlan, lock: Lock, command: RedisCommand): RenewingLease {
+  const found = findUses(file, lock);
+  const fn = functionOf(command.call);
+  const [own, another] = found.uses.filter(
+    ({ role, call }) => role === 'release' && !!fn && contains(fn, call),
+  );
+  if (another) decline('releaseNotInFinally', another.call);
+  const release = own ? readRelease(own) : releaseThroughHelper(file, plan, found, command.call);
+  return swapInLease(plan, lock, command, found, release);
 }

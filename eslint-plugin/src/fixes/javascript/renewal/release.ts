@@ -15,6 +15,7 @@ import { asTest, findDeclarator, retest, testOfReply } from './replies.js';
 export interface Release {
   /** The code that has to run for the lock to be released: the call, or the check around it. */
   readonly anchor: Node;
+  readonly command: Node;
   /** The code that the edits drop. */
   readonly replaced: readonly Node[];
   /** @param isHeld false if the variable may be empty there */
@@ -34,6 +35,7 @@ export function readRelease(
   if (command.op === 'releaseLease' && client && token && !guard)
     return {
       anchor: call,
+      command: call,
       replaced: [call],
       write: (lease) => [replaceRange(call, [client.range[0], token.range[1]], lease)],
     };
@@ -43,6 +45,7 @@ export function readRelease(
   if (!guard)
     return {
       anchor: call,
+      command: call,
       replaced: [call],
       write: (lease, isHeld) => replaceCall(call, lease, isHeld, isUnread),
     };
@@ -51,6 +54,7 @@ export function readRelease(
   if (!removable || !check) decline('ownerRead', guard.read.call);
   return {
     anchor: removable[0] ?? check[0],
+    command: call,
     replaced: [...removable, ...check],
     write: (lease, isHeld) => [
       ...removable.map((declaration) => removeWithComments(declaration, false)),
@@ -73,6 +77,6 @@ function replaceCall(call: Use['call'], lease: string, isHeld: boolean, isUnread
   return [
     ...(textOf(id) === variable.name ? [] : [replace(id, variable.name)]),
     outcome,
-    ...retest(variable, variable.name, []),
+    ...retest(variable, variable.name, [], isHeld),
   ];
 }

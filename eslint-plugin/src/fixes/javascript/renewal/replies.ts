@@ -36,13 +36,20 @@ export function testOfReply(call: CallExpression): Test {
   return widenTest(call.parent);
 }
 
-/** Each read becomes a test of truthiness, except within `readers`, which are rewritten whole. */
-export const retest = (variable: Variable, name: string, readers: readonly Node[]): DraftEdit[] =>
+/** Each read becomes a test of truthiness, except within `readers`, which are rewritten whole. A boolean may also replace a comparison. */
+export const retest = (
+  variable: Variable,
+  name: string,
+  readers: readonly Node[],
+  isBoolean = false,
+): DraftEdit[] =>
   readsOf(variable)
     .filter((read) => !readers.some((reader) => contains(reader, read)))
     .map((read) => {
       const test = widenTest(read);
-      return isCondition(test.node) ? replace(test.node, asTest(test, name)) : decline('replyPassedOn', read);
+      return isCondition(test.node) || (isBoolean && test.node !== read)
+        ? replace(test.node, asTest(test, name))
+        : decline('replyPassedOn', read);
     });
 
 /**
