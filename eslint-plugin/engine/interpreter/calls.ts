@@ -10,7 +10,7 @@ import type { Flow } from './flow.js';
 import { generatorObject } from './generators.js';
 import { propertyOf } from './members.js';
 import { bind, isInformativeDefault } from './patterns.js';
-import { finish, start } from './promises.js';
+import { finish, pending, start } from './promises.js';
 import { Activation, Scope } from './scope.js';
 import { dependencyOf, injectLazily, packageOfType } from './services.js';
 import { runBlock } from './statements.js';
@@ -47,6 +47,8 @@ export function callFunction(
   const { node, bound } = fn;
   const { run } = caller;
   const args = bound ? [...bound.args, ...passed] : passed;
+  // An async function that keeps calling itself, as a retry does, waits like an endless loop.
+  if (node.async && caller.depth > MAX_CALL_DEPTH && caller.fn === node) return pending(caller.idAt(site));
   // Overloads and abstract methods have no body.
   if (!(node.body as Node | null) || isTooDeep(caller, fn))
     return unknown(caller.idAt(site), 'result', { from: args, name: nameOf(fn) });

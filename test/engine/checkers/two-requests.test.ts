@@ -367,6 +367,13 @@ describe('a lock without a defect of its token rests on', () => {
        }`,
       'tokenNotFollowed',
     ],
+    'a returned handler whose work is not seen to wait': [
+      `export function alone() {
+         const me = randomUUID();
+         return async (desk) => { ${section(BY_DESK, 'me').replace('await print', 'print')} };
+       }`,
+      'overlapNotFollowed',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',

@@ -136,3 +136,17 @@ expectMarked(['leavesLocked'], {
   'a deadline is never zero': untilDeadline('Date.now() + 9000'),
   'nor is a date': untilDeadline('new Date(Date.now() + 9000)'),
 });
+
+expectMarked(['uncheckedAcquire'], {
+  'a helper that calls itself until it has the lock': `${START}
+    async function waitFor(key, token) {
+      if (await redis.set(key, token, 'EX', 9, 'NX')) return;
+      await sleep(20);
+      await waitFor(key, token);
+    }
+    export async function print(key) {
+      const token = randomUUID();
+      await waitFor(key, token);
+      try { await spool(); } finally { await redis.eval(UNLOCK, 1, key, token); }
+    }`,
+});

@@ -76,9 +76,20 @@ export function judge(lock: KeyContext): boolean {
 function basisWithoutRun(lock: KeyContext, release: Command): BasisName {
   const maker = makerOf(lock.keyState);
   if (isKeptInSharedSlot(lock, release)) return 'releaseNotFollowed';
-  return maker === 'process' && findRepeatedCall(lock, release)?.isHandler
-    ? 'overlapNotFollowed'
-    : WITHOUT_RUN[maker];
+  const repeated = findRepeatedCall(lock, release);
+  const outlivesCall =
+    !!repeated &&
+    'depth' in repeated.repeats &&
+    (maker === 'request'
+      ? isMadeOutside(repeated.call, lock.keyState)
+      : maker === 'process' && repeated.isHandler);
+  return outlivesCall ? 'overlapNotFollowed' : WITHOUT_RUN[maker];
+}
+
+/** True if the value has generated parts, and this call generates none of them. */
+function isMadeOutside({ callPath }: Activation, keyState: KeyState): boolean {
+  const generated = leavesOf(initialValue(keyState)).filter(({ kind }) => kind === 'fresh');
+  return generated.length > 0 && generated.every(({ id }) => !id.includes(callPath));
 }
 
 /** A release in a `catch` may take its token from another place than the usual one. */
@@ -172,10 +183,7 @@ function findCallbackAfterToken(
   { callbacks: [inner] }: RepeatedCall,
 ): Activation | null {
   if (!inner?.site || inner.module.tag !== '') return null;
-  const isMadeOutside = leavesOf(initialValue(keyState)).every(
-    (leaf) => leaf.kind !== 'fresh' || !leaf.id.includes(inner.callPath),
-  );
-  return isMadeOutside && makerOf(keyState) === 'request' ? inner : null;
+  return isMadeOutside(inner, keyState) && makerOf(keyState) === 'request' ? inner : null;
 }
 
 /** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
