@@ -10,6 +10,7 @@ import { perAcquisitionClass } from './route/field.js';
 import { RouteRecord } from './route/record.js';
 import { findRequests } from './route/requests.js';
 import { isPaired, type Site } from './route/sites.js';
+import { outlivesRequest } from './shared-state.js';
 import { findUses, type KeyUses } from './uses.js';
 
 /** What is known about a lock before any finding is looked at. */
@@ -22,7 +23,7 @@ export interface LockFacts extends KeyUses {
     readonly isUnique: boolean;
     /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
     readonly isAccepted: boolean;
-    /** True if it belongs to an object that is not shown to serve one request. */
+    /** True if it belongs to an object or closure that is not shown to serve one request. */
     readonly isShared: boolean;
     /** True if each acquire has its own, but keeps it where the next one overwrites it. */
     readonly isMisplaced: boolean;
@@ -45,6 +46,7 @@ export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
   return facts;
 }
 
+const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 
 function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): LockFacts['value'] {
@@ -60,7 +62,9 @@ function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): Lock
     bases.some(({ name }) => name === basis) &&
     sites.some((site) => site.use.role === 'release' && isPaired(site));
   const isAccepted = defects.length === 0 && !(acquire && token.followsFromKey);
-  const isShared = restsOn('objectPerRequest') && !perAcquisitionClass(sites);
+  const isShared =
+    (restsOn('objectPerRequest') || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
+    !perAcquisitionClass(sites);
   return {
     isAccepted,
     isShared,

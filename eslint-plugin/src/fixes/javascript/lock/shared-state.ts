@@ -84,6 +84,15 @@ export const sharesValue = (site: Site): boolean =>
     ),
   );
 
+/** True if an acquire stores a field, or a variable of a function around its request. */
+export function outlivesRequest(site: Site): boolean {
+  const value = isAcquire(site) && site.use.value && unwrap(site.use.value);
+  if (!value) return false;
+  if (value.type === 'MemberExpression') return value.object.type === 'ThisExpression';
+  const home = bindingOf(value)?.scope.variableScope.block;
+  return !!home && pairedSitesOf(site).some(({ call }) => ancestorsOf(activationOf(call)).includes(home));
+}
+
 const isStored = (argument: Node, site: Site): boolean =>
   !!site.use.value && identityOf(evaluateString(argument)) === identityOf(evaluateAt(site, site.use.value));
 

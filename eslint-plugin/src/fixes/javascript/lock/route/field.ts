@@ -5,7 +5,7 @@ import { subtypesOf, supertypesOf } from '../../../../semantic/contracts.js';
 import { targetOf } from '../../../../semantic/definitions.js';
 import { activationOf, resultsOf } from '../../../../semantic/functions.js';
 import { storedIn } from '../../../../semantic/members.js';
-import { isTypeScript, nodesIn } from '../../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { ClassNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
@@ -14,7 +14,7 @@ import { insertAfter, insertBefore, lines } from '../../text/edits.js';
 import { isRecord, labelToken, stringRef, TokenPlan } from '../token.js';
 import { findDeclarationPlace, isValueOfInstance } from './instance.js';
 import { isSharedByIterations } from '../shared-state.js';
-import { hasPairedCaller, isAcquire, isPaired, type Site } from './sites.js';
+import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './sites.js';
 
 /** The class of the lock, if every request makes its own object and releases through that object. */
 export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
@@ -88,7 +88,9 @@ function findField(sites: readonly Site[], owner: ClassNode, wanted: Names): Slo
   const members = owner.body.body;
   const lastField = members.findLast(({ type }) => type === 'PropertyDefinition');
   const place = lastField ?? members[0];
-  const taken = [owner, ...supertypesOf(owner), ...subtypesOf(owner)]
+  // The object's users may add properties of their own.
+  const users = new Set(sites.flatMap(withCallers).map(({ call }) => sourceOf(call).ast));
+  const taken = [...users, ...supertypesOf(owner), ...subtypesOf(owner)]
     .flatMap(nodesIn)
     .flatMap((node) =>
       node.type === 'Identifier' && node.parent.type !== 'TSParameterProperty' ? [] : propertyName(node),
