@@ -15,10 +15,11 @@ const ALONE = [
 const LONG = [
   'test/**/*.long.test.ts',
   'test/examples/{demo,order-inventory,playground,readme}.test.ts',
-  'test/extension/{bad-input,complaints,over-files}.test.ts',
-  'test/eslint-plugin/{over-files,properties}.test.ts',
-  'test/generated.test.ts',
-  'test/runtime/cli/{check-over-files,init-test}.test.ts',
+  'test/extension/{bad-input,complaints,cross-file-fix,scan,typescript-bundle}.test.ts',
+  'test/eslint-plugin/{bad-input,metamorphic,properties,silence,lua/robustness}.test.ts',
+  'test/engine/{checkers/shapes,classify/names}.test.ts',
+  'test/**/generated.test.ts',
+  'test/runtime/{cli/check-over-files,cli/init-test,cli/prove,waiting/interleavings}.test.ts',
 ];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
@@ -38,6 +39,8 @@ export default defineConfig({
     maxConcurrency: 12,
     // Tests lose leases on purpose. Listeners still receive these warnings.
     execArgv: ['--disable-warning=LockproofWarning'],
+    // Node loads the built packages itself, as it does for users. Vite would transform them for each worker.
+    server: { deps: { external: [/\/dist\//] } },
     // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
     testTimeout: 600_000,
     hookTimeout: 600_000,
