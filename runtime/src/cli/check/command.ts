@@ -25,7 +25,7 @@ export const command = defineCommand(FLAGS, async (given) => {
   const texts = ('lang' in values ? null : await findConfiguredTexts(model, options, given)) ?? given.texts;
   const call = { ...given, texts };
   assertWritable(model, options, texts);
-  tuneCompiler();
+  tuneV8();
   const run = await runCheck(model, options, call);
   if (terminal.json) terminal.result(toJson(run));
   else await PRINTERS[options.format](run);
@@ -58,11 +58,11 @@ function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts:
   }
 }
 
-/**
- * Node 20 optimises functions sooner than a run of a few seconds repays; later versions do not have this flag. Setting a flag
- * invalidates the code cache of Node's own modules, so it comes after the imports.
- */
-function tuneCompiler(): void {
+/** Setting a flag invalidates the code cache of Node's own modules, so it comes after the imports. */
+function tuneV8(): void {
+  // V8 otherwise lets the heap grow to four times its live size, which on a large project is mostly dead trees and traces.
+  setFlagsFromString('--heap-growing-percent=40');
+  // Node 20 optimises functions sooner than a run of a few seconds repays; later versions do not have this flag.
   if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1500000');
 }
 
