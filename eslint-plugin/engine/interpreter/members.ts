@@ -6,7 +6,7 @@ import { propertyOfGlobal } from './built-in/globals.js';
 import { builtInProperty } from './built-in/index.js';
 import { callFunction, callValue } from './calls.js';
 import { raise } from './flow.js';
-import { inOrder, keyOfName, mayHold } from './keys.js';
+import { inOrder, isUnknownKey, keyOfName, mayHold } from './keys.js';
 import type { Run } from './run.js';
 import type { Scope } from './scope.js';
 import { MARK_OF_B } from './second-request.js';
@@ -39,6 +39,9 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
     case 'constant':
       if (value.value === null || value.value === undefined)
         raise(typeError(`Cannot read properties of ${value.value} (reading '${name}')`, scope));
+      // `alphabet[index]`
+      if (typeof value.value === 'string' && isUnknownKey(name))
+        return unknown(`${value.id}[${name}]`, 'result', { name: 'charAt', from: [value, keyOfName(name)] });
       break;
     default:
   }

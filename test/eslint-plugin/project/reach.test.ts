@@ -324,6 +324,23 @@ describe("another file's whole critical section", () => {
   });
 });
 
+test('a token that is drawn from an alphabet is no fixed value', async () => {
+  const ids = `export function shortId() {
+    const bytes = new Uint8Array(9);
+    crypto.getRandomValues(bytes);
+    let id = '';
+    for (let at = 0; at < 9; at++) id += 'abcdefgh'[bytes[at] & 7];
+    return id;
+  }`;
+  const main = `${CLIENT}import { shortId } from './ids';
+    export async function load(id) {
+      const token = shortId();
+      if (!(await redis.set('berth:' + id, token, 'PX', 9000, 'NX'))) return;
+      try { await lift(id); } finally { if (!(await redis.eval(${COMPARE}, 1, 'berth:' + id, token))) console.warn('lost'); }
+    }`;
+  expect(await rulesOf({ 'ids.ts': ids, 'main.ts': main })).toEqual([]);
+});
+
 test('a SET may get its NX from another file', async () => {
   const main = `${CLIENT}import { ONCE } from './flags';
     export async function load(id) {
