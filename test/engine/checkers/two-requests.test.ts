@@ -374,6 +374,15 @@ describe('a lock without a defect of its token rests on', () => {
        }`,
       'overlapNotFollowed',
     ],
+    'a leader that may step down at once': [
+      `const ME = randomUUID();
+       export async function campaign(role, isLeaving) {
+         if (!(await redis.set('leader:' + role, ME, 'EX', 9, 'NX'))) return;
+         await announce(role).catch(console.warn);
+         if (isLeaving && !(await redis.eval(UNLOCK, 1, 'leader:' + role, ME))) console.warn('lost');
+       }`,
+      'singleHolder',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',

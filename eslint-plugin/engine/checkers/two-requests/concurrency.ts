@@ -47,7 +47,8 @@ export function findReasonNotToOverlap(
   // A leader holds its key beyond the call that acquires it.
   const outlivesCall =
     !release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire);
-  if (outlivesCall && [pattern, ...callerNames(acquire)].some(isElectionName)) return 'singleHolder';
+  if ((outlivesCall || isKeptOnOtherPath(lock)) && [pattern, ...callerNames(acquire)].some(isElectionName))
+    return 'singleHolder';
   const isParameter = (part: Value): boolean => part.kind === 'unknown' && part.origin === 'parameter';
   // An object that A cached for this argument has A's copy of it.
   const isOwnParameter = (part: Value): boolean =>
@@ -80,6 +81,14 @@ export function findReasonNotToOverlap(
   if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
   return findSingleCall(call);
 }
+
+/** A candidate may step down at once on one path, and keep the key on another. */
+const isKeptOnOtherPath = ({ traces, keyState }: KeyContext): boolean =>
+  traces.some(
+    ({ server, stepResults }) =>
+      stepResults.every(({ threw }) => !threw) &&
+      server.keyStates.some(({ acquire }) => acquire.site === keyState.acquire.site),
+  );
 
 /** If a second acquire gives the same result while the key is held, the process is the owner and not a request. */
 function acquiresTwice({ baselineTrace: { plan }, replay }: KeyContext, index: number): boolean {
