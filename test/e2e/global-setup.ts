@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { TestProject } from 'vitest/node';
+import { findTool } from '../../scripts/tools/find-tool.js';
 
 export interface Places {
   /** Folder of the prepared VS Code server. */
@@ -28,7 +29,7 @@ declare module 'vitest' {
 
 const root = resolve(import.meta.dirname, '../..');
 
-export default function setup(project: TestProject): () => void {
+export default async function setup(project: TestProject): Promise<() => void> {
   const line = process.env.VSCODE_LINE;
   const answer = execFileSync(process.execPath, [`${root}/scripts/setup/e2e.mjs`, ...(line ? [line] : [])], {
     encoding: 'utf8',
@@ -43,7 +44,7 @@ export default function setup(project: TestProject): () => void {
     vscode,
     browser,
     vsix: findVsix(),
-    eslint: pack('eslint-stand-in', packed),
+    eslint: await pack('eslint-stand-in', packed),
     pictures,
     failures,
   });
@@ -60,11 +61,10 @@ function findVsix(): string {
   return vsix;
 }
 
-function pack(name: string, folder: string): string {
+async function pack(name: string, folder: string): Promise<string> {
   const vsix = join(folder, `${name}.vsix`);
-  const vsce = `${root}/node_modules/@vscode/vsce/vsce`;
   const options = ['--no-dependencies', '--allow-missing-repository', '--skip-license', '--out', vsix];
-  execFileSync(process.execPath, [vsce, 'package', ...options], {
+  execFileSync(await findTool('vsce'), ['package', ...options], {
     cwd: join(import.meta.dirname, 'extensions', name),
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -6,18 +6,13 @@ import { join, resolve } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
 import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.js';
+import { findTool } from '../../scripts/tools/find-tool.js';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = join(root, 'extension');
+const VSCE = await findTool('vsce');
 const vsce = (...options: string[]) =>
-  execFileSync(
-    process.execPath,
-    [join(root, 'node_modules/@vscode/vsce/vsce'), ...options, '--no-dependencies'],
-    {
-      cwd,
-      encoding: 'utf8',
-    },
-  );
+  execFileSync(VSCE, [...options, '--no-dependencies'], { cwd, encoding: 'utf8' });
 
 const manifest = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as {
   activationEvents: string[];

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { findTool } from '../../scripts/tools/find-tool.js';
 import { install, pack, root, run, writeProject } from './support.js';
 
 let folder: string;
@@ -304,5 +305,5 @@ test.each([
   // Also what `moduleResolution: node` finds of the parts of the package.
   ['runtime', ['attw', '--pack', '.', '--profile', 'strict']],
 ])('%s passes %j', async (name, [tool = '', ...args]) => {
-  await run(join(root, 'node_modules/.bin', tool), args, { cwd: join(root, name) });
+  await run(await findTool(tool), args, { cwd: join(root, name) });
 });
