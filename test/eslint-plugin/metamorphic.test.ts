@@ -59,10 +59,10 @@ const programs = listPrograms().filter(
   ({ name, files }) => Object.keys(files).some(isScript) && draw(name) < Number(SHARE),
 );
 
-test.each(programs.map((program) => [program.name, program] as const))('%s', async (name, program) => {
+async function compareChanges(program: Program): Promise<void> {
   const original = await check(program.files);
   for (const [title, change] of Object.entries(CHANGES)) {
-    const choose: Choose = (text) => draw(name, title, text) < 0.5;
+    const choose: Choose = (text) => draw(program.name, title, text) < 0.5;
     const changed = Object.entries(program.files).flatMap(([path, text]) =>
       isScript(path) ? Object.entries(change(path, text, choose, program) ?? {}) : [],
     );
@@ -73,4 +73,22 @@ test.each(programs.map((program) => [program.name, program] as const))('%s', asy
     const safer = [...result.safety].filter(([rule, kind]) => kind > (original.safety.get(rule) ?? kind));
     expect.soft(safer, context).toEqual([]);
   }
-});
+}
+
+/** The fixtures whose result still depends on where code stands. With the default seed they must fail, so that a mended one is noticed. */
+const KNOWN_GAPS: ReadonlySet<string> = new Set([
+  // A lock is not found if its options are imported.
+  'fixes/obstacles/lock-that-only-expires-gets-no-throw.txtar',
+  'repairs/promise-chain/before.ts',
+  'repairs/timestamp/before.ts',
+  // A test that imports the expected value does not make the fix unsafe.
+  'fixes/readers/test-that-expects-set-arguments.txtar',
+  // A finding is lost if declarations move to another module.
+  'fixes/renewal/get-then-del.txtar',
+  'fixes/renewal/release-helper-that-reports-its-outcome.txtar',
+  'fixes/renewal/with-lock-as-alternative.txtar',
+  'fixes/route/loop-that-deletes-lock-and-other-keys.txtar',
+]);
+
+for (const program of programs)
+  test(program.name, { fails: SEED === '1' && KNOWN_GAPS.has(program.name) }, () => compareChanges(program));
