@@ -1,6 +1,6 @@
 /**
  * A release helper may also serve code that never holds the lock, such as an admin route. That code has no token, and means to clear
- * the key whoever holds it, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`.
+ * the key regardless of its holder, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`.
  */
 import { ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
@@ -27,7 +27,7 @@ export function keepForcedRelease(plan: TokenPlan, site: Site, roots: readonly S
   if (!helper || inner || use.role !== 'release' || use.value || !isPaired(site)) return null;
   const { fn, callers } = helper;
   const forcing = callers.filter((one) => !isPaired(one) && !mayBeShutdownHook(one) && !leadsBack(one));
-  const declared = findDeclaredName(fn);
+  const declared = findNameToCopy(fn);
   if (forcing.length === 0 || !declared || !roots.filter(isAcquire).every(isAlwaysReleased)) return null;
   const name = `force${declared.name.replace(/^./u, (letter) => letter.toUpperCase())}`;
   const calls = forcing.map(({ call }) => call);
@@ -93,7 +93,7 @@ function onlySendsCommand(expression: Node, isInner = false): boolean {
 
 type Name = Extract<Node, { type: 'Identifier' }>;
 
-function findDeclaredName(fn: FunctionNode): Name | null {
+function findNameToCopy(fn: FunctionNode): Name | null {
   const { parent } = fn;
   const name =
     fn.type === 'FunctionDeclaration'
@@ -115,7 +115,7 @@ function copyHelper(fn: FunctionNode, declared: Name, name: string, calls: reado
     [fn, ...ancestorsOf(fn)].find(({ parent }) => parent && HOLDS_DECLARATIONS.has(parent.type)) ?? fn;
   const { text } = sourceOf(fn);
   const copy = lines(
-    `/** Like \`${declared.name}\`, but deletes the lock whoever holds it. */`,
+    `/** Like \`${declared.name}\`, but deletes the lock regardless of its holder. */`,
     text.slice(whole.range[0], declared.range[0]) + name + text.slice(declared.range[1], whole.range[1]),
   );
   if (whole.type === 'Property') return [append(whole, lines(',', copy))];

@@ -1,5 +1,4 @@
 /** Changes the signatures of the functions on a route: a token parameter with its arguments, or the token as the result. */
-import { ancestorsOf } from 'lockproof-engine/syntax';
 import type { Signature } from '../../../../semantic/contracts.js';
 import { isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
@@ -7,7 +6,8 @@ import { callersOf } from '../../../../semantic/references.js';
 import { isTypeScript, sourceOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { append, insertAt, lines, prepend, replace, replaceRange, statementsIn } from '../../text/edits.js';
+import { docCommentOf } from '../../text/comments.js';
+import { append, insertAt, lines, prepend, replace, replaceRange } from '../../text/edits.js';
 import type { TokenPlan, TokenRef } from '../token.js';
 import { familyOf, type Search } from './callers.js';
 import { checkSignature } from './signature-users.js';
@@ -137,17 +137,6 @@ export function insertIntoList(
   return position < items.length
     ? insertAt(item, start, text + separator)
     : insertAt(item, end, separator + text);
-}
-
-function docCommentOf(fn: Declaration): TSESTree.Comment | undefined {
-  const declaration = [fn, ...ancestorsOf(fn)].find(
-    ({ parent }) =>
-      statementsIn(parent) ??
-      /^(?:ClassBody|ObjectExpression|TSInterfaceBody|TSTypeLiteral)$/.test(parent?.type ?? ''),
-  );
-  return sourceOf(fn)
-    .getCommentsBefore(declaration ?? fn)
-    .at(-1);
 }
 
 function documentParameter(fn: Declaration, name: string, type: string, position: number): DraftEdit[] {
