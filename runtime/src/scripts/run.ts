@@ -128,9 +128,10 @@ async function runSeparately(
 
 /** Clients return integers as numbers, strings or buffers. */
 export function parseInteger(reply: unknown): number {
+  const value = Number(reply);
+  if (Number.isNaN(value))
+    throw new Error(`Redis returned ${String(reply)} instead of an integer: is a MULTI open on this client?`);
   // No script returns nil, but @upstash/redis does for an aborted request. As 0, it would report another holder.
   if (reply === null) throw new Error('the client returned no reply: was the request aborted?');
-  const value = Number(reply);
-  if (!Number.isNaN(value)) return value;
-  throw new Error(`Redis returned ${String(reply)} instead of an integer: is a MULTI open on this client?`);
+  return value;
 }

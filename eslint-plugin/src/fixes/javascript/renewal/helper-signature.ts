@@ -67,7 +67,7 @@ export function replaceParameters(fn: FunctionNode, parameters: readonly string[
     return replaceRange(fn, first.range, `(${parameters.join(', ')})`);
   const close = source.getTokenBefore(fn.returnType ?? fn.body, ({ value }) => value === ')');
   const open = close && source.getTokenBefore(first ?? close, ({ value }) => value === '(');
-  if (!open || !close || source.getTokenBefore(fn.body)?.value === '(') decline('fixedSignature', fn);
+  if (!close || !open || source.getTokenBefore(fn.body)?.value === '(') decline('fixedSignature', fn);
   return replaceRange(fn, [open.range[1], close.range[0]], parameters.join(', '));
 }
 
