@@ -91,14 +91,19 @@ function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
 
 /** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
 function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
-  const isShared = (value: Value): boolean =>
-    value.kind !== 'constant' &&
-    !derivesFrom(keyOfA.key, value) &&
-    [keyOfA, keyOfB].every((keyState) => leavesOf(initialValue(keyState)).some(({ id }) => id === value.id));
+  const isStoredByBoth = (part: Value): boolean =>
+    !derivesFrom(keyOfA.key, part) &&
+    [keyOfA, keyOfB].every((keyState) => leavesOf(initialValue(keyState)).some(({ id }) => id === part.id));
+  const isShared = (value: Value): boolean => {
+    const parts = leavesOf(value).filter(({ kind }) => kind !== 'constant');
+    return parts.length > 0 && parts.every(isStoredByBoth);
+  };
   const isDeleted = commandsOf('A', keyOfB, trace).some(({ effects }) =>
     effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
   );
-  return isDeleted && presentsToken(isShared, keyOfB, trace);
+  // The run cannot decide `endsWith(token)`, and takes the path that deletes.
+  const hasOwnPart = (value: Value): boolean => foreignPartsOf(value, keyOfB).length > 0;
+  return isDeleted && presentsToken(isShared, keyOfB, trace) && !presentsToken(hasOwnPart, keyOfB, trace);
 }
 
 /** The parts of a value that were generated for another acquisition than this one. */

@@ -35,6 +35,9 @@ const IDENTITY_PRESERVING = new Set([
   'normalize',
 ]);
 
+/** Methods that test whether a part of the string equals their argument. */
+const COMPARE_A_PART = new Set(['startsWith', 'endsWith', 'includes']);
+
 const HAVE_METHODS: ReadonlySet<Value['kind']> = new Set(['reply', 'constant', 'fresh', 'template']);
 
 const isLong = (arg: Value): boolean => arg.kind === 'constant' && Number(arg.value) > MAX_STRING_LENGTH;
@@ -60,6 +63,9 @@ export function stringMethod(self: Value, name: string): Method | undefined {
           )
         : callSite.scope.run.refine(arg),
     );
+    const { run } = callSite.scope;
+    if (COMPARE_A_PART.has(name) && given[0])
+      run.equalityTests.push({ operands: [given[0]], eventIndex: run.events.length });
     if (name === 'concat') return concat([of, ...given]);
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
       name,
