@@ -14,11 +14,9 @@ const START = `${REDIS}export const start = (id) => redis.set(\`order:lock:\${id
 const FINISH = `${REDIS}export const finish = (id) => redis.del(\`order:lock:\${id}\`);\n`;
 
 const vscode = await ownVscode();
-const project = createProject();
-afterAll(project.remove);
 
 describe('in the window of two folders', () => {
-  const other = createProject();
+  const [project, other] = [createProject(), createProject()];
   let workbench: Workbench;
   beforeAll(async () => {
     other.write('.vscode/settings.json', '{ "lockproof.enable": false }');
@@ -27,6 +25,7 @@ describe('in the window of two folders', () => {
     other.write('shop.code-workspace', JSON.stringify({ folders }));
     workbench = await vscode.open(join(other.folder, 'shop.code-workspace'));
   });
+  afterAll(project.remove);
   afterAll(other.remove);
 
   // https://github.com/astral-sh/ruff-vscode/issues/886
@@ -54,6 +53,9 @@ describe('in the window of two folders', () => {
 });
 
 describe('in the window of one folder', () => {
+  // A folder of its own: VS Code can miss changes in one that the previous window has watched.
+  const project = createProject();
+  afterAll(project.remove);
   let workbench: Workbench;
   beforeAll(async () => {
     project.write('.gitignore', '/build/\n');
