@@ -89,10 +89,23 @@ export async function dropIfStale(id: string, etag: string) {
       errors: compared(5, 1),
     },
     {
-      name: 'the token is a part of the value: no repair, since the runtime compares all of it',
+      name: 'the token is a part of the value: the fix compares the value that was read',
       code: ioredis(
         'export async function releaseLock(key: string, token: string) {\n  if ((await redis.get(key))?.startsWith(token)) await redis.del(key);\n}',
       ),
+      output: ioredis(`const RELEASE_LOCK_SCRIPT = \`
+  if redis.call('get', KEYS[1]) == ARGV[1] then
+    return redis.call('del', KEYS[1])
+  end
+  return 0\`;
+
+export async function releaseLock(key: string, token: string) {
+  const stored = await redis.get(key);
+  if (stored?.startsWith(token)) {
+    const released = await redis.eval(RELEASE_LOCK_SCRIPT, 1, key, stored);
+    if (!released) console.warn(\`Lock \${key} expired before release\`);
+  }
+}`),
       errors: compared(4),
     },
     {
@@ -110,7 +123,7 @@ export async function dropIfStale(id: string, etag: string) {
       code: release(
         '  return redis.get(key).then((current) => {\n    if (current === token) return redis.del(key);\n  });',
       ),
-      errors: compared(4),
+      errors: compared(4, 1),
     },
     {
       name: 'the comparison in a method of its own',
