@@ -40,7 +40,7 @@ export default defineConfig({
     // Tests lose leases on purpose. Listeners still receive these warnings.
     execArgv: ['--disable-warning=LockproofWarning'],
     // Node loads the built packages itself, as it does for users. Vite would transform them for each worker.
-    server: { deps: { external: [/\/dist\//] } },
+    server: { deps: { external: [/\/(?:eslint-plugin|engine|runtime)\/dist\//] } },
     // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
     testTimeout: 600_000,
     hookTimeout: 600_000,
