@@ -83,7 +83,7 @@ test.each([
     );
     const places = stdout.split('\n').filter((line) => /^\S+:\d+:\d+ {2}/.test(line));
     expect(places).toEqual([
-      expect.stringMatching(/^end\.js:3:\d+ {2}error {2}lockproof\/no-blind-release$/),
+      expect.stringMatching(/^end\.js:3:\d+ {2}error {2}lockproof\/no-release-without-acquire$/),
       `${service}:${released}  error  lockproof/no-blind-release`,
     ]);
     // The Node service has no token to release with, so the lock can be repaired only without it.
