@@ -73,8 +73,10 @@ describe('saving beside another provider of source.fixAll, whose edits move line
       await workbench.openFile(name);
       await workbench.waitForProblems('lockproof', FOUND);
       await workbench.saveUntil(`the result of ${kinds.join()}`, () => {
-        expect([wrongLock, repairedLock]).toContain(project.read(name).trimStart());
-        return project.read(name) === expected;
+        const saved = project.read(name);
+        // VS Code truncates the file before it writes.
+        if (saved !== '') expect([wrongLock, repairedLock]).toContain(saved.trimStart());
+        return saved === expected;
       });
       await workbench.closeFile();
     }
