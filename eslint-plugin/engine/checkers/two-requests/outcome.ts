@@ -92,12 +92,11 @@ function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
 /** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
 function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
   const isStoredByBoth = (part: Value): boolean =>
-    !derivesFrom(keyOfA.key, part) &&
     [keyOfA, keyOfB].every((keyState) => leavesOf(initialValue(keyState)).some(({ id }) => id === part.id));
-  const isShared = (value: Value): boolean => {
-    const parts = leavesOf(value).filter(({ kind }) => kind !== 'constant');
-    return parts.length > 0 && parts.every(isStoredByBoth);
-  };
+  const isShared = (value: Value): boolean =>
+    value.id !== initialValue(keyOfA).id &&
+    leavesOf(value).every(isStoredByBoth) &&
+    leavesOf(value).some((part) => part.kind !== 'constant' && !derivesFrom(keyOfA.key, part));
   const isDeleted = commandsOf('A', keyOfB, trace).some(({ effects }) =>
     effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
   );
