@@ -72,9 +72,10 @@ function exportIn(module: Module, statement: Node, name: string): Value | null {
       return module.evaluate(statement.expression);
     case 'ExportNamedDeclaration': {
       const specifier = statement.specifiers.find((each) => keyName(each.exported) === name);
-      if (!specifier) return module.read(name);
-      const local = keyName(specifier.local);
-      return statement.source ? module.import(statement.source.value, local) : module.read(local);
+      const local = specifier ? keyName(specifier.local) : name;
+      if (statement.source) return module.import(statement.source.value, local);
+      // `declare const db; export { db }` passes on a value that is created elsewhere.
+      return module.declares(local) ? module.read(local) : null;
     }
     case 'ExportAllDeclaration':
       return module.import(statement.source.value, '*');

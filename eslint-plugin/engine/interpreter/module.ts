@@ -53,7 +53,8 @@ export class Module {
 
   read(name: string): Value {
     if (!this.loaded.has(name))
-      this.run.whileLoading(() => {
+      // Another file's binding may have been loaded for an import, which later runs take from the cache.
+      this.run[this.tag === '' ? 'whileLoading' : 'untraced'](() => {
         this.load(name);
       });
     return this.scope.names.get(name) ?? UNDEFINED;
