@@ -13,6 +13,8 @@ import {
 import { isSuffixOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
+import { comparesToken } from './key-context.js';
+import { prescan } from './prescan/index.js';
 
 /**
  * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such
@@ -33,9 +35,12 @@ export function blameSite(command: Command, key: Value): Node {
   const name = last.site.type === 'CallExpression' ? calledName(last.site) : '';
   // `store.drop(key)` is no lock helper; `locks.release(key, token)` and `unlock(key)` are.
   const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
+  // A file that acquires nothing does not know that its `release(key)` is given a lock.
+  const knowsLock =
+    last.module.tag === '' || comparesToken(command) || prescan(last.module.program).lockCalls.size > 0;
   const isHelper =
     (isReleaseName(name) || isAcquireName(name)) &&
-    (owner === '' || last.args.length > 1 || hasLockWord(`${owner} ${name}`));
+    (hasLockWord(`${owner} ${name}`) || (knowsLock && (owner === '' || last.args.length > 1)));
   const isPlain =
     isGenericName(name) ||
     isModelledCommand(canonicalName(name)) ||
