@@ -77,17 +77,8 @@ async function compareChanges(program: Program): Promise<void> {
 
 /** The fixtures whose result still depends on where code stands. With the default seed they must fail, so that a mended one is noticed. */
 const KNOWN_GAPS: ReadonlySet<string> = new Set([
-  // A lock is not found if its options are imported.
-  'fixes/obstacles/lock-that-only-expires-gets-no-throw.txtar',
-  'repairs/promise-chain/before.ts',
-  'repairs/timestamp/before.ts',
   // A test that imports the expected value does not make the fix unsafe.
   'fixes/readers/test-that-expects-set-arguments.txtar',
-  // A finding is lost if declarations move to another module.
-  'fixes/renewal/get-then-del.txtar',
-  'fixes/renewal/release-helper-that-reports-its-outcome.txtar',
-  'fixes/renewal/with-lock-as-alternative.txtar',
-  'fixes/route/loop-that-deletes-lock-and-other-keys.txtar',
 ]);
 
 for (const program of programs)

@@ -11,12 +11,16 @@ import { commandsOfKind } from 'lockproof-engine/commands';
 const LOCK =
   /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:]/;
 
+/** A SET with a TTL and a further option, of which the first or the last is a name. That may be an NX from another file. */
+const NAMED_OPTION = String.raw`set(?=\((?:[^,;]{1,80},){2}(?:\s*[\w.]+,[^,;]{1,80},|(?:[^,;]{1,80},){2}\s*[\w.]+,?\s*\)))`;
+
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
- * is read, or that has a TTL and a further argument, may get its NX from another file.
+ * is read may get its options from another file.
  */
-const CONDITIONAL =
-  /\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?:(?<=[=!(] ?await [\w.]+)|(?=\((?:[^,;]{1,80},){4})(?=[^;]{0,200}['"][EP]X)))\(/;
+const CONDITIONAL = new RegExp(
+  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?<=[=!(] ?await [\w.#]+)|${NAMED_OPTION})\(`,
+);
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */
@@ -43,6 +47,7 @@ const OPERATION = new RegExp(
     String.raw`[.'"\x60](?:${commandsOfKind('delete', 'expire', 'script').join('|')})(?:ro|Async|Buffer)?\b(?!\(\))(?<!on\(.unlink)`,
     String.raw`\.release\w*\((?!\))|\W(?:release|unlock)\w*\([^)\s]`,
     CONDITIONAL_WRITE,
+    String.raw`\.${NAMED_OPTION}`,
     String.raw`\b(?:is_?)?lock(?:ed)? = await [\w.]+\.(?:get|exists)\(`,
     String.raw`\W(?:define(?:Command|Script)|redis\.p?call|invokeScript)`,
     String.raw`\W(?:del|remove|invalidate)\w*\([^)]{0,80}lock|\.set(?:ex)?\([^)]{0,80}(?:(?<![bc])lock|mutex)`,
