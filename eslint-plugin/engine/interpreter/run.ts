@@ -125,7 +125,7 @@ export class Run extends PathCondition {
   widenings: (() => void)[] | null = null;
   /** The operands of each equality test that involves a reply. */
   readonly comparisons: (readonly [Value, Value])[] = [];
-  /** The operands of equality tests against something other than null, with the number of events before each. `startsWith` has only its argument. */
+  /** The operands of equality tests against something other than null, with the number of events before each. */
   readonly equalityTests: { readonly operands: readonly Value[]; readonly eventIndex: number }[] = [];
   /** For the id of each awaited promise or external result, the number of events when it first resumed a waiter. */
   readonly settledAt = new Map<string, number>();

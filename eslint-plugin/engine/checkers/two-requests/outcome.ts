@@ -92,17 +92,21 @@ function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
 /** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
 function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
   const isStoredByBoth = (part: Value): boolean =>
-    [keyOfA, keyOfB].every((keyState) => leavesOf(initialValue(keyState)).some(({ id }) => id === part.id));
+    [keyOfA, keyOfB].every((keyState) => piecesOf(initialValue(keyState)).some(({ id }) => id === part.id));
   const isShared = (value: Value): boolean =>
-    value.id !== initialValue(keyOfA).id &&
-    leavesOf(value).every(isStoredByBoth) &&
+    piecesOf(value).every((part) => part.kind === 'constant' || isStoredByBoth(part)) &&
     leavesOf(value).some((part) => part.kind !== 'constant' && !derivesFrom(keyOfA.key, part));
   const isDeleted = commandsOf('A', keyOfB, trace).some(({ effects }) =>
     effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
   );
-  // The run cannot decide `endsWith(token)`, and takes the path that deletes.
-  const hasOwnPart = (value: Value): boolean => foreignPartsOf(value, keyOfB).length > 0;
-  return isDeleted && presentsToken(isShared, keyOfB, trace) && !presentsToken(hasOwnPart, keyOfB, trace);
+  return isDeleted && presentsToken(isShared, keyOfB, trace);
+}
+
+/** What is written side by side in a text or in JSON. Unlike a leaf, `count + 1` is another piece than `count`. */
+function piecesOf(value: Value): Value[] {
+  if (value.kind === 'template') return value.parts.flatMap(piecesOf);
+  const [encoded] = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from : [];
+  return encoded?.kind === 'object' ? [...encoded.properties.values()].flatMap(piecesOf) : [value];
 }
 
 /** The parts of a value that were generated for another acquisition than this one. */

@@ -1,6 +1,7 @@
 /** String and number methods. Concrete calls are evaluated; other results are identified by their inputs. */
 import { callValue } from '../calls.js';
 import {
+  bool,
   boundedId,
   clientReply,
   concat,
@@ -12,6 +13,7 @@ import {
 } from '../values.js';
 import { callHost } from './host.js';
 import type { CallSite, Method } from './index.js';
+import { testForPart } from './substrings.js';
 import { compileRegExp } from './regexp.js';
 
 const PURE = new Set(
@@ -34,9 +36,6 @@ const IDENTITY_PRESERVING = new Set([
   'valueOf',
   'normalize',
 ]);
-
-/** Methods that test whether a part of the string equals their argument. */
-const COMPARE_A_PART = new Set(['startsWith', 'endsWith', 'includes']);
 
 const HAVE_METHODS: ReadonlySet<Value['kind']> = new Set(['reply', 'constant', 'fresh', 'template']);
 
@@ -63,9 +62,8 @@ export function stringMethod(self: Value, name: string): Method | undefined {
           )
         : callSite.scope.run.refine(arg),
     );
-    const { run } = callSite.scope;
-    if (COMPARE_A_PART.has(name) && given[0])
-      run.equalityTests.push({ operands: [given[0]], eventIndex: run.events.length });
+    const found = testForPart(of, name, given, callSite.scope.run);
+    if (found !== null) return bool(found);
     if (name === 'concat') return concat([of, ...given]);
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
       name,
