@@ -27,14 +27,17 @@ export const guardsCommand = (read: Command, act: Command, { run, commands }: Tr
   );
 };
 
-/** `stored < now` is a comparison. `!stored` tests existence and `includes` tests a status, so they are not. */
+/** `stored < now` is a comparison. `!stored` tests existence and `states.includes(stored)` a status, so they are not. */
 function comparesWith(condition: Value, reply: Value): boolean {
   if (condition.kind !== 'unknown') return false;
   const { predicate } = condition;
   if (predicate?.kind === 'not') return comparesWith(predicate.of, reply);
   if (predicate?.kind === 'same' && [predicate.left, predicate.right].some((side) => isNullish(side)))
     return false;
-  return condition.name !== 'includes' && condition.id !== reply.id && dependsOnReply(condition, reply);
+  const [whole, part] = condition.from;
+  const testsStatus =
+    condition.name === 'includes' && (part?.kind === 'constant' || !whole || !dependsOnReply(whole, reply));
+  return !testsStatus && condition.id !== reply.id && dependsOnReply(condition, reply);
 }
 
 /** True if a value derives from the reply or from a part of it, such as a timestamp in its JSON. */
