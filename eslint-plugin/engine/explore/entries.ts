@@ -25,6 +25,7 @@ import {
   type Node,
   type Program,
 } from '../syntax.js';
+import { boundName } from './prescan/call-graph.js';
 import { prescan } from './prescan/index.js';
 
 export interface Entry {
@@ -50,19 +51,25 @@ const FROM_OUTSIDE = { fromOutside: true };
 export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): Entry[] {
   const entries: Entry[] = [];
   const seen = new Set<Node>();
+  const bindings = new Set(
+    [...prescan(module.program).relevantCalls].filter(
+      (call) => call.type === 'CallExpression' && boundName(call) !== null,
+    ),
+  );
 
   const addFunction = (name: string, owner: string, fn: Value, self: Find, find: Find): void => {
-    if (fn.kind !== 'function' || !lockFunctions.has(fn.node)) return;
+    if (fn.kind !== 'function') return;
     // Bound arguments, such as a token, are the same for all requests.
-    if (seen.has(fn.node) && !fn.bound?.args.length) return;
-    seen.add(fn.node);
+    const binding = fn.bound && bindings.has(fn.bound.site) ? fn.bound.site : null;
+    if (!binding && (!lockFunctions.has(fn.node) || seen.has(fn.node))) return;
+    seen.add(binding ?? fn.node);
+    const node = binding && !lockFunctions.has(fn.node) ? binding : fn.node;
     entries.push({
       name,
       owner,
-      node: fn.node,
+      node,
       parameters: parametersOf(fn.node),
-      enter: (inside, args) =>
-        callValue(find(inside), self(inside), args, fn.node, inside.scope, FROM_OUTSIDE),
+      enter: (inside, args) => callValue(find(inside), self(inside), args, node, inside.scope, FROM_OUTSIDE),
     });
   };
 
@@ -116,7 +123,8 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
   };
 
   const addExpression = (name: string, node: Node): void => {
-    if (seen.has(node) || !hasUncoveredFunction(node, lockFunctions, seen)) return;
+    if (seen.has(node) || ![lockFunctions, bindings].some((code) => hasUncoveredCode(node, code, seen)))
+      return;
     seen.add(node);
     entries.push({
       name,
@@ -252,14 +260,10 @@ function expressionsOf(statement: Node): { name: string; node: Node }[] {
   });
 }
 
-/** True if a node contains a lock function that no other entry covers. */
-const hasUncoveredFunction = (
-  node: Node,
-  lockFunctions: ReadonlySet<Node>,
-  seen: ReadonlySet<Node>,
-): boolean =>
-  nodesWithin(node, lockFunctions).some(
-    (fn) => !seen.has(fn) && ![...seen].some((entered) => contains(entered, fn)),
+/** True if a node contains lock code that no other entry covers. */
+const hasUncoveredCode = (node: Node, code: ReadonlySet<Node>, seen: ReadonlySet<Node>): boolean =>
+  nodesWithin(node, code).some(
+    (each) => !seen.has(each) && ![...seen].some((entered) => contains(entered, each)),
   );
 
 function ignoreAborts(visit: () => void): void {

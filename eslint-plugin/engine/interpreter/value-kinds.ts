@@ -120,7 +120,7 @@ export interface Function {
   readonly scope: Scope;
   readonly properties: Map<string, Value>;
   /** The receiver and arguments from `bind`. */
-  readonly bound?: { readonly self: Value; readonly args: readonly Value[] };
+  readonly bound?: { readonly self: Value; readonly args: readonly Value[]; readonly site: Node };
 }
 
 /** A function implemented by the interpreter or a model. */

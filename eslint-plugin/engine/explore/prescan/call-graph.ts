@@ -4,6 +4,7 @@ import {
   childrenOf,
   inferredName,
   isFunction,
+  lastName,
   propertyName,
   unwrapExpression,
   type Node,
@@ -66,7 +67,7 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
       graph.regions.push(region);
       enclosing = [...outer, region];
     } else if (node.type === 'CallExpression') {
-      const name = calledName(node);
+      const name = boundName(node) ?? calledName(node);
       const isDeclared = mayBeDeclaredLock(node, name, declarations);
       if (name)
         addCall(graph, {
@@ -111,6 +112,13 @@ function addScriptOptions({ scripts }: CallGraph, options: Node): void {
     const definition = value.type === 'CallExpression' ? value.arguments[0] : value;
     if (definition) scripts.set(propertyName(property) ?? '', definition);
   }
+}
+
+/** The function of `run.bind(null, token)`. Its first arguments are given here, as in a call. */
+export function boundName(call: TSESTree.CallExpression): string | null {
+  const { callee } = call;
+  const givesArguments = calledName(call) === 'bind' && call.arguments.length > 1;
+  return givesArguments && callee.type === 'MemberExpression' ? lastName(callee.object) : null;
 }
 
 /** Every Map has these, so `cache.set(…)` is not taken for a call of this file's own `set`. */

@@ -13,7 +13,7 @@ export const FUNCTION: Methods<Value> = {
     callValue(fn, self, itemsIn(args, callSite), callSite.site, callSite.scope),
   bind: (fn, [self = UNDEFINED, ...first], { site, scope }) =>
     fn.kind === 'function'
-      ? { ...fn, bound: { self: fn.bound?.self ?? self, args: [...(fn.bound?.args ?? []), ...first] } }
+      ? { ...fn, bound: { self: fn.bound?.self ?? self, args: [...(fn.bound?.args ?? []), ...first], site } }
       : {
           kind: 'native',
           id: `bound:${scope.activation.idAt(site)}`,
