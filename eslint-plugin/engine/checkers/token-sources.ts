@@ -3,6 +3,7 @@ import { initialValue } from '../explore/key-context.js';
 import { derivesFrom, leavesOf, somePart, type FreshSource, type Value } from '../interpreter/values.js';
 import { isRequestContextName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
+import { keepsPrecision } from '../knowledge/generators.js';
 import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
 import { dependsOnInput } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
@@ -113,7 +114,8 @@ export function makerOf(keyState: KeyState): TokenMaker {
     if (leaf.kind !== 'fresh') return 'key';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
     if (leaf.isGuessed) return 'unknown';
-    return RANDOM_SOURCES.has(leaf.source) ? 'request' : 'clock';
+    if (RANDOM_SOURCES.has(leaf.source)) return 'request';
+    return leaf.source !== 'clock' || hasExactTime(initialValue(keyState)) ? 'clock' : 'unknown';
   });
   // A clock separates the requests of one process, if another part identifies the process.
   if (makers.includes('clock') && makers.includes('process')) return 'request';
@@ -121,6 +123,20 @@ export function makerOf(keyState: KeyState): TokenMaker {
     (['request', 'caller', 'unknown', 'process'] as const).find((maker) => makers.includes(maker)) ?? 'key'
   );
 }
+
+/** True if a reading of the clock reaches the value to the second or finer. The day is the same for a late holder and the next one. */
+const hasExactTime = (value: Value): boolean =>
+  somePart(
+    value,
+    (part) => part.kind === 'fresh' && part.source === 'clock',
+    (part) => {
+      if (part.kind === 'object') return part.properties.values();
+      if (part.kind !== 'unknown') return part.kind === 'template' ? part.parts : null;
+      const [, divisor] = part.from;
+      const isToSeconds = part.name === '/' && divisor?.kind === 'constant' && Number(divisor.value) <= 1000;
+      return isToSeconds || keepsPrecision(part.name) ? part.from : null;
+    },
+  );
 
 /** True for `${host}-${uuid}`.slice(0, 12), which may lose its generated part. */
 const isCutFromParts = (value: Value): boolean =>

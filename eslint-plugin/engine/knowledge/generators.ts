@@ -24,3 +24,9 @@ export const derivesFromArguments = (path: string): boolean =>
 /** These write their random bytes into the buffer that they are given. */
 export const fillsArgument = (name: string): boolean =>
   name === 'getRandomValues' || name === 'randomFillSync';
+
+/** Operators, conversions and hashes whose result changes whenever the time that they are given does. */
+export const keepsPrecision = (name: string): boolean =>
+  /^(?:[-+*]|String|Number|BigInt|new Date|(?:JSON\.)?stringify|Math\.\w+|from|update|digest|concat|unix\w*|timestamp|isoformat|toEpoch\w+)$/i.test(
+    name,
+  );
