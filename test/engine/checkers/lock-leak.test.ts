@@ -9,6 +9,14 @@ expectMarked(['leavesLocked', 'throwsLocked'], {
       await charge(orderId);
       return redis.eval(UNLOCK, 1, 'order:' + orderId, token);
     }`,
+  'a leader keeps its lease when one of its jobs fails': `${START}
+    const ME = randomUUID();
+    export async function resume() {
+      if (!(await redis.set('leader', ME, 'PX', 30000, 'NX'))) return;
+      setInterval(() => redis.eval(EXTEND, 1, 'leader', ME, 30000), 10000);
+      await replay();
+      await redis.eval(UNLOCK, 1, 'leader', ME);
+    }`,
   'a helper takes the lock: the place to mend is where it is asked': `${START}
     const take = async (key, token) => (await redis.set(key, token, 'PX', 30000, 'NX')) === 'OK';
     export async function pay(orderId, charge) {

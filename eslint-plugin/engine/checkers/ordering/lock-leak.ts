@@ -180,6 +180,7 @@ function checkFailingWork(section: Section, owner: Activation): void {
       faultTrace.run.exit ||
       uses.some((use) => hasEffect(use, 'delete')) ||
       storesResult(faultTrace, held) ||
+      isKeptByLeader(faultTrace, held) ||
       isOwnershipPassedOn(faultTrace, held) ||
       !excludesOthers(section)
     )
