@@ -104,7 +104,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
       host,
     );
 
-  const merged = [...groupBy(analysis.locks, startOf).values()].map((paths) => ({
+  const merged = groupPaths(analysis.locks).map((paths) => ({
     paths,
     lock: merge(paths),
   }));
@@ -120,7 +120,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   return {
     verdict: analysis,
     locks,
-    undecided: [...groupBy(analysis.undecided, startOf).values()].map(merge),
+    undecided: groupPaths(analysis.undecided).map(merge),
     unpaired: {
       acquires: analysis.summary.acquiredOnly.map(({ keyState: { acquire, key }, ttl }) => ({
         act: calls.describeCommand(acquire, blameSite(acquire, key)),
@@ -155,6 +155,18 @@ function listCommands({ locks, undecided, traces, findings }: AnalysisResult): T
 /** A lock starts at its acquire or, if another file acquires it, at its first command. */
 const startOf = ({ keyState, uses }: LockOnPath): Node | undefined =>
   isAcquiredElsewhere(keyState) ? uses[0]?.command.site : localSite(keyState.acquire);
+
+/** One call of another file's function may take several locks. They differ both in their key and in the place of their acquire. */
+function isSameLock({ keyState: a }: LockOnPath, { keyState: b }: LockOnPath): boolean {
+  const outside = a.acquire.callStack.slice(0, a.acquire.callStack.indexOf(localSite(a.acquire)));
+  return a.pattern === b.pattern || outside.every((call, depth) => call === b.acquire.callStack[depth]);
+}
+
+/** The paths of each lock. */
+const groupPaths = (paths: readonly LockOnPath[]): [LockOnPath, ...LockOnPath[]][] =>
+  [...groupBy(paths, startOf).values()].flatMap((started) => [
+    ...groupBy(started, (path) => started.find((first) => isSameLock(first, path))).values(),
+  ]);
 
 function mergePaths(
   paths: readonly [LockOnPath, ...LockOnPath[]],
