@@ -1,8 +1,9 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
 import { callStack, hasEffect } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
-import type { Trace } from '../explore/trace.js';
+import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
+import { derivesFrom } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, contains, protectedBlockOf, type Node } from '../syntax.js';
 import { isSameRequest } from './behaviour.js';
@@ -73,8 +74,9 @@ const countAwaited = (work: readonly TraceEvent[]): number =>
   new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))).size;
 
 /** For each successful path that leaves the key set, the work that it does. */
-const workOnKeepingPaths = ({ keyState: { acquire, pattern }, traces }: Facts): TraceEvent[][] =>
-  tracesWithKey(traces, pattern)
+function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
+  const { acquire, pattern } = facts.keyState;
+  return [...tracesWithKey(facts.traces, pattern), ...replayOtherOutcomes(facts)]
     .filter((trace) => !endsWithError(trace))
     .flatMap((trace) =>
       trace.server.keyStates
@@ -82,6 +84,24 @@ const workOnKeepingPaths = ({ keyState: { acquire, pattern }, traces }: Facts): 
         .map((kept) => workUnder(kept, trace)),
     )
     .filter((work) => work.some(({ kind }) => kind === 'call'));
+}
+
+/** The other side of `if (!sent) await release(key)` in another file, whose branches exploration does not flip. */
+function replayOtherOutcomes({ baselineTrace, keyState, mutations, replay }: Facts): Trace[] {
+  const { run, plan, context } = baselineTrace;
+  return mutations.flatMap(({ command }) => {
+    const test = run.branches.findLast(
+      ({ site, condition }) =>
+        site?.type === 'IfStatement' &&
+        command.callStack.some((call) => contains(site, call)) &&
+        !contains(context.program, site) &&
+        workUnder(keyState, baselineTrace, command).some(
+          ({ result }) => result && derivesFrom(condition, result),
+        ),
+    );
+    return test ? replay(flipBranch(plan, test)) : [];
+  });
+}
 
 /** One helper may set a lock for one caller and a marker for another. */
 function haveSameCallers(a: Command, b: Command): boolean {
