@@ -10,6 +10,7 @@ export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentsOf } from './explore/arguments.js';
 export type { Gap } from './explore/gaps.js';
 export { listExportedHelpers, type Helper } from './explore/prescan/imported-helpers.js';
+export { findForceTest } from './explore/names.js';
 export { roleOf } from './explore/roles.js';
 export { comparesToken } from './explore/key-context.js';
 export type { ReplyComparison } from './explore/reply-flow.js';

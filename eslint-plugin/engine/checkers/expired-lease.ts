@@ -19,7 +19,7 @@ import {
   type KeyContext,
   type KeyUse,
 } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
+import { callerNames, findForceTest } from '../explore/names.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { BasisName } from '../knowledge/basis.js';
@@ -30,6 +30,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { checkNonHolder } from './non-holder.js';
+import { commonCall, siteIn } from './ordering/section.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
@@ -158,7 +159,9 @@ const isGenericDelete = (
 function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;
   const { command, effect } = use;
-  const site = blameSite(command, effect.key);
+  // Behind `if (force)` the command is right, and the holder's call that asks for it is wrong.
+  const acquire = findForceTest(command.site) && faultTrace.commands[lock.keyState.acquire.number];
+  const site = acquire ? siteIn(commonCall(acquire, command), command) : blameSite(command, effect.key);
   // A script that compares with the value just read checks no ownership.
   if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
     report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });

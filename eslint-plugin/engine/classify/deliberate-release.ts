@@ -3,12 +3,13 @@ import { guardsCommand } from '../explore/control-dependence.js';
 import {
   comparesToken,
   creationKind,
-  entryOf,
   hasEffect,
+  isAfterScan,
+  isForcedOnRequest,
   scansKeys,
   stepIndexOf,
 } from '../explore/key-context.js';
-import { callerNames, isBehindForceFlag } from '../explore/names.js';
+import { callerNames } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
 import {
   isBreakName,
@@ -34,14 +35,13 @@ import { tracesWithKey } from './trace-index.js';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
-  if (isBehindForceFlag(command.site)) return true;
+  if (isForcedOnRequest(command, trace)) return true;
   if (isSentByHolder(command, trace)) return false;
   const names = callerNames(command);
   if (names.some(isTakeoverName) || isOperatorScript(command, trace, traces)) return true;
   if (trace.commands.some((read) => guardsCommand(read, command, trace))) return false;
   // Deleting every key of a scan hits live locks, so only an explicit `releaseAll` counts.
-  if (trace.commands.some((other) => scansKeys(other) && entryOf(other) === entryOf(command)))
-    return isBulkReleaseName(names.at(-1));
+  if (isAfterScan(command, trace)) return isBulkReleaseName(names.at(-1));
   return (
     names.some((name) => isSweepName(name) && !isShutdown(name, command)) ||
     (command.effects.length > 1 && names.some((name) => isRemovalName(name) && !isGenericName(name))) ||

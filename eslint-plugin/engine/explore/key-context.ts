@@ -4,11 +4,12 @@ import type { Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { Defect, DefectDetails } from '../knowledge/defects.js';
+import { isForceFlag } from '../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import { contains, type Node } from '../syntax.js';
 import type { ContendedRun } from './contended-run.js';
-import { isBehindForceFlag } from './names.js';
+import { findForceTest, wordsOf } from './names.js';
 import type { ReplyComparison } from './reply-flow.js';
 import type { Plan, Trace } from './trace.js';
 
@@ -102,10 +103,28 @@ export function callStack({ activation }: Pick<Command, 'activation'>): Activati
 export const readsKey = ({ effects }: Command, { symbolicKey }: Pick<KeyState, 'symbolicKey'>): boolean =>
   effects.some(({ kind, key }) => kind === 'read' && symbolicKeyOf(key) === symbolicKey);
 
+/** True behind `if (force)`, unless the program sets that flag itself to release a key which the same request has acquired. */
+export function isForcedOnRequest(command: Command, trace: Trace): boolean {
+  const test = findForceTest(command.site);
+  if (!test) return false;
+  const isInput = trace.run.branches.some(
+    ({ site, condition }) =>
+      site === test || (!!site && contains(test.test, site)) || isForceFlag(wordsOf({ key: condition })),
+  );
+  const keys = command.effects.map(({ key }) => symbolicKeyOf(key));
+  const isHolder = trace.commands.some(
+    (other) =>
+      other.number < command.number &&
+      stepIndexOf(trace, other) === stepIndexOf(trace, command) &&
+      other.effects.some(({ kind, key }) => kind === 'acquire' && keys.includes(symbolicKeyOf(key))),
+  );
+  return isInput || !isHolder;
+}
+
 /** The changes that A made to the key while B held it, from command number `from` on. */
 export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: KeyState): KeyUse[] =>
   trace.commands
-    .filter(({ number, site }) => number >= from && !isBehindForceFlag(site))
+    .filter((command) => command.number >= from && !isForcedOnRequest(command, trace))
     .flatMap((command) =>
       command.effects
         .filter(
@@ -172,3 +191,7 @@ export function readsBeforeAcquire(baselineTrace: Trace, keyState: KeyState): Co
       readsKey(command, keyState),
   );
 }
+
+/** True if the entry that sends a command searches for its keys by a pattern. */
+export const isAfterScan = (command: Command, { commands }: Trace): boolean =>
+  commands.some((other) => scansKeys(other) && entryOf(other) === entryOf(command));

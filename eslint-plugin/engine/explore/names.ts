@@ -4,7 +4,7 @@ import type { Activation } from '../interpreter/scope.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 import { isForceFlag, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
-import { functionName, isFunction, lastName, unwrapExpression, type Node } from '../syntax.js';
+import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import type { Trace } from './trace.js';
 
 /** The names of the functions that a command runs in, from the inside out. */
@@ -21,10 +21,13 @@ export function callerNames({ activation }: Command): string[] {
 export const entryNames = ({ plan }: Trace): string[] =>
   plan.steps.flatMap((step) => ('entry' in step ? [step.entry.name] : []));
 
-/** The caller; for a callback such as the `work` of `withLock(key, work)`, the function that passed it. */
+/** The caller; for a callback such as the `work` of `withLock(key, work)` or `withLock({ key, work })`, the function that passed it. */
 function logicalCaller({ fn, caller }: Activation): Activation | null {
   let owner = caller;
-  while (owner?.args.some((arg) => arg.kind === 'function' && arg.node === fn)) owner = owner.caller;
+  const isCallback = (value: Value): boolean => value.kind === 'function' && value.node === fn;
+  const holdsCallback = (arg: Value): boolean =>
+    arg.kind === 'object' && !arg.proto ? [...arg.properties.values()].some(isCallback) : isCallback(arg);
+  while (owner?.args.some(holdsCallback)) owner = owner.caller;
   return owner;
 }
 
@@ -40,13 +43,13 @@ export function isCalledLockKey({ name, site }: Command): boolean {
   return !!key && [...identifiersIn(key)].some((name) => isLockKeyName(name) && isLockKeyPart(name));
 }
 
-/** True inside `if (force) …`. */
-export function isBehindForceFlag(node: Node): boolean {
+/** The `if (force) …` that a node stands in. */
+export function findForceTest(node: Node): TSESTree.IfStatement | null {
   const { parent } = node;
-  if (!parent || isFunction(node)) return false;
+  if (!parent || isFunction(node)) return null;
   const isForced =
     parent.type === 'IfStatement' &&
     parent.consequent === node &&
     isForceFlag(lastName(unwrapExpression(parent.test)));
-  return isForced || isBehindForceFlag(parent);
+  return isForced ? parent : findForceTest(parent);
 }

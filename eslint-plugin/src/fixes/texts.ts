@@ -120,6 +120,10 @@ export const REASONS = {
     en: 'a helper is passed on as a value: call it in an arrow function, so that it can be given the token',
     zh: '辅助函数被当作值传递：请改为在箭头函数中调用它，以便传入令牌',
   },
+  forcedByHolder: {
+    en: 'the holder asks for a forced release, which other callers may need: stop passing that flag',
+    zh: '持有者要求强制释放，而其他调用方可能需要强制释放：请不要再传入该标志',
+  },
   importClash: { en: 'the import that it needs cannot be added', zh: '无法添加所需的导入' },
   inPipeline: { en: 'one of its commands is queued in a pipeline', zh: '有一条命令在 pipeline 里排队' },
   invalidEdit: {

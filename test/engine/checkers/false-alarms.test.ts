@@ -5,6 +5,17 @@ const LOCKS = `${START}
     export const acquireLock = (desk, token) => redis.set('lock:' + desk, token, 'EX', 9, 'NX');
     export const releaseLock = (desk, token) => redis.eval(UNLOCK, 1, 'lock:' + desk, token);`;
 
+const forcedBy = (flag: string, mark = ''): string => `${START}
+    async function release(desk, token, force) {
+      if (force) return redis.del('lock:' + desk);
+      return redis.eval(UNLOCK, 1, 'lock:' + desk, token);
+    }
+    export async function print(desk, isUrgent) {
+      const token = randomUUID();
+      if (!(await redis.set('lock:' + desk, token, 'EX', 9, 'NX'))) return;
+      try { await press(); } finally { await release(desk, token, ${flag}); } ${mark}
+    }`;
+
 expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew'], {
   'a function that clears a lock, beside its proper release': `${LOCKS}
     export const clearLock = (desk) => redis.del('lock:' + desk);`,
@@ -17,6 +28,8 @@ expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew'], {
       if (force) await redis.del('lock:' + desk);
       return acquireLock(desk, token);
     }`,
+  "a holder passes on its caller's wish for force": forcedBy('isUrgent'),
+  'but not a holder that always forces its own release': forcedBy('true', '// ! blindDelete'),
   'the client checks the value, and a script that it is still there': `${START}
     export const lock = (desk, owner) => redis.set('lock:' + desk, owner + ':' + randomUUID(), 'EX', 9, 'NX');
     export async function unlock(desk, owner) {

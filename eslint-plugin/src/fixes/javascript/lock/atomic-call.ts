@@ -1,4 +1,5 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
+import { findForceTest } from 'lockproof-engine';
 import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
@@ -46,6 +47,7 @@ export function writeAtomicCall(
   { throws, keepsTtl }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
+  if (findForceTest(call)) decline('forcedByHolder', call);
   const { library, certainty } = identifyClient(command, use.wrappers.length > 0);
   if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
   if (
