@@ -4,7 +4,7 @@ import { callStack, hasEffect, type KeyContext } from '../explore/key-context.js
 import { callerNames } from '../explore/names.js';
 import { isElectionName } from '../knowledge/concurrency.js';
 import { tokenSourcesOf } from './token-sources.js';
-import { isMainLoop } from './two-requests/concurrency.js';
+import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
 
 /** The host name identifies a process together with its id, or with the time at which it started. */
 export function isOwnedByProcess(lock: KeyContext): boolean {
@@ -16,7 +16,7 @@ export function isOwnedByProcess(lock: KeyContext): boolean {
   const entry = callStack(acquire).findLast(({ fn }) => fn);
   return (
     [pattern, ...callerNames(acquire)].some(isElectionName) ||
-    (!!release && !!entry && isMainLoop(acquire, release, entry)) ||
+    (!!release && !!entry && isMainLoop(acquire, release, entry) && !runsInPool(acquire)) ||
     onlyRegistersOwner(lock)
   );
 }

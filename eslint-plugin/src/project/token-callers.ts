@@ -19,7 +19,7 @@ export function locksThrough(acquire: Node, file: OpenFile, path: string): Lock[
 
 const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);
 
-/** The offsets of the acquires whose token two requests share in this file, but in none of the files that call them. */
+/** The offsets of the acquires whose token two requests may share in this file, but in none of the files that call them. */
 export function findSeparatedByCallers(file: OpenFile): Set<number> {
   const isSeparate = (acquire: Node, path: string): boolean => {
     const locks = locksThrough(acquire, file, path) ?? [];
@@ -31,11 +31,14 @@ export function findSeparatedByCallers(file: OpenFile): Set<number> {
       )
     );
   };
-  const shared = file.settings.imports
-    ? file.localLocks().findingsOf('sharedToken', 'sharedSlot', 'lostRelease')
-    : [];
+  if (!file.settings.imports) return new Set();
+  const { findingsOf, locks } = file.localLocks();
+  const shared = [
+    ...findingsOf('sharedToken', 'sharedSlot', 'lostRelease').map(({ lock }) => lock),
+    ...locks.filter(({ bases }) => bases.some(({ name }) => name === 'overlapNotFollowed')),
+  ];
   return new Set(
-    shared.flatMap(({ lock }) => {
+    shared.flatMap((lock) => {
       const acquire = lock.acquire?.call;
       const callers = listCallerFiles(file, lock);
       return acquire && callers.length > 0 && callers.every((path) => isSeparate(acquire, path))

@@ -68,6 +68,34 @@ expectMarked(TOKEN_DEFECTS, {
       constructor(queue) { this.id = randomUUID(); queue.process((job) => this.run(job)); }
       async run({ desk }) { ${section(BY_DESK, 'this.id', 'sharedToken')} }
     }`,
+  'a token that is bound to a registered handler': `${START}
+    async function run(token, { desk }) { ${section(BY_DESK, 'token')} }
+    export const start = (queue) => queue.process(run.bind(null, randomUUID())); // ! sharedToken`,
+  'a fixed value that is bound to the tick of a timer': `${START}
+    async function run(token) { ${section(FIXED, 'token')} }
+    setInterval(run.bind(null, 'press'), 1000); // ! fixedValue`,
+  'but not a shutdown that scans for the keys of its process': `${START}
+    const ME = randomUUID();
+    export async function lock(desk) {
+      const held = { id: randomUUID(), owner: ME };
+      return (await redis.set(${BY_DESK}, JSON.stringify(held), 'EX', 9, 'NX')) && held;
+    }
+    export async function shutdown() {
+      for (const key of await redis.keys('lock:*'))
+        if (JSON.parse(await redis.get(key)).owner === ME) await redis.del(key);
+    }`,
+  ...Object.fromEntries(
+    [
+      'export const start = () => Promise.all([poll(), poll()]);',
+      'Array.from({ length: size }, poll);',
+      'for (let each = 0; each < size; each++) void poll();',
+    ].map((pool) => [
+      `a main loop that runs several times: ${pool}`,
+      `${START} const ME = randomUUID();
+       async function poll() { while (isUp()) { ${section(FIXED, 'ME', 'sharedToken')} } }
+       ${pool}`,
+    ]),
+  ),
   'a limiter that lets several calls through': `${START}
     import pLimit from 'p-limit';
     const ME = randomUUID(), limit = pLimit(4);
@@ -383,6 +411,41 @@ describe('a lock without a defect of its token rests on', () => {
        }`,
       'singleHolder',
     ],
+    ...Object.fromEntries(
+      ['new Date().getDate()', "dayjs().format('YYYY-MM-DD')", 'Math.floor(Date.now() / 86400000)'].map(
+        (day) => [
+          `an id of the process with ${day}`,
+          [
+            `const ME = randomUUID(); export async function run(desk) { const token = ME + ':' + ${day}; ${section(BY_DESK, 'token')} }`,
+            'tokenNotFollowed',
+          ],
+        ],
+      ),
+    ),
+    'an id of the process with the second': [
+      `const ME = randomUUID();
+       export async function run(desk) { const token = ME + ':' + Math.floor(Date.now() / 1000); ${section(BY_DESK, 'token')} }`,
+      'twoRequests',
+    ],
+    'two functions on one key, whose callers are not here': [
+      `const ME = randomUUID();
+       export const lock = () => redis.set(${FIXED}, ME, 'EX', 9, 'NX');
+       export const unlock = () => redis.eval(UNLOCK, 1, ${FIXED}, ME);`,
+      'overlapNotFollowed',
+    ],
+    'two methods on one key, of an object that the module shares': [
+      `class Gate {
+         lock() { this.token = randomUUID(); return redis.set(${FIXED}, this.token, 'EX', 9, 'NX'); }
+         unlock() { return redis.eval(UNLOCK, 1, ${FIXED}, this.token); }
+       }
+       export const gate = new Gate();`,
+      'overlapNotFollowed',
+    ],
+    'a main loop that one of two branches starts': [
+      `const ME = randomUUID(); async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }
+       if (isLate) setTimeout(() => poll(), 50); else void poll();`,
+      'singleHolder',
+    ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
       'singleHolder',
@@ -413,6 +476,17 @@ describe('a lock without a defect of its token rests on', () => {
       'tokenNotFollowed',
     ],
   };
+
+  test('a request that is only named as an election, and leaks its lock', () => {
+    const { bases } = judged(`${START} const ME = randomUUID();
+      export async function setLeader(team) {
+        if (!(await redis.set('leader:' + team, ME, 'EX', 9, 'NX'))) return;
+        if (await isArchived(team)) return;
+        await save(team);
+        if (!(await redis.eval(UNLOCK, 1, 'leader:' + team, ME))) console.warn('lost');
+      }`);
+    expect(bases.map(({ name }) => name)).toContain('overlapNotFollowed');
+  });
 
   test.each(Object.entries(CASES))('%s', (_, [code, ...expected]) => {
     const { findings, bases } = judged(START + code);

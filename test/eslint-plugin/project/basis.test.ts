@@ -1,6 +1,6 @@
 /** A pass names what it rests on, and a lock that depends on code which was not followed does not pass. */
 import { expect, test } from 'vitest';
-import { CLIENT, CORRECT, setUp } from './support.js';
+import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
 
 const UNLOCK = `"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0"`;
 
@@ -34,6 +34,10 @@ const JOB = HELPER.replace(
 
 const jobCaller = (job: string): string =>
   `import { Job } from './job.js';\nconst JOB = new Job();\nexport const run = (id) => ${job}.ship(id);`;
+
+const HALVES = `${CLIENT}const ME = crypto.randomUUID();
+export const lock = () => redis.set('dock:lock', ME, 'PX', 8000, 'NX');
+export const unlock = () => redis.eval(${UNLOCK}, 1, 'dock:lock', ME);`;
 
 const withTokenFrom = (body: string): Record<string, string> => ({
   'ids.js': `let kept;\nexport function getToken() { count('token'); ${body} }`,
@@ -84,6 +88,33 @@ export async function ship(id) {
 }`,
     },
     'wrong otherDialect',
+  ],
+  [
+    'a token that another file binds',
+    {
+      'dock.js': HELPER.replace('ship(id, token)', 'ship(token, id)'),
+      'b.js': "import { ship } from './dock.js';\nexport const run = ship.bind(null, crypto.randomUUID());",
+    },
+    'wrong sharedToken',
+  ],
+  ['two halves without a caller', { 'gate.js': HALVES }, 'undecided overlapNotFollowed'],
+  [
+    'two halves that a process calls once',
+    {
+      'gate.js': HALVES,
+      'a.js': `import { lock, unlock } from './gate.js';
+async function prepare() { if (await lock()) try { await load(); } finally { if (!(await unlock())) console.warn('lost'); } }
+prepare();`,
+    },
+    'pass singleHolder',
+  ],
+  [
+    'a blind release in a file that knows no lock',
+    {
+      'keys.js': `${CLIENT}export const release = (key) => redis.del(key);`,
+      'a.js': `import { release } from './keys.js';\n${WRONG.replace('redis.del(key)', 'release(key)')}`,
+    },
+    'wrong blindDelete',
   ],
   ['a job that each request creates', { 'job.js': JOB, 'a.js': jobCaller('new Job()') }, 'pass twoRequests'],
   ['one job for all requests', { 'job.js': JOB, 'a.js': jobCaller('JOB') }, 'wrong sharedToken'],

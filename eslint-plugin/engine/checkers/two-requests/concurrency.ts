@@ -1,7 +1,9 @@
 /** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
 import { enclosingHandler } from '../../classify/behaviour.js';
-import { callStack, type KeyContext } from '../../explore/key-context.js';
+import { callStack, isAfterScan, type KeyContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
+import { bindingsIn } from '../../explore/prescan/module-bindings.js';
+import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { somePart, type Class, type Value } from '../../interpreter/values.js';
@@ -23,12 +25,14 @@ import {
   contains,
   functionName,
   isFunction,
+  lastName,
+  unwrapExpression,
   type ClassNode,
   type Node,
 } from '../../syntax.js';
 import { findLimiter } from './limiters.js';
 import type { Outcome } from './outcome.js';
-import { isOnlyCalledDirectly } from './references.js';
+import { isOnlyCalledDirectly, isStartedSideBySide } from './references.js';
 import { inputsOf, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 
 /** The assumption or gap under which two calls do not share an object at the same time; null if they can. */
@@ -39,6 +43,8 @@ export function findReasonNotToOverlap(
   { kind, trace, keyOfB }: Exclude<Outcome, { kind: 'noOverlap' }>,
 ): BasisName | null {
   const { acquire, pattern, key } = lock.keyState;
+  // A shutdown that scans for the keys of its process is no request's release.
+  if (release && isAfterScan(release, lock.baselineTrace)) return 'forcedChange';
   const owner = classOf(call);
   const limiter = findLimiter(acquire, call, lock.baselineTrace);
   if (limiter || isHandler) return limiter;
@@ -47,8 +53,10 @@ export function findReasonNotToOverlap(
   // A leader holds its key beyond the call that acquires it.
   const outlivesCall =
     !release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire);
-  if ((outlivesCall || isKeptOnOtherPath(lock)) && [pattern, ...callerNames(acquire)].some(isElectionName))
-    return 'singleHolder';
+  const leadership =
+    [pattern, ...callerNames(acquire)].some(isElectionName) &&
+    (outlivesCall ? 'singleHolder' : findKeptLease(lock));
+  if (leadership) return leadership;
   const isParameter = (part: Value): boolean => part.kind === 'unknown' && part.origin === 'parameter';
   // An object that A cached for this argument has A's copy of it.
   const isOwnParameter = (part: Value): boolean =>
@@ -77,18 +85,28 @@ export function findReasonNotToOverlap(
     (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
     inputsOf,
   );
-  if (!isShared && (isKeyCaptured || (owner && 'step' in repeats))) return 'objectPerRequest';
+  if (!isShared && (isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner))))
+    return 'objectPerRequest';
+  // Whoever calls `lock()` and `unlock()` decides whether two tasks use them at a time.
+  if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
+  if (!outlivesCall && runsInPool(acquire)) return null;
   if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
   return findSingleCall(call);
 }
 
-/** A candidate may step down at once on one path, and keep the key on another. */
-const isKeptOnOtherPath = ({ traces, keyState }: KeyContext): boolean =>
-  traces.some(
+/** A candidate may step down at once on one path, and keep the key on another. A path that also skips work may just leak it. */
+function findKeptLease({ traces, keyState, baselineTrace }: KeyContext): BasisName | null {
+  const kept = traces.filter(
     ({ server, stepResults }) =>
       stepResults.every(({ threw }) => !threw) &&
       server.keyStates.some(({ acquire }) => acquire.site === keyState.acquire.site),
   );
+  if (kept.length === 0) return null;
+  const countCalls = ({ events }: Trace): number => events.filter(({ kind }) => kind === 'call').length;
+  return kept.some((trace) => countCalls(trace) >= countCalls(baselineTrace))
+    ? 'singleHolder'
+    : 'overlapNotFollowed';
+}
 
 /** If a second acquire gives the same result while the key is held, the process is the owner and not a request. */
 function acquiresTwice({ baselineTrace: { plan }, replay }: KeyContext, index: number): boolean {
@@ -105,6 +123,13 @@ function classOf({ self }: Activation): Class | null {
     self.kind === 'object' && self.proto?.kind === 'object' ? self.proto.properties.get('constructor') : null;
   return owner?.kind === 'class' ? owner : null;
 }
+
+/** `export const lock = new Lock()` serves every request. */
+const hasModuleInstance = ({ node, scope }: Class): boolean =>
+  bindingsIn(scope.activation.module.program).some(({ value }) => {
+    const created = unwrapExpression(value);
+    return created.type === 'NewExpression' && lastName(created.callee) === node.id?.name;
+  });
 
 /** JavaScript-only parsers omit `decorators`. */
 const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
@@ -146,6 +171,10 @@ function findSingleCall(call: Activation): BasisName | null {
   if (isStartupHook(functionName(fn)) || isOnlyCalledDirectly(fn, module.program)) return 'singleHolder';
   return isStartupName(functionName(fn)) ? 'overlapNotFollowed' : null;
 }
+
+/** True if the program itself starts several of the calls that lead to this acquire at a time. */
+export const runsInPool = (acquire: Command): boolean =>
+  callStack(acquire).some(({ fn, module }) => fn && isStartedSideBySide(fn, module.program));
 
 /** `while (running) { acquire; work; release }` is started once in a process. A loop that ends after the work only retries the acquire. */
 export function isMainLoop(acquire: Command, release: Command, call: Activation): boolean {

@@ -1,29 +1,41 @@
-/** Finds the functions that only their own file calls. */
+/** How a file starts its own functions. */
+import { isIterationName } from '../../knowledge/concurrency.js';
 import { memoizeByNode } from '../../memoize.js';
 import {
   ancestorsOf,
+  calledName,
   childrenOf,
+  contains,
   functionName,
+  isFunction,
   type FunctionNode,
   type Node,
   type Program,
 } from '../../syntax.js';
+import { promiseUseOf } from '../ordering/promise-use.js';
 
-/** For each name, how often it occurs and how often as a callee. */
-const countNames = memoizeByNode((root: Node) => {
-  const counts = new Map<string, { all: number; calls: number }>();
+/** For each name, where it occurs. A method's name stands for the whole `this.run`. */
+const findNames = memoizeByNode((root: Node) => {
+  const uses = new Map<string, Node[]>();
   const nodes: Node[] = [root];
   for (const node of nodes) {
     nodes.push(...childrenOf(node));
     if (node.type !== 'Identifier' && node.type !== 'PrivateIdentifier') continue;
     const { parent } = node;
-    const callee = parent.type === 'MemberExpression' && parent.property === node ? parent : node;
-    const { all, calls } = counts.get(node.name) ?? { all: 0, calls: 0 };
-    const isCall = callee.parent.type === 'CallExpression' && callee.parent.callee === callee;
-    counts.set(node.name, { all: all + 1, calls: calls + Number(isCall) });
+    const use = parent.type === 'MemberExpression' && parent.property === node ? parent : node;
+    if (!uses.get(node.name)?.push(use)) uses.set(node.name, [use]);
   }
-  return counts;
+  return uses;
 });
+
+/** Where the function's name occurs outside its body. */
+const listReferences = (fn: FunctionNode, program: Program): Node[] =>
+  (findNames(program).get(functionName(fn)?.replace(/^#/, '') ?? '') ?? []).filter(
+    (use) => !contains(fn.body, use),
+  );
+
+const callOf = (use: Node): Node | null =>
+  use.parent?.type === 'CallExpression' && use.parent.callee === use ? use.parent : null;
 
 /** True if the function is private to its file or class, is called there, and is passed on only by itself, as to `setTimeout`. */
 export function isOnlyCalledDirectly(fn: FunctionNode, program: Program): boolean {
@@ -33,8 +45,43 @@ export function isOnlyCalledDirectly(fn: FunctionNode, program: Program): boolea
       ? parent.accessibility === 'private' || parent.key.type === 'PrivateIdentifier'
       : (parent.type === 'Program' || parent.type === 'VariableDeclarator') &&
         !ancestorsOf(fn).some(({ type }) => type.startsWith('Export'));
-  const name = functionName(fn)?.replace(/^#/, '') ?? '';
-  const { all = 0, calls = 0 } = countNames(program).get(name) ?? {};
-  const inside = countNames(fn.body).get(name) ?? { all: 0, calls: 0 };
-  return isPrivate && calls > inside.calls && all - inside.all === calls - inside.calls + 1;
+  const references = listReferences(fn, program);
+  const calls = references.filter(callOf);
+  return isPrivate && calls.length > 0 && references.length === calls.length + 1;
+}
+
+/** True for a pool: `Promise.all([run(), run()])`, `Array.from({ length }, run)`, or `void run()` in a loop. */
+export function isStartedSideBySide(fn: FunctionNode, program: Program): boolean {
+  const starts = listReferences(fn, program).flatMap((use) => {
+    const call = callOf(use);
+    return call ? (promiseUseOf(call) === 'awaited' ? [] : call) : isGivenToIteration(use) ? use : [];
+  });
+  return starts.some((start) => {
+    const around = ancestorsOf(start);
+    const owner = around.find(isFunction);
+    const loops = around
+      .slice(0, owner && around.indexOf(owner))
+      .filter(({ type }) => type.startsWith('For'));
+    return (
+      loops.length > 0 ||
+      isGivenToIteration(start) ||
+      (!!owner && isGivenToIteration(owner)) ||
+      starts.some((other) => other !== start && isBeside(other, start))
+    );
+  });
+}
+
+const isGivenToIteration = (node: Node): boolean =>
+  node.parent?.type === 'CallExpression' &&
+  node.parent.callee !== node &&
+  (isIterationName(calledName(node.parent)) || calledName(node.parent) === 'from');
+
+/** True for two items of one array, or two statements of one block. */
+function isBeside(a: Node, b: Node): boolean {
+  const common = ancestorsOf(a).find((node) => contains(node, b));
+  const isUnconditional = (node: Node): boolean =>
+    ancestorsOf(node).find(({ type }) =>
+      /^(?:Array|Block|Program|If|Conditional|Switch|Arrow)/.test(type),
+    ) === common;
+  return /^(?:Array|Block|Program)/.test(common?.type ?? '') && [a, b].every(isUnconditional);
 }

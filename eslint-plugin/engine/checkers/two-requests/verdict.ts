@@ -137,8 +137,7 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
       ? WITHOUT_RUN[maker]
       : maker === 'key' && 'step' in repeated.repeats
         ? 'stableOwner'
-        : (findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome) ??
-          deferToCallers(lock, repeated));
+        : deferToCallers(lock, repeated, findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome));
   if (reason) restOn(reason);
   else
     reportToken(lock, {
@@ -153,9 +152,11 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
 function deferToCallers(
   { keyState, baselineTrace }: KeyContext,
   { isHandler }: RepeatedCall,
+  reason: BasisName | null,
 ): BasisName | null {
   const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
-  return isSeparate && !isHandler ? 'objectPerRequest' : null;
+  if (!isSeparate || isHandler) return reason;
+  return reason === 'overlapNotFollowed' ? 'singleHolder' : (reason ?? 'objectPerRequest');
 }
 
 const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {
