@@ -3,18 +3,24 @@ import { callStack, isPartOfAcquire, stepIndexOf } from '../explore/key-context.
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh, leavesOf } from '../interpreter/values.js';
-import { patternOf } from '../models/redis/keys.js';
+import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Ttl } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
+import { commonCall } from '../checkers/ordering/section.js';
 
-/** `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. */
-export type Difference = 'effects' | 'lockState';
+export interface Difference {
+  /** `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. */
+  readonly kind: 'effects' | 'lockState';
+  /** The first step that differs, in either version of the program. */
+  readonly site: Node | null;
+}
 
 type Fault = Partial<Plan> | null;
 
 /** One outside effect, with the keys that the request holds at that moment and their TTLs. */
 interface Step {
   readonly effect: string;
+  readonly site: Node;
   readonly held: ReadonlyMap<string, string | null>;
   /** True for a log line that the fix adds. */
   readonly isNewLog?: boolean;
@@ -23,6 +29,8 @@ interface Step {
 export class PathComparison {
   private readonly isChanged: (node: Node) => boolean;
   private readonly patterns: ReadonlySet<string>;
+  /** The keys that the old code deletes while another of its requests holds them. The fix is meant to differ there. */
+  private readonly stolenKeys: readonly string[];
   private readonly before: Trace;
   private readonly after: Trace;
 
@@ -30,6 +38,7 @@ export class PathComparison {
     this.before = before;
     this.after = after;
     this.isChanged = isChanged;
+    this.stolenKeys = listStolenKeys(before.commands);
     const keys = [before, after].flatMap(({ commands }) =>
       commands.flatMap(({ effects, site }) =>
         effects.filter(({ kind }) => kind === 'acquire' || isChanged(site)),
@@ -61,10 +70,12 @@ export class PathComparison {
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
           : this.failsInNeedlessRelease(fault) && differsOnlyInFailure(was, is);
-      if (!isSpared) return 'effects';
+      if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
     }
     const [first, second] = [before, after].map(runThreeRequests);
-    return first && second && countHeld(first) !== countHeld(second) ? 'lockState' : null;
+    return first && second && countHeld(first) !== countHeld(second)
+      ? { kind: 'lockState', site: null }
+      : null;
   }
 
   /** True if a request renews a lock that it has lost already, or if the interpreter has cut a waiting loop short. A warning is true then. */
@@ -136,6 +147,7 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
+    const sections = listSections(own);
     // Modules and getters are evaluated on first use, which a fix may move.
     const hasRequests = own.some(({ activation }) => isInRequest(activation));
     const isInitialisation = (activation: Activation): boolean =>
@@ -156,13 +168,14 @@ export class PathComparison {
         return [];
       if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
       if (kind === 'log')
-        return [{ effect: `log ${site.range[0]}`, held: new Map(), isNewLog: this.isChanged(site) }];
-      return [
-        {
-          effect: `${kind} ${kind === 'call' ? id : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), id.replaceAll(REPLY, '$1'))}`,
-          held: heldAfter(own.filter(({ eventIndex }) => eventIndex < index)),
-        },
-      ];
+        return [{ effect: `log ${site.range[0]}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
+      const plain = id.replaceAll(REPLY, '$1');
+      const effect =
+        kind === 'call' ? plain : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), plain);
+      const held = heldAfter(own.filter(({ eventIndex }) => eventIndex < index));
+      for (const key of [...this.stolenKeys, ...listKeysOfOthers(sections, callStack(scope))])
+        held.delete(key);
+      return [{ effect: `${kind} ${effect}`, site, held }];
     });
   }
 }
@@ -181,7 +194,51 @@ const isGetter = ({ fn }: Activation): boolean =>
 const isFruitless = ({ effects }: Command): boolean =>
   effects.every(({ kind }) => kind === 'read' || kind === 'miss');
 
-function heldAfter(commands: readonly Command[]): Step['held'] {
+/** A key, with the call in which it is acquired and released. */
+interface Section {
+  readonly key: string;
+  readonly acquire: Command;
+  readonly call: Activation;
+}
+
+const listSections = (commands: readonly Command[]): Section[] =>
+  commands.flatMap((acquire) =>
+    acquire.effects.flatMap(({ kind, key: acquired }) => {
+      if (kind !== 'acquire') return [];
+      const key = symbolicKeyOf(acquired);
+      const shared = commands
+        .filter(({ effects }) =>
+          effects.some(
+            (one) => (one.kind === 'delete' || one.kind === 'miss') && symbolicKeyOf(one.key) === key,
+          ),
+        )
+        .map((release) => commonCall(acquire, release));
+      const call = callStack(acquire).find((one) => shared.includes(one));
+      return call ? { key, acquire, call } : [];
+    }),
+  );
+
+const listStolenKeys = (commands: readonly Command[]): string[] =>
+  listSections(commands).flatMap(({ key, acquire, call }) =>
+    commands.some(
+      (release) =>
+        release.effects.some(({ kind, keyState }) => kind === 'delete' && keyState?.acquire === acquire) &&
+        callStack(release).some((other) => other !== call && other.fn === call.fn),
+    )
+      ? key
+      : [],
+  );
+
+/** The keys of the sections that run beside the one around a step. How far those have got depends on the number of their awaits. */
+function listKeysOfOthers(sections: readonly Section[], calls: readonly Activation[]): string[] {
+  const around = sections.filter(({ call }) => calls.includes(call));
+  return sections
+    .filter(({ call }) => around.some((own) => own.call.fn === call.fn))
+    .filter(({ key }) => !around.some((own) => own.key === key))
+    .map(({ key }) => key);
+}
+
+function heldAfter(commands: readonly Command[]): Map<string, string | null> {
   const held = new Map<string, string | null>();
   for (const { kind, keyState, ttl } of commands.flatMap(({ effects }) => effects)) {
     if (keyState && kind === 'delete') held.delete(keyState.symbolicKey);
@@ -203,14 +260,20 @@ function describeTtl(ttl: Ttl | null): string | null {
 }
 
 function compareSteps(before: readonly Step[], after: readonly Step[]): Difference | null {
-  if (!haveSameEffects(before, after)) return holdSame(before.at(-1), after.at(-1)) ? 'effects' : 'lockState';
+  if (!haveSameEffects(before, after))
+    return {
+      kind: holdSame(before.at(-1), after.at(-1)) ? 'effects' : 'lockState',
+      site: findOtherEffect(before, after),
+    };
   // A release that is not awaited ends sooner without its GET, and may then precede its caller's return.
   const mayDiffer = ({ effect }: Step, index: number): boolean =>
     effect.startsWith('return') && index < before.length - 1;
-  return before.every((step, index) => holdSame(step, after[index]) || mayDiffer(step, index))
-    ? null
-    : 'lockState';
+  const other = before.find((step, index) => !holdSame(step, after[index]) && !mayDiffer(step, index));
+  return other ? { kind: 'lockState', site: other.site } : null;
 }
+
+const findOtherEffect = (before: readonly Step[], after: readonly Step[]): Node | null =>
+  (before.find(({ effect }, index) => effect !== after[index]?.effect) ?? after[before.length])?.site ?? null;
 
 /** A TTL that one side does not show, or has not set yet, counts as equal. */
 const holdSame = (before: Step | undefined, after: Step | undefined): boolean =>

@@ -83,26 +83,31 @@ export class FixVerifier {
     );
   }
 
-  /** True if the checkers, with their competing request, find neither this defect nor a new one, and the lock is still released. */
-  removesFinding(finding: Finding): boolean {
+  /** Where the checkers, with their competing request, still find this defect or a new one, or the lock is no longer released. */
+  findRemainingDefect(finding: Finding): Node | null {
     const { findings, locks } = this.recheck(finding);
     const growth = (one: Finding): number =>
       findings.filter(isLike(one)).length - this.analysis.findings.filter(isLike(one)).length;
-    if (growth(finding) >= 0 || findings.some((one) => growth(one) > 0)) return false;
-    if (findings.filter(isLike(finding)).some(({ site }) => site.range[0] === finding.site.range[0]))
-      return false;
+    // The fixed paths may show more of another lock, which the fix does not touch.
+    const added = findings.find(
+      (one) => growth(one) > 0 && (one.keyState.pattern === finding.keyState.pattern || this.touchesKey(one)),
+    );
+    if (added) return added.site;
+    const alike = findings.filter(isLike(finding));
+    if (growth(finding) >= 0 || alike.some(({ site }) => site.range[0] === finding.site.range[0]))
+      return finding.site;
     const after = this.replay(finding.baselineTrace);
     // A condition on the token has a new name, so another path may lead to the release now.
     const isReleased = locks.some(
       ({ keyState, uses }) =>
         keyState.pattern === finding.keyState.pattern && uses.some((use) => hasEffect(use, 'delete')),
     );
-    return (
+    const isFree =
       !!after &&
       (isReleased ||
         countHeld(after) <= countHeld(finding.baselineTrace) ||
-        this.entersChangedHelper(finding.baselineTrace))
-    );
+        this.entersChangedHelper(finding.baselineTrace));
+    return isFree ? null : finding.site;
   }
 
   /** True if two requests were run on the fixed lock, so that no caller can make them share a token. */
@@ -113,11 +118,10 @@ export class FixVerifier {
     return bases.length > 0 && bases.every(({ name }) => name === 'twoRequests');
   }
 
-  /** How many defects of a token the paths through the changed code have, before and after the fix. */
+  /** How many defects of a token the locks of the changed code have, before and after the fix. */
   countTokenDefects(): { readonly before: number; readonly after: number } {
     const count = (findings: readonly Finding[]): number =>
-      findings.filter(({ defect, baselineTrace }) => isTokenDefect(defect) && this.isTouched(baselineTrace))
-        .length;
+      findings.filter((one) => isTokenDefect(one.defect) && this.touchesKey(one)).length;
     return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
   }
 
@@ -186,6 +190,15 @@ export class FixVerifier {
 
   private isTouched({ commands }: Trace): boolean {
     return commands.some(({ callStack }) => callStack.some(this.fixed.isBesideEdit));
+  }
+
+  /** True if a function with an edit sends a command on the finding's key, or leads to one. */
+  private touchesKey({ baselineTrace, keyState }: Finding): boolean {
+    return baselineTrace.commands.some(
+      ({ callStack, effects }) =>
+        effects.some((effect) => effect.keyState?.pattern === keyState.pattern) &&
+        callStack.some(this.fixed.isBesideEdit),
+    );
   }
 
   /** True if the path releases or renews a key that it does not hold, or guesses that its own check fails. The fix is meant to differ there. */

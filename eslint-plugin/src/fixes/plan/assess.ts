@@ -9,12 +9,12 @@ import type { Text } from '../../support/text.js';
 import { isRuntimeInProduction } from '../manifest.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
-import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS } from '../texts.js';
+import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS, type Reason } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { footprintOf } from './footprint.js';
 import type { Span } from '../../support/types.js';
-import { createVerifiers, type Verifiers } from './verify.js';
+import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
 
@@ -107,7 +107,8 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const verifiers = verifiersFor(file, draft, files);
   if (!finding) return [];
   const [own] = verifiers.changed;
-  if (!own?.removesFinding(finding)) throw new Obstacle('defectRemains');
+  const remaining = own ? own.findRemainingDefect(finding) : request.node;
+  if (!own || remaining) throw new Obstacle('defectRemains', spanBeforeFix(remaining));
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files);
   if (draft.isCorrection) return [];
   const [shared] =
@@ -118,8 +119,11 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
-  if (differences.includes('lockState') && !changesState) throw new Obstacle('lockState');
-  return differences.length > 0 && !changesState ? [{ change: 'behaviour' }] : [];
+  const difference = differences.find(({ kind }) => kind === 'lockState') ?? differences[0];
+  if (!difference || changesState) return [];
+  const at = spanBeforeFix(difference.site);
+  if (difference.kind === 'lockState') throw new Obstacle('lockState', at);
+  return [{ change: 'behaviour', ...(at && { at }) }];
 }
 
 const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
@@ -133,12 +137,19 @@ const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
   'stopsWhenBusy',
 ]);
 
-export const declineFix = (file: OpenFile, { reason, at }: Obstacle): Declined => ({
-  kind: 'declined',
-  reason,
-  message: withLocation(REASONS[reason], file, at),
-  blockedAt: at && { path: at.path, line: lineOf(file, at) },
-});
+/** No line is in the way of these: the user has to decide something. */
+const DECISIONS = new Set<Reason>(['disabled', 'unknownDuration', 'whenBusy', 'whichKey', 'yourData']);
+
+/** An obstacle without a place of its own is at the finding. */
+export function declineFix({ file, node }: FixRequest, { reason, at: own }: Obstacle): Declined {
+  const at = own ?? (DECISIONS.has(reason) ? null : { path: file.path, range: node.range });
+  return {
+    kind: 'declined',
+    reason,
+    message: withLocation(REASONS[reason], file, at),
+    blockedAt: at && { path: at.path, line: lineOf(file, at) },
+  };
+}
 
 const lineOf = (file: OpenFile, { path, range }: Span): number =>
   readText(file, path).slice(0, range[0]).split('\n').length;

@@ -45,7 +45,9 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     else if (fix.kind === 'safe') return { fix, draft };
     else unsafe ??= { fix, draft };
   }
-  return unsafe ?? { fix: declineFix(request.file, obstacle ?? explainMissingFix(request)), draft: null };
+  if (unsafe) return unsafe;
+  obstacle ??= new Obstacle(LAYOUT_REASONS[request.messageId] ?? 'noFixer');
+  return { fix: declineFix(request, obstacle), draft: null };
 }
 
 /** For each message whose fix needs a certain layout, what to do in any other. */
@@ -59,11 +61,6 @@ const LAYOUT_REASONS: Readonly<Partial<Record<string, Reason>>> = {
   throwsLocked: 'workNotInTry',
   unawaitedWork: 'cannotAwait',
 };
-
-function explainMissingFix({ file, messageId, node }: FixRequest): Obstacle {
-  const reason = LAYOUT_REASONS[messageId];
-  return reason ? new Obstacle(reason, { path: file.path, range: node.range }) : new Obstacle('noFixer');
-}
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;

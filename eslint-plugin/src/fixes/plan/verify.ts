@@ -73,6 +73,12 @@ const rangesInFixedText = new WeakMap<Range, Range>();
 /** The nodes of a fixed program have their offsets from before the fix. For the `range` of one, this returns those after it. */
 export const rangeInFixedText = (range: Range): Range => rangesInFixedText.get(range) ?? range;
 
+/** The place of a node of either version in the text before the fix; null for one that the engine synthesized. */
+export function spanBeforeFix(node: Node | null): Span | null {
+  const path = node && findFile(node)?.path;
+  return path ? { path, range: [Math.ceil(node.range[0]), Math.ceil(node.range[1])] } : null;
+}
+
 function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
   const { sourceCode } = file.facts();
   if (!change) return sourceCode.ast;
