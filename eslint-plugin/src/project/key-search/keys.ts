@@ -2,7 +2,7 @@
 import { contains, functionName, isFunction } from 'lockproof-engine/syntax';
 import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import type { Lock } from '../../locks/index.js';
-import { functionOf } from '../../semantic/ast.js';
+import { classOf, functionOf } from '../../semantic/ast.js';
 import { targetOf } from '../../semantic/definitions.js';
 import { activationOf, asParameter, parametersOf } from '../../semantic/functions.js';
 import { placeOf } from '../../semantic/place.js';
@@ -63,7 +63,7 @@ function findKeysInHelper({ callee }: CallExpression): Node[] {
   return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
 }
 
-/** Heuristic: `lockOwner(key)` beside `lock(key)` is about the same keys, even if no caller shows it. */
+/** Heuristic: `lockOwner(key)` beside `lock(key)`, or in its class `Locks`, is about the same keys, even if no caller shows it. */
 function findNamesakes(key: Node): Node[] {
   if (keyPatternOf(evaluateString(key)) !== '*') return [];
   return fileOf(key)
@@ -71,7 +71,12 @@ function findNamesakes(key: Node): Node[] {
     .commands.flatMap(({ call, keys: [other] }) => {
       if (!other || textOf(other) !== textOf(key)) return [];
       const name = placeOf(call).names.join(' ');
-      return contains(activationOf(key), call) || hasLockWord(name) || /owner|holder|renew|extend/i.test(name)
+      const owner = classOf(call);
+      const isOfLockClass = owner === classOf(key) && hasLockWord(owner?.id?.name ?? '');
+      return contains(activationOf(key), call) ||
+        isOfLockClass ||
+        hasLockWord(name) ||
+        /owner|holder|renew|extend/i.test(name)
         ? other
         : [];
     });

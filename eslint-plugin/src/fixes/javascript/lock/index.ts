@@ -12,9 +12,12 @@ import { identifyClient } from './client.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
+import { refuseEarly } from './early-refusal.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {
+  const refusal = attempt(() => refuseEarly(file, lock, reported));
+  if (refusal) return yield refusal;
   const drafts: Draft[] = [];
   function* plan(reach: Reach, alwaysThrows: boolean): Generator<Candidate> {
     const emitter = attempt(() => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows));

@@ -7,15 +7,15 @@ import type { RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf, resultsOf } from '../../../semantic/functions.js';
+import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
-import type { Flow } from '../../../semantic/trace.js';
+import { traceValue, type Flow } from '../../../semantic/trace.js';
 import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
 import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import type { KeySink } from '../../../project/key-search/flow.js';
 import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
-import { isWrapper } from '../../../project/key-search/keys.js';
+import { isWrapper, listKeys } from '../../../project/key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
 import { describeCommand, refineRole } from './roles.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
@@ -55,8 +55,26 @@ export function findUses(file: OpenFile, lock: Lock): KeyUses {
 
 const described = new WeakMap<LockRecord, KeyUses>();
 
+/** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
+export function findOwnUses(lock: Lock): Use[] {
+  const keys = new Set([...listKeys(lock), ...lock.reads.flatMap(({ command }) => command?.keys ?? [])]);
+  const uses = [...keys]
+    .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
+    .filter(isUse)
+    .sort(byPlace);
+  return attachGuards(uses.map((use) => refineRole(use, uses)));
+}
+
+const listActs = ({ acquire, releases, renewals }: Lock): LockCall[] => [
+  ...(acquire ? [acquire] : []),
+  ...releases,
+  ...renewals,
+];
+
+const byPlace = (a: Use, b: Use): number => a.path.localeCompare(b.path) || a.range[0] - b.range[0];
+
 function describeRecord(record: LockRecord, lock: Lock): KeyUses {
-  const acts = [...(lock.acquire ? [lock.acquire] : []), ...lock.releases, ...lock.renewals];
+  const acts = listActs(lock);
   const flow = record.flow();
   const found = flow.sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
   const spansOf = (kind: Unexplained): Span[] =>
@@ -65,7 +83,7 @@ function describeRecord(record: LockRecord, lock: Lock): KeyUses {
   for (const { use } of found)
     // A wrapper may choose between several commands; the conditional one makes it an acquire.
     if (isUse(use) && (!byCall.has(use.call) || use.command.options.nx)) byCall.set(use.call, use);
-  const uses = [...byCall.values()].sort((a, b) => a.path.localeCompare(b.path) || a.range[0] - b.range[0]);
+  const uses = [...byCall.values()].sort(byPlace);
   const isExplained = ({ path, range }: Span): boolean =>
     uses.some((use) =>
       [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),
@@ -114,7 +132,7 @@ const HARMLESS_COMMANDS =
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 function readSink(
-  { node, stack, isDistinctive }: KeySink,
+  { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
   lock: Lock,
   acts: readonly LockCall[],
 ): Use | Unexplained | null {
@@ -175,6 +193,7 @@ function readSink(
 
 /** True if a function that lists keys, or one that it hands them to, also reads values. */
 function readsListedKeys(listing: CallExpression, stack: CallStack): boolean {
+  if (traceValue([listing], () => true).every(ignoresValue)) return false;
   const fn = activationOf(listing);
   const callers =
     stack.length === 0 && isFunction(fn) && resultsOf(fn).length > 0 ? callersOf(fn).calls : stack;
@@ -187,6 +206,14 @@ function readsListedKeys(listing: CallExpression, stack: CallStack): boolean {
   return [listing, ...callers]
     .map(activationOf)
     .some((code) => sendsGet(code) || callees(code).some(sendsGet));
+}
+
+/** True if a key ends in a command or a method of strings that does not return its value. */
+function ignoresValue({ node: { parent } }: Flow): boolean {
+  const call = parent?.type === 'MemberExpression' ? invocationOf(parent) : parent;
+  if (call?.type !== 'CallExpression') return false;
+  const op = fileOf(call).facts().commandOf.get(call)?.op;
+  return op === 'del' || op === 'exists' || op === 'expire' || HARMLESS_COMMANDS.test(calleeName(call) ?? '');
 }
 
 const acquiresInWrapper = ({ acquire }: Lock): boolean =>

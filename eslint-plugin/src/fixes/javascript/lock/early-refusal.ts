@@ -1,0 +1,41 @@
+/** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
+import type { Lock, TracedCommand } from '../../../locks/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { isWrapper } from '../../../project/key-search/keys.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
+import type { Node } from '../../../support/types.js';
+import { Obstacle } from '../../plan/draft.js';
+import { findOwnUses } from './uses.js';
+
+export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
+  const isConstant =
+    !!lock.acquire &&
+    (lock.token.followsFromKey ||
+      file
+        .locks()
+        .findingsOf('fixedValue')
+        .some((one) => one.lock === lock));
+  const reader = isConstant && findOwnUses(lock).find(({ role }) => role === 'readValue');
+  if (reader) return new Obstacle('ownerRead', reader);
+  const releases = lock.commands.filter(({ effect }) => effect.kind === 'delete');
+  const obstacles = releases
+    .filter(({ command }) => reported === lock.acquire?.call || command.callStack.includes(reported))
+    .map(findObstacleOfRelease);
+  return obstacles.includes(null) ? null : (obstacles[0] ?? null);
+}
+
+/** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */
+function findObstacleOfRelease({ command: { site, activation } }: TracedCommand): Obstacle | null {
+  const facts = findFile(site)?.facts();
+  const [key] = facts?.commandOf.get(site)?.keys ?? [];
+  if (!key) return facts && !facts.commandOf.has(site) ? new Obstacle('otherCommand', spanOf(site)) : null;
+  const [fn, call] = [functionOf(site), activation.site];
+  return call?.type === 'CallExpression' &&
+    isWrapper(fn, key) &&
+    fileOf(call) !== fileOf(site) &&
+    targetOf(call.callee) !== fn
+    ? new Obstacle('sentElsewhere', spanOf(call))
+    : null;
+}
