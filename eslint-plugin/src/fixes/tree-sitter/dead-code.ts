@@ -12,13 +12,13 @@ export function removeDeadVariables(edits: readonly Edit[], dialect: Dialect): E
   );
   for (const variable of dropped) {
     const declaration = findDeadDeclaration(variable, edits, dialect);
-    if (declaration) return removeDeadVariables([...edits, removeWithComments(declaration)], dialect);
+    if (declaration) return removeDeadVariables([...edits, removeDocumented(declaration)], dialect);
   }
   return [...edits];
 }
 
 /** A comment above a constant describes only that constant. */
-function removeWithComments(declaration: Syntax): Edit {
+function removeDocumented(declaration: Syntax): Edit {
   const above = declaration.previousNamedSibling;
   const isDocumented =
     above &&

@@ -21,6 +21,7 @@ import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/clien
 import { liftOperand } from '../lock/generic-wrappers.js';
 import { isPure } from '../text/dead-code.js';
 import {
+  formatCall,
   operandText,
   prepend,
   quote,
@@ -29,6 +30,7 @@ import {
   replaceOperand,
   replaceRange,
   statementsIn,
+  textBefore,
   withParentheses,
 } from '../text/edits.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
@@ -133,7 +135,11 @@ function setWithTtl(
       : null;
   const reply = replyNode(call);
   if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
-  const set = `${operandText(receiver)}.set(${textOf(key)}, ${textOf(value)}, ${written})`;
+  const set = formatCall(call, textBefore(call), `${operandText(receiver)}.set`, [
+    textOf(key),
+    textOf(value),
+    written,
+  ]);
   const variable = holderOf(reply);
   const tests =
     variable && (isReassigned(variable) || variable.identifiers[0]?.typeAnnotation)

@@ -31,10 +31,11 @@ import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
+import { libraryOfFramework } from '../../../semantic/framework-clients.js';
 
 export interface Client {
   readonly library: ClientLibrary | null;
-  /** `traced` to its package; `inferred` from the project's dependencies and the spelling of SET; or `guessed` from the spelling alone. */
+  /** `traced` to its package; `inferred` from the project's dependencies, with a framework or the spelling of SET; or `guessed` from the spelling alone. */
   readonly certainty: 'guessed' | 'inferred' | 'traced';
 }
 
@@ -64,11 +65,13 @@ export function identifyClient(
         other.receiver &&
         textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
     );
-  const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? null;
+  const provided = traced ? null : libraryOfFramework(receiver);
+  const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? provided;
   // Before version 4, node-redis returns no promises.
   if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
   if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
   if (traced) return { library, certainty: 'traced' };
+  if (provided && library === provided) return { library, certainty: 'inferred' };
   const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }

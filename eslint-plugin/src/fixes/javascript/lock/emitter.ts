@@ -55,7 +55,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     const others = uses.filter((use) => !sites.some((site) => site.use === use));
     this.uses = [
       ...sites.map(({ use }) => use),
-      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, all) })),
+      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, all, sites) })),
       ...[...uses.filter(({ command }) => command.options.get), ...readers].map((use) => ({
         ...use,
         role: 'readValue' as const,

@@ -25,6 +25,7 @@ import {
   statementOf,
   statementsIn,
   statementStartingWith,
+  textBefore,
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
@@ -172,9 +173,7 @@ function rewritePromise({ call, atomic, onLoss, flag, replies, isReplyUnread }: 
   const callback = onLoss
     ? block(parameter, ifStatement(call, `!${flag}`, onLoss), ...(result ? [`return ${result};`] : []))
     : result && `${parameter} (${result})`;
-  const before =
-    sourceOf(call).lines[call.loc.start.line - 1]?.slice(0, call.loc.start.column).trimStart() ?? '';
-  const code = atomic.write(call, before) + (callback ? `.then(${callback})` : '');
+  const code = atomic.write(call, textBefore(call)) + (callback ? `.then(${callback})` : '');
   // A chain that was broken over lines continues directly after the new call.
   const dot = sourceOf(call).getTokenAfter(call, { includeComments: true });
   const edit = replaceRange(call, [call.range[0], dot?.value === '.' ? dot.range[0] : call.range[1]], code);

@@ -13,6 +13,7 @@ import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
 import type { Use } from './uses.js';
+import { isConcatenation } from '../../../semantic/trace.js';
 
 /** How one place names the token. */
 export interface TokenRef {
@@ -76,9 +77,11 @@ export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): bool
 
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
-  // A call such as `nextId()` still runs once, as a part of the token.
+  // A call such as `nextId()`, or a string with a counter, is still evaluated once, as a part of the token.
   const isKeptCall =
-    !isPure(value) && at === value && value.type === 'CallExpression' && value.arguments.length === 0;
+    !isPure(value) &&
+    at === value &&
+    (value.type === 'CallExpression' ? value.arguments.length === 0 : isConcatenation(value));
   if (!isPure(value) && !isKeptCall) decline('sideEffect', value);
   const random = names.randomToken(at);
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
@@ -109,7 +112,7 @@ export function labelToken(value: Node, key: Node, random: string): string {
 }
 
 /** True for `Date.now()` and `randomUUID()`: built-in calls that yield a new value each time. */
-function readsClockOrChance(node: Node): boolean {
+export function readsClockOrChance(node: Node): boolean {
   if (node.type === 'NewExpression') return qualifiedNameOf(node.callee) === 'Date';
   const name = node.type === 'CallExpression' && resultOfBuiltIn(node) && qualifiedNameOf(node.callee);
   return (

@@ -55,12 +55,12 @@ function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
     return null;
   return [
     ...swap(lock, head(transaction, outer), head(lock, inner)),
-    ...swap(lock, parametersOf(outer), parametersOf(inner)),
+    ...swap(lock, rangeOfParameters(outer), rangeOfParameters(inner)),
   ];
 }
 
 /** The range between `async` and the arrow. */
-function parametersOf(fn: TSESTree.ArrowFunctionExpression): Range {
+function rangeOfParameters(fn: TSESTree.ArrowFunctionExpression): Range {
   const source = sourceOf(fn);
   const first = source.getFirstToken(fn, Number(fn.async));
   const arrow = source.getTokenBefore(fn.body, ({ value }) => value === '=>');

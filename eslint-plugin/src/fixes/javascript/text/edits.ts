@@ -21,6 +21,10 @@ export const block = (head: string, ...body: readonly string[]): string =>
 export const indentOf = (node: Node): string =>
   /^\s*/.exec(sourceOf(node).lines[node.loc.start.line - 1] ?? '')?.[0] ?? '';
 
+/** The code in front of a node on its line. */
+export const textBefore = (node: Node): string =>
+  sourceOf(node).lines[node.loc.start.line - 1]?.slice(0, node.loc.start.column).trimStart() ?? '';
+
 function render(at: Node, code: string): string {
   const source = sourceOf(at);
   const styled = code.split(BREAK).map((line, index, { length }) => {

@@ -5,7 +5,7 @@ import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, quote } from './edits.js';
@@ -72,11 +72,15 @@ export class Names {
   randomToken(at: Node): string {
     const source = sourceOf(at);
     const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
-    if (known) return `${known}()`;
+    const isOld = oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID;
+    // The name of a whole module does not show that its version has the function.
+    const isCalled = nodesIn(source.ast).some(
+      (node) => node.type === 'CallExpression' && textOf(node.callee) === known,
+    );
+    if (known && (isCalled || !isOld)) return `${known}()`;
     const usesGlobal = nodesIn(source.ast).some(needsGlobalCrypto) || targetsEdge(fileOf(at).path);
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
-    if (oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID)
-      return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
+    if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
     if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
     return `${this.import(at, 'randomUUID', listImportSources(source).includes('crypto') ? 'crypto' : 'node:crypto')}()`;
   }

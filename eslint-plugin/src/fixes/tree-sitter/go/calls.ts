@@ -10,7 +10,7 @@ import { obstacleAt, type Dialect, type Source } from '../dialect.js';
 import { replace, replaceStatement } from '../edits.js';
 import { discardingStatement, enclosingFunction, methodName, scopeOf, statementOf } from '../nodes.js';
 import { assertNoCleanUpAfter, removeLateExpire } from '../statements.js';
-import { identifyClient } from './client.js';
+import { identifyGoClient } from './client.js';
 import { findCallerWithDeadline } from './deadlines.js';
 import { logPackage } from './templates.js';
 import { contextOf, createGoWriter, type GoWriter } from './writer.js';
@@ -62,7 +62,7 @@ function countReply(call: Syntax, source: Source, file: GoFile, { imports }: GoW
   const method = methodOf(call, file);
   if (!method || !/^(?:Eval|EvalSha|Run|Do)$/.test(method.name)) return null;
   const client = [method.on, ...method.args.slice(0, 1)]
-    .map((each) => identifyClient(each, source, file))
+    .map((each) => identifyGoClient(each, source, file))
     .find(Boolean);
   if (!client) return null;
   return client.library === 'redigo'

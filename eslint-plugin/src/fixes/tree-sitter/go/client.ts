@@ -39,10 +39,10 @@ function clientOfType(type: Syntax | null): GoClient | null {
 }
 
 /** Null unless every declaration that the expression may refer to is a client of the same library. */
-export function identifyClient(node: Syntax, source: Source, file: GoFile, depth = 0): GoClient | null {
+export function identifyGoClient(node: Syntax, source: Source, file: GoFile, depth = 0): GoClient | null {
   if (depth > 4) return null;
   const follow = (next: Syntax | null | undefined): GoClient | null =>
-    next ? identifyClient(next, source, file, depth + 1) : null;
+    next ? identifyGoClient(next, source, file, depth + 1) : null;
   const callee = field(node, 'function');
   if (callee)
     return clientOfType(callee) ?? follow(methodName(node) === 'Get' ? field(callee, 'operand') : callee);

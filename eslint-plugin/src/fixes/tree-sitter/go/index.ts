@@ -12,7 +12,7 @@ import { obstacleAt, REWRITABLE, type Command, type Dialect, type Source } from 
 import { hasWord } from '../edits.js';
 import { methodName, scopeOf } from '../nodes.js';
 import { fixGoCall } from './calls.js';
-import { identifyClient } from './client.js';
+import { identifyGoClient } from './client.js';
 import { createGoWriter } from './writer.js';
 
 function readCommand(call: Syntax, file: GoFile): Command | null {
@@ -39,7 +39,7 @@ export function createGoDialect(source: Source): Dialect {
     source,
     commandOf: (call) => readCommand(call, file),
     checkClient({ client }) {
-      if (!identifyClient(client, source, file)) throw obstacleAt(source, 'otherClient', client);
+      if (!identifyGoClient(client, source, file)) throw obstacleAt(source, 'otherClient', client);
       return [];
     },
     tokenNames: ['token', 'lockToken', 'ownerToken'],

@@ -11,7 +11,7 @@ import { obstacleAt, type Source, type Writer } from '../dialect.js';
 import { insertAt } from '../edits.js';
 import { containsCode, Helpers, type HelperTemplate } from '../helpers.js';
 import { methodName } from '../nodes.js';
-import { identifyClient } from './client.js';
+import { identifyGoClient } from './client.js';
 import { findCallerWithDeadline } from './deadlines.js';
 import { GoImports } from './imports.js';
 import { guardTemplate, tokenTemplate } from './templates.js';
@@ -74,7 +74,7 @@ export function createGoWriter(source: Source, file: GoFile): GoWriter {
       return source.text.includes(`${uuid}.New()`) ? `${uuid}.New().String()` : `${uuid}.NewString()`;
     },
     guard({ call, name, client, key, args }, token) {
-      const known = identifyClient(client, source, file);
+      const known = identifyGoClient(client, source, file);
       const isRenewal = name === 'expire';
       const isRaw = methodName(call) === 'Do';
       if (!known || isRaw !== (known.library === 'redigo') || (isRaw && isRenewal))

@@ -6,7 +6,7 @@ import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engin
 import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { targetOf } from '../../../../semantic/definitions.js';
-import { conditionsOf } from '../../../../semantic/reply-uses.js';
+import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { evaluateString, type Part } from '../../../../semantic/strings.js';
 import { bindingOf } from '../../../../semantic/variables.js';
@@ -31,11 +31,31 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
     (node) => (isClass(node) || isFunction(node) || node.type === 'Program') && isAroundAll(node),
   );
   if (!owner || (!isClass(owner) && sites.some(({ call }) => classOf(call) !== classOf(owner)))) return null;
-  if (!sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner))) return null;
+  const hasOneKey = sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner));
+  if (!hasOneKey && !others.every((site) => site.use.value ?? isUnderFlag(site, acquires))) return null;
+  if (!hasOneKey && !acquires.every((site) => listFlagsSetBy(site).length > 0)) return null;
   // A lease that is neither renewed nor held until shutdown covers one piece of work, and two pieces may overlap.
   const isLongLived = others.some(({ use }) => use.role === 'renew') || releases.some(isShutdownHook);
   return isLongLived && others.every((site) => isSentByHolder(site, acquires)) ? owner : null;
 }
+
+/** The fields or outer variables that record the success of an acquire. An instance with one such flag holds one lock at a time. */
+const listFlagsSetBy = ({ call }: Site): string[] =>
+  nodesIn(functionOf(call) ?? call).flatMap((node) =>
+    node.type === 'AssignmentExpression' &&
+    node.right.type === 'Literal' &&
+    node.right.value === true &&
+    outcomeAt(node, call) === true
+      ? (stateNamedBy(node.left) ?? [])
+      : [],
+  );
+
+const isUnderFlag = ({ call }: Site, acquires: readonly Site[]): boolean =>
+  [call, ...ancestorsOf(call)]
+    .flatMap(conditionsOf)
+    .some(([condition]) =>
+      nodesIn(condition).some((node) => acquires.flatMap(listFlagsSetBy).includes(stateNamedBy(node) ?? '')),
+    );
 
 /** True if the string is the same in every call of the owner's functions. */
 export const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>

@@ -53,23 +53,23 @@ function receivesHandle({ call }: Site, acquire: Site): boolean {
   const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
   const reads = readsOfReply(acquire.call);
   // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.
-  return !!operand && (reads.includes(operand) || (isInCleanup(call) && derivesFrom(operand, reads)));
+  return !!operand && (reads.includes(operand) || (isInCleanup(call) && holdsReply(operand, reads)));
 }
 
 const MAX_ALIASES = 4;
 
 /** True for one of the reads, its property, or a variable that holds either. */
-function derivesFrom(expression: Node, reads: readonly Node[], depth = 0): boolean {
+function holdsReply(expression: Node, reads: readonly Node[], depth = 0): boolean {
   const node = unwrap(expression);
   if (reads.includes(wrapped(node))) return true;
-  if (node.type === 'MemberExpression') return derivesFrom(node.object, reads, depth);
+  if (node.type === 'MemberExpression') return holdsReply(node.object, reads, depth);
   const written = (bindingOf(node)?.references ?? []).flatMap(({ writeExpr }) =>
     writeExpr && !isEmptyValue(writeExpr) ? writeExpr : [],
   );
   return (
     depth < MAX_ALIASES &&
     written.length > 0 &&
-    written.every((value) => reads.includes(value) || derivesFrom(value, reads, depth + 1))
+    written.every((value) => reads.includes(value) || holdsReply(value, reads, depth + 1))
   );
 }
 

@@ -19,6 +19,9 @@ import {
   withCallers,
   type Site,
 } from './sites.js';
+import { expectsStoredValue } from './same-key.js';
+import { readsClockOrChance } from '../token.js';
+import { nodesIn } from '../../../../semantic/sources.js';
 
 interface Selection {
   readonly sites: readonly Site[];
@@ -88,15 +91,27 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
 }
 
 /** What a command means for this fix if the fix leaves it as it is. */
-export function roleOutsideFix(use: Use, all: readonly Site[]): LockUse['role'] {
+export function roleOutsideFix(use: Use, all: readonly Site[], changed: readonly Site[]): LockUse['role'] {
   const site = all.find((one) => one.use === use);
   if (!site) return use.role;
   const isServed = (one: Site): boolean =>
     one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
-  if (isAcquire(site) || isServed(site)) return 'testExists';
+  if (isAcquire(site) || isServed(site) || confirmsOtherAcquire(site, all, changed)) return 'testExists';
   if (mayAdoptLock(use, all)) return 'unknown';
   return use.value ? 'readValue' : 'forceRelease';
 }
+
+/** True for a comparison with what its own function has stored, while the changed acquires store a time, which it never finds equal. */
+const confirmsOtherAcquire = (site: Site, all: readonly Site[], changed: readonly Site[]): boolean =>
+  site.use.role === 'compareOwner' &&
+  all.some(
+    (other) =>
+      isAcquire(other) &&
+      !changed.includes(other) &&
+      activationOf(other.call) === activationOf(site.call) &&
+      expectsStoredValue(site, other),
+  ) &&
+  changed.filter(isAcquire).every(({ use }) => use.value && nodesIn(use.value).some(readsClockOrChance));
 
 /** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
 const mayAdoptLock = ({ role, call }: Use, all: readonly Site[]): boolean =>
