@@ -53,7 +53,6 @@ describe('in the window of two folders', () => {
 });
 
 describe('in the window of one folder', () => {
-  // A folder of its own: VS Code can miss changes in one that the previous window has watched.
   const project = createProject();
   afterAll(project.remove);
   let workbench: Workbench;

@@ -1,5 +1,6 @@
 /** A VS Code window, used by keyboard as a person would. Selectors hold for VS Code 1.100 to 1.139. */
-import { basename, join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { FrameLocator, Locator, Page } from 'playwright-core';
 import type { Places } from '../global-setup.js';
 import { poll, succeeds } from './poll.js';
@@ -42,11 +43,28 @@ export class Workbench {
     return hover;
   }
 
-  /** Loads the window; it is ready once the explorer has its rows, which come from the server. */
+  /** Loads the window; it is ready once the explorer has its rows, which come from the server, and follows the disk. */
   async load(url: string): Promise<void> {
     const kind = this.#path.endsWith('.code-workspace') ? 'workspace' : 'folder';
     await this.page.goto(`${url}/?${new URLSearchParams({ [kind]: this.#path }).toString()}`);
     await this.page.locator('.part.sidebar .explorer-folders-view .monaco-list-row').first().waitFor();
+    await this.#waitForFileWatcher(kind === 'folder' ? this.#path : dirname(this.#path));
+  }
+
+  /**
+   * Waits until the folder's explorer shows a new file. VS Code starts its file watcher some time after the window, on a busy
+   * machine most of a minute, and never reports the changes from before.
+   */
+  async #waitForFileWatcher(folder: string): Promise<void> {
+    const probe = join(folder, 'watched.txt');
+    const row = this.page.locator('.explorer-folders-view .monaco-list-row', { hasText: basename(probe) });
+    await poll('the file watcher', async () => {
+      writeFileSync(probe, '');
+      const isSeen = await succeeds(row.waitFor({ timeout: 5_000 }));
+      rmSync(probe);
+      return isSeen;
+    });
+    await row.waitFor({ state: 'detached' });
   }
 
   /** Runs a command by the title that the palette shows. */
