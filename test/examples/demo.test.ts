@@ -16,6 +16,11 @@ const [describe, test] = [inTurn.concurrent, oneByOne.concurrent];
 /** Whatever the tests themselves were started with. */
 const NOTHING_SET = { REDIS_URL: '', DATABASE_URL: '', INIT_CWD: EXAMPLE };
 
+/** Its port refuses connections. */
+const stopped = await startRedisServer();
+await stopped.stop();
+const REFUSING = new URL(stopped.url).host;
+
 interface Ended {
   code: number | null;
   lines: string[];
@@ -131,9 +136,9 @@ describe('without a Redis', () => {
   });
 
   test('names the server of REDIS_URL that refuses, not its password', async () => {
-    const { code, text, errors } = await runDemo({ REDIS_URL: 'redis://user:secret@127.0.0.1:1' });
+    const { code, text, errors } = await runDemo({ REDIS_URL: `redis://user:secret@${REFUSING}` });
     expect(code).toBe(1);
-    expect(errors).toMatch(/^Redis at redis:\/\/127\.0\.0\.1:1 can't be used: .*ECONNREFUSED/);
+    expect(errors).toMatch(new RegExp(`^Redis at redis://${REFUSING} can't be used: .*ECONNREFUSED`));
     expect(errors + text).not.toContain('secret');
   });
 });
@@ -141,10 +146,12 @@ describe('without a Redis', () => {
 test('names the database of DATABASE_URL that refuses, not its password', async () => {
   const server = await startRedisServer();
   try {
-    const address = 'postgres://user:secret@127.0.0.1:1/shop';
+    const address = `postgres://user:secret@${REFUSING}/shop`;
     const { code, text, errors } = await runDemo({ REDIS_URL: server.url, DATABASE_URL: address });
     expect(code).toBe(1);
-    expect(errors).toMatch(/^PostgreSQL at postgres:\/\/127\.0\.0\.1:1\/shop can't be used: .*ECONNREFUSED/);
+    expect(errors).toMatch(
+      new RegExp(`^PostgreSQL at postgres://${REFUSING}/shop can't be used: .*ECONNREFUSED`),
+    );
     expect(errors + text).not.toContain('secret');
   } finally {
     await server.stop();
