@@ -12,6 +12,7 @@ import { createProject, wrongLock, type Project } from './support/project.js';
 const FILES = 5_000;
 /** Every so many files one has a wrong lock. */
 const EACH = 100;
+const PLAIN = 'export const total = (prices: number[]) => prices.reduce((sum, price) => sum + price, 0);\n';
 
 let project: Project;
 let server: LanguageServer;
@@ -19,12 +20,11 @@ const uris: string[] = [];
 
 beforeAll(async () => {
   project = createProject();
-  const plain = wrongLock.replaceAll(/redis|lock/gi, 'shelf').replaceAll("'NX'", "'XX'");
   for (let i = 0; i < FILES; i++) {
     const folder = join(project.folder, 'src', String(i % 50));
     if (i < 50) mkdirSync(folder, { recursive: true });
     const path = join(folder, `${i}.ts`);
-    writeFileSync(path, i % EACH === 0 ? wrongLock : plain);
+    writeFileSync(path, i % EACH === 0 ? wrongLock : PLAIN);
     uris.push(pathToFileURL(path).href);
   }
   server = await LanguageServer.start(project.folder);
