@@ -24,6 +24,12 @@ const LONG = [
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
 
+/** Analyses make much garbage, and on Node 20 each worker would optimise functions sooner than its tests repay. */
+const V8_FLAGS = [
+  '--max-semi-space-size=64',
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : []),
+];
+
 const { LONG: withLong, FULL: withAll } = process.env;
 const exclude = [
   ...configDefaults.exclude,
@@ -38,7 +44,7 @@ export default defineConfig({
     maxWorkers: 2 * availableParallelism(),
     maxConcurrency: 12,
     // Tests lose leases on purpose. Listeners still receive these warnings.
-    execArgv: ['--disable-warning=LockproofWarning'],
+    execArgv: ['--disable-warning=LockproofWarning', ...V8_FLAGS],
     // Node loads the built packages itself, as it does for users. Vite would transform them for each worker.
     server: { deps: { external: [/\/(?:eslint-plugin|engine|runtime)\/dist\//] } },
     // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
