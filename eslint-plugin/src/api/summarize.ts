@@ -75,8 +75,10 @@ function analyzeFile(request: SummaryRequest): Result {
   const { model, path, explicit } = request;
   const { workspace } = model;
   if (workspace.configOf(path).excludes(path)) return skip(request, 'excluded');
-  const content = workspace.store.read(path);
   const isSkippedTest = (): boolean => workspace.isTest(path) && !model.settingsFor(path).tests;
+  // Tests are often a third of a project, and their extension is enough to skip them.
+  if (![null, 'lua'].includes(languageOfFile(path)) && isSkippedTest()) return skip(request, 'test');
+  const content = workspace.store.read(path);
   if ('failure' in content) {
     if (isSkippedTest()) return skip(request, 'test');
     return fail(request, content.failure, content.failure === 'tooLarge' ? MAX_MEGABYTES : content.detail);

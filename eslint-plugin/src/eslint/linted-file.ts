@@ -112,15 +112,19 @@ const SYNTAX_ONLY = {
   EXPERIMENTAL_useProjectService: undefined,
 };
 
+const idOfSettings = once((given: object) => JSON.stringify(given));
+
 function findModel(current: Session, context: Rule.RuleContext, traits: Traits): ProjectModel {
   const { parser } = (context.languageOptions as LanguageOptions | undefined) ?? {};
-  const id = JSON.stringify(context.settings.lockproof ?? {});
+  const given = context.settings.lockproof;
+  const id = idOfSettings(isObject(given) ? given : NO_SETTINGS);
   const entry = current.models.find((each) => each.id === id && each.parser === parser) ?? {
     id,
     parser,
     model: createModel(current.workspace, context, traits),
   };
-  current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
+  if (current.models[0] !== entry)
+    current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
   entry.model.trim();
   entry.model.helpers.refresh();
   return entry.model;

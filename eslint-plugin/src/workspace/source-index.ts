@@ -18,7 +18,7 @@ const MAX_SEARCHES = 20_000;
 const MAX_GENERATED_BYTES = 100_000;
 const NO_WORDS: Words = new Int32Array();
 
-/** A further condition of a search. Equal ids must mean equal tests. */
+/** A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search. */
 export interface TextFilter {
   readonly id: string;
   readonly test: (text: string) => boolean;
@@ -34,7 +34,14 @@ interface Facts {
 interface Search {
   readonly listing: Listing;
   readonly matches: (path: string) => boolean;
-  readonly paths: Set<string>;
+  /** Sorted. */
+  paths: readonly string[];
+}
+
+/** The words of each file of a listing, in its order, and the files with each word that was asked for. */
+interface ListedWords {
+  readonly words: readonly Words[];
+  readonly files: Map<number, readonly string[]>;
 }
 
 export class SourceIndex {
@@ -44,8 +51,8 @@ export class SourceIndex {
   private readonly facts = new Map<string, Facts>();
   /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
   private readonly searches = new Map<string, Search>();
-  /** The words of each file, in the order of its listing. */
-  private wordsByListing = new WeakMap<Listing, readonly Words[]>();
+  private wordsByListing = new WeakMap<Listing, ListedWords>();
+  private readonly passed = new WeakMap<TextFilter, WeakMap<Facts, boolean>>();
   private readonly exportedNames: Cache<ReadonlySet<string> | null>;
   private readonly passedOn: Cache<ReadonlySet<string>>;
 
@@ -137,32 +144,45 @@ export class SourceIndex {
     if (search?.listing !== listing) {
       const hashes = hashWords(Buffer.from(needles.join(' ')));
       // A single word needs no look at the text.
-      const isExact = !filter && needles.every((needle) => /^[a-z\d]+$/i.test(needle));
-      const matches = (path: string): boolean => {
-        if (!this.hasWords(path, hashes)) return false;
-        const text = isExact ? '' : (textOf(this.store.peek(path)) ?? '');
-        return (
-          isExact || (needles.every((each) => containsWords(text, each)) && (filter?.test(text) ?? true))
-        );
-      };
-      search = { listing, matches, paths: new Set(this.filesWith(listing, hashes).filter(matches)) };
+      const phrases = needles.filter((needle) => !/^[a-z\d]+$/i.test(needle));
+      const matches = (path: string): boolean =>
+        this.hasWords(path, hashes) &&
+        phrases.every((each) => containsWords(textOf(this.store.peek(path)) ?? '', each)) &&
+        (!filter || this.passes(path, filter));
+      search = { listing, matches, paths: this.filesWith(listing, hashes).filter(matches).sort() };
       this.searches.set(id, search);
     }
-    return [...search.paths].sort();
+    return [...search.paths];
   }
 
   trim(): void {
     if (this.searches.size < MAX_SEARCHES) return;
     for (const id of this.searches.keys()) this.inputs.markChanged(id);
     this.searches.clear();
+    this.wordsByListing = new WeakMap();
   }
 
-  /** Scans one array, because a lookup by path for each file would cost more than the test. */
-  private filesWith(listing: Listing, hashes: Words): string[] {
-    const all = this.wordsByListing.get(listing) ?? listing.sources.map((path) => this.wordsOf(path));
-    this.wordsByListing.set(listing, all);
-    const [first] = hashes;
-    return listing.sources.filter((_, at) => first === undefined || hasWord(all[at] ?? NO_WORDS, first));
+  /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */
+  private filesWith(listing: Listing, [hash]: Words): readonly string[] {
+    const { sources } = listing;
+    const listed: ListedWords = this.wordsByListing.get(listing) ?? {
+      words: sources.map((path) => this.wordsOf(path)),
+      files: new Map(),
+    };
+    this.wordsByListing.set(listing, listed);
+    if (hash === undefined) return sources;
+    const files =
+      listed.files.get(hash) ?? sources.filter((_, at) => hasWord(listed.words[at] ?? NO_WORDS, hash));
+    listed.files.set(hash, files);
+    return files;
+  }
+
+  private passes(path: string, filter: TextFilter): boolean {
+    const results = this.passed.get(filter) ?? new WeakMap<Facts, boolean>();
+    const facts = this.factsOf(path);
+    const result = results.get(facts) ?? filter.test(textOf(this.store.peek(path)) ?? '');
+    this.passed.set(filter, results.set(facts, result));
+    return result;
   }
 
   private update(path: string): void {
@@ -170,9 +190,11 @@ export class SourceIndex {
     const wasSearched = this.facts.get(path)?.words !== undefined;
     this.facts.delete(path);
     if (wasSearched) this.wordsByListing = new WeakMap();
-    for (const [id, { listing, matches, paths }] of wasSearched ? this.searches : []) {
-      if (matches(path) === paths.has(path) || !listing.sources.includes(path)) continue;
-      if (!paths.delete(path)) paths.add(path);
+    for (const [id, search] of wasSearched ? this.searches : []) {
+      const { listing, matches, paths } = search;
+      const wasFound = paths.includes(path);
+      if (matches(path) === wasFound || !listing.sources.includes(path)) continue;
+      search.paths = wasFound ? paths.filter((each) => each !== path) : [...paths, path].sort();
       this.inputs.markChanged(id);
     }
   }

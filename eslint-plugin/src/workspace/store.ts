@@ -1,6 +1,16 @@
 /** The project's files: open buffers first, then the disk. Every read is recorded as an input of the running computation. */
-import { readdirSync, readFileSync, statSync, type Dirent, type Stats } from 'node:fs';
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statSync,
+  type Dirent,
+  type Stats,
+} from 'node:fs';
 import { dirname } from 'node:path';
+import { lazy } from '../support/once.js';
 import type { Inputs } from './cache.js';
 import { decode, isWide, stripBom, type FileContent } from './encoding.js';
 import { languageOfFile } from './languages.js';
@@ -21,7 +31,7 @@ export class FileStore {
   private readonly inputs: Inputs;
   private readonly buffers = new Map<string, string>();
   private readonly contents = new Map<string, FileContent>();
-  private readonly stamps = new Map<string, string>();
+  private readonly stamps = new Map<string, Stamp | null>();
   private readonly listeners: ((path: string) => void)[] = [];
   private cachedChars = 0;
 
@@ -42,7 +52,7 @@ export class FileStore {
     return 'text' in saved ? { ...saved, text } : { text, encoding: 'utf8', hasBom: false };
   }
 
-  /** The text in an encoding that extends ASCII, without decoding or caching it; empty if it cannot be read. */
+  /** The text in an encoding that extends ASCII, without decoding or caching it; empty if it cannot be read. Valid until the next read. */
   peekBytes(path: string): Buffer {
     const known = this.buffers.get(path) ?? this.contents.get(path)?.text;
     const bytes = known === undefined ? this.loadBytes(path) : Buffer.from(known);
@@ -52,7 +62,7 @@ export class FileStore {
 
   readonly readText = (path: string): string | null => textOf(this.read(path));
 
-  readonly exists = (path: string): boolean => this.isFile(path) || this.stampOf(path) !== MISSING;
+  readonly exists = (path: string): boolean => this.isFile(path) || this.stampOf(path) !== null;
 
   readonly listFolder = (folder: string): string[] => (this.readFolder(folder) ?? []).map(({ name }) => name);
 
@@ -61,7 +71,7 @@ export class FileStore {
   }
 
   isOnDisk(path: string): boolean {
-    return this.stampOf(path).startsWith(FILE);
+    return this.stampOf(path)?.isFile ?? false;
   }
 
   /** Sorted by name; null if the folder cannot be read. */
@@ -88,10 +98,10 @@ export class FileStore {
     if (path !== undefined && !this.stamps.has(path)) this.notify(LAYOUT);
     for (const each of path === undefined ? [...this.stamps.keys()] : [path, dirname(path)]) {
       const [before, after] = [this.stamps.get(each), toStamp(tryStat(each))];
-      if (before === undefined || (before === after && each !== path)) continue;
+      if (before === undefined || (isSameStamp(before, after) && each !== path)) continue;
       const text = this.evict(each);
       this.stamps.set(each, after);
-      const isEdit = before.startsWith(FILE) && after.startsWith(FILE);
+      const isEdit = before?.isFile && after?.isFile;
       if (!isEdit || text !== textOf(this.load(each))) this.markChanged(each, !isEdit);
     }
   }
@@ -111,7 +121,7 @@ export class FileStore {
     for (const listener of this.listeners) listener(input);
   }
 
-  private stampOf(path: string): string {
+  private stampOf(path: string): Stamp | null {
     this.inputs.markRead(LAYOUT);
     let stamp = this.stamps.get(path);
     if (stamp === undefined) this.stamps.set(path, (stamp = toStamp(tryStat(path))));
@@ -129,22 +139,18 @@ export class FileStore {
   private loadBytes(path: string): Buffer | ReadFailure {
     try {
       // Most files are read for several purposes, and the first read has checked their kind and size.
-      if (this.isSmallFile(path)) return readFileSync(path);
+      const stamp = this.stamps.get(path);
+      if (stamp?.isFile && stamp.size <= MAX_READ_BYTES) return readBytes(path, stamp.size);
       const stats = statSync(path, { throwIfNoEntry: false });
       if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
       if (!stats) return { failure: 'unreadable', detail: 'ENOENT: no such file or directory' };
       // Reading a named pipe would block.
       if (!stats.isFile()) return { failure: 'unreadable', detail: 'not a regular file' };
       if (stats.size > MAX_READ_BYTES) return { failure: 'tooLarge', detail: '' };
-      return readFileSync(path);
+      return readBytes(path, stats.size);
     } catch (error) {
       return { failure: 'unreadable', detail: (error as Error).message.replace(/, \w+ '.*/s, '') };
     }
-  }
-
-  private isSmallFile(path: string): boolean {
-    const [kind, , size] = this.stamps.get(path)?.split(' ') ?? [];
-    return kind === FILE && Number(size) <= MAX_READ_BYTES;
   }
 
   private remember(path: string, content: FileContent): void {
@@ -168,12 +174,32 @@ export class FileStore {
 export const textOf = (content: FileContent | ReadFailure): string | null =>
   'text' in content ? content.text : null;
 
-const MISSING = '';
-const FILE = 'file';
-
 /** Uses ctime, because package managers set mtime to a fixed date. */
-const toStamp = (stats: Stats | undefined): string =>
-  stats ? `${stats.isFile() ? FILE : 'other'} ${stats.ctimeMs} ${stats.size}` : MISSING;
+interface Stamp extends Pick<Stats, 'ctimeMs' | 'size'> {
+  readonly isFile: boolean;
+}
+
+const toStamp = (stats: Stats | undefined): Stamp | null =>
+  stats ? { isFile: stats.isFile(), ctimeMs: stats.ctimeMs, size: stats.size } : null;
+
+const isSameStamp = (a: Stamp | null, b: Stamp | null): boolean =>
+  a?.isFile === b?.isFile && a?.ctimeMs === b?.ctimeMs && a?.size === b?.size;
+
+/** Allocating a buffer for each file costs more than reading it. */
+const sharedBuffer = lazy(() => Buffer.allocUnsafeSlow(2 ** 20));
+
+/** The result is valid until the next call. @param size the expected one; the file may have changed since */
+function readBytes(path: string, size: number): Buffer {
+  const buffer = sharedBuffer();
+  if (size >= buffer.length) return readFileSync(path);
+  const descriptor = openSync(path, 'r');
+  try {
+    const length = readSync(descriptor, buffer, 0, buffer.length, 0);
+    return length === size ? buffer.subarray(0, length) : readFileSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
 
 function tryStat(path: string): Stats | undefined {
   try {

@@ -16,7 +16,7 @@ import {
   nodesIn,
   openProgram,
   projectOf,
-  searchPrograms,
+  searchFiles,
   spanOf,
   type SourceFile,
 } from '../../semantic/sources.js';
@@ -31,6 +31,7 @@ import { findMentions, findTextReaders, pointAt, type Mention } from './mentions
 import { listPatterns, listSpellings } from './spellings.js';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
 import type { TextFilter } from '../../workspace/source-index.js';
+import { detach } from '../../workspace/words.js';
 
 export interface KeySink extends Flow {
   /** False for a bare id or word, which the program may also use for other things than the lock. */
@@ -172,32 +173,47 @@ function mayJoinWord(text: string, word: string, words: readonly string[]): bool
 const outermostString = (node: Node): Node =>
   node.parent && isConcatenation(node.parent) ? outermostString(node.parent) : node;
 
+const SCANS: TextFilter = { id: 'scans', test: (text) => listGlobs(text).length > 0 };
+
+/** The globs of a file that lists keys. */
+function listGlobs(text: string): string[] {
+  if (!/\b(?:keys|scan\w*)\(/.test(text)) return [];
+  return Array.from(
+    text.matchAll(/['"`]((?:[^\s'"`*]{0,80}\*)+[^\s'"`*]{0,80})['"`]/g),
+    ({ 1: written = '' }) => detach(written.replaceAll(/\$\{[^}]*\}|^(?=[:_.-])/g, '*')),
+  );
+}
+
+const globsByFile = once(() => new Map<string, readonly string[]>());
+
 /** A glob may end inside a word, or get all its words from callers, so no word of the key leads to it. */
-const mayScanFor = (own: string): TextFilter => ({
-  id: `scans for ${own}`,
-  test: (text) =>
-    [...text.matchAll(/['"`]((?:[^\s'"`*]{0,80}\*)+[^\s'"`*]{0,80})['"`]/g)].some(({ 1: written = '' }) =>
-      matchesGlob(written.replaceAll(/\$\{[^}]*\}|^(?=[:_.-])/g, '*'), own),
-    ) && /\b(?:keys|scan\w*)\(/.test(text),
-});
+function searchScans(from: Node, own: string): readonly string[] {
+  const { path: home, project } = fileOf(from);
+  const known = globsByFile(project.generation());
+  const listsKey = (path: string): boolean => {
+    project.inputs.markRead(path);
+    const globs = known.get(path) ?? listGlobs(project.textOf(path) ?? '');
+    known.set(path, globs);
+    return globs.some((glob) => matchesGlob(glob, own));
+  };
+  return ['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
+    limitSearch(searchFiles(from, name, SCANS).filter((path) => path === home || listsKey(path))),
+  );
+}
 
 function traceWiderKeys(from: Node, own: string): Flow[] {
   const mayBeWider = ({ pattern, isGlob: hasStar }: Mention): boolean =>
     hasStar ? isListedBy(own, pattern) : isDistinctive(pattern) && mayOverlap(own, pattern);
-  const programs = [
-    ...wordsOf(own)
-      .flatMap((word) => searchMentions(from, word, mayBeWider))
-      .flatMap((path) => openProgram(from, path) ?? []),
-    ...['keys', 'scan', 'scanStream', 'scanIterator'].flatMap((name) =>
-      searchPrograms(from, name, mayScanFor(own)),
-    ),
+  const words = wordsOf(own);
+  const paths = [
+    ...words.flatMap((word) => searchMentions(from, word, mayBeWider)),
+    ...searchScans(from, own),
   ];
-  const strings = [...new Set(programs)].flatMap(stringsIn);
+  const strings = [...new Set(paths)].flatMap((path) => openProgram(from, path) ?? []).flatMap(stringsIn);
   const starts = new Set(
     strings
       .filter(
-        ({ node, text }) =>
-          wordsOf(own).some((word) => text.includes(word)) || (text.includes('*') && isGlob(node)),
+        ({ node, text }) => words.some((word) => text.includes(word)) || (text.includes('*') && isGlob(node)),
       )
       .map(({ node }) => outermostString(node))
       .filter((node) => isWider(node, own)),
