@@ -4,18 +4,35 @@ import { classOf } from '../semantic/ast.js';
 import { placeOf } from '../semantic/place.js';
 import { calledName } from 'lockproof-engine/syntax';
 import type { Lock } from '../locks/index.js';
+import type { Node } from '../support/types.js';
 
-/** The application files that call the function around the acquire by its name, and whose imports lead to it or that name its class. */
-export function listCallerFiles({ path, project }: OpenFile, { acquire }: Lock): string[] {
+/** The other files that mention every name of a helper, and whose imports lead to its file or that name the class around its command. */
+export function listUserFiles(
+  { path, project }: OpenFile,
+  command: Node,
+  names: readonly string[],
+): string[] {
+  const owner = classOf(command)?.id?.name;
+  const namingOwner = new Set(owner ? project.filesContaining(owner) : []);
+  const [first = [], ...others] = names.map((name) => project.filesContaining(name));
+  return first.filter(
+    (other) =>
+      other !== path &&
+      others.every((files) => files.includes(other)) &&
+      (!project.isTest(other) || project.isChecked(other)) &&
+      (namingOwner.has(other) || project.mayUse(other, path)),
+  );
+}
+
+/** The application files among them that call the function around the acquire by its name. */
+export function listCallerFiles(file: OpenFile, { acquire }: Lock): string[] {
+  const { project } = file;
   const name = acquire && placeOf(acquire.call).names.at(-1);
   if (!acquire || !name) return [];
-  const owner = classOf(acquire.call)?.id?.name;
-  const namingOwner = new Set(owner ? project.filesContaining(owner) : []);
   const callsHelper = (other: string): boolean =>
     project.parse(other)?.calls.some((call) => call.type === 'CallExpression' && calledName(call) === name) ??
     true;
-  return project
-    .filesContaining(name)
-    .filter((other) => other !== path && !project.isTest(other))
-    .filter((other) => (namingOwner.has(other) || project.mayUse(other, path)) && callsHelper(other));
+  return listUserFiles(file, acquire.call, [name]).filter(
+    (other) => !project.isTest(other) && callsHelper(other),
+  );
 }

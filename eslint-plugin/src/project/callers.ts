@@ -5,6 +5,7 @@ import type { LockCall, Locks } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
+import { listUserFiles } from './caller-files.js';
 import { idOfLocation } from './fragments.js';
 import type { ProjectModel } from './model.js';
 import { locate } from '../semantic/sources.js';
@@ -19,9 +20,8 @@ export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set
     if (!location || names.length < calls.length) return false;
     if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
     // One caller is enough, and a short one is the cheapest to analyse.
-    return model.workspace
-      .search(file.path, names)
-      .filter((path) => path !== file.path && mayCall(model, path, file.path))
+    return listUserFiles(file, blamed.call, names)
+      .filter(file.project.isChecked)
       .sort((a, b) => model.readCode(a).length - model.readCode(b).length)
       .some((path) => listConfirmedSites(model, path).includes(idOfLocation(location)));
   };
@@ -50,9 +50,6 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
     ),
   ];
 }
-
-const mayCall = (model: ProjectModel, caller: string, helper: string): boolean =>
-  model.isApplicationCode(caller) && model.mayContainLock(caller) && model.mayUse(caller, helper);
 
 /** Where a defect of each command of a file's confirmed locks would be reported. */
 const listConfirmedSites = (model: ProjectModel, path: string): string[] =>
