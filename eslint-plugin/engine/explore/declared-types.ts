@@ -48,10 +48,13 @@ type Type = Located | string | null;
 const MAX_LOOKUPS = 60;
 
 export class DeclaredTypes {
+  /** The expressions that have no receiver, perhaps only because the search reached its limit. */
+  readonly cutShort: Node[] = [];
   private readonly files: Files;
   private readonly host: TypeHost | undefined;
   private readonly receivers = new Map<Node, Receiver | null>();
   private lookups = 0;
+  private refusedLookups = 0;
 
   constructor(files: Files, host: TypeHost | undefined) {
     this.files = files;
@@ -62,11 +65,13 @@ export class DeclaredTypes {
   receiverOf(file: SourceFile, expression: Node, method: string | null): Receiver | null {
     let receiver = this.receivers.get(expression);
     if (receiver === undefined) {
+      const { refusedLookups } = this;
       this.lookups = 0;
       const type = this.typeOf({ file, node: expression });
       receiver = typeof type === 'string' ? { library: type } : type && this.classOf(type);
       const isClass = typeof type === 'object' && type?.node.type === 'ClassDeclaration';
       if (method !== null && !isClass) receiver ??= this.providedTo(file, method);
+      if (!receiver && this.refusedLookups > refusedLookups) this.cutShort.push(expression);
       this.receivers.set(expression, receiver);
     }
     return receiver;
@@ -91,10 +96,15 @@ export class DeclaredTypes {
     return another ? null : (only ?? null);
   }
 
+  private mayLookUp(): boolean {
+    if (++this.lookups > MAX_LOOKUPS) this.refusedLookups++;
+    return this.lookups <= MAX_LOOKUPS;
+  }
+
   /** The type of a value. A function has the type of its result, and a class that of its instances. */
   private typeOf(value: Type): Type {
     if (value === null || typeof value === 'string') return value;
-    if (++this.lookups > MAX_LOOKUPS) return null;
+    if (!this.mayLookUp()) return null;
     const { file, node } = value;
     const of = (next: Node | null | undefined): Type => (next ? this.typeOf({ file, node: next }) : null);
     const annotation =
@@ -179,7 +189,7 @@ export class DeclaredTypes {
 
   private findExport(from: SourceFile, source: string, name: string): Type {
     if (isLibrary(source)) return source;
-    if (++this.lookups > MAX_LOOKUPS) return null;
+    if (!this.mayLookUp()) return null;
     const file = this.files.find(from.path, source) ?? this.host?.resolve(from.path, source);
     if (!file) return null;
     const [binding] = exportsIn(file.program).find(([, exported]) => exported === name) ?? [];

@@ -1,5 +1,5 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
-import { isAcquireName } from '../knowledge/vocabulary.js';
+import { isAcquireName, isReleaseName } from '../knowledge/vocabulary.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -32,6 +32,7 @@ export function findGaps(context: AnalysisContext): Gap[] {
   const unfinished = [...context.budget.exhausted.filter(isLockCandidate), ...findTruncatedLocks(traces)];
   const gaps: Gap[] = [
     ...findUnreachedAcquires(context, traces),
+    ...findUnresolvedReceivers(context),
     ...unfinished.map(({ acquire, pattern }): Gap => ({
       kind: 'budgetExhausted',
       site: localSite(acquire),
@@ -67,6 +68,18 @@ function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Tr
   return [...unreached]
     .filter((site) => showsLock(site, program))
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
+}
+
+/** The lock operations whose receiver's declared type lies beyond the limit of that search. */
+function findUnresolvedReceivers({ program, declaredTypes }: AnalysisContext): Gap[] {
+  const { lockCalls, releaseCalls } = prescan(program);
+  const isCutShort = (call: Node): boolean =>
+    call.type === 'CallExpression' &&
+    declaredTypes.cutShort.some((receiver) => contains(call.callee, receiver)) &&
+    (lockCalls.has(call) || isReleaseName(calledName(call)));
+  return [...lockCalls, ...releaseCalls]
+    .filter(isCutShort)
+    .map((site) => ({ kind: 'budgetExhausted', site, pattern: null }));
 }
 
 /** False for a call such as `templates.create(…)`, whose callee writes conditionally but whose caller does nothing that a holder does. */
