@@ -97,6 +97,17 @@ describe('an unknown receiver has its declared type', () => {
   });
 });
 
+test.each([
+  [3, 'no gap', []],
+  [80, 'a gap', ['budgetExhausted']],
+])('a declared type behind %i subclasses leaves %s', async (depth, _, kinds) => {
+  const classes = Array.from({ length: depth }, (_, at) => `class C${at + 1} extends C${at} {}`).join('\n');
+  const main = `import { Berths } from './berths'; class C0 { b: Berths; } ${classes}
+    export async function load(id, crane: C${depth}) { ${leak('crane.b')} }`;
+  const { gaps, locks } = await setUp({ 'berths.ts': BERTHS, 'main.ts': main }).summarize('main.ts');
+  expect([...gaps, ...locks.flatMap((lock) => lock.gaps)].map(({ kind }) => kind)).toEqual(kinds);
+});
+
 describe('a caller without a lock word', () => {
   const layers = Object.fromEntries(
     [1, 2, 3, 4, 5].map((n) => [
@@ -310,6 +321,13 @@ describe("another file's whole critical section", () => {
   test('is no lock of its caller', async () => {
     const main = `${CLIENT}${IMPORT} export async function arrive(id) { if (await redis.exists('ship:' + id)) await redis.del('ship:' + id); await unload(id); }`;
     const { locks } = await setUp({ 'berths.ts': berths, 'main.ts': main }).summarize('main.ts');
+    expect(locks).toEqual([]);
+  });
+
+  test('is no lock of its caller if it lies on a cycle of calls', async () => {
+    const cycle = `${berths.replace('lift(id)', 'retry(id)')} async function retry(id) { if (await isStuck(id)) await unload(id + 1); }`;
+    const main = `${CLIENT}${IMPORT} export async function arrive(id) { if (await redis.exists('ship:' + id)) await redis.del('ship:' + id); await unload(id); }`;
+    const { locks } = await setUp({ 'berths.ts': cycle, 'main.ts': main }).summarize('main.ts');
     expect(locks).toEqual([]);
   });
 

@@ -3,24 +3,28 @@ import { boundNames, childrenOf, isFunction, type Node } from '../../syntax.js';
 import type { Region, ScannedCall } from './call-graph.js';
 
 /**
+ * All sections start as closed, so that those which only call each other stay so.
+ *
  * @param acquiresOf a section's acquires, and its calls of functions that acquire
  * @param isHelperCall true for a call of a function in the project, which may keep a token of its own
+ * @param lockCalls the calls that may acquire by themselves, even if a section has the same name
  */
 export function findClosedSections(
   sections: readonly Region[],
   acquiresOf: (section: Region) => readonly ScannedCall[],
   isHelperCall: (call: ScannedCall) => boolean,
+  lockCalls: ReadonlySet<Node>,
 ): Set<Node> {
-  const closed = new Set<Region>();
-  const isClosed = (section: Region): boolean =>
-    acquiresOf(section).every((call) =>
-      isHelperCall(call)
-        ? [...closed].some(({ name }) => name === call.name)
-        : !takesInput(call, section.node),
+  const closed = new Set(sections);
+  const staysClosed = (section: Region): boolean =>
+    acquiresOf(section).every(
+      (call) =>
+        (!isHelperCall(call) || [...closed].some(({ name }) => name === call.name)) &&
+        !(lockCalls.has(call.node) && takesInput(call, section.node)),
     );
-  for (let size = -1; size < closed.size;) {
+  for (let size = Infinity; size > closed.size;) {
     size = closed.size;
-    for (const section of sections) if (!closed.has(section) && isClosed(section)) closed.add(section);
+    for (const section of closed) if (!staysClosed(section)) closed.delete(section);
   }
   return new Set([...closed].map(({ node }) => node));
 }

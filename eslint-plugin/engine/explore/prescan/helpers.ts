@@ -49,6 +49,7 @@ export function findHelpers(
     ({ calls }) =>
       calls.filter((call) => lockCalls.has(call.node) || (isAcquiring(call) && mayCallLocal(call))),
     (call) => imported.has(call.name) || (acquirers.has(call.name) && mayCallLocal(call)),
+    lockCalls,
   );
   for (const region of acquiring)
     if (lendsLock(region)) add(region, 'acquire');
