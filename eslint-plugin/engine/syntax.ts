@@ -119,6 +119,15 @@ export function childrenOf(node: Node): Node[] {
       return [...node.properties];
     case 'VariableDeclaration':
       return [...node.declarations];
+    case 'VariableDeclarator':
+      return node.init ? [node.id, node.init] : [node.id];
+    case 'ReturnStatement':
+      return node.argument ? [node.argument] : [];
+    case 'IfStatement':
+    case 'ConditionalExpression':
+      return node.alternate ? [node.test, node.consequent, node.alternate] : [node.test, node.consequent];
+    case 'ArrowFunctionExpression':
+      return [...node.params, node.body];
     default:
   }
   const children: Node[] = [];

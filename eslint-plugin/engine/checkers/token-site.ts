@@ -4,6 +4,7 @@ import { callStack, type Report } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { isRawMethod } from '../knowledge/command-aliases.js';
+import { memoizeByNode } from '../memoize.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -15,6 +16,7 @@ import {
   unwrapExpression,
   type Node,
   type Program,
+  type TSESTree,
 } from '../syntax.js';
 
 /** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
@@ -68,9 +70,9 @@ function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'si
     argumentsOf(acquire).value?.type === 'Literal'
   )
     return null;
-  const search = (node: Node): Node[] =>
-    node.type === 'Literal' && node.value === value.value ? [node] : childrenOf(node).flatMap(search);
-  for (const part of search(ancestorsOf(call).at(-1) ?? call)) {
+  for (const part of literalsIn(ancestorsOf(call).at(-1) ?? call).filter(
+    (each) => each.value === value.value,
+  )) {
     const ancestors = ancestorsOf(part);
     const site = ancestors.find(({ type }) => type === 'CallExpression' || type === 'NewExpression');
     const initialisesReceiver = ancestors.some(
@@ -80,6 +82,11 @@ function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'si
   }
   return null;
 }
+
+const listLiterals = (node: Node): TSESTree.Literal[] =>
+  node.type === 'Literal' ? [node] : childrenOf(node).flatMap(listLiterals);
+
+const literalsIn = memoizeByNode(listLiterals);
 
 const nameAt = (node: Node | undefined): string | null => {
   const inner = node && unwrapExpression(node);

@@ -29,7 +29,7 @@ import { isProcessProperty, tokenSourcesOf, valueDefectOf } from './token-source
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
   if (!defect || defect === 'sharedToken' || findTokenExemption(lock)) return;
-  reportToken(lock, { defect, faultTrace: replayWithEqualValue(lock) });
+  reportToken(lock, { defect, faultTrace: () => replayWithEqualValue(lock) });
 }
 
 /** The lock expires before A's next command on it, and B stores the same value. */

@@ -53,7 +53,8 @@ export interface Report {
   readonly related?: Command | null;
   readonly compared?: ReplyComparison | null;
   readonly details?: DefectDetails;
-  readonly faultTrace?: Trace | null;
+  /** A function is called only if the finding is new. */
+  readonly faultTrace?: Trace | null | (() => Trace | null);
 }
 
 export const usesOf = (trace: Trace, keyState: KeyState): KeyUse[] =>
