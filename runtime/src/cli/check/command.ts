@@ -1,5 +1,6 @@
 /** `lockproof check`: finds, and with `--fix` fixes, the wrong locks of a project. */
 import { existsSync, statSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { defineCommand, Problem } from '../command.js';
@@ -62,8 +63,9 @@ function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts:
 function tuneV8(): void {
   // V8 otherwise lets the heap grow to four times its live size, which on a large project is mostly dead trees and traces.
   setFlagsFromString('--heap-growing-percent=40');
-  // Node 20 optimises functions sooner than a run of a few seconds repays; later versions do not have this flag.
-  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=1500000');
+  // Node 20 optimises functions sooner than a short run repays, unless another core does it. Later versions do not have this flag.
+  if (process.versions.node.startsWith('20.') && availableParallelism() === 1)
+    setFlagsFromString('--interrupt-budget=1500000');
 }
 
 function writeJson(file: string, report: object): void {
