@@ -1,10 +1,10 @@
 /**
- * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--large] [PROJECT…]`
+ * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--small] [PROJECT…]`
  *
- * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches ten labelled
- * repositories into `--checkouts`; with `--large`, five large projects with locks, of which PROJECT then selects some by name.
+ * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches five large
+ * projects with locks into `--checkouts`; with `--small`, ten labelled repositories. PROJECT is a folder, or part of a large project's name.
  */
-import { cpSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkOut } from '../../scripts/quality/checkout.js';
@@ -30,7 +30,7 @@ const { values, positionals } = parseArgs({
     against: { type: 'string' },
     rounds: { type: 'string', default: '3' },
     checkouts: CHECKOUTS_OPTION,
-    large: { type: 'boolean' },
+    small: { type: 'boolean' },
   },
   allowPositionals: true,
 });
@@ -46,8 +46,8 @@ const TOOLS = [
 ];
 
 function listProjects(): string[] {
-  if (values.large) return checkOutProjects(values.checkouts, positionals).map(({ folder }) => folder);
-  if (positionals.length > 0) return positionals;
+  if (positionals.length > 0 && positionals.every((path) => existsSync(path))) return positionals;
+  if (!values.small) return checkOutProjects(values.checkouts, positionals).map(({ folder }) => folder);
   const labelled = readLabels('javascript');
   return REPOSITORIES.flatMap((name) => labelled.find((each) => each.name === name) ?? []).map((repository) =>
     checkOut(repository, values.checkouts),

@@ -1,5 +1,5 @@
 /**
- * `npx tsx test/bench/lint-large.ts [--checkouts FOLDER] [NAME…]`
+ * `npm run bench:lint -- [--checkouts FOLDER] [NAME…]`
  *
  * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks.
  */
