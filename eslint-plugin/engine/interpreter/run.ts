@@ -158,9 +158,9 @@ export class Run extends PathCondition {
     this.steering = steering;
   }
 
-  /** Counts an external call, and returns true if the plan makes it fail. */
+  /** Counts an external call, and returns true if the plan makes it fail. Calls that are no events do not count. */
   callFails(): boolean {
-    return ++this.calls === this.steering.failingCall;
+    return !this.hidden && ++this.calls === this.steering.failingCall;
   }
 
   /** At the step limit the running code throws, as any work may, so that the release in a `finally` still runs. */
@@ -249,14 +249,13 @@ export class Run extends PathCondition {
 
   /** Runs lazy initialisation without recording events or branches, because runs differ in whether and when it happens. */
   untraced<T>(load: () => T): T {
-    const { calls, steps, events, branches, hidden } = this;
+    const { steps, events, branches, hidden } = this;
     this.hidden = true;
     const [eventCount, branchCount] = [events.length, branches.length];
     try {
       return this.whileLoading(load);
     } finally {
       this.hidden = hidden;
-      this.calls = calls;
       this.hiddenSteps += this.steps - steps;
       this.steps = steps;
       events.length = eventCount;
