@@ -215,6 +215,9 @@ expectReports('no-ignored-lease-loss', {
     }`,
   'awaited together': `
     await locked(key, 8000, () => Promise.all(amount.parts.map(async (part) => { await wallets.update(id, part); })));`,
+  'a transaction with the release chained to it': `
+    const lock = await redlock.acquire([key], 8000);
+    return db.transaction(async (tx) => { await tx.wallet.update(id, amount); }).finally(() => lock.release());`,
   'a batch transaction': `
     await locks.withLock(key, () => prisma.$transaction([prisma.wallet.delete({ where: { id } })]));`,
   'the only work': `

@@ -49,6 +49,8 @@ export function checkUnawaitedWork(section: Section): void {
     if (task || group ? settledAt(query) === undefined : !returnsPromise(query, queries)) continue;
     const site = findDetachedCall(group ?? started, calls);
     if (release.callStack.some((call) => call !== keyState.acquire.site && contains(site, call))) continue;
+    // `work().finally(release)`
+    if (release.callStack.some((call) => 'callee' in call && contains(call.callee, site))) continue;
     if (BACKGROUND_TASK.test(lastName(site))) continue;
     const work = task
       ? queries.filter(({ event }) => callsBelow(owner, locate(event)).includes(task))
