@@ -449,6 +449,17 @@ func (s *Store) run(ctx context.Context, id string) error {
     expect(found(withMutex(taken, `${beat}\n\t${heard}`))).toEqual(['mutex.Extend: no-ignored-lease-loss']);
   });
 
+  test('redsync: a mutex that another package makes', () => {
+    const fromElsewhere = (take: string): string =>
+      withMutex(take, heard)
+        .replace('github.com/go-redsync/redsync/v4', 'example.com/shop/base')
+        .replace(', redsync.WithExpiry(10*time.Second)', '');
+    expect(found(fromElsewhere(taken))).toEqual([]);
+    expect(found(fromElsewhere('mutex.LockContext(ctx)'))).toEqual([
+      'mutex.LockContext: no-unchecked-acquire',
+    ]);
+  });
+
   test('a mutex of the process beside it is none of Redis', () => {
     const cache = `
 type Cache struct{ mu sync.Mutex }

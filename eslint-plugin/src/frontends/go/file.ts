@@ -4,7 +4,7 @@ import { listImports, type ImportSpec } from './aliases.js';
 import { definitionOf, indexDefinitions, type Definitions } from './definitions.js';
 import type { Tree } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
-import { libraryIn } from './libraries.js';
+import { addImpliedLibrary, libraryIn } from './libraries.js';
 import type { Packages } from './module.js';
 import { packageOf, type Package } from './package.js';
 import { field, childrenOf } from '../syntax.js';
@@ -79,9 +79,10 @@ export function indexFile(root: Syntax, tree: Tree, others: Package, packages: P
     for (const name of declared.childrenForFieldName('name'))
       typeOf.set(name.text, implementations.get(type) ?? type);
   }
+  const imports = addImpliedLibrary(root, listImports(root));
   return {
     tree,
-    imports: listImports(root),
+    imports,
     types,
     methods,
     typeOf,
@@ -89,7 +90,7 @@ export function indexFile(root: Syntax, tree: Tree, others: Package, packages: P
     commands: new Map([...others.commands, ...packageOf(new Map([['', root.text]])).commands]),
     testsForNil: /\b(?:Nil|ErrNil|IsRedisNil|IsValkeyNil|redis\.p?call)\b/.test(root.text),
     scripts: scriptsIn(root),
-    library: libraryIn(root.text),
+    library: libraryIn(imports),
     others,
     packages,
     results: [],

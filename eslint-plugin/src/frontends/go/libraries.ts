@@ -1,6 +1,6 @@
 /** Maps redsync and redislock calls to the engine's lock library table. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { canonicalName, defaultPackageName } from './aliases.js';
+import { canonicalName, defaultPackageName, type ImportSpec } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
@@ -10,12 +10,20 @@ import { type GoFile } from './file.js';
 import { argumentsOf, field } from '../syntax.js';
 
 /** Captures the package name. */
-const LIBRARY = /"github\.com\/(?:go-redsync\/(redsync)|bsm\/(redislock))(?:\/v\d+)?"/;
+const LIBRARY = /^github\.com\/(?:go-redsync\/(redsync)|bsm\/(redislock))(?:\/v\d+)?$/;
 
-export const libraryIn = (text: string): string | null => {
-  const found = LIBRARY.exec(text);
-  return found?.[1] ?? found?.[2] ?? null;
-};
+export const libraryIn = (imports: readonly ImportSpec[]): string | null =>
+  imports.flatMap(({ path }) => LIBRARY.exec(path)?.slice(1) ?? []).find(Boolean) ?? null;
+
+/** A file may get redsync's mutex from another package. No other mutex has both `NewMutex(name)` and `LockContext`. */
+export function addImpliedLibrary(root: Syntax, imports: readonly ImportSpec[]): readonly ImportSpec[] {
+  const isImplied =
+    !libraryIn(imports) && /\.NewMutex\([^)]/.test(root.text) && /\.(?:Try)?LockContext\(/.test(root.text);
+  const [first] = imports;
+  return isImplied && first
+    ? [...imports, { at: first.at, path: 'github.com/go-redsync/redsync', name: 'redsync' }]
+    : imports;
+}
 
 const localName = ({ imports, library }: GoFile): string =>
   imports.find(({ path }) => defaultPackageName(path) === library)?.name ?? '';
@@ -32,7 +40,10 @@ export function lowerNewMutex(node: Syntax, file: GoFile): Node | null {
     (option) => canonicalName(field(option, 'function'), file.imports) === 'redsync.WithExpiry',
   );
   const [ttl] = expiryOption ? argumentsOf(expiryOption) : [];
-  const expiry = ttl ? lowerExpression(ttl, file) : tree.literal(node, REDSYNC_EXPIRY_MS);
+  // The package that makes the mutex for this file may give it any expiry.
+  const isMadeHere = file.imports.some(({ at }) => at.text.includes('redsync'));
+  const usual = isMadeHere ? tree.literal(node, REDSYNC_EXPIRY_MS) : tree.name(node, 'expiry of the mutex');
+  const expiry = ttl ? lowerExpression(ttl, file) : usual;
   return tree.make(node, 'NewExpression', {
     callee: tree.member(node, tree.name(node, localName(file)), 'Mutex'),
     arguments: [lowerExpression(key, file), tree.object(node, [['expiry', expiry]])],
