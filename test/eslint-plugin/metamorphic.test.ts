@@ -75,11 +75,4 @@ async function compareChanges(program: Program): Promise<void> {
   }
 }
 
-/** The fixtures whose result still depends on where code stands. With the default seed they must fail, so that a mended one is noticed. */
-const KNOWN_GAPS: ReadonlySet<string> = new Set([
-  // A test that imports the expected value does not make the fix unsafe.
-  'fixes/readers/test-that-expects-set-arguments.txtar',
-]);
-
-for (const program of programs)
-  test(program.name, { fails: SEED === '1' && KNOWN_GAPS.has(program.name) }, () => compareChanges(program));
+for (const program of programs) test(program.name, () => compareChanges(program));
