@@ -25,6 +25,7 @@ import type { Trace } from '../explore/trace.js';
 import type { BasisName } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../knowledge/vocabulary.js';
+import { analyzeScript } from '../lua/standalone/analyze.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -165,6 +166,7 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
   // A script that compares with the value just read checks no ownership.
   if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
     report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });
+    if (hasUnknownGuard(use)) lock.restOn('guardNotFollowed', localSite(command));
     return;
   }
   const read = faultTrace.commands.find(
@@ -200,6 +202,13 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
       faultTrace,
     });
 }
+
+/** No rule reports such a command, since the condition that led to it may never hold. */
+const hasUnknownGuard = ({ command: { script }, effect }: KeyUse): boolean =>
+  script !== undefined &&
+  analyzeScript(script).effects.some(
+    ({ guard, range }) => guard === 'unknown' && range[0] === effect.range?.[0],
+  );
 
 const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>
   commands.some(

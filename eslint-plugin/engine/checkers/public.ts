@@ -5,3 +5,4 @@ export { isInErrorHandler } from './ordering/failing-work.js';
 export { callStack } from '../explore/key-context.js';
 export { mayWrite } from '../knowledge/writes.js';
 export { runRival } from './two-requests/rival.js';
+export { isStartedSideBySide } from './two-requests/references.js';

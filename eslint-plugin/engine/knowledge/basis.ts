@@ -97,6 +97,11 @@ export const BASES = {
     en: 'Whether the token is unique depends on a caller that could not be followed',
     zh: '令牌是否唯一取决于调用方，而分析未能追踪该调用方',
   },
+  guardNotFollowed: {
+    kind: 'gap',
+    en: "This script changes another holder's lock under a condition that could not be evaluated",
+    zh: '这段脚本会在某个无法求值的条件下修改其他持有者的锁',
+  },
   listNotFollowed: {
     kind: 'gap',
     en: 'This release takes its keys from a list of held locks, and no run reached it with this key',

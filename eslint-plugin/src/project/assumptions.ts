@@ -1,5 +1,6 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
-import { BASES, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
+import { BASES, isStartedSideBySide, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
+import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
 import { listCallerFiles } from './caller-files.js';
 import type { Lock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
@@ -22,7 +23,7 @@ const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['
 /** `// lockproof: lock` on the acquire accepts the assumptions. */
 export function listAssumptions(file: OpenFile, lock: Lock): Gap[] {
   if (lock.acquire && findAnnotation(lock.acquire.call) === 'lock') return [];
-  return [...listUnreadCode(file, lock), ...listUnfollowedCaller(file, lock)];
+  return [...listUnreadCode(file, lock), ...listUnfollowedCaller(file, lock), ...listPools(file, lock)];
 }
 
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
@@ -35,6 +36,23 @@ function listUnfollowedCaller(file: OpenFile, lock: Lock): Gap[] {
   if (caller === undefined) return [];
   const message = `${BASES.callerNotFollowed[file.settings.language]} (${basename(caller)})`;
   return [{ ...location, kind: 'callerNotFollowed', message }];
+}
+
+/** A worker's loop is assumed to run once in a process. Another file may start it several times. */
+function listPools(file: OpenFile, lock: Lock): Gap[] {
+  const { acquire, bases } = lock;
+  const isAssumed = bases.some(({ name }) => name === 'singleHolder') && !acquire?.pattern?.includes('*');
+  const loop =
+    isAssumed && file.settings.imports && acquire && ancestorsOf(acquire.call).findLast(isFunction);
+  const location = loop && locate(acquire.call);
+  if (!location) return [];
+  const caller = listCallerFiles(file, lock).find((path) => {
+    const program = file.project.parse(path)?.sourceCode.ast;
+    return program && isStartedSideBySide(loop, program);
+  });
+  if (caller === undefined) return [];
+  const message = `${BASES.overlapNotFollowed[file.settings.language]} (${basename(caller)})`;
+  return [{ ...location, kind: 'overlapNotFollowed', message }];
 }
 
 function listUnreadCode({ settings }: OpenFile, { commands }: Lock): Gap[] {

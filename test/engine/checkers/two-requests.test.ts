@@ -96,6 +96,10 @@ expectMarked(TOKEN_DEFECTS, {
        ${pool}`,
     ]),
   ),
+  'a limiter that each request creates for itself': `${START}
+    import pLimit from 'p-limit';
+    const ME = randomUUID();
+    export const run = (desk) => pLimit(1)(async () => { ${section(BY_DESK, 'ME', 'sharedToken')} });`,
   'a limiter that lets several calls through': `${START}
     import pLimit from 'p-limit';
     const ME = randomUUID(), limit = pLimit(4);
@@ -245,6 +249,15 @@ describe('a lock without a defect of its token rests on', () => {
     'a queue of a package that runs one task at a time': [
       `import PQueue from 'p-queue'; const ME = randomUUID(); const tasks = new PQueue({ concurrency: 1 });
        export const run = (desk) => tasks.add(async () => { ${section(BY_DESK, 'ME')} });`,
+      'singleHolder',
+    ],
+    'a limiter for each key, in a table': [
+      `import pLimit from 'p-limit'; const ME = randomUUID(); const limits = new Map();
+       export function run(desk) {
+         const limit = pLimit(1);
+         if (!limits.has(desk)) limits.set(desk, limit);
+         return limits.get(desk)(async () => { ${section(BY_DESK, 'ME')} });
+       }`,
       'singleHolder',
     ],
     'what is only named as a mutex': [

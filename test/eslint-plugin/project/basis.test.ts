@@ -39,6 +39,17 @@ const HALVES = `${CLIENT}const ME = crypto.randomUUID();
 export const lock = () => redis.set('dock:lock', ME, 'PX', 8000, 'NX');
 export const unlock = () => redis.eval(${UNLOCK}, 1, 'dock:lock', ME);`;
 
+const withLoop = (start: string): Record<string, string> => ({
+  'worker.js': `${CLIENT}const ME = crypto.randomUUID();
+export async function work() {
+  while (isUp()) {
+    if (!(await redis.set('dock:lock', ME, 'PX', 8000, 'NX'))) continue;
+    try { await load(); } finally { if (!(await redis.eval(${UNLOCK}, 1, 'dock:lock', ME))) console.warn('lost'); }
+  }
+}`,
+  'main.js': `import { work } from './worker.js';\n${start}`,
+});
+
 const withTokenFrom = (body: string): Record<string, string> => ({
   'ids.js': `let kept;\nexport function getToken() { count('token'); ${body} }`,
   'a.js': `import { getToken } from './ids.js';\n${CORRECT.replace('crypto.randomUUID()', 'getToken()')}`,
@@ -115,6 +126,30 @@ prepare();`,
       'a.js': `import { release } from './keys.js';\n${WRONG.replace('redis.del(key)', 'release(key)')}`,
     },
     'wrong blindDelete',
+  ],
+  [
+    'a script whose second condition cannot be evaluated',
+    { 'a.js': CORRECT.replace('== ARGV[1]', "== ARGV[1] or redis.call('pttl', KEYS[1]) > 0") },
+    'undecided guardNotFollowed',
+  ],
+  [
+    'a client that is required, and work that fails',
+    {
+      'client.js': "const Redis = require('ioredis'); const redis = new Redis(); module.exports = { redis };",
+      'a.js': CORRECT.replace(CLIENT, "const { redis } = require('./client.js');")
+        .replace('export ', '')
+        .replace(
+          "redis.set(key, token, 'PX', 8000, 'NX')",
+          `redis.eval("return redis.call('set', KEYS[1], ARGV[1], 'PX', 8000, 'NX')", 1, key, token)`,
+        ),
+    },
+    'pass twoRequests',
+  ],
+  ["a worker's loop that another file starts once", withLoop('void work();'), 'pass singleHolder'],
+  [
+    "a worker's loop that another file starts several times",
+    withLoop('for (let each = 0; each < size; each++) void work();'),
+    'undecided overlapNotFollowed',
   ],
   ['a job that each request creates', { 'job.js': JOB, 'a.js': jobCaller('new Job()') }, 'pass twoRequests'],
   ['one job for all requests', { 'job.js': JOB, 'a.js': jobCaller('JOB') }, 'wrong sharedToken'],

@@ -4,7 +4,7 @@ import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import type { Unknown } from '../../interpreter/values.js';
+import { derivesFrom, type Unknown, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import { isMutexName, isQueueName, LIMIT_OPTIONS, LIMITERS } from '../../knowledge/concurrency.js';
 import { optionOf } from '../../models/libraries/lease.js';
@@ -12,13 +12,21 @@ import type { Command } from '../../models/redis/server.js';
 
 /** @param call the call that request B repeats */
 export function findLimiter(acquire: Command, call: Activation, { events }: Trace): BasisName | null {
-  const bases = events
-    .slice(0, acquire.eventIndex)
-    .flatMap((event) =>
-      event.kind === 'call' && callStack(event.scope).includes(call) ? (judgeCall(event, acquire) ?? []) : [],
-    );
+  const before = events.slice(0, acquire.eventIndex).filter(({ scope }) => callStack(scope).includes(call));
+  const bases = before.flatMap((event) =>
+    event.kind === 'call' && !isPrivate(event.self ?? event.callee, before)
+      ? (judgeCall(event, acquire) ?? [])
+      : [],
+  );
   return bases.find((basis) => basis === 'singleHolder') ?? bases[0] ?? null;
 }
+
+/** A package's limiter that a request creates and stores nowhere holds no other request back. */
+const isPrivate = (limiter: Value | undefined, events: readonly TraceEvent[]): boolean =>
+  limiter?.kind === 'unknown' &&
+  LIMITERS.has(limiter.module) &&
+  events.some(({ result }) => result?.id === limiter.id) &&
+  !events.some(({ values }) => values.some((value) => derivesFrom(value, limiter)));
 
 function judgeCall({ self, callee, name, site }: TraceEvent, acquire: Command): BasisName | null {
   if (site.type !== 'CallExpression') return null;
