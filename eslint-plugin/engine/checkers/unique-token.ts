@@ -24,7 +24,7 @@ import { isGuardedByDeadline } from './deadline-guard.js';
 import { isReentry } from './non-atomic-acquire.js';
 import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
-import { isProcessProperty, tokenSourcesOf, valueDefectOf } from './token-sources.js';
+import { isProcessProperty, tokenOf, tokenSourcesOf, valueDefectOf } from './token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
@@ -47,7 +47,7 @@ export function reportToken(lock: KeyContext, report: Omit<Report, 'site'>): voi
     lock.report({ ...report, ...findTokenSite({ ...keyState, acquire }, baselineTrace.context.program) });
 }
 
-/** The assumption under which this lock does not need a token for each acquisition, if there is one. */
+/** The assumption or gap under which this lock does not need a token for each acquisition, if there is one. */
 export function findTokenExemption(lock: KeyContext): BasisName | null {
   const { baselineTrace, keyState, uses } = lock;
   const releases = uses.filter((use) => hasEffect(use, 'delete'));
@@ -57,7 +57,10 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (releases.length > 0 && releases.every((use) => cannotGetToken(use, lock))) return 'notReleased';
   if (isOwnedByProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
-  return isOwnersWrite || needsStableOwner(lock, valueDefectOf(keyState)) ? 'stableOwner' : null;
+  if (isOwnersWrite) return 'stableOwner';
+  if (!needsStableOwner(lock, valueDefectOf(keyState))) return null;
+  // All competitors for a key are the same owner if the key names it.
+  return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
 }
 
 /** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */

@@ -11,7 +11,7 @@ import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
 import { serviceOf } from '../interpreter/services.js';
 import { runStatement } from '../interpreter/statements.js';
-import { UNDEFINED, type Class, type Value } from '../interpreter/values.js';
+import { UNDEFINED, type Class, type Instance, type Value } from '../interpreter/values.js';
 import {
   ancestorsOf,
   boundNames,
@@ -57,11 +57,18 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
     ),
   );
 
-  const addFunction = (name: string, owner: string, fn: Value, self: Find, find: Find): void => {
+  const addFunction = (
+    name: string,
+    owner: string,
+    fn: Value,
+    self: Find,
+    find: Find,
+    isWired = false,
+  ): void => {
     if (fn.kind !== 'function') return;
     // Bound arguments, such as a token, are the same for all requests.
     const binding = fn.bound && bindings.has(fn.bound.site) ? fn.bound.site : null;
-    if (!binding && (!lockFunctions.has(fn.node) || seen.has(fn.node))) return;
+    if (!binding && (!lockFunctions.has(fn.node) || (seen.has(fn.node) && !isWired))) return;
     seen.add(binding ?? fn.node);
     const node = binding && !lockFunctions.has(fn.node) ? binding : fn.node;
     entries.push({
@@ -114,6 +121,15 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
       if (value.kind === 'class') addConstructor(name, value, find);
     } else if (value.kind === 'object' && depth < 3) {
       const self: Find = (inside) => withOpenProperties(find(inside));
+      for (const [key, method] of listWiredMethods(value, lockFunctions))
+        addFunction(
+          `${name}.${key}`,
+          name,
+          method,
+          find,
+          (inside) => propertyOf(find(inside), key, inside.scope),
+          true,
+        );
       for (const [key, member] of value.properties) {
         const found: Find = (inside) => propertyOf(self(inside), key, inside.scope);
         if (member.kind === 'function') addFunction(`${name}.${key}`, name, member, self, found);
@@ -187,6 +203,21 @@ function outermostCallback(call: Node): FunctionNode | null {
     last &&
     ancestorsOf(last).find(({ type }) => !/^(?:Property|ObjectExpression|ArrayExpression)$/.test(type));
   return holder && 'callee' in holder && holder.callee !== last ? last : null;
+}
+
+const methodsOf = (value: Value): [string, Value][] =>
+  value.kind === 'object' && value.proto?.kind === 'object' ? [...value.proto.properties] : [];
+
+/** The methods of `new Jobs(new Locks())`. The instance that stands for the class itself lacks that argument. */
+function listWiredMethods(instance: Instance, lockFunctions: ReadonlySet<Node>): [string, Value][] {
+  const methods = methodsOf(instance);
+  const takesArguments = methods.some(
+    ([, owner]) => owner.kind === 'class' && layoutOf(owner.node).constructorNode?.value.params.length,
+  );
+  const holdsLocks = [...instance.properties.values()]
+    .flatMap(methodsOf)
+    .some(([, method]) => method.kind === 'function' && lockFunctions.has(method.node));
+  return takesArguments && holdsLocks ? methods : [];
 }
 
 /** Frameworks mix exported methods into their own objects, so `this` may have further properties. */

@@ -100,6 +100,19 @@ expectMarked(TOKEN_DEFECTS, {
     import pLimit from 'p-limit';
     const ME = randomUUID();
     export const run = (desk) => pLimit(1)(async () => { ${section(BY_DESK, 'ME', 'sharedToken')} });`,
+  'a service that gets its lock class as an argument': `${START}
+    class Locks {
+      acquire(desk) { return redis.set(${BY_DESK}, desk, 'EX', 9, 'NX'); }
+      release(desk) { return redis.eval(UNLOCK, 1, ${BY_DESK}, desk); }
+    }
+    class Press {
+      constructor(locks) { this.locks = locks; }
+      async run(desk) {
+        if (!(await this.locks.acquire(desk))) return; // ! businessValue
+        try { await print(); } finally { await this.locks.release(desk); }
+      }
+    }
+    export const press = new Press(new Locks());`,
   'a limiter that lets several calls through': `${START}
     import pLimit from 'p-limit';
     const ME = randomUUID(), limit = pLimit(4);
@@ -458,6 +471,11 @@ describe('a lock without a defect of its token rests on', () => {
       `const ME = randomUUID(); async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }
        if (isLate) setTimeout(() => poll(), 50); else void poll();`,
       'singleHolder',
+    ],
+    'two functions that compare a part of their key': [
+      `export const lock = (desk) => redis.set(${BY_DESK}, desk, 'EX', 9, 'NX');
+       export const unlock = (desk) => redis.eval(UNLOCK, 1, ${BY_DESK}, desk);`,
+      'overlapNotFollowed',
     ],
     'a main loop': [
       `const ME = randomUUID(); export async function poll() { while (isUp()) { ${section(FIXED, 'ME')} } }`,
