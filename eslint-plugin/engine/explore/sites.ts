@@ -19,13 +19,14 @@ import { prescan } from './prescan/index.js';
 /**
  * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such
  * as `cache.delete(key)`. A lock helper in another file is reported in that file.
+ * @param home the tag of the file from which the command is seen
  */
-export function blameSite(command: Command, key: Value): Node {
+export function blameSite(command: Command, key: Value, home = ''): Node {
   const { site, activation } = command;
   let last: Activation | null = null;
   let isHere = false;
   for (let at: Activation | null = activation; at; at = at.caller) {
-    const isOutside = at.module.tag !== '';
+    const isOutside = at.module.tag !== home;
     if (isOutside ? !isHere : isForwarder(at, command, key)) last = at;
     // An anonymous callback is attributed to the function around it.
     else if (isOutside || !at.fn || functionName(at.fn) !== null) break;
@@ -37,10 +38,11 @@ export function blameSite(command: Command, key: Value): Node {
   const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
   // A file that acquires nothing does not know that its `release(key)` is given a lock.
   const knowsLock =
-    last.module.tag === '' || comparesToken(command) || prescan(last.module.program).lockCalls.size > 0;
+    last.module.tag === home || comparesToken(command) || prescan(last.module.program).lockCalls.size > 0;
   const isHelper =
     (isReleaseName(name) || isAcquireName(name)) &&
     (hasLockWord(`${owner} ${name}`) || (knowsLock && (owner === '' || last.args.length > 1)));
+  if (isHelper) return last.module.tag === home ? site : blameSite(command, key, last.module.tag);
   const isPlain =
     isGenericName(name) ||
     isModelledCommand(canonicalName(name)) ||
@@ -49,7 +51,7 @@ export function blameSite(command: Command, key: Value): Node {
   const forwardsKey = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
-  return forwardsKey && !isHelper ? last.site : site;
+  return forwardsKey ? last.site : site;
 }
 
 /** `cacheDel(prefix, key)` for a DEL, `cacheSetNx(prefix, key)` for a SET; not `loadOrExpire(id)` for either. */

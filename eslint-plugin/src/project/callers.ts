@@ -8,13 +8,17 @@ import { attempt } from '../workspace/errors.js';
 import { listUserFiles } from './caller-files.js';
 import { idOfLocation } from './fragments.js';
 import type { ProjectModel } from './model.js';
+import { placeOf } from '../semantic/place.js';
 import { locate } from '../semantic/sources.js';
 
 /** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
 export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set<Node> {
   const candidates = file.settings.imports ? listCandidates(file.localLocks()) : [];
   const isConfirmed = ({ calls }: Candidate): boolean => {
-    const names = calls.flatMap(({ names: [name] }) => name ?? []);
+    const names = calls.flatMap(
+      ({ call, isSentElsewhere, names: [sender] }) =>
+        (isSentElsewhere ? placeOf(call).names.at(-1) : sender) ?? [],
+    );
     const blamed = calls.at(-1);
     const location = blamed && locate(blamed.call);
     if (!location || names.length < calls.length) return false;

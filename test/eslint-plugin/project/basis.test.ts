@@ -151,6 +151,22 @@ prepare();`,
     withLoop('for (let each = 0; each < size; each++) void work();'),
     'undecided overlapNotFollowed',
   ],
+  [
+    "a blind release in a helper that calls a third file's DEL",
+    {
+      'store.js': `${CLIENT}export const store = {
+        add: async (key, value) => (await redis.set(key, JSON.stringify(value), 'PX', 8000, 'NX')) === 'OK',
+        del: (key) => redis.del(key),
+      };`,
+      'free.js': "import { store } from './store.js';\nexport const releaseLock = (key) => store.del(key);",
+      'a.js': `import { store } from './store.js'; import { releaseLock } from './free.js';
+export async function ship(id) {
+  if (!(await store.add('dock:' + id, { token: crypto.randomUUID() }))) return;
+  try { await load(id); } finally { await releaseLock('dock:' + id); }
+}`,
+    },
+    'wrong blindDelete',
+  ],
   ['a job that each request creates', { 'job.js': JOB, 'a.js': jobCaller('new Job()') }, 'pass twoRequests'],
   ['one job for all requests', { 'job.js': JOB, 'a.js': jobCaller('JOB') }, 'wrong sharedToken'],
   ['a module that makes a new token', withTokenFrom('return crypto.randomUUID();'), 'pass twoRequests'],
