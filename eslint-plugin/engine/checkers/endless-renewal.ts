@@ -1,5 +1,5 @@
 /** Reports a renewal timer that keeps running after the lock is released or lost. */
-import { callStack, hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import { callStack, hasEffect, isSharedTask, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import type { Activation } from '../interpreter/scope.js';
 import type { Command } from '../models/redis/server.js';
 
@@ -10,7 +10,7 @@ export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, rep
   for (const use of uses) {
     const { command } = use;
     const timer = hasEffect(use, 'extend') && timerAround(command, keyState.acquire);
-    if (!timer) continue;
+    if (!timer || isSharedTask(command, keyState.acquire)) continue;
     // A timer that stops on a loss also stops after the release.
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
     if (lost.run.activeIntervals.has(timer))

@@ -196,3 +196,9 @@ export function readsBeforeAcquire(baselineTrace: Trace, keyState: KeyState): Co
 /** True if the entry that sends a command searches for its keys by a pattern. */
 export const isAfterScan = (command: Command, { commands }: Trace): boolean =>
   commands.some((other) => scansKeys(other) && entryOf(other) === entryOf(command));
+
+/** True in a timer or handler that no call around the acquire has started, such as one that renews all of a service's locks. */
+export function isSharedTask(command: Command, acquire: Command): boolean {
+  const own = callStack(acquire);
+  return command.activation.background && !callStack(command).some((call) => call.fn && own.includes(call));
+}

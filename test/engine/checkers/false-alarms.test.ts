@@ -162,3 +162,18 @@ expectMarked(['uncheckedAcquire', 'releaseWithoutAcquire'], {
     RELEASE,
   ),
 });
+
+expectMarked(['endlessRenewal', 'sharedSlot'], {
+  'one timer renews all locks of a service, each with its own token': `${START}
+    export class Press {
+      held = new Map();
+      constructor() { setInterval(() => this.renew(), 3000); }
+      async renew() { for (const [key, token] of this.held) await redis.eval(EXTEND, 1, key, token, 9000); }
+      async run(desk) {
+        const key = 'lock:' + desk, token = randomUUID();
+        if (!(await redis.set(key, token, 'PX', 9000, 'NX'))) return;
+        this.held.set(key, token);
+        try { await print(); } finally { this.held.delete(key); await redis.eval(UNLOCK, 1, key, token); }
+      }
+    }`,
+});

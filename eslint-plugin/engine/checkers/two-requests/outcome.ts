@@ -1,6 +1,12 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
 import { readsValue } from '../../explore/control-dependence.js';
-import { comparesToken, hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
+import {
+  comparesToken,
+  hasEffect,
+  initialValue,
+  isSharedTask,
+  type KeyContext,
+} from '../../explore/key-context.js';
 import { keyOfRequest, type Overlap } from '../../explore/overlap.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../interpreter/values.js';
@@ -122,9 +128,17 @@ function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
     );
 }
 
+/** A timer that renews all of a service's locks acts for B too. */
+function renewsForAll(command: Command, { acquire: ofB }: KeyState, { commands, plan }: Trace): boolean {
+  const acquire = commands[plan.overlap?.acquire ?? -1] ?? ofB;
+  return isSharedTask(command, acquire) && command.effects.every(({ kind }) => kind !== 'delete');
+}
+
 /** True if A compares B's key with such a token, in Redis or after a GET. */
 function presentsToken(isForeign: (value: Value) => boolean, keyOfB: KeyState, trace: Trace): boolean {
-  const late = commandsOf('A', keyOfB, trace).filter(({ number }) => number > keyOfB.acquire.number);
+  const late = commandsOf('A', keyOfB, trace).filter(
+    (command) => command.number > keyOfB.acquire.number && !renewsForAll(command, keyOfB, trace),
+  );
   const read = late.find(readsValue);
   if (!read) return late.some((command) => comparesToken(command) && command.args.some(isForeign));
   const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;
