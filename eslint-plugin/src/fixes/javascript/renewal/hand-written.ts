@@ -12,13 +12,15 @@ import { Obstacle, decline } from '../../plan/draft.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
-import type { KeyUses } from '../lock/uses.js';
+import type { KeyUses, Use } from '../lock/uses.js';
 import { isPure } from '../text/dead-code.js';
 import { bindLease, type Call } from './replies.js';
 import { assertInFinally, isAcquiredAt, type RenewingLease } from './section.js';
 import type { TokenPlan } from '../lock/token.js';
 import type { Release } from './release.js';
 import { formatCall, statementOf } from '../text/edits.js';
+import { hasType } from '../../../semantic/types.js';
+import { asParameter } from '../../../semantic/functions.js';
 
 export function swapInLease(
   plan: TokenPlan,
@@ -56,8 +58,8 @@ export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command:
   if (!receiver || !key || isOptionalChain(call)) decline('otherClient', call);
   const ttl = ttlOf({ command, wrappers: [] }) ?? decline('unknownDuration', call);
   // Redis refuses a missing TTL among the arguments too, but a client drops it from an object of options.
-  const isTtlValid =
-    ttl.suitsLease || (options.spelling === 'positional' && (lock.ttl?.ms ?? Infinity) >= SHORTEST_TTL_MS);
+  const isGiven = options.spelling === 'positional' || (!!options.ttl && hasType(options.ttl.node, 'number'));
+  const isTtlValid = ttl.suitsLease || (isGiven && (lock.ttl?.ms ?? Infinity) >= SHORTEST_TTL_MS);
   if (!isTtlValid) decline('unknownDuration', call);
   if (!suitsRuntime(key)) decline('otherCommand', key);
   caveats.push({ change: 'runtimeErrors' });
@@ -83,9 +85,22 @@ export function assertNoOtherReader(
     calleeName(source) !== 'stringify'
   )
     return;
+  const isOfOtherRequest = ({ call: other, value: expected }: Use): boolean =>
+    uses.some(
+      (own) =>
+        own.role === 'acquire' &&
+        own.call !== call &&
+        functionOf(own.call) === functionOf(other) &&
+        !!own.value &&
+        !!expected &&
+        !!bindingOf(expected) &&
+        bindingOf(own.value) === bindingOf(expected) &&
+        !asParameter(expected),
+    );
   const reader = uses.find(
     (use) =>
       use.call !== release &&
+      !isOfOtherRequest(use) &&
       use.role !== 'acquire' &&
       use.role !== 'testExists' &&
       (use.role !== 'release' || use.isAtomic),

@@ -32,6 +32,7 @@ import { readRelease, type Release } from './release.js';
 import { bindLease, type Call } from './replies.js';
 import { assertInFinally, findBypass, findEarlyExit, isAcquiredAt, type RenewingLease } from './section.js';
 import { replyNode } from '../../../semantic/commands.js';
+import { isPure } from '../text/dead-code.js';
 
 interface Request {
   readonly acquire: CallExpression;
@@ -175,7 +176,10 @@ const mayEndWithoutResult = ({ body }: FunctionNode): boolean =>
 /** `test` is truthy exactly after a successful SET, and `success` is only reached after one. */
 function classifyResult(result: Node, set: CallExpression, value: Node | null): 'success' | 'test' {
   const meansSuccess = (node: Node): boolean =>
-    (node.type === 'Literal' && node.value === true) || (!!value && textOf(node) === textOf(value));
+    (node.type === 'Literal' && node.value === true) ||
+    (!!value && textOf(node) === textOf(value)) ||
+    // A handle such as `{ key, token }`. Its callers may only test it and pass it to the release.
+    (node.type === 'ObjectExpression' && isPure(node));
   const isTest = (node: Node, isPositive: boolean): boolean =>
     testsOf(set).some((test) => test.node === node && test.isPositive === isPositive);
   if (isTest(result, true)) return 'test';
