@@ -24,12 +24,12 @@ const RENEWED = `const beat = setInterval(async () => {
 
 const CASES: readonly [reason: string, rule: string, code: string][] = [
   [
-    'one of its commands is queued in a pipeline (line 8)',
+    'one of its commands is queued in a pipeline: send that command by itself (line 8)',
     'no-blind-release',
-    releasing('await redis.multi().del(key).exec();'),
+    releasing('await redis.multi().del(key, `${key}:state`).exec();'),
   ],
   [
-    'one of its replies goes to a callback (line 8)',
+    'one of its replies goes to a callback: await the command instead (line 8)',
     'no-blind-release',
     releasing('redis.del(key, (error) => { if (error) console.error(error); });'),
   ],
@@ -48,7 +48,7 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'other code reads the value of the lock (line 8)',
+    'other code reads the value of the lock: make that code accept a token, or give it a key of its own (line 8)',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {
@@ -60,7 +60,7 @@ export async function unlock(id: string) {
 }`,
   ],
   [
-    'other code reads the value of the lock (line 6)',
+    'other code reads the value of the lock: make that code accept a token, or give it a key of its own (line 6)',
     'no-blind-release',
     `${IOREDIS}
 export async function payOut(work: () => Promise<void>) {

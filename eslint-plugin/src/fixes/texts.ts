@@ -75,7 +75,10 @@ export type Title = keyof typeof SUGGESTIONS;
 
 /** Each is read after "because". */
 export const REASONS = {
-  answersCallback: { en: 'one of its replies goes to a callback', zh: '有一条命令的结果交给了回调函数' },
+  answersCallback: {
+    en: 'one of its replies goes to a callback: await the command instead',
+    zh: '有一条命令的结果交给了回调函数：请改为 await 这条命令',
+  },
   blindRelease: { en: 'the release has to compare a token first', zh: '要先让释放锁的命令比较令牌' },
   callersDeadline: {
     en: 'another caller may rely on the deadline of its context',
@@ -107,7 +110,10 @@ export const REASONS = {
     zh: 'defer 调用的参数之后还会改变：请先把它复制到变量里',
   },
   disabled: { en: 'the `fixes` setting is `none`', zh: '`fixes` 设置为 `none`' },
-  dropsComment: { en: 'a fix would remove a comment', zh: '自动修复会删掉一条注释' },
+  dropsComment: {
+    en: 'a fix would remove a comment: move the comment above the acquire',
+    zh: '自动修复会删掉一条注释：请把这条注释移到加锁之前',
+  },
   expiryApart: {
     en: 'the EXPIRE does not directly follow the acquire: pass the TTL to the acquire, and remove the EXPIRE',
     zh: 'EXPIRE 没有紧跟在加锁之后：请把 TTL 传给加锁命令，再删掉 EXPIRE',
@@ -125,7 +131,10 @@ export const REASONS = {
     zh: '持有者要求强制释放，而其他调用方可能需要强制释放：请不要再传入该标志',
   },
   importClash: { en: 'the import that it needs cannot be added', zh: '无法添加所需的导入' },
-  inPipeline: { en: 'one of its commands is queued in a pipeline', zh: '有一条命令在 pipeline 里排队' },
+  inPipeline: {
+    en: 'one of its commands is queued in a pipeline: send that command by itself',
+    zh: '有一条命令在 pipeline 里排队：请单独发送这条命令',
+  },
   invalidEdit: {
     en: 'lockproof could not write valid code for this layout',
     zh: 'lockproof 无法为这种写法生成有效的代码',
@@ -136,7 +145,10 @@ export const REASONS = {
   },
   // No fix is declined with this reason any more. It stays because it is a released value.
   largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
-  lockState: { en: 'a fix would change how long the lock is held', zh: '自动修复会改变持锁时间' },
+  lockState: {
+    en: 'a fix would change how long the lock is held: compare the token in the release, and leave the release where it is',
+    zh: '自动修复会改变持锁时间：请在释放时比较令牌，并保持释放的位置不变',
+  },
   nameTaken: {
     en: 'the names for the token are in use: rename one of those variables',
     zh: '令牌可用的名称都已被占用：请重命名其中一个变量',
@@ -147,8 +159,8 @@ export const REASONS = {
     zh: '加锁和释放锁没有共同的代码块来保存令牌',
   },
   noFixer: {
-    en: 'lockproof has no automatic fix for it',
-    zh: 'lockproof 对它没有自动修复',
+    en: 'lockproof has no automatic fix for it: change the code as the message says',
+    zh: 'lockproof 对它没有自动修复：请按提示修改代码',
   },
   noRequest: {
     en: 'no function that acquires the lock leads to this command: store the token with the job, and pass it here',
@@ -163,10 +175,17 @@ export const REASONS = {
     en: 'an error thrown in a timer would not reach the work',
     zh: '定时器里抛出的错误无法传给业务代码',
   },
-  otherClient: { en: 'the client is unknown or not supported', zh: '无法识别或不支持这个客户端' },
+  optionalToken: {
+    en: 'this command runs only if no token is passed: make the token required, and remove this branch',
+    zh: '这条命令只在没有传入令牌时执行：请把令牌改为必填，并删掉这个分支',
+  },
+  otherClient: {
+    en: 'the client is unknown or not supported: send the command through a Redis client that has `eval`',
+    zh: '无法识别或不支持这个客户端：请改用支持 `eval` 的 Redis 客户端发送这条命令',
+  },
   otherCommand: {
-    en: "lockproof can't rewrite one of its commands",
-    zh: 'lockproof 不会改写其中的一条命令',
+    en: "lockproof can't rewrite one of its commands: replace it by a script that compares the token",
+    zh: 'lockproof 不会改写其中的一条命令：请把它换成比较令牌的脚本',
   },
   otherFiles: { en: 'other files have to change too', zh: '其他文件也要一起修改' },
   otherImplementation: {
@@ -182,7 +201,10 @@ export const REASONS = {
     en: 'the script needs a helper method, and this command is not in a class',
     zh: '脚本需要一个辅助方法，而这条命令不在类里',
   },
-  ownerRead: { en: 'other code reads the value of the lock', zh: '其他代码会读取锁的值' },
+  ownerRead: {
+    en: 'other code reads the value of the lock: make that code accept a token, or give it a key of its own',
+    zh: '其他代码会读取锁的值：请让那段代码接受令牌，或改用单独的键',
+  },
   planFailed: {
     en: 'planning the fix failed',
     zh: '生成修复时出错',
@@ -196,11 +218,17 @@ export const REASONS = {
     zh: '自动续期的租约只能释放一次，且要放在必定执行的 `finally` 里',
   },
   replyPassedOn: {
-    en: 'the reply of a command is used for more than a test',
-    zh: '有一条命令的返回值不只用于条件判断',
+    en: 'the reply of a command is used for more than a test: only test it there',
+    zh: '有一条命令的返回值不只用于条件判断：请在那里只把它用于判断',
   },
-  sentElsewhere: { en: 'another function sends one of its commands', zh: '有一条命令由另一个函数发送' },
-  severalKeys: { en: 'one of its commands acts on several keys', zh: '有一条命令涉及多个键' },
+  sentElsewhere: {
+    en: 'another function sends one of its commands: call the client directly there',
+    zh: '有一条命令由另一个函数发送：请在那里直接调用客户端',
+  },
+  severalKeys: {
+    en: 'one of its commands acts on several keys: give the lock a command of its own',
+    zh: '有一条命令涉及多个键：请为锁单独发送一条命令',
+  },
   sharedLine: {
     en: 'a statement shares its line with other code: give it a line and a block of its own',
     zh: '有一条语句与其他代码同行：请让它单独占一行，并放进自己的代码块',
@@ -239,7 +267,10 @@ export const REASONS = {
     zh: '令牌由两个客户端分别写入和比较，它们的编码方式可能不同',
   },
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
-  unknownUse: { en: 'the key is used in a way that could not be analysed', zh: '这个键有一处用法无法分析' },
+  unknownUse: {
+    en: 'the key is used in a way that could not be analysed: check that this code neither reads nor writes its value',
+    zh: '这个键有一处用法无法分析：请确认那段代码既不读也不写它的值',
+  },
   unresolvedCall: {
     en: "a call may or may not reach a helper: declare its receiver's type, or pass the token there",
     zh: '无法确定一处调用是否会执行辅助函数：请声明其接收对象的类型，或在那里传入令牌',
@@ -248,7 +279,10 @@ export const REASONS = {
     en: 'a variable would become unused, which Go rejects: remove it together with the old value',
     zh: '有变量会变成未使用，Go 不允许这样：请连同旧值一起删掉它',
   },
-  valueOverwritten: { en: 'other code overwrites the value of the lock', zh: '其他代码会覆盖锁的值' },
+  valueOverwritten: {
+    en: 'other code overwrites the value of the lock: store that data under another key',
+    zh: '其他代码会覆盖锁的值：请把那些数据存到另一个键',
+  },
   valueType: {
     en: 'the value of the lock has to be a string first',
     zh: '要先把锁的值改为字符串',
