@@ -170,8 +170,7 @@ export class PathComparison {
       if (kind === 'log')
         return [{ effect: `log ${site.range[0]}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
       const plain = id.replaceAll(REPLY, '$1');
-      const effect =
-        kind === 'call' ? plain : tokens.reduce((text, token) => text.replaceAll(token, '‹token›'), plain);
+      const effect = kind === 'call' ? plain : maskTokens(plain, tokens, kind === 'write');
       const held = heldAfter(own.filter(({ eventIndex }) => eventIndex < index));
       for (const key of [...this.stolenKeys, ...listKeysOfOthers(sections, callStack(scope))])
         held.delete(key);
@@ -184,6 +183,15 @@ const FIRST_FAULT_AFTER_WORK = 2;
 
 /** A reply of Redis, such as `yes(1)`, equals the constant that a fix returns in its place. */
 const REPLY = /\b(?:yes|no)\(([^()]*)\)/g;
+
+/** @param isStored true for an object that stays in the process. It may lose the field that held the old token. */
+function maskTokens(id: string, tokens: readonly string[], isStored: boolean): string {
+  // A template of one part has parentheses, which the value in Redis has not.
+  const masked = tokens
+    .reduce((text, token) => text.replaceAll(token, '‹token›'), id)
+    .replaceAll('(‹token›)', '‹token›');
+  return isStored ? masked.replaceAll(/(?<=\{)[\w$]+:‹token›,?|,[\w$]+:‹token›/g, '') : masked;
+}
 
 const isInRequest = (activation: Activation): boolean =>
   callStack({ activation }).some(({ repeat, background }) => repeat !== undefined || background);

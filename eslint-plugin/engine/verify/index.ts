@@ -125,7 +125,7 @@ export class FixVerifier {
     return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
   }
 
-  /** A changed call that releases the lock and, as in a loop, also deletes a key that is no lock. With a token, that key would stay. */
+  /** A changed call that releases the lock and, at another time as in a loop, deletes a key that is no lock. With a token, that key would stay. */
   findSharedDelete(): Node | null {
     const { findings, locks, traces } = this.analysis;
     for (const { commands, server } of new Set([
@@ -133,13 +133,14 @@ export class FixVerifier {
       ...traces,
     ])) {
       const acquired = new Set(server.acquired.map(({ pattern }) => pattern));
-      const deletes = commands.flatMap(({ callStack, effects }) => {
+      const deletes = commands.flatMap(({ callStack, effects, number }) => {
         const call = callStack.find(this.fixed.isChanged);
         const deleted = effects.filter(({ kind }) => kind === 'delete' || kind === 'miss');
-        return call ? deleted.map(({ key }) => ({ call, isLock: acquired.has(patternOf(key)) })) : [];
+        return call ? deleted.map(({ key }) => ({ call, number, isLock: acquired.has(patternOf(key)) })) : [];
       });
       const shared = deletes.find(
-        ({ call, isLock }) => !isLock && deletes.some((other) => other.isLock && other.call === call),
+        ({ call, number, isLock }) =>
+          !isLock && deletes.some((other) => other.isLock && other.call === call && other.number !== number),
       );
       if (shared) return shared.call;
     }

@@ -1,6 +1,6 @@
 /**
  * Recognises calls that only report their arguments: loggers and errors. What the callee resolves to decides, so a `warn` of an
- * unknown object is an unknown call.
+ * unknown object is an unknown call, unless it is given a sentence.
  */
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
 import { contains } from 'lockproof-engine/syntax';
@@ -93,7 +93,8 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
     sources.length > 0 &&
     sources.every(
       (one) =>
-        one.kind === 'package' && (isLogApi(one.name, method ?? '') || writesLogLine(call, method ?? '')),
+        (one.kind === 'package' && isLogApi(one.name, method ?? '')) ||
+        ((one.kind === 'package' || one.kind === 'unknown') && writesLogLine(call, method ?? '')),
     )
   )
     return 'log';
@@ -101,11 +102,16 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   return injected ? effectOfCode(injected) : 'other';
 }, 'none');
 
-/** For any other package: a method for a log level that gets a message, and whose result is dropped. */
+/** For any other package, and for an object that a framework passes in: a method for a log level that gets a message, and whose result is dropped. */
 const writesLogLine = (call: Invocation, method: string): boolean =>
-  isLogMethod(method) &&
-  call.parent.type === 'ExpressionStatement' &&
-  call.arguments.some((one) => /\p{L}\s+\p{L}/u.test(stringValue(one) ?? ''));
+  isLogMethod(method) && call.parent.type === 'ExpressionStatement' && call.arguments.some(isSentence);
+
+/** Words with a space between them, or Chinese. */
+export const isSentence = (node: Node): boolean =>
+  (node.type === 'TemplateLiteral'
+    ? node.quasis.map(({ value }) => value.raw)
+    : [stringValue(node) ?? '']
+  ).some((text) => /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(text));
 
 const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
   let effect: Effect = 'none';

@@ -11,6 +11,11 @@ type TypeNode = TSESTree.TypeNode;
 export function annotationOf(node: Node): TypeNode | null {
   if (node.type === 'Identifier') {
     const name = bindingOf(node)?.defs[0]?.name as Node | undefined;
+    const field = name?.parent;
+    if (field?.type === 'Property' && field.parent.type === 'ObjectPattern') {
+      const type = field.parent.typeAnnotation?.typeAnnotation ?? null;
+      return fieldType(declaredType(type) ?? type, propertyName(field) ?? '');
+    }
     return name?.type === 'Identifier' ? (name.typeAnnotation?.typeAnnotation ?? null) : null;
   }
   const name = node.type === 'MemberExpression' ? propertyName(node) : null;

@@ -1,5 +1,4 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
-import { findForceTest } from 'lockproof-engine';
 import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
@@ -47,7 +46,6 @@ export function writeAtomicCall(
   { throws, keepsTtl }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
-  if (findForceTest(call)) decline('forcedByHolder', call);
   const { library, certainty } = identifyClient(command, use.wrappers.length > 0);
   if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
   if (
@@ -92,6 +90,25 @@ export function writeAtomicCall(
       precondition: conditions[0] ?? null,
     };
   }
+  const [method, ...args] = writeScriptCall(plan, use, token, library, { ttl, newValue });
+  return {
+    write: (at, before) => formatCall(at, before, `${client}.${method}`, args),
+    outcome: '',
+    recordsLoss: false,
+    precondition:
+      [...conditions, ...(token.isNullable && !newValue ? [token.text] : [])].join(' && ') || null,
+  };
+}
+
+/** The method and the arguments with which a client runs the script itself. Without a TTL, it is that of a release. */
+export function writeScriptCall(
+  plan: TokenPlan,
+  { call, key: keyNode }: Use,
+  token: TokenRef,
+  library: NonNullable<Client['library']>,
+  { ttl, newValue }: { readonly ttl?: Ttl | null; readonly newValue?: string | null } = {},
+): readonly [method: string, ...args: (string | readonly string[])[]] {
+  const key = textOf(keyNode);
   const script = newValue
     ? plan.names.script(
         call,
@@ -127,14 +144,7 @@ export function writeAtomicCall(
     bun: ['send', quote(call, 'EVAL'), `[${raw}]`],
   } as const;
   if (library === 'lockproof' || library === 'redis-mock') decline('otherClient', call);
-  const [method, ...args] = forms[library];
-  return {
-    write: (at, before) => formatCall(at, before, `${client}.${method}`, args),
-    outcome: '',
-    recordsLoss: false,
-    precondition:
-      [...conditions, ...(token.isNullable && !newValue ? [token.text] : [])].join(' && ') || null,
-  };
+  return forms[library];
 }
 
 /** The value of a plain SET with a TTL. The runtime has no such command, so the client has to be known. */

@@ -7,6 +7,7 @@ import {
   calleeName,
   classOf,
   functionOf,
+  objectProperty,
   rootOf,
   stringValue,
   unwrap,
@@ -14,7 +15,7 @@ import {
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { importOf } from '../../../semantic/values.js';
+import { importOf, resolve } from '../../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { valuesOf, type Definition } from '../../../semantic/definitions.js';
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
@@ -32,6 +33,7 @@ import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
+import { mayImportRuntime } from '../../manifest.js';
 
 export interface Client {
   readonly library: ClientLibrary | null;
@@ -44,13 +46,15 @@ export interface Client {
  * @param isBypassed true if the command is a wrapper's, and the fix passes one key to the client itself
  */
 export function identifyClient(
-  { call, receiver, queued, callback, keys }: RedisCommand,
+  { call, receiver, queued, callback, keys, op, options }: RedisCommand,
   isBypassed = false,
 ): Client {
   if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   if (callback) decline('answersCallback', call);
   if (!receiver || !calledOn(call) || calleeName(call)?.endsWith('Async')) decline('sentElsewhere', call);
-  if (keys.length !== 1 || (!isBypassed && hasSpread(call))) decline('severalKeys', call);
+  const spreadsKnownOptions = op === 'set' && !options.hidden && options.nx;
+  if (keys.length !== 1 || (!isBypassed && !spreadsKnownOptions && hasSpread(call)))
+    decline('severalKeys', call);
   const { path } = fileOf(call);
   const definitions = valuesOf(receiver);
   const traced = clientOf(receiver, PROJECT);
@@ -69,12 +73,20 @@ export function identifyClient(
   const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? provided;
   // Before version 4, node-redis returns no promises.
   if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
+  if (definitions.some(repliesWithText) && !mayImportRuntime(fileOf(call))) decline('otherClient', call);
   if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
   if (traced) return { library, certainty: 'traced' };
   if (provided && library === provided) return { library, certainty: 'inferred' };
   const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
 }
+
+/** With `stringNumbers`, ioredis replies `'0'` to a failed script, which is truthy. */
+const repliesWithText = ({ node }: Definition): boolean =>
+  node?.type === 'NewExpression' &&
+  node.arguments
+    .map((one) => resolve(one))
+    .some((options) => options.type === 'ObjectExpression' && objectProperty(options, 'stringNumbers'));
 
 /** A spread in the stored value, as in `JSON.stringify({ ...lock })`, adds no argument. */
 const hasSpread = ({ arguments: args }: CallExpression): boolean =>

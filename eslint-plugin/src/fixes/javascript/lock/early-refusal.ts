@@ -8,6 +8,7 @@ import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle } from '../../plan/draft.js';
 import { findOwnUses } from './uses.js';
+import { readsOnlyFields } from './roles.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =
@@ -17,7 +18,8 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
         .locks()
         .findingsOf('fixedValue')
         .some((one) => one.lock === lock));
-  const reader = isConstant && findOwnUses(lock).find(({ role }) => role === 'readValue');
+  const reader =
+    isConstant && findOwnUses(lock).find((use) => use.role === 'readValue' && !readsOnlyFields(use));
   if (reader) return new Obstacle('ownerRead', reader);
   const releases = lock.commands.filter(({ effect }) => effect.kind === 'delete');
   const obstacles = releases

@@ -26,6 +26,7 @@ import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { Use } from './uses.js';
+import { readsOnlyFields } from './roles.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -126,7 +127,14 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   changesValue(plan: TokenPlan): boolean {
-    return plan.changesValue;
+    const isUnnoticed =
+      plan.extendsRecord &&
+      this.sites.filter(isAcquire).every(({ use }) => use.value && isRecord(use.value)) &&
+      this.uses.every(
+        (use) =>
+          use.role !== 'unknown' && (use.role !== 'readValue' || ('call' in use && readsOnlyFields(use))),
+      );
+    return plan.changesValue && !isUnnoticed;
   }
 
   rewrite(use: LockUse | Use, plan: TokenPlan): DraftEdit[] {

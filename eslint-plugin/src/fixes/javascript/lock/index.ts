@@ -46,6 +46,8 @@ export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'us
   return draft && { ...draft, title: form, caveats: [...(draft.caveats ?? []), { change: 'runtimeErrors' }] };
 }
 
-/** A script that does more than GET and DEL has to stay. */
+/** A DEL of further keys has to stay, as has a script that does more than GET and DEL. */
 export const onlyDeletes = (command: RedisCommand): boolean =>
-  command.op !== 'script' || outlineScript(command.script?.text ?? '')?.commands.length === 2;
+  command.op === 'script'
+    ? outlineScript(command.script?.text ?? '')?.commands.length === 2
+    : command.keys.length === 1;

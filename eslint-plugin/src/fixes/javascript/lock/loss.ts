@@ -23,7 +23,9 @@ export function writeLossWarning(
   const name = key && writeKeyInMessage(key);
   return writeWarning(
     at,
-    name ? `\`Lock ${name} expired before ${action}\`` : quote(at, `Lock expired before ${action}`),
+    name
+      ? `\`${name.startsWith('lock') ? '' : 'Lock '}${name} expired before ${action}\``
+      : quote(at, `Lock expired before ${action}`),
   );
 }
 

@@ -22,7 +22,7 @@ import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
 import { hasSameKey } from './route/same-key.js';
 import { connect, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
-import type { TokenPlan, TokenRef } from './token.js';
+import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
 import { callAtomicTwin } from './wrapper.js';
@@ -31,6 +31,8 @@ import { removeNotesOfRace } from '../text/comments.js';
 import { callersOf } from '../../../semantic/references.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import type { CallExpression } from '../../../support/types.js';
+import { queueRelease, separateOtherKeys } from './shared-delete.js';
+import { findForceTest } from 'lockproof-engine';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
@@ -43,6 +45,17 @@ export interface LockContext {
 
 export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: LockContext): DraftEdit[] {
   const { call, guard, command } = use;
+  if (findForceTest(call)) decline('forcedByHolder', call);
+  const tokens = context.all.flatMap(({ use: { value } }) =>
+    value && functionOf(value) === functionOf(call) ? textOf(value) : [],
+  );
+  if ([token.text, ...tokens].some((text) => isPresenceAt(call, text, false))) decline('optionalToken', call);
+  if (command.queued)
+    return [...(guard?.owner ? replaceValue(plan, use, token) : []), queueRelease(plan, use, token)];
+  if (command.op === 'del' && command.keys.length > 1) {
+    const [others, own] = separateOtherKeys(use);
+    return [others, ...makeAtomic(plan, own, token, context)];
+  }
   const site = context.all.find((one) => one.call === call);
   const isRenewal = use.role !== 'release';
   if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);

@@ -1,10 +1,16 @@
 /** Decides what a command on the lock's key does to the lock. */
 import type { LockCall, Lock } from '../../../locks/index.js';
-import { calledOn, functionOf } from '../../../semantic/ast.js';
+import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
-import { isEquality, otherOperand, readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
+import {
+  holderOf,
+  isEquality,
+  otherOperand,
+  readsOfReply,
+  testsPresence,
+} from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
@@ -12,7 +18,10 @@ import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
 import { outlineScript } from 'lockproof-engine/lua';
 import { roleOfCommand } from '../../../semantic/roles.js';
-import { isNamedAsLog } from '../../../semantic/logging.js';
+import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
+import { readsOf } from '../../../semantic/variables.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { propertyName } from 'lockproof-engine/syntax';
 
 interface Description {
   readonly role: Use['role'];
@@ -58,13 +67,43 @@ function isOnlyLogged(node: Node): boolean {
 
 /** A logger that cannot be resolved counts for a value within a sentence, from which no code would read it back. */
 function findMessageCall({ parent: message }: Node): Node | null {
-  const isSentence =
-    message?.type === 'TemplateLiteral' &&
-    message.quasis.some(({ value }) => /\p{L}\s+\p{L}/u.test(value.raw));
-  return isSentence && message.parent.type === 'CallExpression' && isNamedAsLog(message.parent)
+  return message?.type === 'TemplateLiteral' &&
+    isSentence(message) &&
+    message.parent.type === 'CallExpression' &&
+    isNamedAsLog(message.parent)
     ? message.parent
     : null;
 }
+
+/** True for a GET whose reply is only parsed and asked for named fields. A further field makes no difference to it. */
+export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
+  if (command.op !== 'get' || wrappers.length > 0 || command.callback || command.queued) return false;
+  return readsOfReply(call).every((read) => {
+    if (testsPresence(read)) return true;
+    const parse = withDefault(read).parent;
+    if (parse?.type !== 'CallExpression' || qualifiedNameOf(parse.callee) !== 'JSON.parse') return false;
+    const record = withDefault(parse);
+    if (record.parent?.type === 'VariableDeclarator' && record.parent.id.type === 'ObjectPattern')
+      return record.parent.id.properties.every((one) => one.type === 'Property' && !one.computed);
+    const holder = holderOf(record);
+    return (holder ? readsOf(holder).map(wrapped) : [record]).every(
+      (one) => testsPresence(one) || isAskedForField(one),
+    );
+  });
+}
+
+/** Widens a value to `value ?? other` and `test ? value : other`. */
+function withDefault(value: Node): Node {
+  const node = wrapped(value);
+  const { parent } = node;
+  return parent?.type === 'LogicalExpression' ||
+    (parent?.type === 'ConditionalExpression' && parent.test !== node)
+    ? withDefault(parent)
+    : node;
+}
+
+const isAskedForField = ({ parent }: Node): boolean =>
+  parent?.type === 'MemberExpression' && ![null, 'token'].includes(propertyName(parent));
 
 function describeRead(call: CallExpression): Description {
   const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node) && !isOnlyLogged(node));
@@ -80,6 +119,13 @@ function describeScript(
 ): Description {
   const text = script?.text ?? readScript(call.arguments[0]);
   const outline = outlineScript(text);
+  if (outline && executed && executed.act === executed.lock.acquire) {
+    const position = findStoredArgument(executed.lock, call, args.length);
+    const isOnlyStored = outline.argumentReads.filter((read) => read === position).length === 1;
+    return isOnlyStored && !outline.inspectsValue
+      ? { role: 'acquire', value: args[position - 1] }
+      : { role: 'unknown' };
+  }
   if (outline?.onlyDeletes) return { role: 'release' };
   if (outline?.inspectsValue) return { role: 'readValue' };
   if (!outline || outline.commands.some((kind) => kind === 'write') || (executed && !executed.act.compares))
@@ -93,6 +139,14 @@ function describeScript(
     ? executed.lock.releases.includes(executed.act)
     : outline.commands.includes('delete');
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
+}
+
+/** The position in ARGV of the value that a script has stored when it acquired the lock; 0 if it stores none of them as it is. */
+function findStoredArgument({ commands }: Lock, call: Node, count: number): number {
+  const { command, effect } =
+    commands.find((one) => one.command.site === call && one.effect.kind === 'acquire') ?? {};
+  const stored = command?.args.slice(-count).filter(({ id }) => id === effect?.keyState?.value.id) ?? [];
+  return command && stored[0] && stored.length === 1 ? command.args.slice(-count).indexOf(stored[0]) + 1 : 0;
 }
 
 /** A script from another file; empty if no part of it is in sight. */

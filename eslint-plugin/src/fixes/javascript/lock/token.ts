@@ -38,6 +38,8 @@ export class TokenPlan {
   /** Wrapper methods that have got an atomic copy. */
   readonly twins = new Set<object>();
   changesValue = false;
+  /** True if the value is a record that gains a field for the token. */
+  extendsRecord = false;
   /** True if the token is the text that a GET has just returned. */
   comparesReply = false;
 }
@@ -54,20 +56,25 @@ export function existingRef(
   at: Node,
   text = node.type === 'Identifier' ? node.name : textOf(node),
 ): TokenRef {
-  const isChecked = [at, ...ancestorsOf(at)]
+  return {
+    text,
+    isNullable: !isPresenceAt(at, text, true) && mayHaveType(node, 'empty'),
+    isString: hasType(node, 'string', 'empty'),
+  };
+}
+
+/** True if the branches around a place show that an expression has a value or, without `isPresent`, that it has none. */
+export const isPresenceAt = (place: Node, text: string, isPresent: boolean): boolean =>
+  [place, ...ancestorsOf(place)]
     .flatMap(conditionsOf)
     .some(([condition, isTrue]) =>
       nodesIn(condition).some(
         (one) =>
-          textOf(one) === text && widenTest(one).node === condition && widenTest(one).isPositive === isTrue,
+          textOf(one) === text &&
+          widenTest(one).node === condition &&
+          widenTest(one).isPositive === (isTrue === isPresent),
       ),
     );
-  return {
-    text,
-    isNullable: !isChecked && mayHaveType(node, 'empty'),
-    isString: hasType(node, 'string', 'empty'),
-  };
-}
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
 export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): boolean {
@@ -76,20 +83,21 @@ export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): bool
 }
 
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
-export function writeToken({ names }: TokenPlan, value: Node, key: Node, at: Node = value): string {
+export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = value): string {
   // A call such as `nextId()`, or a string with a counter, is still evaluated once, as a part of the token.
   const isKeptCall =
     !isPure(value) &&
     at === value &&
     (value.type === 'CallExpression' ? value.arguments.length === 0 : isConcatenation(value));
   if (!isPure(value) && !isKeptCall) decline('sideEffect', value);
-  const random = names.randomToken(at);
+  const random = plan.names.randomToken(at);
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
   const node = unwrap(value);
   const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
   if (record) {
     const last = record.type === 'ObjectExpression' && record.properties.at(-1);
     if (!last || objectProperty(record, 'token')) decline('ownerRead', value);
+    plan.extendsRecord = true;
     const { text } = sourceOf(node);
     const gap = text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
     const separator = gap.trim() === '' && gap !== '' ? gap : ' ';

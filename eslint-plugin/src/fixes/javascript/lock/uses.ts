@@ -57,8 +57,7 @@ const described = new WeakMap<LockRecord, KeyUses>();
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
 export function findOwnUses(lock: Lock): Use[] {
-  const keys = new Set([...listKeys(lock), ...lock.reads.flatMap(({ command }) => command?.keys ?? [])]);
-  const uses = [...keys]
+  const uses = listKeys(lock)
     .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
     .filter(isUse)
     .sort(byPlace);

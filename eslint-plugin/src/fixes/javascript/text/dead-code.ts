@@ -1,16 +1,17 @@
 /** Removes the variables, private fields and imports whose last reader a draft replaces. */
 import { calledOn, calleeName, classOf, unwrap } from '../../../semantic/ast.js';
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
 import { removeWithComments } from './comments.js';
 import { scriptOf } from '../../../semantic/scripts.js';
+import { isPublished } from '../../manifest.js';
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>
@@ -79,16 +80,23 @@ export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly 
   return all.map((edit) => makeRoom(edit, all));
 }
 
-/** If the edits add a name to an import whose only name is dead, the new one takes its place. */
+/** If the edits add a name to an import or `require` whose only name is dead, the new one takes its place. */
 function replaceOnlySpecifier(declaration: Node | undefined, edits: DraftEdit[]): boolean {
-  if (declaration?.type !== 'ImportDeclaration') return false;
-  const [start, end] = declaration.range;
-  const [specifier] = declaration.specifiers;
+  const pattern = declaration?.type === 'VariableDeclaration' ? declaration.declarations[0].id : undefined;
+  const list =
+    pattern?.type === 'ObjectPattern'
+      ? pattern
+      : declaration?.type === 'ImportDeclaration'
+        ? declaration
+        : null;
+  if (!list) return false;
+  const [start, end] = list.range;
+  const [specifier] = list.type === 'ObjectPattern' ? list.properties : list.specifiers;
   const added = edits.find(
-    ({ path, range }) => path === fileOf(declaration).path && start < range[0] && range[1] < end,
+    ({ path, range }) => path === fileOf(list).path && start < range[0] && range[1] < end,
   );
   if (!added || !specifier) return false;
-  if (specifier.type === 'ImportSpecifier')
+  if (specifier.type === 'ImportSpecifier' || specifier.type === 'Property')
     edits[edits.indexOf(added)] = replaceRange(
       specifier,
       specifier.range,
@@ -149,9 +157,13 @@ function findRemovablePart(declarator: TSESTree.VariableDeclarator, name: Node):
     if (id.properties.some(({ type }) => type === 'RestElement')) return null;
     if (id.properties.length > 1) return name.parent;
   }
-  if (!init || isPure(init) || loadsScript(init)) return isAlone ? declaration : declarator;
+  if (!init || isPure(init) || loadsScript(init) || requiresBuiltIn(init))
+    return isAlone ? declaration : declarator;
   return id !== name && isAlone && init.type === 'AwaitExpression' ? id : null;
 }
+
+const requiresBuiltIn = (expression: Node): boolean =>
+  expression.type === 'CallExpression' && ['crypto', 'os'].includes(qualifiedNameOf(expression) ?? '');
 
 /** Loading a script changes nothing that other code could see. */
 const loadsScript = (expression: Node): boolean => {
@@ -176,15 +188,32 @@ function removableWriteOf(target: Node): Node | null {
 function findField(node: Node): Binding | null {
   const owner = classOf(node);
   const field = owner?.body.body.find((member) => propertyName(member) === propertyName(node));
-  if (!owner || field?.type !== 'PropertyDefinition' || (field.value && !isPure(field.value))) return null;
-  if (field.accessibility !== 'private' && field.key.type !== 'PrivateIdentifier') return null;
+  if (!owner || (field && (field.type !== 'PropertyDefinition' || (field.value && !isPure(field.value)))))
+    return null;
+  const isPrivate = field?.accessibility === 'private' || field?.key.type === 'PrivateIdentifier';
+  if (!isPrivate && !isKeptToClass(node, owner)) return null;
   const accesses = nodesIn(owner).filter(
     (one) => one.type === 'MemberExpression' && propertyName(one) === propertyName(node),
   );
   return {
     reads: accesses.filter((access) => !removableWriteOf(access)),
-    declarations: [field, ...accesses.flatMap((access) => removableWriteOf(access) ?? [])],
+    declarations: [
+      ...(field ? [field] : []),
+      ...accesses.flatMap((access) => removableWriteOf(access) ?? []),
+    ],
   };
+}
+
+/** True for a field of a JavaScript class, which has no `private`, if no other code of an unpublished project names it. */
+function isKeptToClass(access: Node, owner: Node): boolean {
+  const [name, { path, project }] = [propertyName(access), fileOf(access)];
+  if (!name || isTypeScript(access) || isPublished(path)) return false;
+  const isOwn = (node: Node): boolean =>
+    contains(owner, node) && (node.type !== 'MemberExpression' || node.object.type === 'ThisExpression');
+  return (
+    nodesIn(sourceOf(access).ast).every((node) => propertyName(node) !== name || isOwn(node)) &&
+    project.filesContaining(name).every((other) => other === path)
+  );
 }
 
 function removeDeclaration(node: Node): DraftEdit {

@@ -18,7 +18,7 @@ import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { isLogCall } from '../../../semantic/logging.js';
+import { isLogCall, isSentence } from '../../../semantic/logging.js';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
@@ -150,7 +150,7 @@ function isInMethod(node: Node): boolean {
 const isPlainLogger = ({ callee }: CallExpression): boolean =>
   valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
 
-/** `warn` if the logger is shown to have it, else the model's own `error`. */
+/** `warn` if the logger is shown to have it, else the model's own level, unless that is usually turned off. */
 function findMethod(model: CallExpression): string | null {
   const level = calleeName(model);
   const members = select(valuesOf(calledOn(model) ?? model), 'warn', PROJECT);
@@ -159,7 +159,7 @@ function findMethod(model: CallExpression): string | null {
     return !!own && !!node && 'params' in node && node.params.length === own.params.length;
   });
   if (level === 'warn' || isPlainLogger(model) || (members.length > 0 && hasTwin)) return 'warn';
-  return level === 'error' ? level : null;
+  return level === 'debug' ? null : level;
 }
 
 /** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */
@@ -173,22 +173,26 @@ function listArguments(model: CallExpression, message: string): string[] | null 
     const isEnough = required
       ? required.length <= 1
       : second?.type === 'ObjectExpression' && !isTypeScript(model);
-    // Without types, a missing error or object of fields is simply undefined.
+    // Without types, a missing error or object of fields is simply undefined. The loggers of packages make them optional.
     const takesData =
       !!second &&
       !third &&
-      !isTypeScript(model) &&
+      (!isTypeScript(model) || (!own && valuesOf(model.callee).every(({ kind }) => kind === 'package'))) &&
       !hasType(second, 'string') &&
-      /\s/.test(stringValue(first) ?? '');
+      isSentence(first);
     return !second || isEnough || takesData ? [message] : null;
   }
   if (first.type !== 'ObjectExpression' || third) return null;
   const type = required?.[0]?.type === 'Identifier' ? required[0].typeAnnotation?.typeAnnotation : undefined;
-  if (isTypeScript(model) && !(type && takesAnyFields(type))) return null;
+  // The type of a package's logger is out of sight. A field that it requires would be a constant, such as the name of an event.
+  const isOpen = own ? !!type && takesAnyFields(type) : !!second && first.properties.every(holdsData);
+  if (isTypeScript(model) && !isOpen) return null;
   if (second) return hasType(second, 'string') ? ['{}', message] : null;
   const field = ['message', 'msg'].find((name) => objectProperty(first, name));
   return field ? [`{ ${field}: ${message} }`] : null;
 }
+
+const holdsData = (field: Node): boolean => field.type === 'Property' && stringValue(field.value) === null;
 
 const takesAnyFields = (type: Node): boolean =>
   type.type === 'TSUnionType'

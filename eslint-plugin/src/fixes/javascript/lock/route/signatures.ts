@@ -150,7 +150,7 @@ function documentParameter(fn: Declaration, name: string, type: string, position
     insertAt(
       fn,
       comment.range[0] + 2 + tag.index + whole.length,
-      `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} The token of this acquisition`,
+      `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} ${/\p{Script=Han}/u.test(comment.value) ? '本次加锁的令牌' : 'The token of this acquisition'}`,
     ),
   ];
 }

@@ -1,0 +1,64 @@
+/** Releases that share their round trip with other commands: in a pipeline or MULTI, or as one of the keys of a DEL. */
+import { replyNode } from '../../../semantic/commands.js';
+import { unwrap } from '../../../semantic/ast.js';
+import { textOf } from '../../../semantic/sources.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import { formatCall, prepend, lines, replaceRange, statementsIn, textBefore } from '../text/edits.js';
+import { writeScriptCall } from './atomic-call.js';
+import { identifyClient } from './client.js';
+import type { TokenPlan, TokenRef } from './token.js';
+import type { Use } from './uses.js';
+import { isPure } from '../text/dead-code.js';
+
+/** Queues the script in the place of the DEL. Both reply 1 or 0, so the results of the batch stay as they are. */
+export function queueRelease(plan: TokenPlan, use: Use, token: TokenRef): DraftEdit {
+  const { call, command, role, wrappers } = use;
+  const callee = unwrap(call.callee);
+  const { library, certainty } = identifyClient({ ...command, queued: false });
+  const isQueueable =
+    role === 'release' && wrappers.length === 0 && !token.isNullable && certainty === 'traced';
+  if (
+    !isQueueable ||
+    callee.type !== 'MemberExpression' ||
+    (library !== 'ioredis' && library !== 'node-redis')
+  )
+    decline('inPipeline', call);
+  const [method, ...args] = writeScriptCall(plan, use, token, library);
+  const { property } = callee;
+  return replaceRange(
+    property,
+    [property.range[0], call.range[1]],
+    formatCall(property, textBefore(property), method, args),
+  );
+}
+
+/**
+ * Deletes the other keys first, so that the next holder finds them gone. Returns that statement, and the use as a DEL of one key.
+ *
+ *     await redis.del(lock, cache);        await redis.del(cache);
+ *                                          await releaseLease(redis, lock, token);
+ */
+export function separateOtherKeys(use: Use): [DraftEdit, Use] {
+  const { call, command, key, guard, wrappers } = use;
+  const statement = replyNode(call).parent;
+  const [first] = call.arguments;
+  const list =
+    call.arguments.length === 1 && first?.type === 'ArrayExpression' ? first.elements : call.arguments;
+  const isPlain = list.every((one) => one && one.type !== 'SpreadElement' && isPure(one));
+  if (
+    !isPlain ||
+    guard ||
+    wrappers.length > 0 ||
+    replyNode(call) === call ||
+    statement?.type !== 'ExpressionStatement' ||
+    !statementsIn(statement.parent) ||
+    !isPure(call.callee)
+  )
+    decline('severalKeys', call);
+  const others = command.keys
+    .filter((one) => one !== key)
+    .map(textOf)
+    .join(', ');
+  const code = `await ${textOf(call.callee)}(${list === call.arguments ? others : `[${others}]`});`;
+  return [prepend(statement, lines(code, '')), { ...use, command: { ...command, keys: [key] } }];
+}
