@@ -1,5 +1,5 @@
 /** Finds the tests that depend on a lock's value. Tests are not parsed, and may be in any language. */
-import { isDistinctive, wordsOf } from '../../semantic/key-patterns.js';
+import { isDistinctive } from '../../semantic/key-patterns.js';
 import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
@@ -12,8 +12,8 @@ export function findTestsOfValue({ project, path: own }: SourceFile, pattern: st
   const expectation = new RegExp(
     [
       `set\\w*\\)?\\s*\\.(?:to\\w*Called\\w*With|called\\w*With|assert_\\w*call\\w*)\\([^;]{0,200}?${quoted}`,
-      // A name in the value's position may stand for it.
-      `set\\w*\\)?\\s*\\.(?:to\\w*Called\\w*With|called\\w*With)\\([^;,]{0,200},\\s*[\\w$.]+\\s*,`,
+      // In a SET NX, a name in the value's position may stand for it.
+      `set\\w*\\)?\\s*\\.(?:to\\w*Called\\w*With|called\\w*With)\\([^;,]{0,200},\\s*[\\w$.]+\\s*,[^;]{0,200}?\\bnx\\b`,
       `\\.get\\([^;\\n]*(?:\\.to\\w+\\(|\\.equal\\(|, *|==+ *b?)${quoted}`,
       `assertEquals\\(${quoted},[^;]*\\.get\\(`,
     ].join('|'),
@@ -24,11 +24,7 @@ export function findTestsOfValue({ project, path: own }: SourceFile, pattern: st
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
   const parts = pattern.split('*').filter(isDistinctive);
-  return [
-    ...new Set(
-      [value, ...parts.flatMap(wordsOf).slice(0, 1)].flatMap((word) => project.filesContaining(word)),
-    ),
-  ]
+  return [...new Set([value, 'NX', 'nx'].flatMap((word) => project.filesContaining(word)))]
     .filter(project.isTest)
     .flatMap((path) => {
       const text = project.textOf(path) ?? '';

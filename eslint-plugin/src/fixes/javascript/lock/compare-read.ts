@@ -14,7 +14,7 @@ import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
-import { chainedCall, isInCleanup, isLoop } from '../../../semantic/functions.js';
+import { chainedCall, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
@@ -30,9 +30,9 @@ import { findMocks } from './mocks.js';
 import { isKeptPerProcess } from './shared-state.js';
 import { assertValueFits, hasTextValue } from './stored-value.js';
 import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
-import { findUses, type Use } from './uses.js';
-import { factsOf } from './facts.js';
-import { PROJECT } from '../../../semantic/reach.js';
+import { findOwnUses, findUses, type Use } from './uses.js';
+import { isValueShared } from './facts.js';
+import { isParsedAsJson } from './roles.js';
 
 export interface CheckFix {
   /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -54,7 +54,12 @@ export function planCheckFix(
   // All holders store the same value. An atomic comparison would remove the finding but not the race.
   if (lock.acquire && lock.token.followsFromKey && !isValueReported) return null;
   const found = attempt(() => findUses(file, lock));
-  const uses = found instanceof Obstacle ? [] : found.uses;
+  // Other uses matter only in that they may store bytes, which JSON is not.
+  const uses = !(found instanceof Obstacle)
+    ? found.uses
+    : readsOfReply(get).some(isParsedAsJson)
+      ? findOwnUses(lock)
+      : [];
   const use = uses.find(({ call }) => call === command);
   const read = use && (use.guard?.read ?? findLastRead(use, uses) ?? uses.find(({ call }) => call === get));
   if (!use || !read || !['overwrite', 'release', 'renew'].includes(use.role) || use.isAtomic) return null;
@@ -71,7 +76,7 @@ export function planCheckFix(
           isKeptPerProcess(use.guard.owner, use.key)
         )
           decline('sharedState', use.guard.owner);
-        if (!isValueReported && factsOf(file, lock, PROJECT).value.isShared) decline('sharedState', use.call);
+        if (!isValueReported && isValueShared(file, lock, uses)) decline('sharedState', use.call);
         return writeCheckFix(use, read, uses);
       }),
   };
@@ -112,7 +117,7 @@ function writeCheckFix(use: Use, read: Use, uses: readonly Use[]): Draft {
   const role = value && textOf(value) !== token.text ? 'overwrite' : use.role;
   const edits = makeAtomic(plan, { ...use, role, guard: owner ? use.guard : null }, token, {
     all: [],
-    alwaysThrows: !!owner,
+    alwaysThrows: !!owner || isErrorHandled(use.call),
     onLoss: owner ? null : findRefusal(use, read),
   });
   const { edits: imports, importsRuntime } = plan.names.finish();

@@ -2,7 +2,7 @@
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { Lock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import type { Reach } from '../../../semantic/reach.js';
+import { PROJECT, type Reach } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import type { Search } from './route/callers.js';
@@ -11,7 +11,7 @@ import { RouteRecord } from './route/record.js';
 import { findRequests } from './route/requests.js';
 import { isPaired, type Site } from './route/sites.js';
 import { outlivesRequest } from './shared-state.js';
-import { findUses, type KeyUses } from './uses.js';
+import { findUses, type KeyUses, type Use } from './uses.js';
 
 /** What is known about a lock before any finding is looked at. */
 export interface LockFacts extends KeyUses {
@@ -47,6 +47,11 @@ export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
 }
 
 const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
+/** The `isShared` of the facts, for a fix that needs no others. */
+export const isValueShared = (file: OpenFile, lock: Lock, uses: readonly Use[]): boolean =>
+  lock.bases.some(({ name }) => name === 'objectPerRequest' || ASSUMES_OWN_TOKEN.includes(name)) &&
+  describeValue(file, lock, findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })).isShared;
+
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 
 function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): LockFacts['value'] {

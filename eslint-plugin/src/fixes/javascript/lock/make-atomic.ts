@@ -20,7 +20,7 @@ import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
 import { hasSameKey } from './route/same-key.js';
-import { connect, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
+import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './route/sites.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
 import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
@@ -50,13 +50,13 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     value && functionOf(value) === functionOf(call) ? textOf(value) : [],
   );
   if ([token.text, ...tokens].some((text) => isPresenceAt(call, text, false))) decline('optionalToken', call);
-  if (command.queued)
-    return [...(guard?.owner ? replaceValue(plan, use, token) : []), queueRelease(plan, use, token)];
-  if (command.op === 'del' && command.keys.length > 1) {
+  const site = context.all.find((one) => one.call === call);
+  // A check in front of a batch may decide about its other commands too.
+  if (command.queued && !guard && site && isPaired(site)) return [queueRelease(plan, use, token)];
+  if (command.op === 'del' && command.keys.length > 1 && !command.queued) {
     const [others, own] = separateOtherKeys(use);
     return [others, ...makeAtomic(plan, own, token, context)];
   }
-  const site = context.all.find((one) => one.call === call);
   const isRenewal = use.role !== 'release';
   if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);
   if (use.role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))

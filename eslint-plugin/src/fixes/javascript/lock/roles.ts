@@ -81,7 +81,7 @@ export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
   return readsOfReply(call).every((read) => {
     if (testsPresence(read)) return true;
     const parse = withDefault(read).parent;
-    if (parse?.type !== 'CallExpression' || qualifiedNameOf(parse.callee) !== 'JSON.parse') return false;
+    if (!parse || !isParsedAsJson(read)) return false;
     const record = withDefault(parse);
     if (record.parent?.type === 'VariableDeclarator' && record.parent.id.type === 'ObjectPattern')
       return record.parent.id.properties.every((one) => one.type === 'Property' && !one.computed);
@@ -90,6 +90,11 @@ export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
       (one) => testsPresence(one) || isAskedForField(one),
     );
   });
+}
+
+export function isParsedAsJson(read: Node): boolean {
+  const { parent } = withDefault(read);
+  return parent?.type === 'CallExpression' && qualifiedNameOf(parent.callee) === 'JSON.parse';
 }
 
 /** Widens a value to `value ?? other` and `test ? value : other`. */

@@ -14,6 +14,7 @@ import { isPure } from '../text/dead-code.js';
 export function queueRelease(plan: TokenPlan, use: Use, token: TokenRef): DraftEdit {
   const { call, command, role, wrappers } = use;
   const callee = unwrap(call.callee);
+  if (command.keys.length > 1) decline('inPipeline', call);
   const { library, certainty } = identifyClient({ ...command, queued: false });
   const isQueueable =
     role === 'release' && wrappers.length === 0 && !token.isNullable && certainty === 'traced';

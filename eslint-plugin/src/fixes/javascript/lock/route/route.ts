@@ -10,10 +10,9 @@
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
-import { activationOf, asParameter, invocationOf, isInvocation } from '../../../../semantic/functions.js';
-import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
-import { acceptsString } from '../../../../semantic/types.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
+import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
+import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { isPure } from '../../text/dead-code.js';
@@ -27,6 +26,7 @@ import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
 import { replaceSlots } from './slots.js';
 import { connect, hasPairedCaller, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
+import { operandAt, slotOf } from './operands.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
@@ -226,28 +226,6 @@ function mayMoveBefore(value: Node, statement: Node): boolean {
     return qualifiedNameOf(node) !== null || (!!invocationOf(node) && isInvocation(node.object));
   };
   return isEvaluatedFirst || (isPure(value) && nodes.every(isStable));
-}
-
-/** The expression at a site that becomes the stored or expected value. */
-function operandAt(site: Site): Node | null {
-  if (!site.inner) return site.use.value;
-  const slot = slotOf(site.inner);
-  return site.call.arguments[(slot && asParameter(slot))?.index ?? -1] ?? null;
-}
-
-/** The operand of a site, if it is a parameter of the helper that serves no other purpose. */
-export function slotOf(site: Site): Node | null {
-  const operand = operandAt(site);
-  const parameter = operand && asParameter(operand);
-  if (!parameter || parameter.fn !== site.helper?.fn || readsOf(parameter.variable).length > 1) return null;
-  // Without a caller, nothing shows that the acquire is given a token.
-  if (isAcquire(site) && site.helper.callers.length === 0) return null;
-  const [declared] = parameter.variable.identifiers;
-  return declared &&
-    (!isTypeScript(declared) || acceptsString(declared)) &&
-    site.helper.callers.every(({ call }) => call.arguments[parameter.index])
-    ? operand
-    : null;
 }
 
 function isLocalConstant(value: Node, places: readonly Node[]): boolean {
