@@ -373,6 +373,10 @@ export const CHANGES = {
     en: 'A shutdown now releases the lock only if this process holds it',
     zh: '关闭时只有本进程持有这把锁才会释放它',
   },
+  showsToken: {
+    en: 'A refused request that reports the value of the lock now reports a token',
+    zh: '被拒绝的请求在报告锁的值时，现在报告的是令牌',
+  },
   stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
   suggestOnly: {
     en: 'The `fixes` setting asks for a review of every fix',

@@ -8,7 +8,7 @@ import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle } from '../../plan/draft.js';
 import { findOwnUses } from './uses.js';
-import { readsOnlyFields } from './roles.js';
+import { onlyShowsValue, readsOnlyFields } from './roles.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =
@@ -19,7 +19,10 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
         .findingsOf('fixedValue')
         .some((one) => one.lock === lock));
   const reader =
-    isConstant && findOwnUses(lock).find((use) => use.role === 'readValue' && !readsOnlyFields(use));
+    isConstant &&
+    findOwnUses(lock).find(
+      (use) => use.role === 'readValue' && !readsOnlyFields(use) && !onlyShowsValue(use),
+    );
   if (reader) return new Obstacle('ownerRead', reader);
   const releases = lock.commands.filter(({ effect }) => effect.kind === 'delete');
   const obstacles = releases

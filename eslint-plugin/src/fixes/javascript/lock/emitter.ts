@@ -26,7 +26,9 @@ import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { Use } from './uses.js';
-import { readsOnlyFields } from './roles.js';
+import { onlyShowsValue, readsOnlyFields } from './roles.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { outcomeAt } from '../../../semantic/reply-uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];
@@ -39,6 +41,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   private readonly value: LockFacts['value'];
   private readonly leader: Node | null;
   private readonly isUnique: boolean;
+  private readonly reports: readonly Use[];
 
   constructor({ uses, readers, gaps, all, search, value }: LockFacts, reported: Node, alwaysThrows = false) {
     const { sites, leader } = selectSites(all, reported);
@@ -54,9 +57,23 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       !sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
       hasTextValue(sites.map(({ use }) => use));
     const others = uses.filter((use) => !sites.some((site) => site.use === use));
+    // A refused request that names the holder gets another text, but takes no other path.
+    this.reports = others.filter(
+      (use) =>
+        use.role === 'readValue' &&
+        onlyShowsValue(use) &&
+        sites.some(
+          (site) =>
+            isAcquire(site) &&
+            functionOf(site.call) === functionOf(use.call) &&
+            outcomeAt(use.call, site.call) === false,
+        ),
+    );
     this.uses = [
       ...sites.map(({ use }) => use),
-      ...others.map((use) => ({ ...use, role: roleOutsideFix(use, all, sites) })),
+      ...others
+        .filter((use) => !this.reports.includes(use))
+        .map((use) => ({ ...use, role: roleOutsideFix(use, all, sites) })),
       ...[...uses.filter(({ command }) => command.options.get), ...readers].map((use) => ({
         ...use,
         role: 'readValue' as const,
@@ -158,6 +175,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
     if (plan.changesValue && this.value.plainSet) decline('withoutNx', this.value.plainSet);
+    if (plan.changesValue)
+      plan.caveats.push(...this.reports.map((at) => ({ change: 'showsToken' as const, at })));
     assertRaceRemoved(plan, this.sites);
     assertValueFits(
       plan,

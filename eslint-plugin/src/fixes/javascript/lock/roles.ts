@@ -12,7 +12,7 @@ import {
   testsPresence,
 } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { logCallAround } from '../../../semantic/trace.js';
+import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
@@ -89,6 +89,15 @@ export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
     return (holder ? readsOf(holder).map(wrapped) : [record]).every(
       (one) => testsPresence(one) || isAskedForField(one),
     );
+  });
+}
+
+/** True for a GET whose reply only becomes a part of a message or of a result, such as "locked by …". No code of its function decides by it. */
+export function onlyShowsValue({ call, command, wrappers }: Use): boolean {
+  if (command.op !== 'get' || wrappers.length > 0 || command.callback || command.queued) return false;
+  return readsOfReply(call).every((read) => {
+    const { parent } = withDefault(read);
+    return testsPresence(read) || (!!parent && (isConcatenation(parent) || parent.type === 'Property'));
   });
 }
 
