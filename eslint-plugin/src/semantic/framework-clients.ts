@@ -1,12 +1,12 @@
 /** The clients that a framework or its plugin keeps on an object of its own, where no import leads to their library. */
 import type { ClientLibrary } from 'lockproof-engine/clients';
+import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../support/types.js';
 import { installedMajor } from '../workspace/packages.js';
+import { unwrap } from './ast.js';
 import { valuesOf } from './definitions.js';
 import { fileOf } from './sources.js';
 import { resolve } from './values.js';
-import { propertyName } from 'lockproof-engine/syntax';
-import { unwrap } from './ast.js';
 
 /** Each with the documented path of its client. All of them make clients of ioredis. */
 const PLUGINS = {

@@ -15,6 +15,7 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
+import { bindingsIn } from './module-bindings.js';
 
 /** The sizes, in characters, up to which code is executed only because it may generate a token. */
 const MAX_MODULE = 4_000;
@@ -30,9 +31,20 @@ const namesGenerator = memoizeByNode((node: Node) =>
 export const mayGenerateToken = (node: Node): boolean =>
   sizeOf(node) <= (node.type === 'Program' ? MAX_MODULE : MAX_PART) && namesGenerator(node);
 
-/** In a module that generates tokens, any synchronous function may return one that it has kept. */
+/** In a module that generates tokens, a synchronous function may return one that has been kept. */
 export const mayReturnToken = (fn: FunctionNode, program: Program): boolean =>
-  !fn.async && (mayGenerateToken(fn) || mayGenerateToken(program));
+  !fn.async && (mayGenerateToken(fn) || (mayGenerateToken(program) && mayReadState(fn, program)));
+
+/** False for a plain function of the module that names nothing else which the module declares. */
+function mayReadState(fn: FunctionNode, program: Program): boolean {
+  const bindings = bindingsIn(program);
+  return (
+    !bindings.some(({ value }) => value === fn) ||
+    bindings.some(
+      ({ name, value }) => value !== fn && value.type !== 'ImportDeclaration' && identifiersIn(fn).has(name),
+    )
+  );
+}
 
 /** True if a critical section stores one of its parameters, or is a method of an object that has a token and that its callers create. */
 export function leavesTokenToCaller(section: Node, acquires: readonly TSESTree.CallExpression[]): boolean {

@@ -31,8 +31,8 @@ import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { restIndexOf } from '../../../project/key-search/keys.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
+import { restIndexOf } from '../../../project/key-search/keys.js';
 import { mayImportRuntime } from '../../manifest.js';
 
 export interface Client {

@@ -1,14 +1,14 @@
 /** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
 import type { Lock, TracedCommand } from '../../../locks/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
 import { isWrapper } from '../../../project/key-search/keys.js';
+import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle } from '../../plan/draft.js';
-import { findOwnUses } from './uses.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
+import { findOwnUses } from './uses.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =

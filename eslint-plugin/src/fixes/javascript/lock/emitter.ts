@@ -4,7 +4,9 @@ import { mayImportRuntime } from '../../manifest.js';
 import { attempt, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../plan/lock.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
+import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
@@ -13,6 +15,7 @@ import type { LockFacts } from './facts.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
+import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import type { Search } from './route/callers.js';
 import { carryExisting } from './route/existing.js';
 import { carryInField, perAcquisitionClass } from './route/field.js';
@@ -26,9 +29,6 @@ import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan } from './token.js';
 import type { Use } from './uses.js';
-import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
   readonly uses: readonly (LockUse | Use)[];

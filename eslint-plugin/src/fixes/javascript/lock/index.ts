@@ -9,10 +9,10 @@ import { mayImportRuntime } from '../../manifest.js';
 import { attempt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { planLock, rewriteLock } from '../../plan/lock.js';
 import { identifyClient } from './client.js';
+import { refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
-import { refuseEarly } from './early-refusal.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {

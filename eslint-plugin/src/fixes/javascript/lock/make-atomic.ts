@@ -1,4 +1,5 @@
 /** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
+import { findForceTest } from 'lockproof-engine';
 import { functionOf } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
@@ -25,14 +26,13 @@ import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rew
 import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
+import { queueRelease, separateOtherKeys } from './shared-delete.js';
 import { callAtomicTwin } from './wrapper.js';
 import { outlineScript } from 'lockproof-engine/lua';
 import { removeNotesOfRace } from '../text/comments.js';
 import { callersOf } from '../../../semantic/references.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import type { CallExpression } from '../../../support/types.js';
-import { queueRelease, separateOtherKeys } from './shared-delete.js';
-import { findForceTest } from 'lockproof-engine';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */

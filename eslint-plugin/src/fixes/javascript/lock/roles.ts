@@ -1,6 +1,7 @@
 /** Decides what a command on the lock's key does to the lock. */
 import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
@@ -17,11 +18,10 @@ import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
 import { outlineScript } from 'lockproof-engine/lua';
+import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
 import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
 import { readsOf } from '../../../semantic/variables.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { propertyName } from 'lockproof-engine/syntax';
 
 interface Description {
   readonly role: Use['role'];

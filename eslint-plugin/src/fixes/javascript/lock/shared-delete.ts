@@ -1,14 +1,14 @@
 /** Releases that share their round trip with other commands: in a pipeline or MULTI, or as one of the keys of a DEL. */
-import { replyNode } from '../../../semantic/commands.js';
 import { unwrap } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
 import { textOf } from '../../../semantic/sources.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
+import { isPure } from '../text/dead-code.js';
 import { formatCall, prepend, lines, replaceRange, statementsIn, textBefore } from '../text/edits.js';
 import { writeScriptCall } from './atomic-call.js';
 import { identifyClient } from './client.js';
 import type { TokenPlan, TokenRef } from './token.js';
 import type { Use } from './uses.js';
-import { isPure } from '../text/dead-code.js';
 
 /** Queues the script in the place of the DEL. Both reply 1 or 0, so the results of the batch stay as they are. */
 export function queueRelease(plan: TokenPlan, use: Use, token: TokenRef): DraftEdit {

@@ -9,11 +9,11 @@ import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isConcatenation } from '../../../semantic/trace.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
 import type { Use } from './uses.js';
-import { isConcatenation } from '../../../semantic/trace.js';
 
 /** How one place names the token. */
 export interface TokenRef {

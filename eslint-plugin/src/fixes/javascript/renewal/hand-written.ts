@@ -4,7 +4,9 @@ import { contains } from 'lockproof-engine/syntax';
 import type { Lock } from '../../../locks/index.js';
 import { calleeName, functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
+import { asParameter } from '../../../semantic/functions.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
+import { hasType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
@@ -19,8 +21,6 @@ import { assertInFinally, isAcquiredAt, type RenewingLease } from './section.js'
 import type { TokenPlan } from '../lock/token.js';
 import type { Release } from './release.js';
 import { formatCall, statementOf } from '../text/edits.js';
-import { hasType } from '../../../semantic/types.js';
-import { asParameter } from '../../../semantic/functions.js';
 
 export function swapInLease(
   plan: TokenPlan,

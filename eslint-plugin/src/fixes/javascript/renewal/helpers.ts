@@ -25,6 +25,7 @@ import { checkSignature } from '../lock/route/signature-users.js';
 import type { Site } from '../lock/route/sites.js';
 import type { TokenPlan } from '../lock/token.js';
 import { findUses, type KeyUses, type Use } from '../lock/uses.js';
+import { isPure } from '../text/dead-code.js';
 import { formatCall, replace, statementOf } from '../text/edits.js';
 import { assertNoOtherReader, writeAcquire } from './hand-written.js';
 import { reviseSignature, type Signature } from './helper-signature.js';
@@ -32,7 +33,6 @@ import { readRelease, type Release } from './release.js';
 import { bindLease, type Call } from './replies.js';
 import { assertInFinally, findBypass, findEarlyExit, isAcquiredAt, type RenewingLease } from './section.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { isPure } from '../text/dead-code.js';
 
 interface Request {
   readonly acquire: CallExpression;

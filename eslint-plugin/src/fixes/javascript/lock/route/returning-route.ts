@@ -18,11 +18,11 @@ import { decline, Obstacle, type DraftEdit } from '../../../plan/draft.js';
 import { append, insertAfter, prepend, replace, replaceRange } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
+import { slotOf } from './operands.js';
 import { leadsBack } from './requests.js';
 import { findNestedAcquire, Route, TOKEN_NAMES } from './route.js';
 import { hasSameKey } from './same-key.js';
 import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
-import { slotOf } from './operands.js';
 
 export class ReturningRoute extends Route {
   private readonly returning = new Set<FunctionNode>();

@@ -20,13 +20,13 @@ import { declareBefore, firstCommonStatement, replace } from '../../text/edits.j
 import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
+import { operandAt, slotOf } from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
 import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
 import { replaceSlots } from './slots.js';
 import { connect, hasPairedCaller, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
-import { operandAt, slotOf } from './operands.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 

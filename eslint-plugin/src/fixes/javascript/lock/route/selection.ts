@@ -4,10 +4,13 @@ import { targetOf } from '../../../../semantic/definitions.js';
 import { activationOf, asParameter } from '../../../../semantic/functions.js';
 import { placeOf } from '../../../../semantic/place.js';
 import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { LockUse } from '../../../plan/lock.js';
+import { readsClockOrChance } from '../token.js';
 import type { Use } from '../uses.js';
 import { findHoldingInstance } from './instance.js';
+import { expectsStoredValue } from './same-key.js';
 import { mayBeShutdownHook } from './shutdown.js';
 import {
   chainOf,
@@ -19,9 +22,6 @@ import {
   withCallers,
   type Site,
 } from './sites.js';
-import { expectsStoredValue } from './same-key.js';
-import { readsClockOrChance } from '../token.js';
-import { nodesIn } from '../../../../semantic/sources.js';
 
 interface Selection {
   readonly sites: readonly Site[];
