@@ -2,6 +2,8 @@
 import { unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { textOf } from '../../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
+import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isPure } from '../text/dead-code.js';
 import { formatCall, prepend, lines, replaceRange, statementsIn, textBefore } from '../text/edits.js';
@@ -46,8 +48,12 @@ export function separateOtherKeys(use: Use): [DraftEdit, Use] {
   const list =
     call.arguments.length === 1 && first?.type === 'ArrayExpression' ? first.elements : call.arguments;
   const isPlain = list.every((one) => one && one.type !== 'SpreadElement' && isPure(one));
+  // A second key of this lock needs a release of its own, and the call counts as one use.
+  const patternOf = (one: Node): string => keyPatternOf(evaluateString(one));
+  const hasSecondLock = command.keys.some((one) => one !== key && patternOf(one) === patternOf(key));
   if (
     !isPlain ||
+    hasSecondLock ||
     guard ||
     wrappers.length > 0 ||
     replyNode(call) === call ||
