@@ -36,6 +36,16 @@ expectMarked(['blindDelete', 'compareInClient', 'compareThenRenew'], {
       const stored = await redis.get('lock:' + desk);
       return stored && stored.startsWith(owner) ? redis.eval(UNLOCK, 1, 'lock:' + desk, stored) : 0;
     }`,
+  'the client checks the owner in a record that a renewal has copied': `${START}
+    const ME = randomUUID();
+    const REPLACE = "if cjson.decode(redis.call('get', KEYS[1])).id == ARGV[1] then redis.call('set', KEYS[1], ARGV[2], 'PX', 9000) return 1 end return 0";
+    export const renewLock = (held) =>
+      redis.eval(REPLACE, 1, 'lock:' + held.desk, held.id, JSON.stringify({ ...held, at: Date.now() }));
+    export async function releaseLock(desk) {
+      const stored = await redis.get('lock:' + desk);
+      if (JSON.parse(stored).owner === ME) await releaseLease(redis, 'lock:' + desk, stored);
+    }
+    import { releaseLease } from 'lockproof';`,
   'a record that NX keeps from being made twice': `${START}
     export const createGame = (game) => redis.set('game:' + game.id, JSON.stringify(game), 'EX', 900, 'NX');
     export async function cancelGame(id) {

@@ -1,5 +1,5 @@
 /** Derives the values of request B, which runs the same code for the same resource. */
-import { concat, fresh, leavesOf, type Unknown, type Value } from '../../interpreter/values.js';
+import { concat, fresh, leavesOf, unknown, type Unknown, type Value } from '../../interpreter/values.js';
 
 /**
  * A's value with B's own generated and caller-supplied parts. It always differs from A's: a fixed value is a separate
@@ -29,6 +29,9 @@ function forCompetitor(value: Value, shared: ReadonlySet<string>, depth: number)
         ...value,
         id: `${value.id} of B`,
         properties: new Map([...value.properties].map(([name, item]) => [name, next(item)])),
+        ...(value.spread && {
+          spread: unknown(`${value.spread.id} of B`, 'member', { from: [next(value.spread)] }),
+        }),
       };
     case 'unknown': {
       if (value.origin !== 'computed') return fresh('unique', `instead of ${value.id}`, 'perRequest', 'B');
