@@ -114,7 +114,8 @@ export type Traits = typeof anyTraits extends fc.Arbitrary<infer Value> ? Value 
 /** False for a program that fails or never releases even when it runs alone. */
 function works({ client, wrapping, value, release, renewal }: Traits): boolean {
   if (wrapping.endsWith('service') && (release === 'unchecked script' || renewal === 'setex')) return false;
-  if (value === 'object' && client === 'node-redis') return false;
+  if (client === 'node-redis' && (value === 'object' || (value === 'number' && renewal === 'setex')))
+    return false;
   // No reply equals a number, a Buffer or an object, and node-redis takes no number in a script.
   const isText = value !== 'bytes' && value !== 'number' && value !== 'object';
   return isText || (/^(?:del|exists)/.test(release) && renewal !== 'compared');
@@ -124,7 +125,7 @@ export const traits = anyTraits.filter(works);
 
 const CONSTANTS = {
   OWNER: "const OWNER = 'jobs';",
-  INSTANCE: 'const INSTANCE = randomUUID();',
+  INSTANCE: "import { INSTANCE } from './instance.js';",
   'instanceId(': 'let memo;\nconst instanceId = () => (memo ??= randomUUID());',
   ObjectId: 'class ObjectId {\n  id = randomUUID();\n  toString() {\n    return this.id;\n  }\n}',
   UNLOCK: `const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";`,
@@ -164,6 +165,11 @@ export function writeProject(chosen: Traits): Files {
           'main.js': `import { ${shared} } from './lock.js';\n${writeModule(run, 'run')}`,
         }
       : { 'main.js': writeModule(`${helpers}\n${run}`, 'run') }),
+    // The acquire and the release may be in two files, and need the same value.
+    ...(made === 'INSTANCE' && {
+      'instance.js':
+        "import { randomUUID } from 'node:crypto';\nconst INSTANCE = randomUUID();\nexport { INSTANCE };\n",
+    }),
     ...(reader && {
       'status.js': writeModule(
         `const inspect = async (id) => ${fill(reader, "'lock:job:' + id")};`,
@@ -187,7 +193,7 @@ function writeModule(code: string, exported: string): string {
     'redis.': "import { redis } from './client.js';",
     ...CONSTANTS,
   });
-  const needed = code.replaceAll(/INSTANCE|instanceId\(|ObjectId/g, '$& randomUUID');
+  const needed = code.replaceAll(/instanceId\(|ObjectId/g, '$& randomUUID');
   return `${head.flatMap(([name, line]) => (needed.includes(name) ? line : [])).join('\n')}\n\n${indent(code)}\nexport { ${exported} };\n`;
 }
 
