@@ -59,9 +59,7 @@ export function isStartedSideBySide(fn: FunctionNode, program: Program): boolean
   return starts.some((start) => {
     const around = ancestorsOf(start);
     const owner = around.find(isFunction);
-    const loops = around
-      .slice(0, owner && around.indexOf(owner))
-      .filter(({ type }) => type.startsWith('For'));
+    const loops = around.slice(0, owner && around.indexOf(owner)).filter(({ type }) => FOR_LOOPS.has(type));
     return (
       loops.length > 0 ||
       isGivenToIteration(start) ||
@@ -76,12 +74,14 @@ const isGivenToIteration = (node: Node): boolean =>
   node.parent.callee !== node &&
   (isIterationName(calledName(node.parent)) || calledName(node.parent) === 'from');
 
+const FOR_LOOPS: ReadonlySet<string> = new Set(['ForStatement', 'ForInStatement', 'ForOfStatement']);
+const LISTS: ReadonlySet<string> = new Set(['ArrayExpression', 'BlockStatement', 'Program']);
+const CHOICES: ReadonlySet<string> = new Set(['ConditionalExpression', 'IfStatement', 'SwitchCase']);
+
 /** True for two items of one array, or two statements of one block. */
 function isBeside(a: Node, b: Node): boolean {
-  const common = ancestorsOf(a).find((node) => contains(node, b));
-  const isUnconditional = (node: Node): boolean =>
-    ancestorsOf(node).find(({ type }) =>
-      /^(?:Array|Block|Program|If|Conditional|Switch|Arrow)/.test(type),
-    ) === common;
-  return /^(?:Array|Block|Program)/.test(common?.type ?? '') && [a, b].every(isUnconditional);
+  const [first, second] = [a, b].map((node) =>
+    ancestorsOf(node).find((each) => LISTS.has(each.type) || CHOICES.has(each.type) || isFunction(each)),
+  );
+  return !!first && first === second && LISTS.has(first.type);
 }
