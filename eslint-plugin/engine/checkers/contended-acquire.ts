@@ -17,6 +17,7 @@ import { derivesFrom } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { contains } from '../syntax.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { isReentry } from './non-atomic-acquire.js';
@@ -87,7 +88,7 @@ export function checkContendedAcquire(lock: LockContext): void {
     if (range) report({ defect: 'unguardedScript', site, range, faultTrace });
     else if (hasEffect(use, 'delete')) {
       // The caller is at fault for calling another file's release after a refusal.
-      const place = site === use.command.site ? localSite(use.command) : site;
+      const place = contains(faultTrace.context.program, site) ? site : localSite(use.command);
       const isInsideHelper = place !== site && place === localSite(acquire);
       if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
     } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
