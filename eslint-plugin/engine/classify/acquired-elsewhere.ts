@@ -55,7 +55,10 @@ export function* findPreheldKeys(
     const unpaired = accesses.filter(({ key }) => isUnlock || !setHere.has(patternOf(key)));
     const access =
       accesses.find(
-        ({ command, key }) => isKnownLock(patternOf(key)) || isDeclaredLock(command, key, trace),
+        ({ command, key }) =>
+          isKnownLock(patternOf(key)) ||
+          isDeclaredLock(command, key, trace) ||
+          trace.context.isConfirmedByCaller?.(command.site),
       ) ??
       unpaired.find(({ key }) => isLockKeyName(sharedPattern(patternOf(key)))) ??
       unpaired.find(

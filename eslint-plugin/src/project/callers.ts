@@ -1,5 +1,5 @@
 /** A helper's own file may not show that its key is a lock. A caller that acquires, works and releases through it does. */
-import { blameSite } from 'lockproof-engine';
+import { blameSite, comparesToken } from 'lockproof-engine';
 import { hasLockWord, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import type { LockCall, Locks } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
@@ -50,7 +50,9 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
     }),
     // The DEL of a function that is not named as a release is reported at its caller.
     ...unpaired.deletes.flatMap(({ command, act }) =>
-      act.pattern === null && isReleaseName(act.names[0]) ? { site: command.site, calls: [act] } : [],
+      act.pattern === null && (act.compares || isReleaseName(act.names[0]))
+        ? { site: command.site, calls: [act] }
+        : [],
     ),
   ];
 }
@@ -59,8 +61,15 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
 const listConfirmedSites = (model: ProjectModel, path: string): string[] =>
   model.derive('confirmedSites', path, () => {
     const locks = attempt(() => model.open(path)?.localLocks().locks ?? []);
-    return (locks instanceof Error ? [] : locks)
-      .flatMap(({ confidence, commands }) => (confidence === 'confirmed' ? commands : []))
-      .flatMap(({ command, effect }) => locate(blameSite(command, effect.key)) ?? [])
-      .map(idOfLocation);
+    return (
+      (locks instanceof Error ? [] : locks)
+        .flatMap(({ confidence, commands }) => (confidence === 'confirmed' ? commands : []))
+        // The result of a comparison is dropped where it is sent, whoever is blamed for the key.
+        .flatMap(({ command, effect }) => [
+          blameSite(command, effect.key),
+          ...(comparesToken(command) ? [command.site] : []),
+        ])
+        .flatMap((site) => locate(site) ?? [])
+        .map(idOfLocation)
+    );
   });

@@ -167,6 +167,19 @@ export async function ship(id) {
     },
     'wrong blindDelete',
   ],
+  [
+    'an unchecked release after the work, in a file that names no lock',
+    {
+      'steps.js': `${CLIENT}const SCRIPT = ${UNLOCK};
+export async function finish(key, token, work) { try { await work(); } finally { await redis.eval(SCRIPT, 1, key, token); } }`,
+      'a.js': `${CLIENT}import { finish } from './steps.js';
+export async function ship(id, work) {
+  const key = 'dock:lock:' + id, token = crypto.randomUUID();
+  if (await redis.set(key, token, 'PX', 8000, 'NX')) return finish(key, token, work);
+}`,
+    },
+    'wrong uncheckedRelease',
+  ],
   ['a job that each request creates', { 'job.js': JOB, 'a.js': jobCaller('new Job()') }, 'pass twoRequests'],
   ['one job for all requests', { 'job.js': JOB, 'a.js': jobCaller('JOB') }, 'wrong sharedToken'],
   ['a module that makes a new token', withTokenFrom('return crypto.randomUUID();'), 'pass twoRequests'],
@@ -238,4 +251,21 @@ test('a shared token names the line that makes it, also in another file', async 
     'B takesAlike',
     'A deletes',
   ]);
+});
+
+test("a refused request's release is reported at its call, although a third file sends the command", async () => {
+  const { findings } = setUp({
+    'store.js': `${CLIENT}export const store = {
+      setNx: async (key, value) => (await redis.set(key, value, 'PX', 8000, 'NX')) === 'OK',
+      del: (key) => redis.del(key),
+    };`,
+    'locking.js': `import { store } from './store.js';
+export async function acquireLock(key) { if (!(await store.setNx(key, '1'))) throw new Error('busy'); }
+export async function releaseLock(key) { await store.del(key); }`,
+    'a.js': `import { acquireLock, releaseLock } from './locking.js';
+export async function ship(id) {
+  try { await acquireLock('dock:' + id); await load(id); } finally { await releaseLock('dock:' + id); }
+}`,
+  });
+  expect(await findings('a.js')).toEqual(['3 releaseWithoutAcquire']);
 });
