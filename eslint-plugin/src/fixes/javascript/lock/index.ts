@@ -17,7 +17,10 @@ import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lea
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {
   const refusal = attempt(() => refuseEarly(file, lock, reported));
-  if (refusal) return yield refusal;
+  if (refusal) {
+    yield refusal;
+    return;
+  }
   const drafts: Draft[] = [];
   function* plan(reach: Reach, alwaysThrows: boolean): Generator<Candidate> {
     const emitter = attempt(() => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows));
