@@ -7,10 +7,16 @@ import { createService, expectRepairInProduction, npx } from '../runtime/cli/ins
 import { WRONG } from '../runtime/cli/project.js';
 import { install, root, run } from './support.js';
 
-test('check --fix repairs a service, and ESLint can use the plugin', { timeout: 900_000 }, async () => {
-  const cwd = createService();
+const SLOW = { timeout: 900_000 };
+
+async function findGitUrl(): Promise<string> {
   const { stdout: commit } = await run('git', ['rev-parse', 'HEAD'], { cwd: root });
-  await install(cwd, [`git+${pathToFileURL(root).href}#${commit.trim()}`]);
+  return `git+${pathToFileURL(root).href}#${commit.trim()}`;
+}
+
+test('check --fix repairs a service, and ESLint can use the plugin', SLOW, async () => {
+  const cwd = createService();
+  await install(cwd, [await findGitUrl()]);
   expect(['eslint', 'typescript'].filter((name) => existsSync(join(cwd, 'node_modules', name)))).toEqual([]);
   await expectRepairInProduction(cwd);
 
@@ -18,6 +24,17 @@ test('check --fix repairs a service, and ESLint can use the plugin', { timeout: 
   await npx(cwd, 'lockproof', 'init', '--yes');
   writeFileSync(join(cwd, 'new.js'), WRONG);
   await expect(npx(cwd, 'eslint', 'new.js')).rejects.toMatchObject({
+    stdout: expect.stringContaining('lockproof/no-blind-release') as string,
+  });
+});
+
+test('pnpm builds it too', SLOW, async () => {
+  const cwd = createService();
+  const url = await findGitUrl();
+  writeFileSync(join(cwd, 'pnpm-workspace.yaml'), `onlyBuiltDependencies: ["lockproof@${url}"]\n`);
+  await run('npx', ['--yes', 'pnpm@10', 'add', url], { cwd });
+  writeFileSync(join(cwd, 'new.js'), WRONG);
+  await expect(npx(cwd, 'lockproof', 'check', 'new.js')).rejects.toMatchObject({
     stdout: expect.stringContaining('lockproof/no-blind-release') as string,
   });
 });
