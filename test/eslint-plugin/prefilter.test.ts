@@ -46,6 +46,8 @@ test.each([
   ['a query builder', "if (user.isLocked) await knex('sessions').del();"],
   ['a word in a comment', '// A deadlock leaves it running for ever.\nawait redis.del(key);'],
   ['a script that another file sends', "export const drop = `return redis.call('del', KEYS[1])`;"],
+  ['a map before a list', 'seen.set(key, value)\nreport(a, b, c, d)'],
+  ['an update of several columns', 'db.update(jobs).set({ a, b, c, d, e });'],
   ['a cache', 'await redis.del(key);'],
 ])('%s does not open it', (_, code) => {
   expect(mayContainLock(code)).toBe(false);
@@ -53,6 +55,7 @@ test.each([
 
 test.each([
   "const ok = await redis.set(key, 1, 'NX');",
+  'redis.set(`job:${id}`, JSON.stringify({ by: name(a, b) }), UNIT, 500, MODE);',
   'const locked = await redis.get(key); if (!locked) await redis.setex(key, 9, 1);',
   'if ((await redis.incr(key)) > 1) return; await work(); await redis.del(key);',
   "await redis.set(key, 1, { conditionalSet: 'onlyIfDoesNotExist' });",

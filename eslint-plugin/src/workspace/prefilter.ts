@@ -11,8 +11,11 @@ import { commandsOfKind } from 'lockproof-engine/commands';
 const LOCK =
   /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:]/;
 
+/** One argument and its comma. It ends with its call and is no object literal, which rules out maps and query builders. */
+const ARGUMENT = String.raw`(?:[^,;(){}]|\$\{[^{}]*\}|\((?:[^;()]|\([^;()]*\)){0,160}\)){1,80},`;
+
 /** A SET with a TTL and a further option, of which the first or the last is a name. That may be an NX from another file. */
-const NAMED_OPTION = String.raw`set(?=\((?:[^,;]{1,80},){2}(?:\s*[\w.]+,[^,;]{1,80},|(?:[^,;]{1,80},){2}\s*[\w.]+,?\s*\)))`;
+const NAMED_OPTION = String.raw`set(?=\((?:${ARGUMENT}){2}(?:\s*[\w.]+,${ARGUMENT}|(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)))`;
 
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
