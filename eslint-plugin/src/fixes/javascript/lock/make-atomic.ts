@@ -54,6 +54,10 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   // A check in front of a batch may decide about its other commands too.
   if (command.queued && !guard && site && isPaired(site)) return [queueRelease(plan, use, token)];
   if (command.op === 'del' && command.keys.length > 1 && !command.queued) {
+    // A trace pairs the call as a whole. Only the spelling shows which of its keys was acquired.
+    const isAcquiredKey = (release: Site): boolean =>
+      release.partners.every((acquire) => hasSameKey(acquire, release));
+    if (!site || !isPaired(site) || !pairedSitesOf(site).every(isAcquiredKey)) decline('severalKeys', call);
     const [others, own] = separateOtherKeys(use);
     return [others, ...makeAtomic(plan, own, token, context)];
   }

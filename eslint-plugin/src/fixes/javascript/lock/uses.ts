@@ -149,7 +149,13 @@ function readSink(
     return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? '')) return readsListedKeys(sender, stack) ? 'reader' : null;
   const command = fileOf(sender).facts().commandOf.get(sender);
-  let key = command?.keys.find((one) => contains(node, one)) ?? null;
+  const listed = command?.keys.filter((one) => contains(node, one)) ?? [];
+  // Data flow does not say which element of an array is the key.
+  const isAcquired = (one: Node): boolean =>
+    listKeys(lock)
+      .slice(0, 1)
+      .some((own) => keyPatternOf(evaluateString(own)) === keyPatternOf(evaluateString(one)));
+  let key = (listed.length > 1 ? listed.find(isAcquired) : null) ?? listed[0] ?? null;
   if (!command || !key)
     return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
   if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
