@@ -206,5 +206,6 @@ const spreadsUnknownOptions = ({ site, args, effects }: Command): boolean =>
   site.type === 'CallExpression' &&
   site.arguments.at(-1)?.type === 'SpreadElement' &&
   args.at(-1)?.kind === 'unknown' &&
-  args.at(-2)?.kind !== 'constant' &&
+  // Directly after the value, no option has been spelt yet.
+  (site.arguments.length <= 3 || args.at(-2)?.kind !== 'constant') &&
   effects.some(({ kind }) => kind === 'write');

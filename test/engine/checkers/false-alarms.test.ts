@@ -187,3 +187,12 @@ expectMarked(['endlessRenewal', 'sharedSlot'], {
       }
     }`,
 });
+
+expectMarked(['setWithoutNx'], {
+  'options that another file lists, after a fixed value': `${START}
+    import { OPTIONS } from './options.js';
+    export async function run(desk) {
+      if (!(await redis.set('lock:' + desk, '1', ...OPTIONS))) return;
+      try { await print(); } finally { await redis.del('lock:' + desk); }
+    }`,
+});
