@@ -201,6 +201,10 @@ export const REASONS = {
     en: 'the script needs a helper method, and this command is not in a class',
     zh: '脚本需要一个辅助方法，而这条命令不在类里',
   },
+  ownerParameter: {
+    en: "the release's parameter for the owner cannot take a token: make it a string that every caller passes",
+    zh: '释放函数中表示持有者的参数无法接收令牌：请把它改成字符串，并让每个调用方都传入',
+  },
   ownerRead: {
     en: 'other code reads the value of the lock: make that code accept a token, or give it a key of its own',
     zh: '其他代码会读取锁的值：请让那段代码接受令牌，或改用单独的键',

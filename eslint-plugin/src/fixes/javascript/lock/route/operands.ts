@@ -27,6 +27,15 @@ export function slotOf(site: Site): Node | null {
   return helper.callers.every(({ call }) => argumentFor(input, call)) ? operand : null;
 }
 
+/** The operand of a site, if it is the only read of a parameter. A token in a further parameter would leave that one unused. */
+export function findOwnerParameter(site: Site): Node | null {
+  const operand = operandAt(site);
+  const parameter = operand && asParameter(unwrap(operand));
+  return parameter && parameter.fn === site.helper?.fn && readsOf(parameter.variable).length === 1
+    ? operand
+    : null;
+}
+
 interface Input {
   readonly index: number;
   /** Null for the whole argument. */

@@ -20,7 +20,7 @@ import { declareBefore, firstCommonStatement, replace } from '../../text/edits.j
 import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
-import { operandAt, slotOf } from './operands.js';
+import { findOwnerParameter, operandAt, slotOf } from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
 import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
@@ -150,6 +150,8 @@ export class Route {
     const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
     const slot = slotOf(site);
     if (slot) return this.fillSlot(site, slot);
+    const unfilled = isAcquire(site) ? null : findOwnerParameter(site);
+    if (unfilled) decline('ownerParameter', unfilled);
     const callers = keepForcedRelease(this.plan, site, this.roots) ?? all;
     // A recursive call passes on the parameter that is about to be declared.
     const outside = callers.filter((caller) => isPaired(caller) || !leadsBack(caller));
