@@ -6,7 +6,7 @@ import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { keyOnPath } from '../classify/key-on-path.js';
 import type { Entry } from '../explore/entries.js';
 import { replayPlans } from '../explore/index.js';
-import { hasEffect } from '../explore/key-context.js';
+import { comparesToken, hasEffect } from '../explore/key-context.js';
 import { unreachedBy } from '../explore/path.js';
 import {
   createContext,
@@ -18,7 +18,7 @@ import {
 } from '../explore/trace.js';
 import { isTokenDefect, type Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { listEntries, pinBranches, translatePlan } from './replay.js';
@@ -125,22 +125,27 @@ export class FixVerifier {
     return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
   }
 
-  /** A changed call that releases the lock and, at another time as in a loop, deletes a key that is no lock. With a token, that key would stay. */
+  /** A changed call that releases the lock and also deletes a key that is no lock, if the fixed code would keep that key. */
   findSharedDelete(): Node | null {
     const { findings, locks, traces } = this.analysis;
-    for (const { commands, server } of new Set([
+    for (const trace of new Set([
       ...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace),
       ...traces,
     ])) {
-      const acquired = new Set(server.acquired.map(({ pattern }) => pattern));
-      const deletes = commands.flatMap(({ callStack, effects, number }) => {
-        const call = callStack.find(this.fixed.isChanged);
-        const deleted = effects.filter(({ kind }) => kind === 'delete' || kind === 'miss');
-        return call ? deleted.map(({ key }) => ({ call, number, isLock: acquired.has(patternOf(key)) })) : [];
+      const acquired = new Set(trace.server.acquired.map(({ pattern }) => pattern));
+      const deletes = trace.commands.flatMap((command) => {
+        const call = command.callStack.find(this.fixed.isChanged);
+        return call ? listDeletedKeys(command).map((pattern) => ({ call, pattern })) : [];
       });
+      const isStillDeleted = (pattern: string): boolean =>
+        this.replay(trace)?.commands.some(
+          (command) => !comparesToken(command) && listDeletedKeys(command).includes(pattern),
+        ) ?? false;
       const shared = deletes.find(
-        ({ call, number, isLock }) =>
-          !isLock && deletes.some((other) => other.isLock && other.call === call && other.number !== number),
+        ({ call, pattern }) =>
+          !acquired.has(pattern) &&
+          deletes.some((other) => other.call === call && acquired.has(other.pattern)) &&
+          !isStillDeleted(pattern),
       );
       if (shared) return shared.call;
     }
@@ -282,3 +287,6 @@ const isLike =
   (finding: Finding) =>
   (other: Finding): boolean =>
     other.defect === finding.defect && other.keyState.pattern === finding.keyState.pattern;
+
+const listDeletedKeys = ({ effects }: Command): string[] =>
+  effects.flatMap(({ kind, key }) => (kind === 'delete' || kind === 'miss' ? patternOf(key) : []));

@@ -92,7 +92,7 @@ export class CallDescriber {
   private findKeyNode(call: CallExpression, written: RedisCommand | null): Node | null {
     const sent = this.commandsAt(call);
     if (sent.some(({ site, library }) => site === call && isConstructedWithKey(library))) return null;
-    if (written?.keys[0]) return written.keys[0];
+    if (written?.keys[0]) return findHeldKey(written, sent) ?? written.keys[0];
     for (const command of sent) {
       // `withClient((client) => client.del(key))` names the key in its callback.
       const isInCallback = localSite(command) === command.site && contains(call, command.site);
@@ -111,4 +111,12 @@ export class CallDescriber {
       (argument?.type === 'ObjectExpression' ? objectProperty(argument, 'key')?.value : null) ?? argument
     );
   }
+}
+
+/** The lock among the keys of a DEL, which has one effect for each of them. */
+function findHeldKey({ call, keys, op }: RedisCommand, sent: readonly Command[]): Node | undefined {
+  const deletes = sent.filter(({ site, effects }) => site === call && effects.length === keys.length);
+  return op === 'del'
+    ? keys.find((_, index) => deletes.some(({ effects }) => effects[index]?.keyState))
+    : undefined;
 }

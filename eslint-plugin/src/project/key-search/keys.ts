@@ -14,11 +14,10 @@ import { bindingOf } from '../../semantic/variables.js';
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
 export function listKeys({ acquire, releases, renewals, reads }: Lock): Node[] {
   const calls = [...(acquire ? [acquire] : []), ...releases, ...renewals, ...reads];
-  const keys = calls.flatMap(({ keyNode, call }, index) =>
-    [keyNode, fileOf(call).facts().commandOf.get(call)?.keys[0]].flatMap((key) =>
-      key && (index === 0 || !isWrapper(functionOf(call), key)) ? key : [],
-    ),
-  );
+  const keys = calls.flatMap(({ keyNode, call, command }, index) => {
+    const key = keyNode ?? command?.keys[0];
+    return key && (index === 0 || !isWrapper(functionOf(call), key)) ? key : [];
+  });
   if (acquire?.isSentElsewhere) keys.push(...findKeysInHelper(acquire.call));
   return [...new Set([...keys, ...keys.flatMap(findNamesakes)])];
 }
