@@ -70,10 +70,12 @@ function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): Lock
   const isShared =
     (restsOn('objectPerRequest') || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
     !perAcquisitionClass(sites);
+  // Callers have had no reason to pass a unique value if no command compares it.
+  const isUnproven = restsOn('callerToken') && !sites.some(({ use }) => use.role !== 'acquire' && use.value);
   return {
     isAccepted,
     isShared,
-    isUnique: isAccepted && (!acquire || token.isOwn) && !restsOn('singleHolder') && !isShared,
+    isUnique: isAccepted && (!acquire || token.isOwn) && !restsOn('singleHolder') && !isShared && !isUnproven,
     isMisplaced: defects.includes('sharedSlot') && defects.every((defect) => SLOT_DEFECTS.has(defect)),
     plainSet: acquire && defectsAmong('checkThenSet', 'setWithoutNx').length > 0 ? acquire.call : null,
   };
