@@ -130,7 +130,9 @@ export function readsClockOrChance(node: Node): boolean {
 
 function joinToken(value: Node, random: string): string {
   const node = unwrap(value);
-  const label = (node.type === 'CallExpression' ? convertedBy(node) : null) ?? node;
+  const converted = node.type === 'CallExpression' ? convertedBy(node) : null;
+  // A template cannot convert a symbol, and may convert an object otherwise than its `toString` does.
+  const label = converted && hasType(converted, 'string', 'number') ? converted : node;
   return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}:\${${random}}\``;
 }
 
