@@ -105,13 +105,14 @@ const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =
         .filter((node) => node.finalizer && functionOf(node) === fn && node.range[1] > renewal.range[1]),
     )[0];
 
-/** Null if the block ends in a promise that is not awaited. */
+/** Null if the block ends in a promise that is not awaited, or in a result that awaits work in one of its parts. */
 function checkAtEnd(names: Names, work: TSESTree.BlockStatement, check: string): DraftEdit[] | null {
   const last = work.body.at(-1);
   if (!last || last.type === 'ThrowStatement') return null;
   if (last.type !== 'ReturnStatement') return [insertAfter(last, check)];
   if (last.argument?.type === 'CallExpression') return null;
-  if (last.argument?.type !== 'AwaitExpression') return [insertBefore(last, check)];
+  if (last.argument?.type !== 'AwaitExpression')
+    return nodesIn(last).some(({ type }) => type === 'AwaitExpression') ? null : [insertBefore(last, check)];
   const result = names.declare(work, 'result');
   return [
     replaceRange(last, [last.range[0], last.range[0] + 'return'.length], `const ${result} =`),
