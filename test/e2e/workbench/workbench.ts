@@ -52,19 +52,20 @@ export class Workbench {
   }
 
   /**
-   * Waits until the folder's explorer shows a new file. VS Code starts its file watcher some time after the window, on a busy
+   * Waits until the explorer sees a file come and go. VS Code starts its file watcher some time after the window, on a busy
    * machine most of a minute, and never reports the changes from before.
    */
   async #waitForFileWatcher(folder: string): Promise<void> {
-    const probe = join(folder, 'watched.txt');
-    const row = this.page.locator('.explorer-folders-view .monaco-list-row', { hasText: basename(probe) });
+    let attempts = 0;
     await poll('the file watcher', async () => {
-      writeFileSync(probe, '');
-      const isSeen = await succeeds(row.waitFor({ timeout: 5_000 }));
-      rmSync(probe);
-      return isSeen;
+      const name = `watched-${++attempts}.txt`;
+      const row = this.page.locator('.explorer-folders-view .monaco-list-row', { hasText: name });
+      writeFileSync(join(folder, name), '');
+      const isListed = await succeeds(row.waitFor({ timeout: 5_000 }));
+      rmSync(join(folder, name));
+      // The explorer's first look at the folder may list the file too.
+      return isListed && succeeds(row.waitFor({ state: 'detached', timeout: 5_000 }));
     });
-    await row.waitFor({ state: 'detached' });
   }
 
   /** Runs a command by the title that the palette shows. */
