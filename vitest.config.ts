@@ -3,9 +3,10 @@ import { configDefaults, defineConfig } from 'vitest/config';
 
 /**
  * Files that listen to process-wide events or change the clock get a process each; all others share one.
- * These start first, so a file that waits for a minute or more belongs here too.
+ * These start first, so a file that takes a minute or more belongs here too.
  */
 const ALONE = [
+  'test/eslint-plugin/{fixes/golden,properties}.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
   'test/runtime/{contexts,lease}.test.ts',
   'test/runtime/cli/ttl.test.ts',
