@@ -28,7 +28,7 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
       zh: '如果 {{key}} 在执行期间过期，这次释放会抛出异常，已经成功的任务结果会被这个错误取代。请捕获并记录它。',
     },
     uncheckedRelease: {
-      en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost before the work ended, so another request may have worked at the same time. Record it.',
+      en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost during the work, so another request may have worked meanwhile. Record it.',
       zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。请把它记录下来。',
     },
   },
