@@ -36,24 +36,24 @@ export default defineRule<MessageId>({
   },
   messages: {
     droppedRenewal: {
-      en: 'A failed renewal of {{what}} goes unnoticed: request A keeps working after it has lost the lock, while B holds it.',
-      zh: '{{what}} 续期失败时没有任何处理：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
+      en: 'A failed renewal of {{key}} goes unnoticed: request A keeps working after it has lost the lock, while B holds it.',
+      zh: '{{key}} 续期失败时没有任何处理：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
     },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',
       zh: '没有代码停掉这个定时器：锁释放或丢失之后，它还会继续续期。',
     },
     earlyRelease: {
-      en: '{{what}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
-      zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{what}}：请求 B 可以拿到锁，同时执行。请写成 `return await`。',
+      en: '{{key}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
+      zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{key}}：请求 B 可以拿到锁，同时执行。请写成 `return await`。',
     },
     unawaitedWork: {
       en: 'Nothing waits for this work before {{key}} is released on line {{line}}: B can acquire the lock while it still runs.',
       zh: '第 {{line}} 行释放 {{key}} 之前，没有等待这项任务结束：它还在执行时，请求 B 就能加锁。',
     },
     swallowedLoss: {
-      en: 'The error that reports the loss of {{what}} is only logged: request A keeps working while B holds the lock.',
-      zh: '{{what}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
+      en: 'The error that reports the loss of {{key}} is only logged: request A keeps working while B holds the lock.',
+      zh: '{{key}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
     },
     deafLoop: {
       en: 'This loop writes under a lock that can be lost, but never checks `signal` or `throwIfLost()`: after a loss it keeps writing at the same time as the next holder.',
@@ -62,7 +62,7 @@ export default defineRule<MessageId>({
   },
   check({ sourceCode, locks, options, report }) {
     for (const { defect, act, lock, finding } of locks.findingsOf('droppedRenewal', 'swallowedLoss')) {
-      report({ node: act.call, lock, messageId: defect, data: { what: quote(act.key) }, finding });
+      report({ node: act.call, lock, messageId: defect, data: { key: quote(act.key) }, finding });
     }
     for (const { act, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
@@ -72,7 +72,7 @@ export default defineRule<MessageId>({
       .filter(({ node }) => options.checkDetachedWork === true || isReturned(node));
     for (const problem of unawaited) {
       const messageId = isReturned(problem.node) ? 'earlyRelease' : 'unawaitedWork';
-      report({ ...problem, messageId, data: { ...problem.data, what: problem.data.key } });
+      report({ ...problem, messageId });
     }
     // Types and syntax also show asynchronous work that no explored path reaches.
     const reported = new Set<Node>(unawaited.map(({ node }) => node));
@@ -82,7 +82,7 @@ export default defineRule<MessageId>({
           // One `finally` may contain two releases.
           if (reported.has(work)) continue;
           reported.add(work);
-          const data = { what: quote(release.key), line: lineOf(release.call) };
+          const data = { key: quote(release.key), line: lineOf(release.call) };
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }
     if (options.checkLoops !== true) return;

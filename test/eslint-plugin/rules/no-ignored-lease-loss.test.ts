@@ -49,6 +49,17 @@ tester.run('no-ignored-lease-loss', ruleNamed('no-ignored-lease-loss'), {
   ],
   invalid: [
     {
+      name: "the message names the key's pattern",
+      code: `import Redlock from 'redlock';
+export async function pay(redlock: Redlock, id: string) {
+  const key = 'pay:' + id;
+  const lock = await redlock.acquire([key], 8000);
+  const timer = setInterval(() => { lock.extend(8000).catch(() => {}); }, 2000);
+  try { await charge(id); } finally { clearInterval(timer); await lock.release(); }
+}`,
+      errors: [{ message: /^A failed renewal of `pay:\*` goes unnoticed/, suggestions: 0 }],
+    },
+    {
       name: 'a release that does not wait for the work',
       code: returned('db.transaction(async (rows) => rows.pay(id))'),
       errors: [
