@@ -64,7 +64,7 @@ const listConfirmedSites = (model: ProjectModel, path: string): string[] =>
     return (
       (locks instanceof Error ? [] : locks)
         .flatMap(({ confidence, commands }) => (confidence === 'confirmed' ? commands : []))
-        // The result of a comparison is dropped where it is sent, whoever is blamed for the key.
+        // An unchecked compare-and-delete is reported at the command itself, even in a helper that only forwards the key.
         .flatMap(({ command, effect }) => [
           blameSite(command, effect.key),
           ...(comparesToken(command) ? [command.site] : []),

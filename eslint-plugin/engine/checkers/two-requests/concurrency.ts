@@ -87,7 +87,7 @@ export function findReasonNotToOverlap(
   );
   if (!isShared && (isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner))))
     return 'objectPerRequest';
-  // Whoever calls `lock()` and `unlock()` decides whether two tasks use them at a time.
+  // An acquire and a release in separate entries have no caller here that shows whether two requests overlap.
   if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
   if (!outlivesCall && runsInPool(acquire)) return null;
   if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
