@@ -223,12 +223,14 @@ export async function ship(id, work) {
   expect(await verdictsOf(files)).toEqual([expected]);
 });
 
+const STORE = `${CLIENT}export const store = {
+  setNx: async (key, value) => (await redis.set(key, value, 'PX', 8000, 'NX')) === 'OK',
+  del: (key) => redis.del(key),
+};`;
+
 test("a helper's weak token is not repeated at a caller, although a third file sends the command", async () => {
   const { findings } = setUp({
-    'store.js': `${CLIENT}export const store = {
-      setNx: async (key, value) => (await redis.set(key, value, 'PX', 8000, 'NX')) === 'OK',
-      del: (key) => redis.del(key),
-    };`,
+    'store.js': STORE,
     'gate.js': `import { store } from './store.js';
 export async function acquire() {
   const stamp = Date.now();
@@ -255,10 +257,7 @@ test('a shared token names the line that makes it, also in another file', async 
 
 test("a refused request's release is reported at its call, although a third file sends the command", async () => {
   const { findings } = setUp({
-    'store.js': `${CLIENT}export const store = {
-      setNx: async (key, value) => (await redis.set(key, value, 'PX', 8000, 'NX')) === 'OK',
-      del: (key) => redis.del(key),
-    };`,
+    'store.js': STORE,
     'locking.js': `import { store } from './store.js';
 export async function acquireLock(key) { if (!(await store.setNx(key, '1'))) throw new Error('busy'); }
 export async function releaseLock(key) { await store.del(key); }`,
