@@ -1,0 +1,25 @@
+/** Why a lock cannot be given a renewing lease. Each is read after "because". */
+import type { Texts } from '../../../support/text.js';
+
+export const RENEWAL_REASONS = {
+  acquireTooDeep: {
+    en: 'the work does not call the function that sends the acquire: use `tryAcquireLease` there with `renew: true`, and return the lease to the work',
+    zh: '执行工作的代码没有直接调用发送加锁命令的函数：请在该处改用 `tryAcquireLease` 并设置 `renew: true`，再把租约返回给工作代码',
+  },
+  leaseOutOfReach: {
+    en: 'this result cannot carry a lease to the work: return the lease of `tryAcquireLease` there, or null',
+    zh: '这个返回值无法把租约带给工作代码：请在该处返回 `tryAcquireLease` 的租约或 null',
+  },
+  libraryLock: {
+    en: 'another library holds the lock: use its renewing form, such as `using` in Redlock, or `withLock` of lockproof',
+    zh: '这把锁由其他库持有：请改用它会自动续期的形式（如 Redlock 的 `using`），或 lockproof 的 `withLock`',
+  },
+  notPlainAcquire: {
+    en: 'only an awaited SET with NX and a TTL can become a lease: acquire the lock with that one command',
+    zh: '只有带 NX 和 TTL 且被 await 的 SET 才能改成租约：请只用这一条命令加锁',
+  },
+  notPlainRelease: {
+    en: 'the release does more than delete its own key: give the lock a release of its own',
+    zh: '释放命令不只是删除自己的键：请为这把锁单独写一条释放命令',
+  },
+} satisfies Texts<string>;
