@@ -137,16 +137,14 @@ export class FixVerifier {
         const call = command.callStack.find(this.fixed.isChanged);
         return call ? listDeletedKeys(command).map((pattern) => ({ call, pattern })) : [];
       });
-      const isStillDeleted = (pattern: string): boolean =>
-        this.replay(trace)?.commands.some(
-          (command) => !comparesToken(command) && listDeletedKeys(command).includes(pattern),
-        ) ?? false;
-      const shared = deletes.find(
+      const others = deletes.filter(
         ({ call, pattern }) =>
           !acquired.has(pattern) &&
-          deletes.some((other) => other.call === call && acquired.has(other.pattern)) &&
-          !isStillDeleted(pattern),
+          deletes.some((other) => other.call === call && acquired.has(other.pattern)),
       );
+      const after = (others.length > 0 ? this.replay(trace)?.commands : null) ?? [];
+      const stillDeleted = after.filter((command) => !comparesToken(command)).flatMap(listDeletedKeys);
+      const shared = others.find(({ pattern }) => !stillDeleted.includes(pattern));
       if (shared) return shared.call;
     }
     return null;

@@ -1,5 +1,6 @@
 /** Titles of fixes, reasons for declining one, and what an unsafe one changes. */
 import type { Texts } from '../support/text.js';
+import { RENEWAL_REASONS } from './javascript/renewal/texts.js';
 
 /** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {
@@ -75,6 +76,7 @@ export type Title = keyof typeof SUGGESTIONS;
 
 /** Each is read after "because". */
 export const REASONS = {
+  ...RENEWAL_REASONS,
   answersCallback: {
     en: 'one of its replies goes to a callback: await the command instead',
     zh: '有一条命令的结果交给了回调函数：请改为 await 这条命令',
@@ -218,8 +220,8 @@ export const REASONS = {
     zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
   },
   releaseNotInFinally: {
-    en: 'a renewing lease needs one release, in a `finally` that always runs',
-    zh: '自动续期的租约只能释放一次，且要放在必定执行的 `finally` 里',
+    en: 'a renewing lease needs one release, in a `finally` that always runs: move this code into the `try`, or the release into its `finally`',
+    zh: '会续期的租约需要在一定会执行的 `finally` 里释放：请把这段代码移进 `try`，或把释放移进它的 `finally`',
   },
   replyPassedOn: {
     en: 'the reply of a command is used for more than a test: only test it there',
@@ -260,6 +262,10 @@ export const REASONS = {
   spreadArguments: {
     en: 'a call spreads its arguments: write them out, so that the token can follow',
     zh: '有一处调用使用了展开参数：请逐个写出参数，以便加上令牌',
+  },
+  takenMethod: {
+    en: "one of its commands is promisified or bound: call the client's own method that returns a promise",
+    zh: '有一条命令经过了 promisify 或 bind：请直接调用客户端返回 Promise 的方法',
   },
   takenUnknown: {
     en: 'the release has to know whether the lock was acquired',

@@ -21,6 +21,7 @@ type Op =
   | 'exists'
   | 'del'
   | 'delex'
+  | 'getdel'
   | 'expire'
   | 'watch'
   | 'script'
@@ -58,7 +59,7 @@ function opOf(method: string): Op | null {
       if (spec.keys ?? spec.reply === 'value') return null;
       return spec.condition ? 'setnx' : spec.ttl ? 'setex' : 'set';
     case 'delete':
-      return spec.reply === 'value' ? null : spec.condition ? 'delex' : 'del';
+      return spec.reply === 'value' ? 'getdel' : spec.condition ? 'delex' : 'del';
     case 'read':
       return name === 'get' || name === 'mget' ? name : null;
     case 'exists':
@@ -287,7 +288,7 @@ function calledByName(call: CallExpression): Method | null {
 }
 
 /** `promisify(client.setnx).bind(client)`, `client.setnx.bind(client)`. */
-function takenMethod(made: CallExpression): Method | null {
+export function takenMethod(made: CallExpression): Method | null {
   const callee = unwrap(made.callee);
   if (calleeName(made) === 'bind' && callee.type === 'MemberExpression') {
     const bound = unwrap(callee.object);
@@ -310,7 +311,7 @@ function methodAndReceiver(member: TSESTree.MemberExpression): Method | null {
 const BATCH = /^(?:multi|pipeline|batch)$/i;
 
 /** The batch call behind a receiver: `client.multi().set(…)`, `const p = client.pipeline(); p.del(…)`. */
-function batchOf(receiver: Node | null): CallExpression | null {
+export function batchOf(receiver: Node | null): CallExpression | null {
   if (!receiver) return null;
   let node = resolve(receiver);
   for (let depth = 0; depth < 20 && node.type === 'CallExpression'; depth++) {

@@ -65,13 +65,18 @@ export function testsOf(call: CallExpression): Test[] {
 }
 
 /** Whether the call has succeeded whenever `place` runs; null if the branches around it do not say. */
-export function outcomeAt(place: Node, call: CallExpression): boolean | null {
-  const tests = testsOf(call);
+export function outcomeAt(
+  place: Node,
+  call: CallExpression,
+  tests: readonly Test[] = testsOf(call),
+): boolean | null {
   const imply = (condition: Node, isTrue: boolean): boolean | null => {
     const test = tests.find(({ node }) => node === condition);
     if (test) return test.isPositive === isTrue;
-    if (condition.type !== 'LogicalExpression' || condition.operator !== (isTrue ? '&&' : '||')) return null;
-    return imply(condition.left, isTrue) ?? imply(condition.right, isTrue);
+    if (condition.type !== 'LogicalExpression' || condition.operator === '??') return null;
+    const [left, right] = [imply(condition.left, isTrue), imply(condition.right, isTrue)];
+    const bothHold = condition.operator === (isTrue ? '&&' : '||');
+    return bothHold ? (left ?? right) : left === right ? left : null;
   };
   const conditions = [place, ...ancestorsOf(place)].flatMap(conditionsOf);
   return (

@@ -25,7 +25,12 @@ import {
   statementOf,
   statementsIn,
 } from '../text/edits.js';
+import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
+
+/** A call that `?.` has skipped replies nothing. */
+const writeIsFailure = (call: CallExpression, reply: string): string =>
+  isOptionalChain(call) ? `${reply} === 0` : `!${reply}`;
 
 /** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
 function checkReply(
@@ -33,7 +38,7 @@ function checkReply(
   call: CallExpression,
   flag: string,
   onLoss: string,
-  condition = '',
+  writeTest = (name: string): string => writeIsFailure(call, name),
 ): DraftEdit[] {
   const reply = replyNode(call);
   const statement = reply.parent;
@@ -42,16 +47,12 @@ function checkReply(
     return [
       append(
         call,
-        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, `${condition}!${flag}`, onLoss))})`,
+        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, writeTest(flag), onLoss))})`,
       ),
     ];
   }
   const name = names.declare(statement.parent, flag);
-  const check = ifStatement(
-    statement,
-    condition + (isOptionalChain(call) ? `${name} === 0` : `!${name}`),
-    onLoss,
-  );
+  const check = ifStatement(statement, writeTest(name), onLoss);
   const hasOwnLine =
     statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
   return hasOwnLine
@@ -60,20 +61,17 @@ function checkReply(
 }
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
-  if (command?.queued) decline('inPipeline', call);
   if (command?.callback) decline('answersCallback', call);
   const plan = new TokenPlan();
   const [token] = command?.args ?? [];
   const held =
     (acquire && trackHeld(plan, acquire.call, call)) ??
     (token && existingRef(token, call).isNullable ? operandText(token) : null);
-  const check = checkReply(
-    plan.names,
-    call,
-    'released',
-    writeLossWarning(call, keyNode),
-    held ? `${held} && ` : '',
-  );
+  const [warning, condition] = [writeLossWarning(call, keyNode), held ? `${held} && ` : ''];
+  const batch = command?.queued ? findBatchReply(command) : null;
+  const check = batch
+    ? checkReply(plan.names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))
+    : checkReply(plan.names, call, 'released', warning, (name) => condition + writeIsFailure(call, name));
   return { title: 'warnWhenLost', edits: [...plan.edits, ...check] };
 }
 

@@ -20,7 +20,7 @@ export interface AtomicCall {
   readonly outcome: '.released' | '';
   /** The runtime records a lost lease by itself. */
   readonly recordsLoss: boolean;
-  /** A condition without which there is nothing to release, or no client. */
+  /** Guard for the generated call, such as `token`. Null if the call always runs. */
   readonly precondition: string | null;
 }
 
@@ -29,6 +29,8 @@ export interface CallOptions {
   readonly throws: boolean;
   /** True if a renewal sets the TTL that the lock was acquired with. */
   readonly keepsTtl: boolean;
+  /** The name for one key, if the command acts on a list of them. */
+  readonly element?: string;
 }
 
 /** @param mayBeMissing lets an empty string stand for a missing key */
@@ -43,27 +45,20 @@ export function writeAtomicCall(
   plan: TokenPlan,
   use: Use,
   token: TokenRef,
-  { throws, keepsTtl }: CallOptions,
+  { throws, keepsTtl, element }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
-  const { library, certainty } = identifyClient(command, use.wrappers.length > 0);
+  const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || !!element);
   if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
-  if (
-    valuesOf(use.key).some(
-      ({ node }) =>
-        node?.type === 'ArrayExpression' ||
-        (node?.type === 'CallExpression' && /^(?:map|keys|filter)$/.test(calleeName(node) ?? '')),
-    )
-  )
-    decline('severalKeys', call);
-  const [client, key] = [clientText(use), textOf(use.key)];
+  if (!element && mayBeList(use.key)) decline('severalKeys', call);
+  const [client, key] = [clientText(use), element ?? textOf(use.key)];
   const newValue = use.role === 'overwrite' ? readNewValue(use, library) : null;
   const ttl = use.role !== 'release' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const conditions = isOptionalChain(call) ? [client] : [];
   // Only the runtime can tell how an unidentified client spells `eval`.
   if (
     !library ||
-    (!newValue && (token.isLease || (mayImportRuntime(fileOf(call)) && suitsRuntime(use.key))))
+    (!newValue && (token.isLease || (mayImportRuntime(fileOf(call)) && (!!element || suitsRuntime(use.key)))))
   ) {
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
@@ -90,7 +85,7 @@ export function writeAtomicCall(
       precondition: conditions[0] ?? null,
     };
   }
-  const [method, ...args] = writeScriptCall(plan, use, token, library, { ttl, newValue });
+  const [method, ...args] = writeScriptCall(plan, use, token, library, { ttl, newValue, key });
   return {
     write: (at, before) => formatCall(at, before, `${client}.${method}`, args),
     outcome: '',
@@ -100,15 +95,27 @@ export function writeAtomicCall(
   };
 }
 
+export const mayBeList = (key: Node): boolean =>
+  valuesOf(key).some(
+    ({ node }) =>
+      node?.type === 'ArrayExpression' ||
+      (node?.type === 'CallExpression' && /^(?:map|keys|filter)$/.test(calleeName(node) ?? '')),
+  );
+
+interface ScriptOperands {
+  readonly key?: string;
+  readonly ttl?: Ttl | null;
+  readonly newValue?: string | null;
+}
+
 /** The method and the arguments with which a client runs the script itself. Without a TTL, it is that of a release. */
 export function writeScriptCall(
   plan: TokenPlan,
   { call, key: keyNode }: Use,
   token: TokenRef,
   library: NonNullable<Client['library']>,
-  { ttl, newValue }: { readonly ttl?: Ttl | null; readonly newValue?: string | null } = {},
+  { ttl, newValue, key = textOf(keyNode) }: ScriptOperands = {},
 ): readonly [method: string, ...args: (string | readonly string[])[]] {
-  const key = textOf(keyNode);
   const script = newValue
     ? plan.names.script(
         call,

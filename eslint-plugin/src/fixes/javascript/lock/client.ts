@@ -12,7 +12,7 @@ import {
   stringValue,
   unwrap,
 } from '../../../semantic/ast.js';
-import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { importOf, resolve } from '../../../semantic/values.js';
@@ -51,7 +51,10 @@ export function identifyClient(
 ): Client {
   if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   if (callback) decline('answersCallback', call);
-  if (!receiver || !calledOn(call) || calleeName(call)?.endsWith('Async')) decline('sentElsewhere', call);
+  const isTaken = !!receiver && !calledOn(call);
+  if (isTaken && !isBoundToPromiseClient(call, receiver)) decline('takenMethod', call);
+  if (!receiver) decline('sentElsewhere', call);
+  if (!isTaken && calleeName(call)?.endsWith('Async')) decline('takenMethod', call);
   const spreadsKnownOptions = op === 'set' && !options.hidden && options.nx;
   if (keys.length !== 1 || (!isBypassed && !spreadsKnownOptions && hasSpread(call)))
     decline('severalKeys', call);
@@ -79,6 +82,30 @@ export function identifyClient(
   if (provided && library === provided) return { library, certainty: 'inferred' };
   const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
   return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
+}
+
+/**
+ * True for the call of `promisify(redis.del).bind(redis)`, if `redis` still names that client there. Only ioredis answers both with
+ * a callback and with a promise.
+ */
+function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
+  const client = bindingOf(receiver);
+  const [bind, another] = nodesIn(resolve(call.callee))
+    .filter((node) => node.type === 'CallExpression')
+    .filter((node) => calleeName(node) === 'bind');
+  const [self, preset] = bind?.arguments ?? [];
+  const method = bindingOf(call.callee);
+  return (
+    !!client &&
+    !!method &&
+    !!self &&
+    !another &&
+    !preset &&
+    bindingOf(self) === client &&
+    variableNamed(call, client.name) === client &&
+    ![client, method].some(isReassigned) &&
+    clientOf(receiver, PROJECT) === 'ioredis'
+  );
 }
 
 /** With `stringNumbers`, ioredis replies `'0'` to a failed script, which is truthy. */

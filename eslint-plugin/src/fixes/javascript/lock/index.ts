@@ -12,6 +12,7 @@ import { identifyClient } from './client.js';
 import { refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
+import { scriptTextOf } from './roles.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
@@ -52,5 +53,5 @@ export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'us
 /** A DEL of further keys has to stay, as has a script that does more than GET and DEL. */
 export const onlyDeletes = (command: RedisCommand): boolean =>
   command.op === 'script'
-    ? outlineScript(command.script?.text ?? '')?.commands.length === 2
+    ? outlineScript(scriptTextOf(command))?.commands.length === 2
     : command.keys.length === 1;

@@ -1,9 +1,9 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { calleeName, functionOf, functionsAround } from '../../../semantic/ast.js';
-import { alwaysExits, ancestorsOf, contains, functionName } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import {
   firstCommonStatement,
   insertAfter,
@@ -12,15 +12,17 @@ import {
   quote,
   replaceRange,
 } from '../text/edits.js';
+import { isLogCall } from '../../../semantic/logging.js';
 import { writeWarning } from '../text/logger.js';
 import type { Names } from '../text/names.js';
 
+/** @param key an expression, or the name of a variable that the fix declares */
 export function writeLossWarning(
   at: Node,
-  key: Node | null,
+  key: Node | string | null,
   action: 'release' | 'renewal' = 'release',
 ): string {
-  const name = key && writeKeyInMessage(key);
+  const name = typeof key === 'string' ? `\${${key}}` : key && writeKeyInMessage(key);
   return writeWarning(
     at,
     name
@@ -49,7 +51,7 @@ export interface LossHandler {
   readonly throws: boolean;
 }
 
-/** Fails the work at once or, where an error would not reach it, at its end. Null if the end of the work is not in sight. */
+/** Fails the work at once or at its end. Null if the throw has to be deferred and no suitable `try` block encloses the work. */
 export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null {
   const fail = `throw new Error(${quote(renewal, 'the lock was lost')});`;
   const isTimed = isOnTimer(renewal);
@@ -57,8 +59,8 @@ export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null 
   if (!isTimed && !swallowing) return { statement: fail, edits: [], throws: true };
   const work = swallowing ?? findWorkBesideTimer(renewal);
   const start = work && firstCommonStatement([work, renewal]);
-  // A handler would take the error for a failure of the work, which has succeeded by then.
-  if (!work || !start?.parent || (!swallowing && work.handler)) return null;
+  // A handler that undoes or repeats the work would take the error for its failure, although it has succeeded by then.
+  if (!work || !start?.parent || (!swallowing && work.handler && !logsAndRethrows(work.handler))) return null;
   const flag = names.declare(start.parent, 'isLost');
   const check = `if (${flag}) ${fail}`;
   const edits = swallowing ? [insertAfter(swallowing, check)] : checkAtEnd(names, work.block, check);
@@ -70,6 +72,14 @@ export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null 
     }
   );
 }
+
+const logsAndRethrows = ({ body: { body }, param }: TSESTree.CatchClause): boolean =>
+  body.length > 0 &&
+  body.every((one) =>
+    one === body.at(-1)
+      ? one.type === 'ThrowStatement' && !!param && textOf(one.argument) === propertyName(param)
+      : one.type === 'ExpressionStatement' && isLogCall(one.expression),
+  );
 
 const isTimer = (node: Node): boolean =>
   node.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calleeName(node) ?? '');
@@ -105,14 +115,23 @@ const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =
         .filter((node) => node.finalizer && functionOf(node) === fn && node.range[1] > renewal.range[1]),
     )[0];
 
-/** Null if the block ends in a promise that is not awaited, or in a result that awaits work in one of its parts. */
+/** In a variable, an object literal loses the narrow types that a declared or contextual result would give it. */
+function mayBeStored(result: TSESTree.ReturnStatement): boolean {
+  const fn = functionOf(result);
+  return (
+    result.argument?.type === 'ObjectExpression' &&
+    (!isTypeScript(result) || (fn?.type === 'FunctionDeclaration' && !fn.returnType))
+  );
+}
+
+/** Null if the block ends in a promise that is not awaited, or in a result that cannot wait in a variable. */
 function checkAtEnd(names: Names, work: TSESTree.BlockStatement, check: string): DraftEdit[] | null {
   const last = work.body.at(-1);
   if (!last || last.type === 'ThrowStatement') return null;
   if (last.type !== 'ReturnStatement') return [insertAfter(last, check)];
   if (last.argument?.type === 'CallExpression') return null;
-  if (last.argument?.type !== 'AwaitExpression')
-    return nodesIn(last).some(({ type }) => type === 'AwaitExpression') ? null : [insertBefore(last, check)];
+  if (!nodesIn(last).some(({ type }) => type === 'AwaitExpression')) return [insertBefore(last, check)];
+  if (last.argument?.type !== 'AwaitExpression' && !mayBeStored(last)) return null;
   const result = names.declare(work, 'result');
   return [
     replaceRange(last, [last.range[0], last.range[0] + 'return'.length], `const ${result} =`),

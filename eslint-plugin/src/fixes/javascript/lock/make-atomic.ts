@@ -16,7 +16,8 @@ import {
   replaceOperand,
   statementsIn,
 } from '../text/edits.js';
-import { ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
+import { releaseEach } from './key-list.js';
+import { mayBeList, ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
 import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
@@ -54,13 +55,20 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   // A check in front of a batch may decide about its other commands too.
   if (command.queued && !guard && site && isPaired(site)) return [queueRelease(plan, use, token)];
   if (command.op === 'del' && command.keys.length > 1 && !command.queued) {
-    // A trace pairs the call as a whole. Only the spelling shows which of its keys was acquired.
-    const isAcquiredKey = (release: Site): boolean =>
-      release.partners.every((acquire) => hasSameKey(acquire, release));
-    if (!site || !isPaired(site) || !pairedSitesOf(site).every(isAcquiredKey)) decline('severalKeys', call);
+    if (!site || !isPaired(site) || !use.isHeldKey) decline('severalKeys', call);
     const [others, own] = separateOtherKeys(use);
     return [others, ...makeAtomic(plan, own, token, context)];
   }
+  if (command.op === 'del' && site && mayBeList(use.key))
+    return releaseEach(plan, site, token, context.alwaysThrows || hasErrorHandler(site));
+  const isReplyCompared = command.op === 'getdel' && !isDropped(call);
+  // Outside a request, GETDEL may be meant to consume the key whatever it holds.
+  if (
+    command.op === 'getdel' &&
+    (!site || !isPaired(site) || use.wrappers.length > 0 || (guard && isReplyCompared))
+  )
+    decline('otherCommand', call);
+  if (isReplyCompared && use.value) plan.replaced.push(use.value);
   const isRenewal = use.role !== 'release';
   if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);
   if (use.role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
@@ -86,7 +94,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
   const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
   const handler =
-    site && isRenewal && !guard && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
+    site && isRenewal && isPlain && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
   const rewriting: Rewriting = {
     names: plan.names,
     call,
@@ -95,6 +103,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     onLoss: context.onLoss ?? handler?.statement ?? (atomic.recordsLoss ? null : warning),
     replies: repliesOf(use),
     isReplyUnread: isReturnedInVain(plan, call),
+    isReplyCompared,
   };
   plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
   plan.edits.push(
@@ -197,7 +206,11 @@ function skipRefusedCallers(plan: TokenPlan, site: Site): void {
 /** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
 function mayFailWork({ call, partners }: Site): boolean {
   if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
-  if (isOnTimer(call)) return true;
+  // After an early release the timer's renewal fails too, although no work needs the lock any more.
+  if (isOnTimer(call))
+    return partners
+      .flatMap((acquire) => acquire.partners)
+      .every((other) => other.use.role !== 'release' || isInCleanup(other.call));
   const reply = replyNode(call);
   const statement = reply.parent;
   const next =

@@ -1,12 +1,19 @@
 /** Puts an atomic call in the place of a DEL or EXPIRE and its client-side check, keeping what the code does with the reply. */
-import { functionOf, parentOf } from '../../../semantic/ast.js';
+import { functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
-import { holderOf, isCondition, isDropped, widenTest } from '../../../semantic/reply-uses.js';
+import {
+  holderOf,
+  isCondition,
+  isDropped,
+  isEquality,
+  widenTest,
+  type Test,
+} from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import {
@@ -45,11 +52,15 @@ export interface Rewriting {
   readonly replies: readonly [success: string, failure: string];
   /** True if the reply is returned, and no caller reads it. */
   readonly isReplyUnread: boolean;
+  /** True if the old command replied with the stored value, which the code compares with its own. */
+  readonly isReplyCompared: boolean;
 }
+
+type Outcome = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
 
 /** `const released = await …;`, as a statement in front of `at`. */
 function declareOutcome(
-  { names, atomic, flag }: Rewriting,
+  { names, atomic, flag }: Outcome,
   at: Node,
   isGuarded = true,
 ): { name: string; code: string } {
@@ -73,7 +84,7 @@ const writeLossCheck = ({ atomic, onLoss }: Rewriting, at: Node, name: string): 
     : [];
 
 /** The call as statements of their own. */
-function writeStatements(rewriting: Rewriting, at: Node): string {
+export function writeStatements(rewriting: Outcome, at: Node): string {
   const { atomic, onLoss } = rewriting;
   let code = `await ${atomic.write(at, 'await ')};`;
   if (onLoss) {
@@ -95,16 +106,19 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
     (isLastReturn ? isReplyUnread : isAwaited && reply.parent.type === 'ExpressionStatement')
   )
     return replaceOwnStatement(rewriting, reply.parent);
+  const isTestedAtOnce = isAwaited && statementStartingWith(reply) && (!holderOf(reply) || onlyReadOf(reply));
+  if (rewriting.isReplyCompared && !isTestedAtOnce) decline('replyPassedOn', call);
   const mayAwait =
     isAwaited || (reply.parent?.type === 'ReturnStatement' && fn?.async && !isErrorHandled(call));
   if (!mayAwait || (!onLoss && (isReplyUnread || isDropped(call)))) return rewritePromise(rewriting);
   const statement = statementStartingWith(reply);
+  const testAt = rewriting.isReplyCompared ? widenComparison : widenTest;
   const isBoolean = atomic.recordsLoss && !atomic.precondition;
   // A script of the fix replies 1 or 0 itself, but TypeScript does not know that.
   const isSameReply =
     !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
   const substitute = (node: Node, outcome: string): DraftEdit => {
-    const test = widenTest(node);
+    const test = testAt(node);
     if (test.node === node && !isCondition(node))
       return isSameReply
         ? replace(node, outcome)
@@ -128,12 +142,20 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
   }
   const { name, code } = declareOutcome(rewriting, statement);
   const read = onlyReadOf(reply);
-  const { node: tested, isPositive } = widenTest(read ?? reply);
+  const { node: tested, isPositive } = testAt(read ?? reply);
   const isHandled = !!tested.parent && handlesLoss(tested.parent, isPositive);
   const declared = lines(code, ...(isHandled ? [] : writeLossCheck(rewriting, statement, name)));
   return read
     ? [replace(statement, declared), substitute(read, name)]
     : [prepend(statement, lines(declared, '')), substitute(reply, name)];
+}
+
+/** Widens a reply that is compared with the token to the largest expression that only tests this. */
+function widenComparison(reply: Node): Test {
+  const { parent } = wrapped(reply);
+  return isEquality(parent)
+    ? widenTest(parent, parent.operator.startsWith('='))
+    : decline('replyPassedOn', reply);
 }
 
 /** A comment behind the statement, such as a directive for the linter, stays behind the call. */

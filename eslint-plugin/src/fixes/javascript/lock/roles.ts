@@ -2,11 +2,12 @@
 import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import { batchOf, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
 import {
   holderOf,
+  isDropped,
   isEquality,
   otherOperand,
   readsOfReply,
@@ -21,6 +22,7 @@ import { outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
 import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
+import { resolve } from '../../../semantic/values.js';
 import { readsOf } from '../../../semantic/variables.js';
 
 interface Description {
@@ -41,6 +43,10 @@ export function describeCommand(
       return command.args[0] ? { role, value: command.args[0], isAtomic: true } : { role: 'unknown' };
     case 'get':
       return command.callback || command.queued ? { role } : describeRead(call);
+    case 'getdel':
+      return describeGetDel(command);
+    case 'expire':
+      return { role: deletesByExpiry(command) ? 'release' : role };
     case 'delex':
       return { role, value: command.args.at(-1), isAtomic: true };
     case 'script':
@@ -127,12 +133,28 @@ function describeRead(call: CallExpression): Description {
     : { role: 'readValue' };
 }
 
+/** A GETDEL is a DEL if its reply is dropped, and tells of a lost lease if that is compared with the token. */
+function describeGetDel({ call, callback, queued }: RedisCommand): Description {
+  if (callback || queued) return { role: 'readValue' };
+  if (isDropped(call)) return { role: 'release' };
+  const [read, another] = readsOfReply(call);
+  return read && !another && isEquality(read.parent) && !testsPresence(read)
+    ? { role: 'release', value: otherOperand(read.parent, read) }
+    : { role: 'readValue' };
+}
+
+/** True for `expire(key, 0)`. An option such as GT makes it conditional. */
+function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
+  const time = ttl && !option ? resolve(ttl) : null;
+  return !!time && /^(?:0|-\d+)$/.test(textOf(time));
+}
+
 function describeScript(
-  { script, args, call }: RedisCommand,
+  command: RedisCommand,
   executed: { act: LockCall; lock: Lock } | undefined,
 ): Description {
-  const text = script?.text ?? readScript(call.arguments[0]);
-  const outline = outlineScript(text);
+  const { args, call } = command;
+  const outline = outlineScript(scriptTextOf(command));
   if (outline && executed && executed.act === executed.lock.acquire) {
     const position = findStoredArgument(executed.lock, call, args.length);
     const isOnlyStored = outline.argumentReads.filter((read) => read === position).length === 1;
@@ -163,8 +185,14 @@ function findStoredArgument({ commands }: Lock, call: Node, count: number): numb
   return command && stored[0] && stored.length === 1 ? command.args.slice(-count).indexOf(stored[0]) + 1 : 0;
 }
 
-/** A script from another file; empty if no part of it is in sight. */
-function readScript(argument: Node | undefined): string {
+/** Also that of a script from another file; empty if no part of it is in sight. */
+export function scriptTextOf({
+  script,
+  call: {
+    arguments: [argument],
+  },
+}: RedisCommand): string {
+  if (script) return script.text;
   const parts = argument ? evaluateString(argument) : [];
   return parts.some((part) => 'text' in part)
     ? parts.map((part) => ('text' in part ? part.text : '__js_0__')).join('')
@@ -202,10 +230,13 @@ export function refineRole(use: Use, all: readonly Use[]): Use {
 }
 
 /** A function that acquires and releases on one client, and also deletes on another, may talk to two servers. */
-function isOnSecondClient({ call }: Use, all: readonly Use[]): boolean {
-  const clientOf = (one: CallExpression): string => textOf(calledOn(one) ?? one.callee);
+function isOnSecondClient(release: Use, all: readonly Use[]): boolean {
+  const clientOf = ({ call }: Use): string => {
+    const sender = batchOf(calledOn(call)) ?? call;
+    return textOf(calledOn(sender) ?? sender.callee);
+  };
   const others = all.filter(
-    (use) => functionOf(use.call) === functionOf(call) && clientOf(use.call) !== clientOf(call),
+    (use) => functionOf(use.call) === functionOf(release.call) && clientOf(use) !== clientOf(release),
   );
   return ['acquire', 'release'].every((role) => others.some((use) => use.role === role));
 }

@@ -10,7 +10,8 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
-import { ancestorsOf } from 'lockproof-engine/syntax';
+import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
 import type { Use } from './uses.js';
@@ -94,6 +95,11 @@ export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = v
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
   const node = unwrap(value);
   const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
+  if (record?.type === 'Identifier' && isExtensible(record)) {
+    plan.extendsRecord = true;
+    const { text } = sourceOf(node);
+    return `${text.slice(node.range[0], record.range[0])}{ ...${record.name}, token: ${random} }${text.slice(record.range[1], node.range[1])}`;
+  }
   if (record) {
     const last = record.type === 'ObjectExpression' && record.properties.at(-1);
     if (!last || objectProperty(record, 'token')) decline('ownerRead', value);
@@ -106,6 +112,19 @@ export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = v
   if (isRecord(node)) decline('ownerRead', value);
   if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
   return isKeptCall ? joinToken(value, random) : labelToken(value, key, random);
+}
+
+/** True for a constant that only `JSON.stringify` reads, and whose plain fields a copy with a token would all keep. */
+function isExtensible(name: Node): boolean {
+  const [variable, record] = [bindingOf(name), soleValueOf(name)];
+  return (
+    !!variable &&
+    readsOf(variable).length === 1 &&
+    record?.type === 'ObjectExpression' &&
+    record.properties.every(
+      (one) => one.type === 'Property' && ![null, 'token', 'toJSON'].includes(propertyName(one)),
+    )
+  );
 }
 
 /** The random part, after the old value if that names a holder. */

@@ -35,6 +35,8 @@ export interface Use extends LockUse {
   readonly value: Node | null;
   /** True if Redis compares the owner within the command. */
   readonly isAtomic: boolean;
+  /** True if a trace has shown this key, of those that the command names, to be the lock. */
+  readonly isHeldKey: boolean;
   /** The client-side check in front of a release or renewal. */
   readonly guard: Guard | null;
 }
@@ -151,11 +153,8 @@ function readSink(
   const command = fileOf(sender).facts().commandOf.get(sender);
   const listed = command?.keys.filter((one) => contains(node, one)) ?? [];
   // Data flow does not say which element of an array is the key.
-  const isAcquired = (one: Node): boolean =>
-    listKeys(lock)
-      .slice(0, 1)
-      .some((own) => keyPatternOf(evaluateString(own)) === keyPatternOf(evaluateString(one)));
-  let key = (listed.length > 1 ? listed.find(isAcquired) : null) ?? listed[0] ?? null;
+  const held = acts.find(({ call }) => call === sender)?.keyNode;
+  let key = listed.find((one) => one === held) ?? listed[0] ?? null;
   if (!command || !key)
     return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
   if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
@@ -185,6 +184,7 @@ function readSink(
     wrappers,
     key,
     isAtomic,
+    isHeldKey: key === held,
     guard: null,
     value:
       command.op === 'get'
@@ -221,8 +221,16 @@ function ignoresValue({ node: { parent } }: Flow): boolean {
   return op === 'del' || op === 'exists' || op === 'expire' || HARMLESS_COMMANDS.test(calleeName(call) ?? '');
 }
 
-const acquiresInWrapper = ({ acquire }: Lock): boolean =>
-  !!acquire?.keyNode && isWrapper(functionOf(acquire.call), acquire.keyNode);
+/** A function that also releases the lock is its request, even if it has a name such as `purge`. */
+function acquiresInWrapper({ acquire, releases }: Lock): boolean {
+  const fn = acquire && functionOf(acquire.call);
+  return (
+    !!fn &&
+    !!acquire.keyNode &&
+    isWrapper(fn, acquire.keyNode) &&
+    !releases.some(({ call }) => contains(fn, call))
+  );
+}
 
 /** A lock library stores a token of its own, and depends only on whether the key exists. */
 function isLibraryAcquire(call: CallExpression): boolean {

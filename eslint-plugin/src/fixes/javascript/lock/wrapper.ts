@@ -4,12 +4,19 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { append, formatCall, insertAfter, lines, replace, replaceRange } from '../text/edits.js';
+import {
+  append,
+  formatCall,
+  insertAfter,
+  insertIntoList,
+  lines,
+  replace,
+  replaceRange,
+} from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
-import { insertIntoList } from './route/signatures.js';
 import { findHome } from './wrapper-home.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */

@@ -10,6 +10,7 @@ import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
 import { removeWithComments } from './comments.js';
+import { takenMethod } from '../../../semantic/commands.js';
 import { scriptOf } from '../../../semantic/scripts.js';
 import { isPublished } from '../../manifest.js';
 
@@ -120,7 +121,7 @@ function makeRoom(edit: DraftEdit, all: readonly DraftEdit[]): DraftEdit {
 
 const mentions = (code: string, node: Node): boolean =>
   code
-    .split(/[^\p{ID_Continue}$.#]+/u)
+    .split(/\.{3}|[^\p{ID_Continue}$.#]+/u)
     .some((word) => `${word}.`.startsWith(`${sourceOf(node).getText(node)}.`));
 
 interface Binding {
@@ -157,13 +158,19 @@ function findRemovablePart(declarator: TSESTree.VariableDeclarator, name: Node):
     if (id.properties.some(({ type }) => type === 'RestElement')) return null;
     if (id.properties.length > 1) return name.parent;
   }
-  if (!init || isPure(init) || loadsScript(init) || requiresBuiltIn(init))
+  if (!init || isPure(init) || loadsScript(init) || requiresBuiltIn(init) || takesMethod(init))
     return isAlone ? declaration : declarator;
   return id !== name && isAlone && init.type === 'AwaitExpression' ? id : null;
 }
 
 const requiresBuiltIn = (expression: Node): boolean =>
-  expression.type === 'CallExpression' && ['crypto', 'os'].includes(qualifiedNameOf(expression) ?? '');
+  expression.type === 'CallExpression' &&
+  ['crypto', 'os', 'util'].includes(qualifiedNameOf(expression) ?? '');
+
+const takesMethod = (expression: Node): boolean =>
+  expression.type === 'CallExpression' &&
+  !!takenMethod(expression) &&
+  nodesIn(expression).every((node) => node.type !== 'CallExpression' || !!takenMethod(node));
 
 /** Loading a script changes nothing that other code could see. */
 const loadsScript = (expression: Node): boolean => {

@@ -1,7 +1,7 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
 import { parentOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import type { Node, Range } from '../../../support/types.js';
+import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { chainedCall } from '../../../semantic/functions.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
@@ -96,6 +96,38 @@ function ownRange(node: Node): Range {
 export function replace(node: Node, code: string): DraftEdit {
   const isShorthand = node.parent?.type === 'Property' && node.parent.shorthand && code !== textOf(node);
   return replaceRange(node, ownRange(node), isShorthand ? `${textOf(node)}: ${code}` : code);
+}
+
+/** @param open the list's own parenthesis, if its items may stand in parentheses too */
+export function insertIntoList(
+  items: readonly Node[],
+  position: number,
+  text: string,
+  open?: TSESTree.Token,
+): DraftEdit {
+  const item = items[position] ?? items.at(-1);
+  if (!item) throw new Error('The list is empty');
+  const source = sourceOf(item);
+  let first: Node | TSESTree.Token = item;
+  let last: Node | TSESTree.Token = item;
+  let before = source.getTokenBefore(item);
+  while (open && before?.value === '(' && before.range[0] > open.range[0]) {
+    first = before;
+    last = source.getTokenAfter(last) ?? last;
+    before = source.getTokenBefore(before);
+  }
+  const [start, end] = [first.range[0], last.range[1]];
+  const separator = before?.loc.end.line === first.loc.start.line ? ', ' : lines(',', '');
+  return position < items.length
+    ? insertAt(item, start, text + separator)
+    : insertAt(item, end, separator + text);
+}
+
+export function insertArgument(call: CallExpression, position: number, text: string): DraftEdit {
+  const open = sourceOf(call).getTokenAfter(call.typeArguments ?? call.callee, ({ value }) => value === '(');
+  return open && call.arguments.length > 0
+    ? insertIntoList(call.arguments, position, text, open)
+    : insertAt(call, call.range[1] - 1, text);
 }
 
 /** Replaces an expression by one of lower precedence. */

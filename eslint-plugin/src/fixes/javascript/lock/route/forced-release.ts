@@ -13,12 +13,11 @@ import { fileOf, nodesIn, projectOf, sourceOf, spanOf, textOf } from '../../../.
 import { bindingOf, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { append, insertAfter, lines, replace, statementsIn } from '../../text/edits.js';
+import { append, insertAfter, lines, replace, statementsIn, insertIntoList } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
 import { familyOf } from './callers.js';
 import { leadsBack } from './requests.js';
 import { mayBeShutdownHook } from './shutdown.js';
-import { insertIntoList } from './signatures.js';
 import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
 
 /** Returns the callers that still need the token; null if no caller can be given the copy. */

@@ -6,33 +6,56 @@ import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isAcquire, type Site } from './sites.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { decline, type DraftEdit } from '../../../plan/draft.js';
+import { insertArgument, insertIntoList, replace } from '../../text/edits.js';
+import { isAcquire, isPaired, type Site } from './sites.js';
 
 /** The expression at a site that becomes the stored or expected value. */
 export function operandAt(site: Site): Node | null {
   if (!site.inner) return site.use.value;
-  const [slot, fn] = [slotOf(site.inner), site.inner.helper?.fn];
-  const input = slot && fn && describeInput(slot, fn);
+  const input = slotOf(site.inner) && inputOf(site.inner);
   return input ? argumentFor(input, site.call) : null;
 }
 
 /** The operand of a site, if it is a parameter of the helper, or one of its options, and serves no other purpose. */
 export function slotOf(site: Site): Node | null {
   const { helper } = site;
-  const operand = operandAt(site);
-  const input = operand && helper && describeInput(operand, helper.fn);
+  const input = inputOf(site);
   // Without a caller, nothing shows that the acquire is given a token.
-  if (!input || (isAcquire(site) && helper.callers.length === 0)) return null;
-  return helper.callers.every(({ call }) => argumentFor(input, call)) ? operand : null;
+  if (!input?.takesToken || !helper || (isAcquire(site) && helper.callers.length === 0)) return null;
+  const canPass = (caller: Site): boolean =>
+    !!argumentFor(input, caller.call) ||
+    (reliesOnDefault(input, caller.call) && (!isAcquire(caller) || isPaired(caller)));
+  return helper.callers.every(canPass) ? operandAt(site) : null;
 }
 
 /** The operand of a site, if it is the only read of a parameter. A token in a further parameter would leave that one unused. */
-export function findOwnerParameter(site: Site): Node | null {
-  const operand = operandAt(site);
-  const parameter = operand && asParameter(unwrap(operand));
-  return parameter && parameter.fn === site.helper?.fn && readsOf(parameter.variable).length === 1
-    ? operand
+export const findOwnerParameter = (site: Site): Node | null =>
+  inputOf(site)?.option === null ? operandAt(site) : null;
+
+/**
+ * Passes the token from a caller that leaves the slot to its default.
+ *
+ *     lock(key);        lock(key, undefined, token);
+ */
+export function passForDefault({ call, inner }: Site, token: string): DraftEdit {
+  const { index, option } = (inner && inputOf(inner)) ?? decline('callersToken', call);
+  const property = option === token ? token : `${option ?? ''}: ${token}`;
+  const options = call.arguments[index];
+  if (options?.type === 'ObjectExpression')
+    return options.properties.length > 0
+      ? insertIntoList(options.properties, Infinity, property)
+      : replace(options, `{ ${property} }`);
+  const skipped = Array.from({ length: index - call.arguments.length }, () => 'undefined');
+  return insertArgument(call, index, [...skipped, option === null ? token : `{ ${property} }`].join(', '));
+}
+
+/** The slot with its default value, if a caller relies on that. */
+export function findUsedDefault(site: Site): TSESTree.AssignmentPattern | null {
+  const input = inputOf(site);
+  return input && site.helper?.callers.some(({ call }) => !argumentFor(input, call))
+    ? input.withDefault
     : null;
 }
 
@@ -40,27 +63,43 @@ interface Input {
   readonly index: number;
   /** Null for the whole argument. */
   readonly option: string | null;
+  /** True if its type allows any string. */
+  readonly takesToken: boolean;
+  /** Null if it has none, or if its type would allow `undefined` without it. */
+  readonly withDefault: TSESTree.AssignmentPattern | null;
 }
 
-/** Null unless the operand is the only read of an input that may be any string. */
+function inputOf(site: Site): Input | null {
+  const operand = site.helper && operandAt(site);
+  return operand && site.helper && describeInput(operand, site.helper.fn);
+}
+
+/** Null unless the operand is the only read of an input of the function. */
 function describeInput(operand: Node, fn: FunctionNode): Input | null {
   const node = unwrap(operand);
+  const [declared = node] = bindingOf(node)?.identifiers ?? [];
+  const { parent } = declared;
+  const withDefault = parent?.type === 'AssignmentPattern' && parent.left === declared ? parent : null;
   const whole = asParameter(node);
   if (whole) {
-    const [declared = node] = whole.variable.identifiers;
-    const isFree = readsOf(whole.variable).length === 1 && (!isTypeScript(node) || acceptsString(declared));
-    return whole.fn === fn && isFree ? { index: whole.index, option: null } : null;
+    const takesToken = !isTypeScript(node) || acceptsString(declared);
+    return whole.fn === fn && readsOf(whole.variable).length === 1
+      ? { index: whole.index, option: null, takesToken, withDefault }
+      : null;
   }
-  const input =
+  const place =
     node.type === 'MemberExpression'
-      ? describeMember(node.object, propertyName(node), fn)
-      : describeDestructured(node, fn);
-  const type = input && annotationOf(node);
-  return !isTypeScript(node) || (type && includesString(type)) ? input : null;
+      ? findMember(node.object, propertyName(node), fn)
+      : findDestructured(node, fn);
+  const type = place && annotationOf(node);
+  if (!place || !isTypeScript(node)) return place && { ...place, takesToken: true, withDefault };
+  return { ...place, takesToken: !!type && includesString(type), withDefault: null };
 }
 
+type Place = Pick<Input, 'index' | 'option'>;
+
 /** `options.owner` */
-function describeMember(object: Node, option: string | null, fn: FunctionNode): Input | null {
+function findMember(object: Node, option: string | null, fn: FunctionNode): Place | null {
   const parameter = asParameter(object);
   if (option === null || parameter?.fn !== fn) return null;
   const names = readsOf(parameter.variable).map(({ parent }) =>
@@ -71,21 +110,38 @@ function describeMember(object: Node, option: string | null, fn: FunctionNode): 
     : null;
 }
 
-/** The `owner` of `({ owner })` */
-function describeDestructured(name: Node, fn: FunctionNode): Input | null {
+/** The `owner` of `({ owner })` and of `({ owner = HOST } = {})` */
+function findDestructured(name: Node, fn: FunctionNode): Place | null {
   const variable = bindingOf(name);
-  const field = variable?.identifiers[0]?.parent;
+  const parent: Node | undefined = variable?.identifiers[0]?.parent;
+  const field = parent?.type === 'AssignmentPattern' ? parent.parent : parent;
   if (!variable || field?.type !== 'Property' || isReassigned(variable) || readsOf(variable).length > 1)
     return null;
   const index = parametersOf(fn).findIndex((parameter) => patternOf(parameter) === field.parent);
   const option = propertyName(field);
-  return index >= 0 && option !== null ? { index, option } : null;
+  // A caller that passed the option alone would lose the other properties of the parameter's own default.
+  const { parent: parameter } = field.parent;
+  const hasOtherDefaults =
+    parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0;
+  return index >= 0 && option !== null && !hasOtherDefaults ? { index, option } : null;
 }
 
+/** Null for anything but an object literal whose properties are all in sight. */
+const listProperties = (node: Node | undefined): readonly Node[] | null =>
+  node?.type === 'ObjectExpression' &&
+  node.properties.every((one) => one.type === 'Property' && !one.computed)
+    ? node.properties
+    : null;
+
 function argumentFor({ index, option }: Input, call: CallExpression): Node | null {
-  const argument = call.arguments[index] ?? null;
-  if (option === null) return argument;
-  const isLiteral =
-    argument?.type === 'ObjectExpression' && argument.properties.every(({ type }) => type === 'Property');
-  return isLiteral ? (objectProperty(argument, option)?.value ?? null) : null;
+  const argument = call.arguments[index];
+  if (option === null) return argument ?? null;
+  return argument?.type === 'ObjectExpression' && listProperties(argument)
+    ? (objectProperty(argument, option)?.value ?? null)
+    : null;
 }
+
+const reliesOnDefault = ({ index, withDefault }: Input, { arguments: args }: CallExpression): boolean =>
+  !!withDefault &&
+  args.every(({ type }) => type !== 'SpreadElement') &&
+  (index >= args.length || !!listProperties(args[index]));

@@ -20,7 +20,7 @@ import { declareBefore, firstCommonStatement, replace } from '../../text/edits.j
 import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
-import { findOwnerParameter, operandAt, slotOf } from './operands.js';
+import { findOwnerParameter, findUsedDefault, operandAt, passForDefault, slotOf } from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
 import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
@@ -184,10 +184,12 @@ export class Route {
     const unpaired = callers.find((one) => !isAcquire(one) && !isPaired(one));
     if (unpaired) decline('otherReleaser', unpaired.call);
     for (const caller of callers.filter(isPaired)) {
-      const argument = operandAt(caller) ?? decline('callersToken', caller.call);
-      this.plan.edits.push(replace(argument, this.tokenAt(caller).text));
-      this.plan.replaced.push(argument);
+      const [argument, { text }] = [operandAt(caller), this.tokenAt(caller)];
+      this.plan.edits.push(argument ? replace(argument, text) : passForDefault(caller, text));
+      if (argument) this.plan.replaced.push(argument);
     }
+    const withDefault = findUsedDefault(site);
+    if (withDefault) this.signatures.removeDefault(fn, withDefault);
     return existingRef(slot, site.call);
   }
 }

@@ -1,4 +1,5 @@
 /** Changes the signatures of the functions on a route: a token parameter with its arguments, or the token as the result. */
+import { contains } from 'lockproof-engine/syntax';
 import type { Signature } from '../../../../semantic/contracts.js';
 import { isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
@@ -6,8 +7,17 @@ import { callersOf } from '../../../../semantic/references.js';
 import { isTypeScript, sourceOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
+import { isPure } from '../../text/dead-code.js';
 import { docCommentOf } from '../../text/comments.js';
-import { append, insertAt, lines, prepend, replace, replaceRange } from '../../text/edits.js';
+import {
+  append,
+  insertArgument,
+  insertAt,
+  insertIntoList,
+  prepend,
+  replace,
+  replaceRange,
+} from '../../text/edits.js';
 import type { TokenPlan, TokenRef } from '../token.js';
 import { familyOf, type Search } from './callers.js';
 import { checkSignature } from './signature-users.js';
@@ -60,15 +70,21 @@ export class SignatureChanges {
     if (known) return;
     if (call.arguments.some(({ type }) => type === 'SpreadElement')) decline('spreadArguments', call);
     this.passed.set(call, { position, text });
-    const open = sourceOf(call).getTokenAfter(
-      call.typeArguments ?? call.callee,
-      ({ value }) => value === '(',
-    );
-    this.plan.edits.push(
-      open && call.arguments.length > 0
-        ? insertIntoList(call.arguments, position, text, open)
-        : insertAt(call, call.range[1] - 1, text),
-    );
+    this.plan.edits.push(insertArgument(call, position, text));
+  }
+
+  /** Makes the token required, so that no later caller falls back on a value that all requests share. */
+  removeDefault(fn: FunctionNode, parameter: TSESTree.AssignmentPattern): void {
+    const { left, right } = parameter;
+    const position = parametersOf(fn).findIndex((one) => contains(one, parameter));
+    // TypeScript allows no required parameter after one with `?`, and a declaration would keep this one optional.
+    const followsOptional = fn.params.slice(0, position).some((one) => 'optional' in one && one.optional);
+    if (followsOptional || familyOf(fn).signatures.length > 0 || !isPure(right))
+      decline('ownerParameter', parameter);
+    const type = isTypeScript(fn) && !left.typeAnnotation ? ': string' : '';
+    this.changed.push({ fn, position });
+    this.plan.edits.push(replaceRange(parameter, [left.range[1], parameter.range[1]], type));
+    this.plan.replaced.push(right);
   }
 
   /** Updates the declared and the documented result of a helper that returned a boolean. */
@@ -112,31 +128,6 @@ function insertParameter(fn: Declaration, position: number, parameter: string): 
   return source.getTokenAfter(first)?.value === '=>'
     ? [prepend(first, '('), edit, append(first, ')')]
     : [edit];
-}
-
-/** @param open the list's own parenthesis, if its items may stand in parentheses too */
-export function insertIntoList(
-  items: readonly Node[],
-  position: number,
-  text: string,
-  open?: TSESTree.Token,
-): DraftEdit {
-  const item = items[position] ?? items.at(-1);
-  if (!item) throw new Error('The list is empty');
-  const source = sourceOf(item);
-  let first: Node | TSESTree.Token = item;
-  let last: Node | TSESTree.Token = item;
-  let before = source.getTokenBefore(item);
-  while (open && before?.value === '(' && before.range[0] > open.range[0]) {
-    first = before;
-    last = source.getTokenAfter(last) ?? last;
-    before = source.getTokenBefore(before);
-  }
-  const [start, end] = [first.range[0], last.range[1]];
-  const separator = before?.loc.end.line === first.loc.start.line ? ', ' : lines(',', '');
-  return position < items.length
-    ? insertAt(item, start, text + separator)
-    : insertAt(item, end, separator + text);
 }
 
 function documentParameter(fn: Declaration, name: string, type: string, position: number): DraftEdit[] {

@@ -1,0 +1,69 @@
+/** Finds the reply of a queued command among those of its pipeline or MULTI. */
+import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
+import { batchOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { chainedCall } from '../../../semantic/functions.js';
+import { holderOf } from '../../../semantic/reply-uses.js';
+import { isTypeScript } from '../../../semantic/sources.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { decline } from '../../plan/draft.js';
+import { statementOf } from '../text/edits.js';
+import { identifyClient } from '../lock/client.js';
+
+export interface BatchReply {
+  /** The `exec()`, which is awaited as a statement. */
+  readonly exec: CallExpression;
+  /** Writes the test that the command has replied 0. A failed or aborted batch does not pass it. */
+  readonly writeIsZero: (replies: string) => string;
+}
+
+export function findBatchReply(command: RedisCommand): BatchReply {
+  const { call, receiver, keys } = command;
+  const batch = batchOf(receiver) ?? decline('inPipeline', call);
+  const calls = listQueuedCalls(batch, statementOf(call)?.parent);
+  const exec = calls.at(-1);
+  const { library, certainty } = identifyClient({ ...command, queued: false, keys: keys.slice(0, 1) });
+  const index = calls.indexOf(call);
+  if (
+    !exec ||
+    calls.find((one) => one && calleeName(one) === 'exec') !== exec ||
+    exec.arguments.length > 0 ||
+    index <= calls.lastIndexOf(null) ||
+    certainty !== 'traced' ||
+    (library !== 'ioredis' && library !== 'node-redis') ||
+    isOptionalChain(exec) ||
+    replyNode(exec).type !== 'AwaitExpression' ||
+    replyNode(exec).parent?.type !== 'ExpressionStatement'
+  )
+    decline('inPipeline', call);
+  return {
+    exec,
+    writeIsZero(replies) {
+      const position = calls.includes(null) ? `${replies}.length - ${calls.length - 1 - index}` : index;
+      if (library === 'ioredis') return `${replies}?.[${position}]?.[1] === 0`;
+      // The type that node-redis declares for a reply does not include numbers.
+      return isTypeScript(call) ? `Number(${replies}[${position}]) === 0` : `${replies}[${position}] === 0`;
+    },
+  };
+}
+
+/** The calls on a batch, in their order. Null stands for any number of commands: those of a loop, a branch or another function. */
+function listQueuedCalls(batch: CallExpression, block: Node | undefined): (CallExpression | null)[] {
+  const first = [...batch.arguments.map(() => null), ...listChain(batch)];
+  const variable = holderOf(first.at(-1) ?? batch);
+  if (!variable) return first;
+  // A batch from outside the block may have been filled in an earlier iteration.
+  if (isReassigned(variable) || statementOf(batch)?.parent !== block) return [];
+  const later = readsOf(variable).flatMap((read) => {
+    const chain = listChain(read);
+    const last = chain.at(-1);
+    const statement = last && replyNode(last).parent;
+    return statement?.type === 'ExpressionStatement' && statement.parent === block ? chain : null;
+  });
+  return [...first, ...later];
+}
+
+function listChain(start: Node): CallExpression[] {
+  const next = chainedCall(start);
+  return next ? [next, ...listChain(next)] : [];
+}

@@ -1,0 +1,90 @@
+/**
+ * Releases the locks that one DEL deletes as a list, one by one.
+ *
+ *     await redis.del(...taken);        for (const key of taken) await releaseLease(redis, key, token);
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { activationOf, chainedCall } from '../../../semantic/functions.js';
+import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { textOf } from '../../../semantic/sources.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { logCallAround } from '../../../semantic/trace.js';
+import { soleValueOf } from '../../../semantic/values.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import { block, statementsIn } from '../text/edits.js';
+import { suitsRuntime, writeAtomicCall } from './atomic-call.js';
+import { writeLossWarning } from './loss.js';
+import { replaceKeepingComments, writeStatements } from './rewrite.js';
+import type { Site } from './route/sites.js';
+import type { TokenPlan, TokenRef } from './token.js';
+
+export function releaseEach(plan: TokenPlan, site: Site, token: TokenRef, throws: boolean): DraftEdit[] {
+  const { use, call } = site;
+  const reply = replyNode(call);
+  const statement = reply.parent;
+  if (
+    reply === call ||
+    statement?.type !== 'ExpressionStatement' ||
+    use.guard ||
+    use.wrappers.length > 0 ||
+    token.isNullable ||
+    isOptionalChain(call) ||
+    !holdsOnlyAcquiredKeys(use.key, site)
+  )
+    decline('severalKeys', call);
+  const whole = findTestForKeys(statement, use.key) ?? statement;
+  const element = plan.names.declare(whole, 'key', 'lockKey', 'heldKey');
+  const atomic = writeAtomicCall(plan, use, token, { throws, keepsTtl: false, element });
+  const onLoss = atomic.recordsLoss ? null : writeLossWarning(call, element);
+  const release = writeStatements({ names: plan.names, atomic, flag: 'released', onLoss }, whole);
+  plan.replaced.push(call);
+  return replaceKeepingComments([whole], block(`for (const ${element} of ${textOf(use.key)})`, release));
+}
+
+/** True for an array of the request that starts empty and gains a key only once the request has acquired it. */
+function holdsOnlyAcquiredKeys(list: Node, { call, partners }: Site): boolean {
+  const [variable, start] = [bindingOf(list), soleValueOf(list)];
+  if (
+    !variable ||
+    isReassigned(variable) ||
+    start?.type !== 'ArrayExpression' ||
+    start.elements.length > 0 ||
+    activationOf(start) !== activationOf(call)
+  )
+    return false;
+  const isAcquired = (key: Node): boolean =>
+    partners.some(
+      (acquire) =>
+        !acquire.inner &&
+        suitsRuntime(acquire.use.key) &&
+        outcomeAt(key, acquire.call) === true &&
+        identityOf(evaluateString(key)) === identityOf(evaluateString(acquire.use.key)),
+    );
+  return readsOf(variable).every((read) => {
+    const method = chainedCall(read);
+    if (method) return calleeName(method) === 'push' && method.arguments.every(isAcquired);
+    return contains(call, read) || isLengthOf(read.parent, list) || !!logCallAround(read);
+  });
+}
+
+const isLengthOf = (node: Node | undefined, list: Node): boolean =>
+  node?.type === 'MemberExpression' &&
+  node.parent.type !== 'AssignmentExpression' &&
+  textOf(node) === `${textOf(list)}.length`;
+
+/** The `if (keys.length > 0)` that only spares the DEL an empty list. */
+function findTestForKeys(statement: Node, list: Node): Node | null {
+  const branch = statementsIn(statement.parent)?.length === 1 ? statement.parent : statement;
+  const check = branch?.parent;
+  if (check?.type !== 'IfStatement' || check.alternate) return null;
+  const test = unwrap(check.test);
+  const isPositive =
+    test.type === 'BinaryExpression' &&
+    ['>', '!==', '!='].includes(test.operator) &&
+    textOf(test.right) === '0';
+  return isLengthOf(isPositive ? test.left : test, list) ? check : null;
+}
