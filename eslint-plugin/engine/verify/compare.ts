@@ -31,10 +31,12 @@ export class PathComparison {
   private readonly patterns: ReadonlySet<string>;
   /** The keys that the old code deletes while another of its requests holds them. The fix is meant to differ there. */
   private readonly stolenKeys: readonly string[];
+  private readonly storesSameValue: boolean;
   private readonly before: Trace;
   private readonly after: Trace;
 
-  constructor(before: Trace, after: Trace, isChanged: (node: Node) => boolean) {
+  constructor(before: Trace, after: Trace, isChanged: (node: Node) => boolean, storesSameValue: boolean) {
+    this.storesSameValue = storesSameValue;
     this.before = before;
     this.after = after;
     this.isChanged = isChanged;
@@ -115,7 +117,7 @@ export class PathComparison {
     return this.isChanged(site) || args.some((arg) => this.patterns.has(patternOf(arg)));
   }
 
-  /** The lock is busy; Redis is down from the acquire, from the next command on the lock, or from the last changed one. */
+  /** The lock is busy; Redis is down from the acquire, from the next command on the lock, or from the last one that the fix concerns. */
   private listFaults(trace: Trace): Fault[] {
     const own = trace.commands.filter((command) => this.isOnLock(command));
     const keyState = own.flatMap(({ effects }) => effects).find(({ kind }) => kind === 'acquire')?.keyState;
@@ -135,7 +137,7 @@ export class PathComparison {
       acquire ? { steps, interleaving: { at: acquire.number, when: 'alreadyHeld' } } : null,
       acquire ? { steps, ...failFrom(acquire) } : null,
       failFrom(later[0]),
-      failFrom(later.findLast(({ callStack }) => callStack.some(this.isChanged))),
+      failFrom(later.findLast(({ callStack }) => callStack.some(this.isChanged)) ?? later.at(-1)),
     ];
   }
 
@@ -147,6 +149,12 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
+    // A clock or a random value is named by its place, so a competitor's has another name once the expression has moved.
+    const others = (this.storesSameValue ? own : [])
+      .flatMap(({ effects }) => effects)
+      .flatMap(({ keyState }) =>
+        keyState?.holder === 'B' && hasFresh(keyState.value) ? keyState.value.id : [],
+      );
     const sections = listSections(own);
     // Modules and getters are evaluated on first use, which a fix may move.
     const hasRequests = own.some(({ activation }) => isInRequest(activation));
@@ -169,7 +177,10 @@ export class PathComparison {
       if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
       if (kind === 'log')
         return [{ effect: `log ${site.range[0]}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
-      const plain = id.replaceAll(REPLY, '$1');
+      const plain = others.reduce(
+        (text, value) => text.replaceAll(value, '‹other›'),
+        id.replaceAll(REPLY, '$1'),
+      );
       const effect = kind === 'call' ? plain : maskTokens(plain, tokens, kind === 'write');
       const held = heldAfter(own.filter(({ eventIndex }) => eventIndex < index));
       for (const key of [...this.stolenKeys, ...listKeysOfOthers(sections, callStack(scope))])

@@ -150,7 +150,8 @@ export class FixVerifier {
     return null;
   }
 
-  findDifferences(): Difference[] {
+  /** @param storesSameValue true if the fix only moves the expression that the lock stores */
+  findDifferences(storesSameValue = false): Difference[] {
     const { findings, locks, traces } = this.analysis;
     const paths = [
       ...new Set([...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace), ...traces]),
@@ -167,7 +168,11 @@ export class FixVerifier {
       .map(pinBranches)
       .flatMap((before) => {
         const after = this.replay(before);
-        return (after && new PathComparison(before, after, this.fixed.isChanged).findDifference()) ?? [];
+        return (
+          (after &&
+            new PathComparison(before, after, this.fixed.isChanged, storesSameValue).findDifference()) ??
+          []
+        );
       }));
   }
 

@@ -239,6 +239,10 @@ export const REASONS = {
     en: 'a statement shares its line with other code: give it a line and a block of its own',
     zh: '有一条语句与其他代码同行：请让它单独占一行，并放进自己的代码块',
   },
+  sharedScript: {
+    en: 'other code may run the same script: give this release a script of its own that compares the token',
+    zh: '其他代码也可能执行同一个脚本：请给这次释放单独写一个比较令牌的脚本',
+  },
   sharedState: {
     en: 'the token is kept where the next acquire of this process overwrites it',
     zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',

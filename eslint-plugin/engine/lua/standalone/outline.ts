@@ -78,20 +78,20 @@ function describeNode(node: lua.Node): string[] {
   ];
 }
 
-const isNamed = (node: lua.Node, ...names: readonly string[]): boolean =>
+export const isNamed = (node: lua.Node, ...names: readonly string[]): boolean =>
   node.type === 'Identifier' && names.includes(node.name);
 
-const isRedisCall = (node: lua.Node): node is lua.CallExpression =>
+export const isRedisCall = (node: lua.Node): node is lua.CallExpression =>
   node.type === 'CallExpression' &&
   node.base.type === 'MemberExpression' &&
   isNamed(node.base.base, 'redis', 'server') &&
   isNamed(node.base.identifier, 'call', 'pcall');
 
-const kindOf = ({ arguments: [name] }: lua.CallExpression): CommandKind | null =>
+export const kindOf = ({ arguments: [name] }: lua.CallExpression): CommandKind | null =>
   name?.type === 'StringLiteral' ? (commandSpec(stringValue(name).toLowerCase())?.kind ?? null) : null;
 
 /** DEL or UNLINK, whose reply is a count. */
-function isDelete(node: lua.Node): node is lua.CallExpression {
+export function isDelete(node: lua.Node): node is lua.CallExpression {
   const [name] = isRedisCall(node) ? node.arguments : [];
   const spec = name?.type === 'StringLiteral' ? commandSpec(stringValue(name).toLowerCase()) : undefined;
   return spec?.kind === 'delete' && spec.keys === 'all';
@@ -102,7 +102,7 @@ function deletesFirstKey(node: lua.Node): boolean {
   return !!key && positionIn('KEYS', key) === 1 && others.length === 0;
 }
 
-const positionIn = (table: 'ARGV' | 'KEYS', node: lua.Node): number | null =>
+export const positionIn = (table: 'ARGV' | 'KEYS', node: lua.Node): number | null =>
   node.type === 'IndexExpression' && isNamed(node.base, table) && node.index.type === 'NumericLiteral'
     ? node.index.value
     : null;

@@ -116,7 +116,11 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
       ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])
       : [];
   if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));
-  const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
+  const { equivalentEdits: edits, signatures = [] } = draft;
+  const compared = edits
+    ? createVerifiers(file, applyDraft(file, { ...draft, edits }), signatures)
+    : verifiers;
+  const differences = compared.changed.flatMap((verifier) => verifier.findDifferences(!!edits));
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
   const difference = differences.find(({ kind }) => kind === 'lockState') ?? differences[0];

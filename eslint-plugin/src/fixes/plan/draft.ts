@@ -18,6 +18,11 @@ export interface Draft {
   readonly title: Title;
   /** Insertions at one offset keep their order. */
   readonly edits: readonly DraftEdit[];
+  /**
+   * The edits without a pair of conversions that undo each other. The interpreter cannot show that they do, so behaviour is compared
+   * with these.
+   */
+  readonly equivalentEdits?: readonly DraftEdit[];
   /** Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
   /** True if the difference in behaviour is the very defect, as with a call that always threw. */

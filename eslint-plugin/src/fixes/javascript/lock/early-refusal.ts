@@ -7,6 +7,7 @@ import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle } from '../../plan/draft.js';
+import { readsRawText } from './kept-value.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import { findOwnUses } from './uses.js';
 
@@ -21,7 +22,8 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
   const reader =
     isConstant &&
     findOwnUses(lock).find(
-      (use) => use.role === 'readValue' && !readsOnlyFields(use) && !onlyShowsValue(use),
+      (use) =>
+        use.role === 'readValue' && !readsOnlyFields(use) && !onlyShowsValue(use) && !readsRawText(use),
     );
   if (reader) return new Obstacle('ownerRead', reader);
   const releases = lock.commands.filter(({ effect }) => effect.kind === 'delete');

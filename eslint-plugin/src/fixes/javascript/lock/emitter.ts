@@ -12,6 +12,7 @@ import { withoutDeadCode } from '../text/dead-code.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
 import type { LockFacts } from './facts.js';
+import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } from './kept-value.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
 import { findMocks } from './mocks.js';
@@ -27,7 +28,7 @@ import { sharesValue } from './shared-state.js';
 import { mayBeShutdownHook } from './route/shutdown.js';
 import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
-import { followsFromKey, isRecord, type TokenPlan } from './token.js';
+import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
 import type { Use } from './uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
@@ -40,7 +41,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   private readonly search: Search;
   private readonly value: LockFacts['value'];
   private readonly leader: Node | null;
-  private readonly isUnique: boolean;
+  private readonly needs: ValueNeeds;
+  /** The other commands that read the value. */
+  private readonly readers: readonly Use[];
   private readonly reports: readonly Use[];
 
   constructor({ uses, readers, gaps, all, search, value }: LockFacts, reported: Node, alwaysThrows = false) {
@@ -52,11 +55,17 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     this.value = value;
     this.reported = reported;
     this.alwaysThrows = alwaysThrows;
-    this.isUnique =
+    const isUnique =
       (leader ? value.isAccepted : value.isUnique) &&
       !sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
       hasTextValue(sites.map(({ use }) => use));
     const others = uses.filter((use) => !sites.some((site) => site.use === use));
+    this.readers = others.filter((use) => roleOutsideFix(use, all, sites) === 'readValue');
+    const areAllKnown =
+      readers.length + gaps.length === 0 &&
+      !uses.some(({ command }) => command.options.get) &&
+      others.every((use) => roleOutsideFix(use, all, sites) !== 'unknown');
+    this.needs = { isUnique, keepsValue: areAllKnown && mayKeepValue(this.readers, sites, all) };
     // A refused request that names the holder gets another text, but takes no other path.
     this.reports = others.filter(
       (use) =>
@@ -83,13 +92,13 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   carry(carrier: Carrier): TokenPlan | null {
-    const { sites, isUnique, leader } = this;
+    const { sites, needs, leader } = this;
     if (sites.length === 0) decline('otherCommand', this.reported);
     if (sites.every(isAcquire)) return null;
     const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
     if (opaque) decline('sentElsewhere', opaque.call);
     if (leader) return this.carryInLeader(carrier, leader);
-    if (carrier === 'existing') return carryExisting(sites, isUnique, perAcquisitionClass(sites));
+    if (carrier === 'existing') return carryExisting(sites, needs, perAcquisitionClass(sites));
     if (!sites.some(isAcquire)) return null;
     if (carrier === 'field') {
       const owner = perAcquisitionClass(sites);
@@ -97,7 +106,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     }
     const isLocal = sites.every(({ partners }) => partners.length > 0);
     if (carrier === 'parameter') return isLocal ? null : this.carryThroughHelpers();
-    return isLocal ? (this.tryLease() ?? new Route(sites, this.search, isUnique).carry()) : null;
+    return isLocal ? (this.tryLease() ?? new Route(sites, this.search, needs).carry()) : null;
   }
 
   /** Where to add a token that no route could carry: the first release or renewal that no request reaches. */
@@ -110,18 +119,18 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     const { sites } = this;
     if (carrier === 'field') return carryInField(sites, leader, true);
     const hasId = sites.every(({ use }) => !use.value || isValueOfInstance(use.value, leader));
-    return carrier === 'existing' && hasId ? carryExisting(sites, this.isUnique, leader) : null;
+    return carrier === 'existing' && hasId ? carryExisting(sites, this.needs, leader) : null;
   }
 
   private carryThroughHelpers(): TokenPlan | null {
     const { sites, search } = this;
-    const isUnique = this.isUnique || this.value.isMisplaced;
-    const returned = attempt(() => new ReturningRoute(sites, search, isUnique).carry());
+    const needs = { ...this.needs, isUnique: this.needs.isUnique || this.value.isMisplaced };
+    const returned = attempt(() => new ReturningRoute(sites, search, needs).carry());
     const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.
     if (first?.caveats.length === 0 || sites.some(({ use }) => use.value && isRecord(use.value)))
       return first;
-    const passed = attempt(() => new Route(sites, search, isUnique).carry());
+    const passed = attempt(() => new Route(sites, search, needs).carry());
     if (first && (passed instanceof Obstacle || passed.caveats.length > 0)) return first;
     if (passed instanceof Obstacle) throw passed;
     return passed;
@@ -132,6 +141,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     const section = mayImportRuntime(fileOf(this.reported)) ? findSection(this.sites) : null;
     if (
       !section ||
+      this.needs.keepsValue ||
       section.release.isAtomic ||
       identifyClient(section.acquire.command).certainty !== 'traced' ||
       isErrorHandled(section.acquire.call) ||
@@ -151,7 +161,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
         (use) =>
           use.role !== 'unknown' && (use.role !== 'readValue' || ('call' in use && readsOnlyFields(use))),
       );
-    return plan.changesValue && !isUnnoticed;
+    return plan.changesValue && !isUnnoticed && !hasKeptValue(plan);
   }
 
   rewrite(use: LockUse | Use, plan: TokenPlan): DraftEdit[] {
@@ -175,15 +185,17 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {
     if (plan.changesValue && this.value.plainSet) decline('withoutNx', this.value.plainSet);
-    if (plan.changesValue)
+    const isKept = hasKeptValue(plan);
+    if (plan.changesValue && !isKept)
       plan.caveats.push(...this.reports.map((at) => ({ change: 'showsToken' as const, at })));
     assertRaceRemoved(plan, this.sites);
     assertValueFits(
       plan,
       this.sites.map(({ use }) => use),
     );
+    const adapters = isKept ? this.readers.map((use) => removeTokenFromReply(plan.names, use)) : [];
     const { edits: imports, importsRuntime } = plan.names.finish();
-    const edits = [...plan.edits, ...rewritten];
+    const edits = withoutDeadCode([...imports, ...plan.edits, ...rewritten], plan.replaced);
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
     const mocks = sendsScript
       .flatMap(({ call }) => findMocks(call))
@@ -195,7 +207,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
           : sendsScript.every(({ role }) => role === 'renew')
             ? 'renewByToken'
             : 'releaseByToken',
-      edits: withoutDeadCode([...imports, ...edits], plan.replaced),
+      edits: [...edits, ...adapters],
+      ...(isKept && { equivalentEdits: restoreOldValues(plan, edits) }),
       caveats: listCaveats(plan, this.sites, mocks),
       importsRuntime,
       signatures: plan.signatures,

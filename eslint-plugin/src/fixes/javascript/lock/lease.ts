@@ -25,6 +25,7 @@ import { suitsRuntime, ttlOf } from './atomic-call.js';
 import { clientText } from './client.js';
 import type { Site } from './route/sites.js';
 import { bindResult } from './result-binding.js';
+import { findOwnDelete } from './roles.js';
 import { stringRef, TokenPlan } from './token.js';
 import type { Use } from './uses.js';
 import { checkBeforeWrites } from '../renewal/checks.js';
@@ -46,6 +47,7 @@ export function findSection(sites: readonly Site[]): Section | null {
     acquire?.role !== 'acquire' ||
     release?.role !== 'release' ||
     another ||
+    findOwnDelete(release.command, release.key) ||
     sites[0]?.partners[0] !== sites[1]
   )
     return null;

@@ -16,6 +16,8 @@ import {
   replaceOperand,
   statementsIn,
 } from '../text/edits.js';
+import { guardOwnScript } from './own-script.js';
+import { findOwnDelete } from './roles.js';
 import { releaseEach } from './key-list.js';
 import { mayBeList, ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { findClientText, repliesWithBooleans } from './client.js';
@@ -47,11 +49,15 @@ export interface LockContext {
 export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: LockContext): DraftEdit[] {
   const { call, guard, command } = use;
   if (findForceTest(call)) decline('forcedByHolder', call);
+  if (use.tokenCheck)
+    return plan.removedChecks.has(use.tokenCheck.check) ? [] : decline('optionalToken', call);
   const tokens = context.all.flatMap(({ use: { value } }) =>
     value && functionOf(value) === functionOf(call) ? textOf(value) : [],
   );
   if ([token.text, ...tokens].some((text) => isPresenceAt(call, text, false))) decline('optionalToken', call);
   const site = context.all.find((one) => one.call === call);
+  const ownDelete = findOwnDelete(command, use.key);
+  if (ownDelete) return guardOwnScript(use, token, ownDelete);
   // A check in front of a batch may decide about its other commands too.
   if (command.queued && !guard && site && isPaired(site)) return [queueRelease(plan, use, token)];
   if (command.op === 'del' && command.keys.length > 1 && !command.queued) {

@@ -18,7 +18,7 @@ import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
-import { outlineScript } from 'lockproof-engine/lua';
+import { findBlindDelete, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
 import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
@@ -163,10 +163,13 @@ function describeScript(
       : { role: 'unknown' };
   }
   if (outline?.onlyDeletes) return { role: 'release' };
+  if (executed?.lock.releases.includes(executed.act) && findOwnDelete(command, executed.act.keyNode))
+    return { role: 'release' };
   if (outline?.inspectsValue) return { role: 'readValue' };
   if (!outline || outline.commands.some((kind) => kind === 'write') || (executed && !executed.act.compares))
     return { role: 'unknown' };
-  const position = outline.comparedArgument ?? (executed && args.length === 1 ? 1 : 0);
+  const readsValue = outline.commands.includes('read') || outline.commands.length === 1;
+  const position = outline.comparedArgument ?? (executed && args.length === 1 && readsValue ? 1 : 0);
   const value = args[position - 1];
   // The value may also be published or stored, and is then more than a token.
   if (!value || outline.argumentReads.filter((read) => read === position).length > 1)
@@ -175,6 +178,13 @@ function describeScript(
     ? executed.lock.releases.includes(executed.act)
     : outline.commands.includes('delete');
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
+}
+
+/** The DEL of a script that is more than that command, and so has to stay. */
+export function findOwnDelete(command: RedisCommand, key: Node | null): BlindDelete | null {
+  const text = command.op === 'script' ? scriptTextOf(command) : '';
+  const position = key ? command.keys.indexOf(key) + 1 : 0;
+  return text && position > 0 && !outlineScript(text)?.onlyDeletes ? findBlindDelete(text, position) : null;
 }
 
 /** The position in ARGV of the value that a script has stored when it acquired the lock; 0 if it stores none of them as it is. */

@@ -25,6 +25,13 @@ export interface TokenRef {
   readonly isLease?: boolean;
 }
 
+export interface ValueNeeds {
+  /** True if the stored value already differs between acquisitions. */
+  readonly isUnique: boolean;
+  /** True if readers need the old value, so that it has to stay in the token. */
+  readonly keepsValue: boolean;
+}
+
 export class TokenPlan {
   readonly names = new Names();
   readonly refs = new Map<Use, TokenRef>();
@@ -43,6 +50,15 @@ export class TokenPlan {
   extendsRecord = false;
   /** True if the token is the text that a GET has just returned. */
   comparesReply = false;
+  /** The checks for a missing token that the edits remove, because each caller now passes one. */
+  readonly removedChecks = new Set<object>();
+  /** The expression of each new token, with that of the old value; null if the token does not start with all of that. */
+  readonly oldValues = new Map<string, string | null>();
+  readonly keepsValue: boolean;
+
+  constructor(keepsValue = false) {
+    this.keepsValue = keepsValue;
+  }
 }
 
 export const stringRef = (text: string, isNullable = false): TokenRef => ({
@@ -85,6 +101,22 @@ export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): bool
 
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = value): string {
+  if (
+    plan.keepsValue &&
+    at === value &&
+    value.type === 'TemplateLiteral' &&
+    value.expressions.some(makesRandomId)
+  )
+    return textOf(value);
+  // A template and a client turn only these into the same text.
+  const isKept =
+    plan.keepsValue && at === value && isPure(value) && !mayHaveType(value, 'bytes', 'empty', 'object');
+  const token = isKept ? joinToken(value, plan.names.randomToken(at)) : writeNewValue(plan, value, key, at);
+  plan.oldValues.set(token, isKept ? textOf(value) : null);
+  return token;
+}
+
+function writeNewValue(plan: TokenPlan, value: Node, key: Node, at: Node): string {
   // A call such as `nextId()`, or a string with a counter, is still evaluated once, as a part of the token.
   const isKeptCall =
     !isPure(value) &&
@@ -152,6 +184,9 @@ function joinToken(value: Node, random: string): string {
   const converted = node.type === 'CallExpression' ? convertedBy(node) : null;
   // A template cannot convert a symbol, and may convert an object otherwise than its `toString` does.
   const label = converted && hasType(converted, 'string', 'number') ? converted : node;
+  const text =
+    label.type === 'Literal' && /^[\w .:-]*$/.test(String(label.value)) ? String(label.value) : null;
+  if (text !== null) return `\`${text}:\${${random}}\``;
   return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}:\${${random}}\``;
 }
 
@@ -164,14 +199,12 @@ function convertedBy(call: CallExpression): Node | null | undefined {
 const RANDOM_IDS = /^(?:crypto\.(?:webcrypto\.)?randomUUID|uuid[./]v[1467]|nanoid\.nanoid|ulid\.ulid)$/;
 
 /** True for a name that holds the whole result of a function such as `randomUUID` or `nanoid`. */
-export function isRandomId(value: Node): boolean {
-  const call = soleValueOf(value);
-  return (
-    call?.type === 'CallExpression' &&
-    call.arguments.length === 0 &&
-    RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '')
-  );
-}
+export const isRandomId = (value: Node): boolean => makesRandomId(soleValueOf(value));
+
+const makesRandomId = (call: Node | null): boolean =>
+  call?.type === 'CallExpression' &&
+  call.arguments.length === 0 &&
+  RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '');
 
 export function isRecord(value: Node): boolean {
   const node = resolve(value);

@@ -18,6 +18,7 @@ import { recordOf, type LockRecord } from '../../../project/key-search/index.js'
 import { isWrapper, listKeys } from '../../../project/key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
 import { describeCommand, refineRole } from './roles.js';
+import { attachTokenChecks, type TokenCheck } from './optional-token.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { isCollection } from '../../../semantic/clients.js';
@@ -39,6 +40,8 @@ export interface Use extends LockUse {
   readonly isHeldKey: boolean;
   /** The client-side check in front of a release or renewal. */
   readonly guard: Guard | null;
+  /** The test by which a release helper chooses between a comparison and a blind DEL. */
+  readonly tokenCheck?: TokenCheck;
 }
 
 export interface KeyUses {
@@ -95,7 +98,7 @@ function describeRecord(record: LockRecord, lock: Lock): KeyUses {
     role === 'acquire' && value ? findValueReaders(key, value) : [],
   );
   return {
-    uses: attachGuards(uses.map((use) => refineRole(use, uses))),
+    uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
     readers: [
       ...spansOf('reader'),
       ...recorded.filter(({ role }) => role === 'readValue' || role === 'compareOwner'),

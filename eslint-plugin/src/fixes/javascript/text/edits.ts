@@ -214,8 +214,8 @@ export function removeLines(statement: Node, from: number, to = ownRange(stateme
   return replaceRange(statement, [start, opensParagraph ? end + blank.length : end], '');
 }
 
-/** Indents the lines that start within a range by one level, except those inside template literals. */
-export function indentRange(container: Node, [start, end]: Range): DraftEdit[] {
+/** The offsets of the lines that start within a range, except those inside template literals. */
+function listLineStarts(container: Node, [start, end]: Range): number[] {
   const templates = nodesIn(container).filter(({ type }) => type === 'TemplateElement');
   return [
     ...sourceOf(container)
@@ -223,8 +223,18 @@ export function indentRange(container: Node, [start, end]: Range): DraftEdit[] {
       .matchAll(/\n(?=[ \t]*\S)/g),
   ]
     .map(({ index }) => start + index + 1)
-    .filter((offset) => !templates.some(({ range }) => range[0] < offset && offset < range[1]))
-    .map((offset) => insertAt(container, offset, '\t'));
+    .filter((offset) => !templates.some(({ range }) => range[0] < offset && offset < range[1]));
+}
+
+/** Indents the lines that start within a range by one level. */
+export const indentRange = (container: Node, range: Range): DraftEdit[] =>
+  listLineStarts(container, range).map((offset) => insertAt(container, offset, '\t'));
+
+export function unindentRange(container: Node, range: Range): DraftEdit[] {
+  const { indent: level } = layoutOf(container);
+  return listLineStarts(container, range)
+    .filter((offset) => sourceOf(container).text.startsWith(level, offset))
+    .map((offset) => replaceRange(container, [offset, offset + level.length], ''));
 }
 
 /** The statement in a list that contains the node, within the node's own function. */

@@ -40,7 +40,10 @@ const namesUsedIn = once(
 export class Names {
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
-  private readonly constants = new Map<string, { name: string; value: string; firstUse: Node }>();
+  private readonly constants = new Map<
+    string,
+    { name: string; value: string; comments: string[]; firstUse: Node }
+  >();
 
   /** The first of the wanted names that neither shadows nor is shadowed within a block or function. */
   declare(place: Node, ...wanted: [string, ...string[]]): string {
@@ -87,13 +90,18 @@ export class Names {
 
   /** A module constant with this Lua script. One that the file already has is used again. */
   script(at: Node, wanted: string, script: readonly string[]): string {
-    const program = ancestorsOf(at).at(-1) ?? at;
-    const own = findScriptConstant(at, script.join('\n'));
-    if (own) return own;
+    return (
+      findScriptConstant(at, script.join('\n')) ?? this.constant(at, wanted, `${lines('`', ...script)}\``)
+    );
+  }
+
+  /** A module constant, declared once per file. */
+  constant(at: Node, wanted: string, value: string, comment?: string): string {
     const id = `${wanted} ${fileOf(at).path}`;
     const constant = this.constants.get(id) ?? {
-      name: this.declare(program, wanted),
-      value: `${lines('`', ...script)}\``,
+      name: this.declare(ancestorsOf(at).at(-1) ?? at, wanted),
+      value,
+      comments: comment ? [`// ${comment}`] : [],
       firstUse: at,
     };
     this.constants.set(id, constant);
@@ -113,8 +121,8 @@ export class Names {
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
     const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
-    const constants = [...this.constants.values()].map(({ name, value, firstUse }) =>
-      insertBefore(firstStatementWithCode(firstUse), lines(`const ${name} = ${value};`, '')),
+    const constants = [...this.constants.values()].map(({ name, value, comments, firstUse }) =>
+      insertBefore(firstStatementWithCode(firstUse), lines(...comments, `const ${name} = ${value};`, '')),
     );
     const importEdits = imports.flatMap((request) =>
       resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),

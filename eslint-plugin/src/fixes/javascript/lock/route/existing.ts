@@ -16,20 +16,19 @@ import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../../semantic/so
 import { replace } from '../../text/edits.js';
 import { isAcquire, type Site } from './sites.js';
 import { isSharedState, sharesValue } from '../shared-state.js';
-import { existingRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
+import { existingRef, TokenPlan, writeToken, type TokenRef, type ValueNeeds } from '../token.js';
 import type { Use } from '../uses.js';
 
 /**
- * @param isUnique whether the stored value already differs between holders
  * @param owner the class, function or module whose instance serves one holder
  */
 export function carryExisting(
   sites: readonly Site[],
-  isUnique: boolean,
+  { isUnique, keepsValue }: ValueNeeds,
   owner: Node | null,
 ): TokenPlan | null {
   if (sites.some(sharesValue)) return null;
-  const plan = new TokenPlan();
+  const plan = new TokenPlan(keepsValue);
   const acquires = sites.filter(isAcquire).map(({ use }) => use);
   const [origin = null, another] = new Set(
     acquires.map((use) => use.value && findOrigin(use.value, use, owner)),

@@ -6,7 +6,7 @@ import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { insertArgument, insertIntoList, replace } from '../../text/edits.js';
 import { isAcquire, isPaired, type Site } from './sites.js';
@@ -51,12 +51,11 @@ export function passForDefault({ call, inner }: Site, token: string): DraftEdit 
   return insertArgument(call, index, [...skipped, option === null ? token : `{ ${property} }`].join(', '));
 }
 
-/** The slot with its default value, if a caller relies on that. */
-export function findUsedDefault(site: Site): TSESTree.AssignmentPattern | null {
+/** The declaration of a slot that a caller omits, or whose absence the helper tests for. */
+export function findOptionalSlot(site: Site): Node | null {
   const input = inputOf(site);
-  return input && site.helper?.callers.some(({ call }) => !argumentFor(input, call))
-    ? input.withDefault
-    : null;
+  const isOmitted = input && site.helper?.callers.some(({ call }) => !argumentFor(input, call));
+  return input && (isOmitted || (!site.inner && site.use.tokenCheck)) ? input.optional : null;
 }
 
 interface Input {
@@ -65,17 +64,22 @@ interface Input {
   readonly option: string | null;
   /** True if its type allows any string. */
   readonly takesToken: boolean;
-  /** Null if it has none, or if its type would allow `undefined` without it. */
-  readonly withDefault: TSESTree.AssignmentPattern | null;
+  /** Its declaration, if callers may omit it and a fix can make it required. */
+  readonly optional: Node | null;
 }
 
 function inputOf(site: Site): Input | null {
   const operand = site.helper && operandAt(site);
-  return operand && site.helper && describeInput(operand, site.helper.fn);
+  return (
+    operand && site.helper && describeInput(operand, site.helper.fn, !site.inner && !!site.use.tokenCheck)
+  );
 }
 
-/** Null unless the operand is the only read of an input of the function. */
-function describeInput(operand: Node, fn: FunctionNode): Input | null {
+/**
+ * Null unless the operand is the only read of an input of the function.
+ * @param isTested true if a further read is a test for the input, which goes once it is required
+ */
+function describeInput(operand: Node, fn: FunctionNode, isTested: boolean): Input | null {
   const node = unwrap(operand);
   const [declared = node] = bindingOf(node)?.identifiers ?? [];
   const { parent } = declared;
@@ -83,8 +87,13 @@ function describeInput(operand: Node, fn: FunctionNode): Input | null {
   const whole = asParameter(node);
   if (whole) {
     const takesToken = !isTypeScript(node) || acceptsString(declared);
-    return whole.fn === fn && readsOf(whole.variable).length === 1
-      ? { index: whole.index, option: null, takesToken, withDefault }
+    return whole.fn === fn && readsOf(whole.variable).length === (isTested ? 2 : 1)
+      ? {
+          index: whole.index,
+          option: null,
+          takesToken,
+          optional: withDefault ?? (isTested ? declared : null),
+        }
       : null;
   }
   const place =
@@ -92,8 +101,8 @@ function describeInput(operand: Node, fn: FunctionNode): Input | null {
       ? findMember(node.object, propertyName(node), fn)
       : findDestructured(node, fn);
   const type = place && annotationOf(node);
-  if (!place || !isTypeScript(node)) return place && { ...place, takesToken: true, withDefault };
-  return { ...place, takesToken: !!type && includesString(type), withDefault: null };
+  if (!place || !isTypeScript(node)) return place && { ...place, takesToken: true, optional: withDefault };
+  return { ...place, takesToken: !!type && includesString(type), optional: null };
 }
 
 type Place = Pick<Input, 'index' | 'option'>;
@@ -141,7 +150,7 @@ function argumentFor({ index, option }: Input, call: CallExpression): Node | nul
     : null;
 }
 
-const reliesOnDefault = ({ index, withDefault }: Input, { arguments: args }: CallExpression): boolean =>
-  !!withDefault &&
+const reliesOnDefault = ({ index, optional }: Input, { arguments: args }: CallExpression): boolean =>
+  !!optional &&
   args.every(({ type }) => type !== 'SpreadElement') &&
   (index >= args.length || !!listProperties(args[index]));

@@ -17,10 +17,19 @@ import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { isPure } from '../../text/dead-code.js';
 import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
-import { existingRef, isRandomId, stringRef, TokenPlan, writeToken, type TokenRef } from '../token.js';
+import {
+  existingRef,
+  isRandomId,
+  stringRef,
+  TokenPlan,
+  writeToken,
+  type TokenRef,
+  type ValueNeeds,
+} from '../token.js';
+import { removeTokenCheck } from '../optional-token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
-import { findOwnerParameter, findUsedDefault, operandAt, passForDefault, slotOf } from './operands.js';
+import { findOptionalSlot, findOwnerParameter, operandAt, passForDefault, slotOf } from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
 import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { mayBeShutdownHook, trackHeldToken } from './shutdown.js';
@@ -31,7 +40,7 @@ import { connect, hasPairedCaller, isAcquire, isPaired, pairedSitesOf, type Site
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
 export class Route {
-  protected readonly plan = new TokenPlan();
+  protected readonly plan: TokenPlan;
   protected readonly signatures: SignatureChanges;
   /** How the token is named at each site. */
   protected readonly supplied = new Map<Site, TokenRef>();
@@ -44,8 +53,8 @@ export class Route {
   private readonly isUnique: boolean;
   private heldToken: TokenRef | undefined;
 
-  /** @param isUnique whether the stored value already differs between acquisitions */
-  constructor(roots: readonly Site[], search: Search, isUnique: boolean) {
+  constructor(roots: readonly Site[], search: Search, { isUnique, keepsValue }: ValueNeeds) {
+    this.plan = new TokenPlan(keepsValue);
     this.roots = roots;
     this.search = search;
     this.isUnique = isUnique;
@@ -150,6 +159,7 @@ export class Route {
     const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
     const slot = slotOf(site);
     if (slot) return this.fillSlot(site, slot);
+    if (!site.inner && site.use.tokenCheck) decline('optionalToken', site.call);
     const unfilled = isAcquire(site) ? null : findOwnerParameter(site);
     if (unfilled) decline('ownerParameter', unfilled);
     const callers = keepForcedRelease(this.plan, site, this.roots) ?? all;
@@ -188,8 +198,14 @@ export class Route {
       this.plan.edits.push(argument ? replace(argument, text) : passForDefault(caller, text));
       if (argument) this.plan.replaced.push(argument);
     }
-    const withDefault = findUsedDefault(site);
-    if (withDefault) this.signatures.removeDefault(fn, withDefault);
+    const optional = findOptionalSlot(site);
+    if (optional) this.signatures.requireParameter(fn, optional);
+    const tokenCheck = site.inner ? undefined : site.use.tokenCheck;
+    if (tokenCheck) {
+      if (callers.some((caller) => this.tokenAt(caller).isNullable)) decline('optionalToken', site.call);
+      this.plan.edits.push(...removeTokenCheck(tokenCheck));
+      this.plan.removedChecks.add(tokenCheck.check);
+    }
     return existingRef(slot, site.call);
   }
 }

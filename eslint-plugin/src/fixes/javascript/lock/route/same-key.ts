@@ -97,6 +97,9 @@ function isLoopItem({ node }: Pick<Part, 'node'>): boolean {
 export function expectsStoredValue(site: Site, acquire: Site): boolean {
   const [expected, stored] = [site.use.value, acquire.use.value];
   if (!expected || !stored) return true;
+  // Without a token, the helper releases whatever is stored.
+  const parameter = site.use.tokenCheck && site.inner && !site.inner.inner ? asParameter(expected) : null;
+  if (parameter && parameter.index >= site.call.arguments.length) return true;
   if (identityOf(evaluateAt(site, expected)) === identityOf(evaluateAt(acquire, stored))) return true;
   const spell = (value: Node): string =>
     valuesOf(value)

@@ -1,11 +1,11 @@
 /** Changes the signatures of the functions on a route: a token parameter with its arguments, or the token as the result. */
 import { contains } from 'lockproof-engine/syntax';
 import type { Signature } from '../../../../semantic/contracts.js';
-import { isOptional, parametersOf } from '../../../../semantic/functions.js';
+import { isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/references.js';
-import { isTypeScript, sourceOf } from '../../../../semantic/sources.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { isPure } from '../../text/dead-code.js';
 import { docCommentOf } from '../../text/comments.js';
@@ -73,18 +73,24 @@ export class SignatureChanges {
     this.plan.edits.push(insertArgument(call, position, text));
   }
 
-  /** Makes the token required, so that no later caller falls back on a value that all requests share. */
-  removeDefault(fn: FunctionNode, parameter: TSESTree.AssignmentPattern): void {
-    const { left, right } = parameter;
+  /** Removes the default or the `?` of the token, so that no later caller falls back on a value that all requests share. */
+  requireParameter(fn: FunctionNode, parameter: Node): void {
     const position = parametersOf(fn).findIndex((one) => contains(one, parameter));
+    const fallback = parameter.type === 'AssignmentPattern' ? parameter.right : null;
+    const name = patternOf(parameter);
     // TypeScript allows no required parameter after one with `?`, and a declaration would keep this one optional.
     const followsOptional = fn.params.slice(0, position).some((one) => 'optional' in one && one.optional);
-    if (followsOptional || familyOf(fn).signatures.length > 0 || !isPure(right))
+    if (
+      name.type !== 'Identifier' ||
+      followsOptional ||
+      familyOf(fn).signatures.length > 0 ||
+      (fallback && !isPure(fallback))
+    )
       decline('ownerParameter', parameter);
-    const type = isTypeScript(fn) && !left.typeAnnotation ? ': string' : '';
+    const type = name.typeAnnotation ? textOf(name.typeAnnotation) : isTypeScript(fn) ? ': string' : '';
     this.changed.push({ fn, position });
-    this.plan.edits.push(replaceRange(parameter, [left.range[1], parameter.range[1]], type));
-    this.plan.replaced.push(right);
+    this.plan.edits.push(replaceRange(parameter, [name.range[0], parameter.range[1]], name.name + type));
+    if (fallback) this.plan.replaced.push(fallback);
   }
 
   /** Updates the declared and the documented result of a helper that returned a boolean. */
