@@ -1,7 +1,7 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Finding } from 'lockproof-engine';
 import type { Lock, Locks } from '../locks/index.js';
-import { keyPatternOf, quote } from './messages.js';
+import { describeKey, describeUnnamedKey } from './messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { FileFacts } from '../semantic/file.js';
@@ -22,7 +22,7 @@ export interface RuleDefinition<MessageId extends string = string> {
   strictLevel?: 'error';
   /** The strongest edit that its reports can carry. */
   fix: 'fix' | 'suggestion' | 'none';
-  /** Each says what is wrong and, after a colon or full stop, the harm. `{{key}}` is the lock's key pattern where it has one. */
+  /** Each says what is wrong and, after a colon or full stop, the harm. `{{key}}` is the lock's key pattern, else the report's `key`, else "the key". */
   messages: Texts<MessageId>;
   options?: Readonly<Record<string, RuleOption>>;
   check: (context: RuleContext<MessageId>) => void;
@@ -89,9 +89,12 @@ export const collectOptions = <Field extends keyof RuleOption>(
     ),
   );
 
-function withKeyPattern({ data, lock }: Problem<string>): TextData {
-  const pattern = lock && keyPatternOf(lock);
-  return pattern ? { ...data, key: quote(pattern) } : data;
+function withKey(
+  { data, lock, finding, messageId }: Problem<string>,
+  { messages }: RuleDefinition,
+): TextData {
+  const key = lock && describeKey(lock, finding);
+  return { ...data, key: key ?? data.key ?? describeUnnamedKey(messages[messageId]?.en ?? '') };
 }
 
 export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
@@ -106,7 +109,7 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     locks: file.locks(),
     locksIn: (path) => file.open(path)?.locks() ?? null,
     report: (problem) =>
-      reports.push({ range: problem.node.range, ...problem, data: withKeyPattern(problem) }),
+      reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule) }),
   });
   return reports;
 }

@@ -1,5 +1,5 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
-import { keyNamesOf } from 'lockproof-engine';
+import { keyNamesOf, type Finding } from 'lockproof-engine';
 import type { LockCall, Lock } from '../locks/index.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
@@ -7,6 +7,7 @@ import type { Text, TextData } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
 
 const MAX_QUOTE_LENGTH = 60;
+const MAX_NAMED_PATTERNS = 2;
 
 /** The source text of an expression in backticks, on one line and cut to a readable length. */
 export function quote(text: string): string {
@@ -18,18 +19,40 @@ export function quote(text: string): string {
 }
 
 /** Such as `order:lock:*`; null if the key has no literal part, or a helper serves several keys. */
-export const keyPatternOf = ({ commands }: Lock): string | null =>
-  // The release may delete other keys along with the lock's.
-  findOnlyPattern(commands.filter(({ command, effect }) => effect.keyState?.acquire === command)) ??
-  findOnlyPattern(commands);
-
-function findOnlyPattern(commands: Lock['commands']): string | null {
-  const patterns = new Set(
-    commands.map(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern),
-  );
-  patterns.delete(null);
-  return patterns.size === 1 ? ([...patterns][0] ?? null) : null;
+export function keyPatternOf(lock: Lock): string | null {
+  const [only = null, ...others] = listKeyPatterns(lock);
+  return others.length === 0 ? only : null;
 }
+
+/** Names a lock's key by its patterns; null if it has none, or too many. An ordering defect belongs to one caller and its key. */
+export function describeKey(lock: Lock, finding: Finding | undefined): Text | null {
+  const own = finding?.details && keyNamesOf(finding.keyState.acquire).pattern;
+  const patterns = (own ? [own] : listKeyPatterns(lock)).map(quote);
+  return patterns.length > 0 && patterns.length <= MAX_NAMED_PATTERNS
+    ? { en: patterns.join(' or '), zh: patterns.join(' 或 ') }
+    : null;
+}
+
+/** Stands in for a pattern. The variable that holds the key would not say which lock is meant. */
+export const describeUnnamedKey = (template: string): Text => ({
+  en: template.startsWith('{{key}}') ? 'The key' : 'the key',
+  zh: 'Redis key',
+});
+
+function listKeyPatterns({ commands }: Lock): string[] {
+  // The release may delete other keys along with the lock's.
+  const acquired = listPatterns(
+    commands.filter(({ command, effect }) => effect.keyState?.acquire === command),
+  );
+  return acquired.length > 0 ? acquired : listPatterns(commands);
+}
+
+const listPatterns = (commands: Lock['commands']): string[] =>
+  [
+    ...new Set(
+      commands.flatMap(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern ?? []),
+    ),
+  ].sort();
 
 export const lineOf = (node: Node): string => String(node.loc.start.line);
 
@@ -56,17 +79,15 @@ export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lo
   const { acquire } = lock;
   const value = acquire?.command?.value;
   return {
-    key: quote(acquire?.key ?? ''),
     value: value ? quote(sourceCode.getText(unwrap(value))) : '',
     release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
   };
 }
 
-export const describeRelease = (lock: Lock, release: LockCall): TextData => {
+export const describeRelease = (lock: Lock): TextData => {
   const { acquire } = lock;
   const place = describePlace(acquire, lock);
   return {
-    key: quote(release.key),
     line: acquire ? lineOf(acquire.call) : '',
     lock: place
       ? { en: `the lock acquired ${place.en}`, zh: `${place.zh}那把锁` }

@@ -17,7 +17,7 @@ export default defineRule<'blindDelete'>({
   },
   check({ locks, report }) {
     for (const { act, lock, finding } of locks.findingsOf('blindDelete')) {
-      report({ node: act.call, lock, messageId: 'blindDelete', data: describeRelease(lock, act), finding });
+      report({ node: act.call, lock, messageId: 'blindDelete', data: describeRelease(lock), finding });
     }
   },
 });

@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 
 export default defineRule<'blindRenew' | 'compareThenRenew'>({
   name: 'no-blind-renew',
@@ -25,7 +25,7 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
         node: act.call,
         lock,
         messageId: defect === 'compareThenRenew' ? 'compareThenRenew' : 'blindRenew',
-        data: { key: quote(act.key), get: other ? lineOf(other.call) : '' },
+        data: { get: other ? lineOf(other.call) : '' },
         finding,
       });
     }

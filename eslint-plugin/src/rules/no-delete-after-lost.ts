@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 
 export default defineRule<'deleteAfterLost'>({
   name: 'no-delete-after-lost',
@@ -21,7 +21,7 @@ export default defineRule<'deleteAfterLost'>({
         node: act.call,
         lock,
         messageId: 'deleteAfterLost',
-        data: { key: quote(act.key), line: other ? lineOf(other.call) : '' },
+        data: { line: other ? lineOf(other.call) : '' },
         finding,
       });
     }

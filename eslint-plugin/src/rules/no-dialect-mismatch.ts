@@ -70,7 +70,7 @@ export default defineRule<
         node: act.call,
         lock,
         messageId: 'missingMethod',
-        data: { library, missing, present, key: quote((lock.acquire ?? act).key) },
+        data: { library, missing, present },
       });
     }
     for (const { act, lock, other, finding } of locks.findingsOf('outdatedLock')) {
@@ -81,7 +81,6 @@ export default defineRule<
         messageId: 'outdatedLock',
         data: {
           library: finding.keyState.acquire.library ?? '',
-          key: quote((lock.acquire ?? act).key),
           line: lineOf(extension),
         },
       });

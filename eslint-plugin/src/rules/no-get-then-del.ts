@@ -39,12 +39,12 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
         node: act.call,
         lock,
         messageId: language?.comparesBytes(sourceCode.text, finding) ? 'comparesBytes' : 'compareInClient',
-        data: { ...describeRelease(lock, act), get: other ? lineOf(other.call) : '' },
+        data: { ...describeRelease(lock), get: other ? lineOf(other.call) : '' },
         finding,
       });
     }
     if (options.checkSharedWatch !== true) return;
     for (const { act, lock } of locks.findingsOf('sharedWatch'))
-      report({ node: act.call, lock, messageId: 'sharedWatch', data: describeRelease(lock, act) });
+      report({ node: act.call, lock, messageId: 'sharedWatch', data: describeRelease(lock) });
   },
 });

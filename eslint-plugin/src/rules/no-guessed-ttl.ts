@@ -89,7 +89,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
         wrongUnits.some((problem) => problem.lock === lock)
       )
         continue;
-      const data = { key: quote(acquire.key), ms: String(ms), max: String(max), p99: String(p99) };
+      const data = { ms: String(ms), max: String(max), p99: String(p99) };
       const race = scenarioRace(
         messageId,
         { site: node, acquire: acquire.call },

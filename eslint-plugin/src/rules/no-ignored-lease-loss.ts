@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 import { workLeftBehind } from '../semantic/unawaited.js';
 import type { Node } from '../support/types.js';
 import { orderingProblems } from './ordering.js';
@@ -62,7 +62,7 @@ export default defineRule<MessageId>({
   },
   check({ sourceCode, locks, options, report }) {
     for (const { defect, act, lock, finding } of locks.findingsOf('droppedRenewal', 'swallowedLoss')) {
-      report({ node: act.call, lock, messageId: defect, data: { key: quote(act.key) }, finding });
+      report({ node: act.call, lock, messageId: defect, data: {}, finding });
     }
     for (const { act, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
@@ -82,7 +82,7 @@ export default defineRule<MessageId>({
           // One `finally` may contain two releases.
           if (reported.has(work)) continue;
           reported.add(work);
-          const data = { key: quote(release.key), line: lineOf(release.call) };
+          const data = { line: lineOf(release.call) };
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }
     if (options.checkLoops !== true) return;

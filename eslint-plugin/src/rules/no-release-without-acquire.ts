@@ -51,7 +51,7 @@ export default defineRule<
       'releaseWithoutAcquire',
       'releaseOfNothing',
     )) {
-      report({ node: act.call, lock, messageId: defect, data: describeRelease(lock, act), finding });
+      report({ node: act.call, lock, messageId: defect, data: describeRelease(lock), finding });
     }
   },
 });

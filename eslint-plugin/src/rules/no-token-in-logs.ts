@@ -1,5 +1,4 @@
 import { defineRule } from './define-rule.js';
-import { quote } from './messages.js';
 
 export default defineRule<'loggedToken'>({
   name: 'no-token-in-logs',
@@ -22,7 +21,7 @@ export default defineRule<'loggedToken'>({
         node,
         lock,
         messageId: 'loggedToken',
-        data: { key: quote(lock.acquire?.key ?? ''), token: sourceCode.getText(node) },
+        data: { token: sourceCode.getText(node) },
         finding,
       });
     }

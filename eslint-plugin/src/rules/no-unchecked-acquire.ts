@@ -1,6 +1,6 @@
 import type { ReplyComparison } from 'lockproof-engine';
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 import type { LockCall } from '../locks/index.js';
 import type { Text } from '../support/text.js';
 
@@ -18,8 +18,8 @@ export default defineRule<MessageId>({
   fix: 'suggestion',
   messages: {
     uncheckedAcquire: {
-      en: 'The result of this acquire of {{key}} is ignored: if request B holds the lock, A works anyway{{harm}}.',
-      zh: '这里对 {{key}} 加锁的结果被忽略了：请求 B 持有锁时，A 仍会执行{{harm}}。',
+      en: 'A refusal of this acquire of {{key}} does not stop the work: if request B holds the lock, A works anyway{{harm}}.',
+      zh: '这里对 {{key}} 加锁失败时，任务不会停止：请求 B 持有锁时，A 仍会执行{{harm}}。',
     },
     cannotFail: {
       en: "This check can't tell whether {{key}} was acquired (line {{line}}): {{reason}}.",
@@ -47,7 +47,6 @@ export default defineRule<MessageId>({
         lock,
         messageId: defect,
         data: {
-          key: quote(act.key),
           line: lineOf((other ?? act).call),
           harm: release && !release.compares ? harmOf(release) : '',
           reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',

@@ -41,7 +41,7 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
         node: act.call,
         lock,
         messageId: 'uncheckedRelease',
-        data: describeRelease(lock, act),
+        data: describeRelease(lock),
         finding,
       });
     }

@@ -1,8 +1,7 @@
 /** Shared by the rules that report ordering defects, whose message ids are the defects' names. */
 import type { Defect, Finding } from 'lockproof-engine';
 import type { Lock, Locks } from '../locks/index.js';
-import { keyOf } from '../locks/race.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 import type { Node } from '../support/types.js';
 
 interface OrderingProblem<D extends Defect> {
@@ -10,8 +9,8 @@ interface OrderingProblem<D extends Defect> {
   readonly messageId: D;
   readonly lock: Lock;
   readonly finding: Finding;
-  /** All but `key` are line numbers; `line` is that of the release. */
-  readonly data: Record<'key' | 'acquire' | 'line' | 'counterpart', string>;
+  /** Line numbers; `line` is that of the release. */
+  readonly data: Record<'acquire' | 'line' | 'counterpart', string>;
 }
 
 export const orderingProblems = <D extends Defect>(
@@ -23,7 +22,7 @@ export const orderingProblems = <D extends Defect>(
     messageId: defect,
     lock,
     finding,
-    data: { key: quote(keyOf(finding, lock)), ...linesOf(finding) },
+    data: linesOf(finding),
   }));
 
 function linesOf({ details, site }: Finding): Record<'acquire' | 'line' | 'counterpart', string> {

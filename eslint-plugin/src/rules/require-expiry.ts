@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 
 export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   name: 'require-expiry',
@@ -29,7 +29,7 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
         lock,
         range: [act.call.range[0], Math.max(act.call.range[1], otherAt?.range[1] ?? 0)],
         messageId: defect === 'nonAtomicExpiry' ? 'nonAtomicExpiry' : 'missingExpiry',
-        data: { key: quote(act.key), line: lineOf(otherAt ?? act.call) },
+        data: { line: lineOf(otherAt ?? act.call) },
         finding,
       });
     }

@@ -1,4 +1,6 @@
 import { defineRule } from './define-rule.js';
+import { keyOf } from '../locks/race.js';
+import { quote } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<'privateKey'>({
@@ -17,6 +19,8 @@ export default defineRule<'privateKey'>({
     },
   },
   check({ locks, report }) {
-    orderingProblems(locks, 'privateKey').forEach(report);
+    // A key without a pattern is quoted, because its expression is what has to change.
+    for (const problem of orderingProblems(locks, 'privateKey'))
+      report({ ...problem, data: { key: quote(keyOf(problem.finding, problem.lock)) } });
   },
 });

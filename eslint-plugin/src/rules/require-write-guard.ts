@@ -1,5 +1,5 @@
 import { defineRule } from './define-rule.js';
-import { lineOf, quote } from './messages.js';
+import { lineOf } from './messages.js';
 
 export default defineRule<'unguardedWrite'>({
   name: 'require-write-guard',
@@ -21,7 +21,7 @@ export default defineRule<'unguardedWrite'>({
         node: finding.site,
         lock,
         messageId: 'unguardedWrite',
-        data: { key: quote(lock.acquire?.key ?? ''), line: lock.acquire ? lineOf(lock.acquire.call) : '' },
+        data: { line: lock.acquire ? lineOf(lock.acquire.call) : '' },
       });
     }
   },
