@@ -73,10 +73,13 @@ export class CallDescriber {
     };
   });
 
-  /** One call may send several commands; the first one names the key. */
-  describeCommand(command: Command, site: Node = localSite(command)): LockCall {
+  /**
+   * One call may send several commands; the first one names the key.
+   * @param effects those on the lock's key, for a command that may have other keys too
+   */
+  describeCommand(command: Command, site: Node = localSite(command), effects = command.effects): LockCall {
     const call = this.describeSite(site);
-    if (call.names.length === 0) Object.assign(call, keyNamesOf(command));
+    if (call.names.length === 0) Object.assign(call, keyNamesOf({ ...command, effects }));
     call.compares ||= comparesToken(command);
     call.isSentElsewhere = command.site !== site;
     return call;

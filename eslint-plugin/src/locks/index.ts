@@ -185,7 +185,9 @@ function mergePaths(
   const expiries = new Set(paths.map((path) => path.keyState.expiry));
   const select = (test: (effect: Effect) => boolean): LockCall[] => {
     const selected = later.filter(({ command, effect }) => !expiries.has(command) && test(effect));
-    const distinct = new Set(selected.map(({ command }) => calls.describeCommand(command)));
+    const distinct = new Set(
+      selected.map(({ command, effect }) => calls.describeCommand(command, localSite(command), [effect])),
+    );
     return [...distinct].sort((a, b) => a.call.range[0] - b.call.range[0]);
   };
   return {
