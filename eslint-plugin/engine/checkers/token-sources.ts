@@ -174,11 +174,14 @@ function makerOfUnknown(value: Value): TokenMaker {
   }
 }
 
+/** Also true for an element of random bytes, as in `alphabet[bytes[i] & mask]`. */
 const isRandomPerRequest = (value: Value): boolean =>
-  value.kind === 'fresh' &&
-  value.created === 'perRequest' &&
-  !value.isGuessed &&
-  RANDOM_SOURCES.has(value.source);
+  value.kind === 'unknown'
+    ? value.origin === 'member' && /^\d+$/.test(value.name) && value.from.some(isRandomPerRequest)
+    : value.kind === 'fresh' &&
+      value.created === 'perRequest' &&
+      !value.isGuessed &&
+      RANDOM_SOURCES.has(value.source);
 
 export interface Token {
   /** It has a globally unique part. */

@@ -285,13 +285,15 @@ function needsRight(
 export function* member(
   { object: of, property, computed, optional }: TSESTree.MemberExpression,
   scope: Scope,
-): Flow<{ object: Value; name: string }> {
+): Flow<{ object: Value; name: string; key?: Value }> {
   const object =
     of.type === 'Super'
       ? readVariable(PARENT, scope)
       : (evaluateLeaf(of, scope) ?? (yield* evaluate(of, scope)));
   if (object === CUT || (optional && scope.run.isMissing(object))) return { object: CUT, name: '' };
-  return { object, name: computed ? nameOfKey(yield* evaluate(property, scope)) : keyName(property) };
+  if (!computed) return { object, name: keyName(property) };
+  const key = yield* evaluate(property, scope);
+  return { object, name: nameOfKey(key), key };
 }
 
 /** Evaluates elements or arguments. The result is open if a spread has unknown length. */
@@ -314,10 +316,10 @@ function* evaluateAll(
 }
 
 function* readMember(node: TSESTree.MemberExpression, scope: Scope): Flow {
-  const { object, name } = yield* member(node, scope);
+  const { object, name, key } = yield* member(node, scope);
   if (object === CUT) return CUT;
   const { self } = scope.activation;
   return node.object.type === 'Super' && self.kind === 'object'
     ? lookUp(object, self, name, scope)
-    : propertyOf(object, name, scope);
+    : propertyOf(object, name, scope, key);
 }

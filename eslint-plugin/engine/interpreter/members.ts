@@ -26,7 +26,8 @@ import {
   type Value,
 } from './values.js';
 
-export function propertyOf(of: Value, name: string, scope: Scope): Value {
+/** @param key the value of a computed name, with the inputs that the name does not keep */
+export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): Value {
   const { run } = scope;
   const value = run.refine(of);
   switch (value.kind) {
@@ -41,7 +42,10 @@ export function propertyOf(of: Value, name: string, scope: Scope): Value {
         raise(typeError(`Cannot read properties of ${value.value} (reading '${name}')`, scope));
       // `alphabet[index]`
       if (typeof value.value === 'string' && isUnknownKey(name))
-        return unknown(`${value.id}[${name}]`, 'result', { name: 'charAt', from: [value, keyOfName(name)] });
+        return unknown(`${value.id}[${name}]`, 'result', {
+          name: 'charAt',
+          from: [value, key ?? keyOfName(name)],
+        });
       break;
     default:
   }
