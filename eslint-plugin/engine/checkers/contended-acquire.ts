@@ -20,6 +20,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
+import { failsOpen } from './fail-open.js';
 import { isReentry } from './non-atomic-acquire.js';
 import {
   hasOpaqueTest,
@@ -107,10 +108,11 @@ function findUnknownPart(lock: LockContext): BasisName | null {
   return isHandledElsewhere ? 'refusalHandled' : null;
 }
 
-/** The assumption under which a refused request may do the work. */
+/** The assumption or gap under which a refused request may do the work. */
 function findExcuseForWork(lock: LockContext): BasisName | null {
   if (branchesOnHolder(lock)) return 'refusalHandled';
   if (fallsBackAfterCacheMiss(lock)) return 'fallbackIntended';
+  if (failsOpen(lock)) return 'refusalOnlyLogged';
   return dependsOnGuess(lock, worksWithoutLock) ? 'refusalHandled' : null;
 }
 

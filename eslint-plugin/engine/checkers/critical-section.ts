@@ -36,7 +36,7 @@ const isForRequest = (inside: Pick<Scope, 'activation'>, { acquire }: KeyState):
   entryOf(inside) === entryOf(acquire);
 
 /** The call that receives the acquire's reply and does not return it. */
-function findReplyConsumer(acquire: Command, refused: Trace): Activation {
+export function findReplyConsumer(acquire: Command, refused: Trace): Activation {
   const refusedAcquire = refused.commands[acquire.number];
   const last = refusedAcquire && callsReturningReply(acquire, refusedAcquire).at(-1);
   return last?.caller ?? acquire.activation;

@@ -6,8 +6,15 @@ import { callerNames } from '../explore/names.js';
 import { unreachedBy } from '../explore/path.js';
 import { prescan } from '../explore/prescan/index.js';
 import { derivesFrom } from '../interpreter/values.js';
-import { hasLockSegment, isAttemptName, isMarkerWord, namesLockKey } from '../knowledge/vocabulary.js';
-import { sharedPattern } from '../models/redis/keys.js';
+import {
+  hasLockSegment,
+  hasLockWord,
+  isAttemptName,
+  isMarkerWord,
+  isRenewName,
+  namesLockKey,
+} from '../knowledge/vocabulary.js';
+import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
 import {
   backsOff,
   hasCall,
@@ -18,10 +25,11 @@ import {
   isRespectedElsewhere,
   noticesContention,
 } from './behaviour.js';
+import { isSetThroughHelper } from './cooldown.js';
 import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
 import type { Facts } from './facts.js';
 import { isDocument, isKeyPassedOn, isReplacedByResult } from './look-alikes.js';
-import { hasLockingCaller, isReadAsLock, isSetByLockFunction } from './names.js';
+import { hasLockingCaller, isReadAsLock, isSetByLockFunction, releaserName } from './names.js';
 import {
   containsFreshRandom,
   storesFlag,
@@ -177,10 +185,22 @@ export const isPresentedAsLock = ({ names, keyState, creation, deletes }: Facts)
   (creation === 'acquire' ||
     (creation === 'write' &&
       (deletes || readsReply(keyState) || isAttemptName(callerNames(keyState.acquire)[0])))) &&
-  ((names.lockKey && hasLockSegment(keyState.pattern)) || isSetByLockFunction(keyState));
+  ((names.lockKey && hasLockSegment(keyState.pattern)) ||
+    (isSetByLockFunction(keyState) && !(names.markerKey && isSetThroughHelper(keyState))));
 
+/** A random value that never expires and is never deleted is a generated setting, such as a secret. */
 export const hasAnySignOfLock = (facts: Facts): boolean =>
-  facts.names.lock || facts.names.acquire || facts.names.busyKey || storesUnreadToken(facts);
+  facts.names.lock ||
+  facts.names.acquire ||
+  facts.names.busyKey ||
+  (!!facts.keyState.expiry && storesUnreadToken(facts));
+
+/** An EXPIRE of a key that is spelt without a lock word. Only a function such as `renewLock` makes that a renewal. */
+export const isExpiryOfData = ({ keyState: { pattern }, deletes, mutations }: Facts): boolean =>
+  !deletes &&
+  isSpecificPattern(pattern) &&
+  !hasLockWord(pattern) &&
+  !mutations.map(releaserName).some((name) => hasLockWord(name) && isRenewName(name));
 
 /** The key keeps a second request from the work, and a `finally` passes it to code that was not read. */
 export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean =>

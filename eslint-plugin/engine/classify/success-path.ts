@@ -4,8 +4,9 @@ import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
+import { isFailureHandlerName } from '../knowledge/vocabulary.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, contains, protectedBlockOf, type Node } from '../syntax.js';
+import { ancestorsOf, contains, functionName, protectedBlockOf, type Node } from '../syntax.js';
 import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
@@ -13,7 +14,8 @@ import { tracesWithKey } from './trace-index.js';
 export const isInFinally = (site: Node): boolean =>
   ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
 
-const isInCatch = (site: Node): boolean => ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
+export const isInCatch = (site: Node): boolean =>
+  ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
 
 const endsWithError = ({ stepResults }: Trace): boolean => stepResults.some(({ threw }) => threw);
 
@@ -47,6 +49,19 @@ export const isKeptAfterWork = (facts: Facts): boolean => workOnKeepingPaths(fac
 
 export const isDeletedOnlyInCatch = ({ mutations, keyState }: Facts): boolean =>
   mutations.every(({ command }) => isInCatch(blameSite(command, keyState.key)));
+
+/** True if each delete is in a handler such as `fallback` in `attempt({ run, fallback })`. Unread code is taken to call them all. */
+export const isDeletedOnlyByFailureHandler = ({ mutations, keyState: { acquire } }: Facts): boolean =>
+  mutations.every(({ command }) =>
+    callStack(command).some(
+      ({ fn, site }) =>
+        fn?.parent.type === 'Property' &&
+        !!site &&
+        contains(site, fn) &&
+        isFailureHandlerName(functionName(fn)) &&
+        !acquire.callStack.some((call) => contains(fn, call)),
+    ),
+  );
 
 export const isDeletedInFinally = ({ mutations }: Facts): boolean =>
   mutations.some(({ command }) => command.callStack.some(isInFinally));

@@ -16,6 +16,7 @@ import {
   rejectsCompetitor,
   releasesWithToken,
 } from './behaviour.js';
+import { isCooldownThroughHelper } from './cooldown.js';
 import {
   hasOnlyDeliberateDeletes,
   isClearedByNonHolder,
@@ -35,6 +36,7 @@ import {
   isCheckThenSetLock,
   isConfirmedByCaller,
   isCriticalSection,
+  isExpiryOfData,
   isFaultyWithoutRelease,
   isFlagAroundWork,
   isLockout,
@@ -71,6 +73,7 @@ import { storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
   isDeletedInFinally,
+  isDeletedOnlyByFailureHandler,
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';
@@ -124,11 +127,13 @@ const ONE_REQUEST: Section = {
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
     ['confirmed', 'renewedDuringWork', (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey],
     ['notALock', 'markerName', (f) => f.names.markerKey && (!f.names.lock || isKeptAfterWork(f))],
+    ['undecided', 'unclearDelete', isDeletedOnlyByFailureHandler],
     ['confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],
     ['confirmed', 'releasedByHolder', isNamedAndReleased],
     ['likely', 'keptOnSuccess', (f) => f.names.lock],
     ['notALock', 'releasedOnlyOnFailure', (f) => isKeptAfterWork(f) && !f.contended.replyEscapes],
     ['confirmed', 'releasedByHolder', (f) => noticesContention(f) && !hasOnlyFailingPaths(f)],
+    ['notALock', 'markerName', (f) => f.names.marker],
   ],
   otherwise: ['undecided', 'unclearDelete'],
 };
@@ -196,11 +201,9 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    [
-      'undecided',
-      'noReleaseFound',
-      (f) => hasAnySignOfLock(f) || mayBeReleasedExternally(f) || hasUnreachedRelease(f),
-    ],
+    ['undecided', 'noReleaseFound', (f) => mayBeReleasedExternally(f) || hasUnreachedRelease(f)],
+    ['notALock', 'leftToExpire', isCooldownThroughHelper],
+    ['undecided', 'noReleaseFound', hasAnySignOfLock],
   ],
   otherwise: ['notALock', 'leftToExpire'],
 };
@@ -214,6 +217,7 @@ const RELEASE_ONLY: Section = {
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner || hasGuardedMutation(f)],
     ['notALock', 'deliberateRelease', isClearedByNonHolder],
     ['likely', 'lockName', (f) => f.names.lockKey && isDeletedInFinally(f)],
+    ['notALock', 'leftToExpire', isExpiryOfData],
   ],
   otherwise: ['undecided', 'noAcquireFound'],
 };

@@ -1,5 +1,5 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
-import { isAcquireName, isReleaseName } from '../knowledge/vocabulary.js';
+import { hasLockWord, isAcquireName, isReleaseName } from '../knowledge/vocabulary.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -10,8 +10,10 @@ import {
   type Node,
   type Program,
 } from '../syntax.js';
+import { callerNames } from './names.js';
 import { isLockCandidate } from './path.js';
 import { prescan } from './prescan/index.js';
+import { bindingsIn } from './prescan/module-bindings.js';
 import { isVisibleAcquire } from './prescan/roles.js';
 import { localSite } from './sites.js';
 import type { AnalysisContext, Trace } from './trace.js';
@@ -29,7 +31,10 @@ export interface Gap {
 /** Call this after the checkers have run. */
 export function findGaps(context: AnalysisContext): Gap[] {
   const traces = [...context.runs.values()].flat();
-  const unfinished = [...context.budget.exhausted.filter(isLockCandidate), ...findTruncatedLocks(traces)];
+  const unfinished = [
+    ...context.budget.exhausted.filter(isLockCandidate),
+    ...findTruncatedLocks(traces),
+  ].filter((keyState) => !isImportedInitialisation(keyState));
   const gaps: Gap[] = [
     ...findUnreachedAcquires(context, traces),
     ...findUnresolvedReceivers(context),
@@ -49,6 +54,17 @@ export function findGaps(context: AnalysisContext): Gap[] {
     .sort((a, b) => a.site.range[0] - b.site.range[0]);
 }
 
+/** True for another file's write-once value, such as a generated secret: it has no TTL, and nothing around it is named for a lock. */
+function isImportedInitialisation({ acquire, expiry, pattern }: KeyState): boolean {
+  const names = callerNames(acquire);
+  return (
+    localSite(acquire) !== acquire.site &&
+    !expiry &&
+    !names.some(isAcquireName) &&
+    !hasLockWord([pattern, ...names].join(' '))
+  );
+}
+
 /** Finds the locks that were still held whenever a run through their acquire hit the step limit. */
 function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
   const truncated: KeyState[] = [];
@@ -66,7 +82,7 @@ function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Tr
   const unreached = new Set(prescan(program).lockCalls);
   for (const { run } of traces) for (const call of run.reachedCalls) unreached.delete(call);
   return [...unreached]
-    .filter((site) => showsLock(site, program))
+    .filter((site) => showsLock(site, program) && !callsFunctionWithoutRedis(site, program))
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
@@ -93,6 +109,15 @@ function showsLock(call: Node, program: Program): boolean {
     call.arguments.some(isFunction) ||
     nodesWithin(caller, prescan(program).releaseCalls).length > 0
   );
+}
+
+/** True for a call of the file's own `acquireRunLock(url)` that leads to no command, such as a database's advisory lock. */
+function callsFunctionWithoutRedis(call: Node, program: Program): boolean {
+  if (call.type !== 'CallExpression' || call.callee.type !== 'Identifier') return false;
+  const { name } = call.callee;
+  const callee = bindingsIn(program).find((binding) => binding.name === name)?.value;
+  const { lockFunctions, keyFunctions } = prescan(program);
+  return !!callee && isFunction(callee) && !lockFunctions.has(callee) && !keyFunctions.has(callee);
 }
 
 const findUnresolvedImports = ({ context, opaqueCalls }: Trace): Gap[] =>

@@ -92,6 +92,11 @@ export const BASES = {
     en: 'If Redis fails, the caller ignores the result of this acquire and works without the lock',
     zh: 'Redis 出错时，调用方会忽略这次加锁的结果，不持锁继续执行',
   },
+  refusalOnlyLogged: {
+    kind: 'gap',
+    en: 'A refused request logs that and works without the lock, which looks intended',
+    zh: '加锁失败的请求只记录日志，不持锁继续执行，看起来是有意为之',
+  },
   callerNotFollowed: {
     kind: 'gap',
     en: 'Whether the token is unique depends on a caller that could not be followed',

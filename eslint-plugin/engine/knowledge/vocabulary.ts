@@ -159,6 +159,8 @@ export const isStartAndEnd = (first: string, second: string): boolean =>
 
 export const isFailureName: NameTest = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
 
+export const isFailureHandlerName: NameTest = words('^(?:fall ?back|on (?:error|fail(?:ure|ed)?))$');
+
 export const isShutdownName: NameTest = words('^(?:clean ?up|destroy)$');
 
 export const isSendName: NameTest = words('(?:re)?send\\w*|e?mail\\w*|sms');

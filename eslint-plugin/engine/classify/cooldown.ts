@@ -1,0 +1,63 @@
+/** Recognises a cooldown that borrows a lock helper: `if (!(await locks.lock(`ping:${id}`, 60))) return`, and no release. */
+import { callStack } from '../explore/key-context.js';
+import { prescan } from '../explore/prescan/index.js';
+import type { Activation } from '../interpreter/scope.js';
+import { leavesOf } from '../interpreter/values.js';
+import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
+import { isSpecificPattern, isSuffixOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
+import type { KeyState } from '../models/redis/server.js';
+import { functionName, nodesWithin } from '../syntax.js';
+import { noticesContention } from './behaviour.js';
+import type { Facts } from './facts.js';
+import { isKeyPassedOn } from './look-alikes.js';
+
+/** True if the key is spelt by a caller of the function that sets it. That function's name says nothing about this key. */
+export const isSetThroughHelper = (keyState: KeyState): boolean =>
+  isSpecificPattern(keyState.pattern) && findHelperDepth(keyState) >= 0;
+
+/** The outermost call that is given the key, counted from the command; -1 if there is none. */
+const findHelperDepth = ({ acquire, key }: KeyState): number =>
+  callStack(acquire).findLastIndex(({ args }) =>
+    args
+      .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
+      .some(
+        (arg) =>
+          arg.id === key.id ||
+          (isSuffixOf(arg, key) && leavesOf(arg).some(({ kind }) => kind === 'constant')),
+      ),
+  );
+
+/** Only the helper suggests a lock: the key expires, has no owner and is not waited for, and its user has no way to release it. */
+export function isCooldownThroughHelper(facts: Facts): boolean {
+  const { keyState, names } = facts;
+  const { acquire, expiry, pattern, value } = keyState;
+  if (!expiry || value.kind !== 'constant' || !isSetThroughHelper(keyState)) return false;
+  if (names.busyKey || hasLockWord(sharedPattern(pattern))) return false;
+  const users = callStack(acquire).slice(findHelperDepth(keyState) + 1);
+  const [user] = users;
+  return (
+    !!user &&
+    !users.some(isNamedForLocking) &&
+    !mayRelease(user) &&
+    !isKeyPassedOn(facts) &&
+    noticesContention(facts) &&
+    !triesAgain(facts)
+  );
+}
+
+const triesAgain = ({ keyState: { acquire, symbolicKey }, contended }: Facts): boolean =>
+  contended.trace.commands.some(
+    ({ number, site, effects }) =>
+      number > acquire.number &&
+      site === acquire.site &&
+      effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey),
+  );
+
+function isNamedForLocking({ fn }: Activation): boolean {
+  const name = fn && functionName(fn);
+  return hasLockWord(name) || isAcquireName(name);
+}
+
+/** A release that no run has reached, or whose command could not be followed, may be this key's. */
+const mayRelease = ({ fn, module: { program } }: Activation): boolean =>
+  nodesWithin(fn ?? program, prescan(program).releaseCalls).length > 0;
