@@ -60,7 +60,7 @@ export function createLockRow(lock: LockEntry): Row {
     id: `${verdict} ${id}`,
     label,
     iconPath,
-    description: facts.join(', '),
+    description: facts.reduce((list, fact) => l10n.t('{0}, {1}', list, fact)),
     tooltip: [`${label}: ${verdictLabel}`, ...basis.map(({ message }) => message), ...evidence].join('\n'),
     // The menus of the manifest match these words.
     contextValue: [
