@@ -18,15 +18,19 @@ const OWNERSHIP_RULES = ['no-blind-release', 'no-get-then-del', 'no-blind-renew'
   (name) => RULE_PREFIX + name,
 );
 
+/** A renewal that notices a lost lock records it for the release too. */
+const LOSS_MESSAGES = new Set(['droppedRenewal', 'swallowedLoss', 'uncheckedRelease']);
+
 const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
 const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
 
 /** Two critical sections on one key are two places to change, so the acquire is part of the group. */
 function groupOf(finding: Finding): string {
-  const { lockId, path, outline } = finding;
-  if (lockId === null || rankOf(finding) < 0) return idOf(finding);
-  return [lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
+  const { lockId, path, outline, messageId } = finding;
+  const kind = rankOf(finding) >= 0 ? 'ownership' : LOSS_MESSAGES.has(messageId) && 'loss';
+  if (lockId === null || !kind) return idOf(finding);
+  return [kind, lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
 }
 
 /** @param findings may be a part of the locks' findings, such as those that a baseline lacks */

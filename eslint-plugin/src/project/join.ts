@@ -49,8 +49,16 @@ export function joinLock(
   const findings = collect('findings');
   const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
   const verdict = findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided';
-  return { ...lock, findings, suppressed: collect('suppressed'), verdict };
+  return { ...lock, uses: nearestFirst(lock.uses), findings, suppressed: collect('suppressed'), verdict };
 }
+
+/** Views show a lock at its first use. That should be the acquire itself, not a request handler far above it. */
+const nearestFirst = (uses: readonly Use[]): Use[] =>
+  uses.toSorted(
+    (a, b) => Number(b.role === 'acquire') - Number(a.role === 'acquire') || depthOf(a) - depthOf(b),
+  );
+
+const depthOf = (use: Use): number => use.callStack.map(idOfLocation).indexOf(idOfLocation(use));
 
 const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
 

@@ -115,3 +115,35 @@ test('a lock that only `strict` would report names the rule', async () => {
     { gaps: [{ message: expect.stringContaining('`require-unique-token`') as string }] },
   ]);
 });
+
+test('a renewal and a release that both ignore the loss of one lock are one defect', async () => {
+  const script = (command: string): string =>
+    `redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call(${command}) end return 0", 1, key, token)`;
+  const { defects } = await analyze({
+    'a.js': `${CLIENT}export async function run(id, work) {
+  const key = 'job:lock:' + id, token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'EX', 60, 'NX'))) return;
+  const timer = setInterval(() => ${script("'expire', KEYS[1], 60")}.catch(console.warn), 9000);
+  try { await work(); } finally { clearInterval(timer); await ${script("'del', KEYS[1]")}; }
+}`,
+  });
+  expect(defects.map(({ findings }) => findings.map(({ messageId }) => messageId))).toEqual([
+    ['droppedRenewal', 'uncheckedRelease'],
+  ]);
+});
+
+test.each([
+  ['the key', ''],
+  ['`a:lock` or `b:lock`', "export const a = () => run('a:lock'), b = () => run('b:lock');"],
+])('a lock with no single pattern is called %s, not by its variable', async (name, callers) => {
+  const { defects } = await analyze({
+    'a.js': `${CLIENT}export async function run(lockKey) {
+  if (!(await redis.set(lockKey, crypto.randomUUID(), 'EX', 60, 'NX'))) return;
+  try { await work(); } finally { await redis.del(lockKey); }
+}
+${callers}`,
+  });
+  expect(defects.map(({ findings }) => findings[0].headline)).toEqual([
+    `This deletes ${name} without checking who owns it`,
+  ]);
+});

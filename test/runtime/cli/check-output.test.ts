@@ -22,10 +22,10 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
   const { stdout } = await check(project([...LINTER, 'lockproof'], FILES));
   expect(stdout).toMatchInlineSnapshot(`
     "a.js:6:41  error  lockproof/no-blind-release
-      This deletes \`key\` without checking who owns it
+      This deletes the key without checking who owns it
          4 | const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');
            |                  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-           |                  acquire: Every request stores the same value \`'locked'\` in \`key\`
+           |                  acquire: Every request stores the same value \`'locked'\` in the key
            |                  (require-unique-token)
          6 | try { await work(); } finally { await redis.del(key); }
            |                                       ^^^^^^^^^^^^^^ release
@@ -39,7 +39,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
          + |   if (!lease) return;
          + |   try { await work(); } finally { await releaseLease(lease); }
 
-    undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock
+    undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock. A key named as a lock is deleted, but no acquire was found.
       --locks gives the details, and how to settle an undecided lock.
 
     --fix fixes 1 problem.
@@ -74,6 +74,32 @@ test("a helper's defect is one entry, with the locks that use it", async () => {
     'lock:bill:*',
     'lock:bill:*',
   ]);
+});
+
+test('a lone caller is named only if it supplies the key', async () => {
+  const run = async (helper: string): Promise<string> =>
+    (await check(project(LINTER, { 'lock.js': helper, 'pay.js': caller('pay') }))).stdout;
+  expect(await run(HELPER.replaceAll("'lock:' + name", 'name'))).toContain(
+    '\n  Used for `pay:*`: pay.js:3\n',
+  );
+  expect(await run(HELPER.replaceAll("'lock:' + name", "'lock:all'"))).not.toContain('Used ');
+});
+
+test('a call that acquires and releases has one label, and its callers have none', async () => {
+  const folder = project(LINTER, {
+    'lock.js': `import { Redis } from 'ioredis';
+const redis = new Redis();
+const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+export async function withLock(key, owner, work) {
+  if (!(await redis.set(key, owner, 'EX', 9, 'NX'))) return;
+  try { await work(); } finally { if (!(await redis.eval(UNLOCK, 1, key, owner))) console.warn('lost'); }
+}`,
+    'ship.js': `import { withLock } from './lock.js';
+export const ship = (id) => withLock('ship:lock:' + id, 'me', () => pack(id));`,
+    'route.js': "import { ship } from './ship.js';\nexport const post = (request) => ship(request.id);",
+  });
+  const { stdout } = await check(folder);
+  expect(stdout.match(/(?<=\| +[-^]+ ).*/g)).toEqual(['acquire, release']);
 });
 
 test('--rule runs only the named rules, also one outside the preset', async () => {

@@ -125,6 +125,10 @@ export const catalog = {
       `Used by ${plural(locks, 'lock')}: ${first.join(', ')}${locks > first.length ? ', …' : ''}`,
     zh: (locks, first) => `有 ${locks} 把锁用到这里：${first.join('、')}${locks > first.length ? ' 等' : ''}`,
   }),
+  usedFor: message({
+    en: (pattern: string, place: string) => `Used for \`${pattern}\`: ${place}`,
+    zh: (pattern, place) => `\`${pattern}\` 用到这里：${place}`,
+  }),
   moreLines: message({
     en: (lines: number, files: number) =>
       `… and ${plural(lines, 'more line')}${files > 1 ? `, in ${files} files` : ''}; --fix-dry-run shows all`,
@@ -146,6 +150,10 @@ export const catalog = {
     likely: { en: 'probably a lock', zh: '很可能是锁' },
     undecided: { en: 'may be a lock', zh: '可能是锁' },
   },
+  withEvidence: message({
+    en: (doubt: string, evidence: string) => `${doubt}. ${evidence}`,
+    zh: (doubt, evidence) => `${doubt}。依据：${evidence}`,
+  }),
   atLine: message({
     en: (line: number) => ` (line ${line})`,
     zh: (line) => `（第 ${line} 行）`,

@@ -1,6 +1,6 @@
 /** One entry of the default output: a defect at the place to change, its harm and its fix. */
 import type { Defect, Finding, Role } from 'eslint-plugin-lockproof/project';
-import { wrapped } from '../../terminal.js';
+import { singleLine, wrapped } from '../../terminal.js';
 import { ruleName, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { drawFrame, type Label } from './frame.js';
@@ -8,6 +8,7 @@ import { drawPreview } from './preview.js';
 import { formatExplainCommand, formatPosition, paragraph } from './wording.js';
 
 type Entry = Defect<ReportedFinding>;
+type Place = Pick<Label, 'path' | 'range'>;
 type Step = NonNullable<Finding['outline']>['steps'][number];
 
 const COLORS = { error: 'red', warning: 'yellow' } as const;
@@ -17,22 +18,19 @@ const STEP_ROLES: Partial<Record<Step['role'], Role>> = {
   release: 'release',
   renewal: 'renew',
 };
+const LABELLED_ROLES: readonly Role[] = ['acquire', 'overwrite', 'compareOwner', 'renew', 'release'];
 const MAX_FRAMED_FINDINGS = 3;
 const MAX_CALLERS = 3;
 
 /** The first line is `FILE:LINE:COLUMN  LEVEL  RULE`, which problem matchers and scripts rely on. */
 export async function formatDefect(defect: Entry, showsPreview: boolean, run: Run): Promise<string[]> {
   const { terminal, texts } = run;
-  const { findings, callers } = defect;
+  const { findings } = defect;
   const [finding] = findings;
   const { severity, rule, headline, harm } = finding;
   const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
   const unframed = findings.slice(MAX_FRAMED_FINDINGS).map(formatPosition);
-  const firstCallers = callers.slice(0, MAX_CALLERS).map(({ path, line }) => formatPosition({ path, line }));
-  const places = [
-    unframed.length > 0 && texts.check.alsoAt(unframed),
-    callers.length > 0 && texts.check.usedBy(callers.length, firstCallers),
-  ];
+  const places = [unframed.length > 0 && texts.check.alsoAt(unframed), describeCallers(defect, run)];
   return [
     `${formatPosition(finding)}  ${level}  ${rule}`,
     terminal.styled('bold', paragraph(headline, run)),
@@ -45,10 +43,8 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
   ];
 }
 
-const startsAt = (
-  call: Pick<Label, 'path' | 'range'>,
-  { path, range }: Pick<Label, 'path' | 'range'>,
-): boolean => call.path === path && call.range[0] === range[0];
+const startsAt = (call: Place, { path, range }: Place): boolean =>
+  call.path === path && call.range[0] === range[0];
 
 /** The findings, and as their context the acquire, the release and an owner check that a finding is about. */
 function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Label[] {
@@ -60,21 +56,35 @@ function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Labe
     // The other half of a lock that one file acquires and another releases.
     ...(locks.length === 1 ? (locks[0]?.uses ?? []) : []),
   ];
-  const reported = findings.slice(0, MAX_FRAMED_FINDINGS).map((finding) => {
-    const role = calls.find((call) => startsAt(call, finding))?.role;
+  // A call such as `withLock(key, work)` has several roles.
+  const rolesAt = (place: Place): Role[] =>
+    LABELLED_ROLES.filter((role) => calls.some((call) => call.role === role && startsAt(call, place)));
+  const nameRoles = (place: Place): string =>
+    rolesAt(place)
+      .map((role) => check.roles[role])
+      .join(check.comma);
+  const labels = findings.slice(0, MAX_FRAMED_FINDINGS).map((finding): Label => {
     const remark = finding.rule !== first.rule && check.withRule(finding.headline, ruleName(finding));
-    const text = [role && check.roles[role], remark].filter(Boolean).join(check.colon);
-    return { path: finding.path, range: finding.range, role, text, isReported: true };
+    const text = [nameRoles(finding), remark].filter(Boolean).join(check.colon);
+    return { path: finding.path, range: finding.range, text, isReported: true };
   });
   const wanted: Role[] = ['acquire', 'release'];
   if (ruleName(first) === 'no-get-then-del') wanted.push('compareOwner');
-  const context = wanted.flatMap((role) => {
+  for (const role of wanted) {
     const call = calls.find((each) => each.role === role);
-    return !call || reported.some((label) => label.role === role || startsAt(label, call))
-      ? []
-      : { path: call.path, range: call.range, text: check.roles[role], isReported: false };
-  });
-  return [...reported, ...context];
+    if (call && !labels.some((label) => rolesAt(label).includes(role)))
+      labels.push({ path: call.path, range: call.range, text: nameRoles(call), isReported: false });
+  }
+  return labels;
+}
+
+/** A single caller is news only if it supplies the key. */
+function describeCallers({ findings: [finding], callers, locks }: Entry, { texts: { check } }: Run): string {
+  const places = callers.slice(0, MAX_CALLERS).map(({ path, line }) => formatPosition({ path, line }));
+  if (callers.length > 1) return check.usedBy(callers.length, places);
+  const [place] = places;
+  const pattern = locks.length === 1 && finding.keyPattern === null && locks[0]?.keyPattern;
+  return place && pattern ? check.usedFor(singleLine(pattern), place) : '';
 }
 
 function formatFix(finding: ReportedFinding, run: Run): string[] {

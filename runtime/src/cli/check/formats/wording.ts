@@ -52,8 +52,12 @@ export function describeSettling(lock: Lock, { model, texts: { check } }: Run): 
     : check.next.review(isNotLock);
 }
 
-export function describeDoubt(lock: Lock, { model, texts }: Run): string {
+export function describeDoubt(lock: Lock, { model, texts: { check } }: Run): string {
+  const { gaps, confidence } = lock;
+  const doubt = check.confidence[confidence];
+  const evidence = confidence !== 'confirmed' && lock.evidence[0]?.message;
   const reason =
-    lock.gaps.find(({ kind }) => !model.isAdvisory(kind))?.message ?? texts.check.confidence[lock.confidence];
-  return `\`${nameLock(lock)}\`: ${reason}`;
+    gaps.find(({ kind }) => !model.isAdvisory(kind))?.message ??
+    (evidence ? check.withEvidence(doubt, evidence) : doubt);
+  return lock.keyPattern === null ? reason : `\`${nameLock(lock)}\`${check.colon}${reason}`;
 }
