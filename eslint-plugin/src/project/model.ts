@@ -69,7 +69,7 @@ export class ProjectModel {
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
   }
 
-  /** Uses a tree that the linter has already parsed, until the next one is adopted. */
+  /** Uses a tree that the linter has already parsed, until the next `trim`. */
   adopt(parsed: ParsedFile): OpenFile {
     this.current = null;
     this.adopted = createOpenFile(this, createSourceFile(this, parsed), new Set([parsed.path, LAYOUT]));
@@ -188,14 +188,16 @@ export class ProjectModel {
     );
   }
 
-  trim(): void {
+  /** @param share the part of their capacity that trees and traces may keep */
+  trim(share = 1): void {
     const { opened, parsed } = this;
-    opened.trim();
+    if (this.adopted) this.adopted = this.current = null;
+    opened.trim(share);
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
-    if (parsed.trim((path) => opened.hasRead(path))) this.current = null;
-    if (parsed.isFull()) {
+    if (parsed.trim(share, (path) => opened.hasRead(path))) this.current = null;
+    if (parsed.isFull(share)) {
       opened.clear();
-      parsed.trim();
+      parsed.trim(share);
     }
     this.derived.trim();
   }
