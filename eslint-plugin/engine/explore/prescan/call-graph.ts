@@ -25,7 +25,7 @@ import {
 export interface ScannedCall {
   readonly node: TSESTree.CallExpression;
   readonly name: string;
-  readonly role: CallRole;
+  role: CallRole;
   readonly isDeclared: boolean;
   /** Outermost first. */
   readonly enclosing: readonly Region[];

@@ -18,6 +18,7 @@ import {
   type Region,
   type ScannedCall,
 } from './call-graph.js';
+import { dropDatabaseLocks } from './database-locks.js';
 import { findHelpers, type OwnHelper } from './helpers.js';
 import { receivesLockKey } from './named-keys.js';
 import { isBareRelease, isNamedLikeRedis, isVisibleAcquire, type Declarations } from './roles.js';
@@ -76,6 +77,7 @@ export const prescan = (program: Program): Prescan =>
 
 function scanProgram(program: Program, declarations: Declarations): Prescan {
   const graph = buildCallGraph(program, declarations);
+  dropDatabaseLocks(graph, declarations.roles);
   const { scripts } = graph;
   // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock.
   const isRelevant =
