@@ -5,7 +5,7 @@
  */
 import { listExportedHelpers, type Helper, type SourceFile } from 'lockproof-engine';
 import { addTo, distinct } from '../support/groups.js';
-import { maySendAcquire } from '../workspace/prefilter.js';
+import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { containsWords } from '../workspace/words.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { isScript } from '../workspace/languages.js';
@@ -100,7 +100,7 @@ export class HelperGraph {
 
   private read(path: string): Module {
     const { index, resolver } = this.model.workspace;
-    const sendsAcquire = maySendAcquire(this.model.readCode(path));
+    const sendsAcquire = index.passes(path, SENDS_ACQUIRE);
     if (isScript(path)) return { imports: index.importsOf(path), sendsAcquire, helpers: [] };
     // Only a frontend knows the imports of its language.
     const body = (sendsAcquire ? this.model.parseModule(path)?.program.body : null) ?? [];

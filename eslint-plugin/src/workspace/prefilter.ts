@@ -90,10 +90,13 @@ export const mayContainLock = (text: string, names: readonly string[] = []): boo
 export const maySetAndDelete = (text: string): boolean =>
   /\.(?:del|delete|unlink)\(/i.test(text) && /\.p?set\w*\(/i.test(text);
 
-const SENDS_ACQUIRE = new RegExp(CONDITIONAL_WRITE, 'i');
+const CONDITIONAL_WRITE_CALL = new RegExp(CONDITIONAL_WRITE, 'i');
 
 /** True if a module may acquire a lock itself. Its importers are then worth analysing, whatever they call it. */
-export const maySendAcquire = (text: string): boolean => SENDS_ACQUIRE.test(text);
+export const maySendAcquire = (text: string): boolean => CONDITIONAL_WRITE_CALL.test(text);
+
+/** As a filter of the index, which tests each file once. */
+export const SENDS_ACQUIRE = { id: 'sendsAcquire', test: maySendAcquire };
 
 /** The configured names of a project's clients and lock wrappers. */
 export const namesIn = (settings: {

@@ -11,12 +11,12 @@ import type { ModuleResolver } from './resolver.js';
 import { LAYOUT, textOf, type FileStore } from './store.js';
 import type { Listing } from './walk.js';
 import { listSpecifiers, listSupertypes, readExports, type ModuleExports } from './module-facts.js';
-import { containsWords, hashWords, hasWord, type Words } from './words.js';
+import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
 
 const MAX_SEARCHES = 20_000;
 /** Larger generated files count as empty: a few committed bundles would match every search. */
 const MAX_GENERATED_BYTES = 100_000;
-const NO_WORDS: Words = new Int32Array();
+const NO_WORDS: Words = readWords(new Uint8Array());
 
 /** A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search. */
 export interface TextFilter {
@@ -133,7 +133,7 @@ export class SourceIndex {
   /** False if a file lacks one of the words of a text. */
   mayMention(path: string, text: string): boolean {
     this.inputs.markRead(path);
-    return this.hasWords(path, hashWords(Buffer.from(text)));
+    return this.hasWords(path, hashWords(text));
   }
 
   /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
@@ -142,7 +142,7 @@ export class SourceIndex {
     this.inputs.markRead(id);
     let search = this.searches.get(id);
     if (search?.listing !== listing) {
-      const hashes = hashWords(Buffer.from(needles.join(' ')));
+      const hashes = hashWords(needles.join(' '));
       // A single word needs no look at the text.
       const phrases = needles.filter((needle) => !/^[a-z\d]+$/i.test(needle));
       const matches = (path: string): boolean =>
@@ -163,7 +163,7 @@ export class SourceIndex {
   }
 
   /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */
-  private filesWith(listing: Listing, [hash]: Words): readonly string[] {
+  private filesWith(listing: Listing, [hash]: Int32Array): readonly string[] {
     const { sources } = listing;
     const listed: ListedWords = this.wordsByListing.get(listing) ?? {
       words: sources.map((path) => this.wordsOf(path)),
@@ -177,7 +177,8 @@ export class SourceIndex {
     return files;
   }
 
-  private passes(path: string, filter: TextFilter): boolean {
+  /** The filter's answer for a file. The caller does not come to depend on the file. */
+  passes(path: string, filter: TextFilter): boolean {
     const results = this.passed.get(filter) ?? new WeakMap<Facts, boolean>();
     const facts = this.factsOf(path);
     const result = results.get(facts) ?? filter.test(textOf(this.store.peek(path)) ?? '');
@@ -206,19 +207,19 @@ export class SourceIndex {
   }
 
   private wordsOf(path: string): Words {
-    return (this.factsOf(path).words ??= this.readWords(path));
+    return (this.factsOf(path).words ??= this.loadWords(path));
   }
 
-  private hasWords(path: string, hashes: Words): boolean {
+  private hasWords(path: string, hashes: Int32Array): boolean {
     const words = this.wordsOf(path);
     for (const hash of hashes) if (!hasWord(words, hash)) return false;
     return true;
   }
 
-  private readWords(path: string): Words {
+  private loadWords(path: string): Words {
     const bytes = this.store.peekBytes(path);
     const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
-    return isBundle ? NO_WORDS : hashWords(bytes);
+    return isBundle ? NO_WORDS : readWords(bytes);
   }
 
   private exportsOf(path: string): ModuleExports {

@@ -4,6 +4,8 @@ import { basename, dirname, join, sep } from 'node:path';
 import { foldersAbove } from './files.js';
 import { languageOfFile } from './languages.js';
 import type { FileStore } from './store.js';
+import { lazy } from '../support/once.js';
+import { escapeRegExp } from '../support/regexp.js';
 import vendor from '../support/vendor.cjs';
 
 const MANIFESTS = ['package.json', 'go.mod', 'pom.xml', 'build.gradle', 'pyproject.toml', 'requirements.txt'];
@@ -46,12 +48,26 @@ export type PathMatcher = (path: string) => boolean | null;
 
 /** Compiles `.gitignore` patterns for the absolute paths below `folder`. */
 export function compilePatterns(folder: string, patterns: string | readonly string[]): PathMatcher {
-  const rules = vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns);
+  const lines = typeof patterns === 'string' ? patterns.split(/\r?\n/) : patterns;
+  const rules = lazy(() => vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns));
+  // The library tries every pattern on every path, and few paths match one.
+  const mayMatch = new RegExp(lines.flatMap((line) => toNecessaryText(line) ?? []).join('|'));
   const start = join(folder, sep).length;
   return (path) => {
-    const { ignored, unignored } = rules.test(path.slice(start).replaceAll(sep, '/'));
+    const relative = sep === '/' ? path.slice(start) : path.slice(start).replaceAll(sep, '/');
+    if (!mayMatch.test(`/${relative}/`)) return null;
+    const { ignored, unignored } = rules().test(relative);
     return ignored || (unignored ? false : null);
   };
+}
+
+/** A regular expression for text that all matches of a pattern contain, if written between slashes. Null for a comment or a blank line. */
+function toNecessaryText(pattern: string): string | null {
+  if (/^(?:#|\s*$)/.test(pattern)) return null;
+  // What follows a class, an escape or a space is left to the library.
+  const [plain = '', rest] = pattern.replace(/^\uFEFF?!?\/?/, '').split(/[[\\\s]/);
+  const parts = `/${plain}${rest === undefined && !plain.endsWith('/') ? '/' : ''}`.split(/\/?\*\*+\/?|[*?]/);
+  return escapeRegExp(parts.reduce((longest, part) => (part.length > longest.length ? part : longest)));
 }
 
 export function listRepository(store: FileStore, root: string): Listing {
