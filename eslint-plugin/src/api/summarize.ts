@@ -30,7 +30,6 @@ import {
   listAnnotationGaps,
   listEngineGaps,
 } from '../project/fragments.js';
-import { isGenerated } from '../workspace/generated.js';
 import { languageOfFile } from '../workspace/languages.js';
 import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
@@ -88,7 +87,7 @@ function analyzeFile(request: SummaryRequest): Result {
   if (language === null) return skip(request, 'unsupported');
   if (language !== 'lua' && isSkippedTest()) return skip(request, 'test');
   if (!model.mayContainLock(path)) return CLEAN;
-  if (!explicit && isGenerated(path, text)) return skip(request, 'generated');
+  if (!explicit && model.isGenerated(path)) return skip(request, 'generated');
   if (text.length > MAX_FILE_BYTES) return fail(request, 'tooLarge', MAX_MEGABYTES);
   if (language === 'lua') return analyzeLua(request, text);
   const file = model.open(path);

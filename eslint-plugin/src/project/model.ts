@@ -26,7 +26,8 @@ const PARSED_CAPACITY = 3_000_000;
 /** In interpreter steps of the traces that are kept. */
 const OPEN_CAPACITY = 700_000;
 const OPEN_OVERHEAD = 500;
-const DERIVED_ENTRIES = 20_000;
+/** Each file of a project takes a few, and one that is evicted may cost another analysis. */
+const DERIVED_ENTRIES = 100_000;
 
 /** Heuristic for imports worth executing: they may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
@@ -182,10 +183,13 @@ export class ProjectModel {
     return this.derive(
       'application',
       path,
-      () =>
-        (!this.workspace.isTest(path) || this.settingsFor(path).tests) &&
-        !isGenerated(path, this.readCode(path)),
+      () => (!this.workspace.isTest(path) || this.settingsFor(path).tests) && !this.isGenerated(path),
     );
+  }
+
+  /** True for the output of a compiler, bundler or minifier. */
+  isGenerated(path: string): boolean {
+    return this.workspace.buildOutput.includes(path) || isGenerated(path, this.readCode(path));
   }
 
   /** @param share the part of their capacity that trees and traces may keep */

@@ -1,4 +1,4 @@
-/** The `paths` and `baseUrl` of a `tsconfig.json` or `jsconfig.json`. */
+/** Reads a `tsconfig.json` or `jsconfig.json`, and its `paths` and `baseUrl`. */
 import { dirname, join, resolve } from 'node:path';
 import type { TsConfigJsonResolved } from 'get-tsconfig';
 import type { FileStore } from './store.js';
@@ -29,7 +29,7 @@ export function readAliases(store: FileStore, path: string): AliasMatcher {
  * A fresh checkout lacks the installed or generated files that `extends` names, and get-tsconfig then throws. The missing base is
  * removed from the texts in its read cache, so that the rest of the chain still applies.
  */
-function parseConfig(store: FileStore, path: string): TsConfigJsonResolved {
+export function parseConfig(store: FileStore, path: string): TsConfigJsonResolved {
   // The store decodes UTF-16, which get-tsconfig does not.
   const reads = new Map([[`readFileSync:${path}:utf8`, store.readText(path) ?? '']]);
   for (let attempt = 0; ; attempt++) {

@@ -2,6 +2,7 @@
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { isTestFile } from './settings.js';
 import { SourceIndex, type TextFilter } from './source-index.js';
+import { BuildOutput } from './build-output.js';
 import { Inputs } from './cache.js';
 import { LayoutCache } from './layout-cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
@@ -24,6 +25,7 @@ export class Workspace {
   readonly store = new FileStore(this.inputs);
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
   readonly index = new SourceIndex(this.store, this.inputs, this.resolver);
+  readonly buildOutput = new BuildOutput(this.store, this.inputs);
   private readonly configSchema: () => Schema;
   private readonly repositories = new LayoutCache<string | null>(this.inputs);
   private readonly listings = new LayoutCache<Listing>(this.inputs);
@@ -91,7 +93,11 @@ export class Workspace {
   }
 
   private listFolder(folder: string | null): Listing {
-    return folder === null ? NO_FILES : this.listings.get(folder, () => listRepository(this.store, folder));
+    if (folder === null) return NO_FILES;
+    return this.listings.get(folder, () => {
+      const listing = listRepository(this.store, folder);
+      return { ...listing, sources: listing.sources.filter((path) => !this.buildOutput.includes(path)) };
+    });
   }
 
   /** A folder is listed apart from its repository, whose `.gitignore` may exclude it. The home folder has neither. */

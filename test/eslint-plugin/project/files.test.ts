@@ -99,3 +99,46 @@ test("the derived tokens are those of ESLint's TypeScript parser", () => {
     spell(tsParser.parseForESLint(text, { filePath: 'a.tsx' }).ast),
   );
 });
+
+const tsconfig = (compilerOptions: object, rest = {}): string => JSON.stringify({ compilerOptions, ...rest });
+
+test.each<[string, Record<string, string>, string]>([
+  ['an implied root', { 'tsconfig.json': tsconfig({ outDir: 'lib' }), 'src/a.ts': WRONG }, 'skipped'],
+  [
+    'a rootDir',
+    { 'tsconfig.json': tsconfig({ outDir: 'lib', rootDir: 'code' }), 'code/a.tsx': WRONG },
+    'skipped',
+  ],
+  [
+    'an included folder',
+    { 'tsconfig.json': tsconfig({ outDir: './lib/' }, { include: ['x/y/**/*.ts'] }), 'x/y/a.ts': WRONG },
+    'skipped',
+  ],
+  [
+    'a configuration for the build',
+    { 'tsconfig.json': '{', 'tsconfig.build.json': tsconfig({ outDir: 'lib' }), 'a.ts': WRONG },
+    'skipped',
+  ],
+  ['allowJs', { 'tsconfig.json': tsconfig({ outDir: 'lib', allowJs: true }), 'src/a.js': WRONG }, 'skipped'],
+  [
+    'a namesake in JavaScript',
+    { 'tsconfig.json': tsconfig({ outDir: 'lib' }), 'src/a.js': WRONG },
+    'analysed',
+  ],
+  ['no source', { 'tsconfig.json': tsconfig({ outDir: 'lib' }), 'src/b.ts': WRONG }, 'analysed'],
+  ['another outDir', { 'tsconfig.json': tsconfig({ outDir: 'li' }), 'src/a.ts': WRONG }, 'analysed'],
+  ['noEmit', { 'tsconfig.json': tsconfig({ outDir: 'lib', noEmit: true }), 'src/a.ts': WRONG }, 'analysed'],
+])('possible compiler output with %s', async (_, files, status) => {
+  const { outcome } = await setUp({ ...files, 'lib/a.js': WRONG }).summarize('lib/a.js');
+  expect(outcome).toMatchObject(status === 'skipped' ? { status, reason: 'generated' } : { status });
+});
+
+test("compiler output is no part of its source's lock, and is analysed on request", async () => {
+  const { project, at, locks, place } = setUp({
+    'tsconfig.json': tsconfig({ outDir: 'lib' }),
+    'src/a.ts': WRONG,
+    'lib/a.js': WRONG,
+  });
+  expect((await locks()).map(({ uses }) => uses.map(place))).toEqual([['src/a.ts:4', 'src/a.ts:5']]);
+  expect((await project.summarize(at('lib/a.js'), { explicit: true })).findings).toHaveLength(1);
+});
