@@ -1,4 +1,10 @@
 /** Memoization with automatic dependency tracking: a cached value is reused until an input that it read changes. */
+import { once } from '../support/once.js';
+
+const MANY_INPUTS = 32;
+
+/** The large sets that a set has received, with their size at the time. Sets only grow, so one of equal size has nothing new. */
+const copiedInto = once(() => new WeakMap<ReadonlySet<string>, number>());
 
 /** Records when each input (a file, a search, the folder layout) last changed, and which computation is reading it. */
 export class Inputs {
@@ -12,7 +18,13 @@ export class Inputs {
 
   markAllRead(inputs: ReadonlySet<string>): void {
     const { reading } = this;
-    if (reading && reading !== inputs) for (const input of inputs) reading.add(input);
+    if (!reading || reading === inputs) return;
+    if (inputs.size > MANY_INPUTS) {
+      const copied = copiedInto(reading);
+      if (copied.get(inputs) === inputs.size) return;
+      copied.set(inputs, inputs.size);
+    }
+    for (const input of inputs) reading.add(input);
   }
 
   markChanged(input: string): void {

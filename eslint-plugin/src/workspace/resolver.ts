@@ -44,6 +44,7 @@ export class ModuleResolver {
   private readonly store: FileStore;
   private readonly listPackages: (from: string) => readonly string[];
   private readonly resolved: LayoutCache<string | null>;
+  private readonly byImporter: LayoutCache<Map<string, string | null>>;
   private readonly nearest: LayoutCache<string | null>;
   private readonly aliases: LayoutCache<AliasMatcher>;
   private readonly manifests: LayoutCache<Readonly<Record<string, unknown>>>;
@@ -53,12 +54,21 @@ export class ModuleResolver {
     this.store = store;
     this.listPackages = listPackages;
     this.resolved = new LayoutCache(inputs);
+    this.byImporter = new LayoutCache(inputs);
     this.nearest = new LayoutCache(inputs);
     this.aliases = new LayoutCache(inputs);
     this.manifests = new LayoutCache(inputs);
   }
 
+  /** The interpreter asks for one import in every run, so the answer is also kept by file, where no path has to be built. */
   resolve(from: string, specifier: string): string | null {
+    const known = this.byImporter.get(from, () => new Map());
+    let path = known.get(specifier);
+    if (path === undefined) known.set(specifier, (path = this.resolveAnew(from, specifier)));
+    return path;
+  }
+
+  private resolveAnew(from: string, specifier: string): string | null {
     if (!isAbsolute(from) || specifier.startsWith('node:')) return null;
     const isRelative = /^\.\.?(?:\/|$)/.test(specifier);
     // Frontends resolve their own imports, and name each file by its relative path.
