@@ -38,10 +38,19 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   const { analyzer, progress, threads, modelUrl } = pool;
   const job = { modelUrl, setup: analyzer.setup, files, cursor: new Int32Array(new SharedArrayBuffer(4)) };
   const reports = new Map<string, FileReport>();
+  const byPath = new Map(files.map((file) => [file.path, file]));
   const workers: Worker[] = [];
   const analyze = async (file: SourceFile): Promise<void> => {
     await progress.step(reports.size, files.length, file.path);
-    if (!reports.has(file.path)) reports.set(file.path, await analyzer.analyze(file));
+    if (reports.has(file.path)) return;
+    const report = await analyzer.analyze(file);
+    reports.set(file.path, report);
+    if (workers.length > 0 || report.locks.length === 0) return;
+    // The files of one lock share trees and analyses, which the caches would drop before their turn comes.
+    for (const path of report.dependencies) {
+      const next = byPath.get(path);
+      if (next) await analyze(next);
+    }
   };
   const start = performance.now();
   try {
