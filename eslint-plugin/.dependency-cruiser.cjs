@@ -30,6 +30,16 @@ module.exports = {
       from: { path: '^eslint-plugin/src/[^/]+/', pathNot: inFolders(LAYERS) },
       to: {},
     },
+    {
+      name: 'files-import-each-other',
+      comment: 'Lowering and the semantic queries recurse as the syntax does, so their files may.',
+      severity: 'error',
+      from: {
+        path: '^eslint-plugin/src/',
+        pathNot: inFolders(['frontends/(go|java|python)', 'semantic', 'fixes']),
+      },
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+    },
   ],
   options: { tsPreCompilationDeps: true, includeOnly: '^eslint-plugin/src/' },
 };

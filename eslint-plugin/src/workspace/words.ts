@@ -30,9 +30,10 @@ export function hashWords(text: string): Int32Array {
 
 /** Returns the number of words. The loop has no branch, which the processor would mispredict at the end of most words. */
 function hashInto(hashes: Int32Array, bytes: Uint8Array): number {
+  const { length } = bytes;
   let count = 0;
   let hash = 0;
-  for (let index = 0; index < bytes.length; index++) {
+  for (let index = 0; index < length; index++) {
     const code = bytes[index] ?? 0;
     const mask = WORD_MASK[code] ?? 0;
     hashes[count] = hash;
