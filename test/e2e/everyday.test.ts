@@ -59,7 +59,7 @@ it('fixes the lock from the panel, which then shows the race ending well', async
   await workbench.webview.getByRole('heading', { name: 'Fixed: B keeps its lock' }).waitFor();
   expect(project.read('stock.ts')).toBe(wrongLock);
 
-  await workbench.save();
+  await workbench.save('stock.ts');
   expect(project.read('stock.ts')).toBe(repairedLock);
   await workbench.waitForProblems('lockproof', []);
   await workbench.waitForLanguageStatus(/No wrong lock/);
@@ -80,7 +80,9 @@ it('repairs on save where the user wants that, and switches a rule off for a lin
   expect(await workbench.openQuickFixes(15, 11)).toContain('Show the race');
   await workbench.chooseQuickFix('Disable lockproof/no-blind-release for this line');
   await workbench.waitForProblems('lockproof', ['lockproof/require-unique-token']);
-  expect(await workbench.editorText()).toContain('// lockproof-disable-next-line no-blind-release');
+  await expect
+    .poll(() => workbench.editorText())
+    .toContain('// lockproof-disable-next-line no-blind-release');
 });
 
 it('finds a wrong lock in the cell of a notebook', async () => {

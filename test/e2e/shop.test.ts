@@ -42,7 +42,7 @@ it('checks Go code that is pasted, and repairs it with quick fixes', async () =>
   await workbench.screenshot('go');
   await workbench.chooseQuickFix(fix);
   await workbench.waitForProblems('lockproof', []);
-  await workbench.save();
+  await workbench.save('label.go');
   expect(shop.read('label.go')).toMatch(/releaseLock\(.*rdb, key, token\)/);
 });
 
@@ -89,7 +89,13 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
     "import { lockOrder } from './locks.js';\nexport const all = ['1'].map(lockOrder);\n",
   );
   await workbench.openFile('src/locks.ts');
-  const [byHand = ''] = await workbench.openQuickFixes(11, 12);
+  // The server hears of the new file some time after it is written.
+  const byHand = await poll('the refusal', async () => {
+    const [first = ''] = await workbench.openQuickFixes(11, 12);
+    if (first.startsWith('Fix it by hand')) return first;
+    await page.keyboard.press('Escape');
+    return false;
+  });
   await workbench.pickQuickFix(byHand);
   await workbench.waitForNotification(/^Fix it by hand.*all.ts:2/);
   await workbench.screenshot('repair-refused');

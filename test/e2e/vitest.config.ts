@@ -1,4 +1,5 @@
 import { configDefaults, defineConfig } from 'vitest/config';
+import { STEP_TIMEOUT_MS } from './workbench/poll.js';
 
 /** Slow files that run only with `FULL=1`. */
 const LATER = [
@@ -16,6 +17,7 @@ export default defineConfig({
     exclude: [...configDefaults.exclude, ...(process.env.FULL ? [] : LATER)],
     fileParallelism: false, // each file has a VS Code and a browser of its own
     globalSetup: ['global-setup.ts'],
+    expect: { poll: { timeout: STEP_TIMEOUT_MS } },
     testTimeout: 600_000,
     hookTimeout: 600_000,
   },

@@ -45,7 +45,7 @@ describe('in the window of two folders', () => {
       rmSync(join(project.folder, 'many'), { recursive: true });
     });
     await workbench.runCommand('Lockproof: Scan Workspace');
-    await workbench.waitForNotification(/of 1503 files/);
+    await workbench.waitForNotification(/\b[1-9]\d+ of 1503 files/);
     await workbench.screenshot('scan-progress');
     await workbench.page.getByRole('button', { name: 'Cancel' }).click();
     expect(await workbench.waitForNotification(/^Cancelled/)).toMatch(/Findings so far: [1-9]/);
@@ -135,7 +135,7 @@ describe('in the window of one folder', () => {
     await row.hover();
     await row.getByRole('button', { name: 'Not a lock' }).click();
     await row.waitFor({ state: 'detached' });
-    expect(await workbench.editorText()).toContain('// lockproof: not-a-lock');
+    await expect.poll(() => workbench.editorText()).toContain('// lockproof: not-a-lock');
   });
 
   it('shows the race of a lock and fixes it, from its row', async () => {
@@ -148,6 +148,6 @@ describe('in the window of one folder', () => {
     await workbench.screenshot('row-actions');
     await row.getByRole('button', { name: 'Fix', exact: true }).click();
     await row.filter({ hasText: 'passed' }).waitFor();
-    expect(await workbench.editorText()).toContain('releaseLease(lease)');
+    await expect.poll(() => workbench.editorText()).toContain('releaseLease(lease)');
   });
 });

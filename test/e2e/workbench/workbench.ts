@@ -184,16 +184,21 @@ export class Workbench {
     await this.page.keyboard.press('Enter');
   }
 
-  /** Saves the active editor and waits until it is clean. */
-  async save(): Promise<void> {
-    await this.page.keyboard.press('Control+S');
-    await this.page.locator(`${EDITOR} .tab.active.dirty`).waitFor({ state: 'detached' });
+  /** Saves a file's edits. Its tab is marked only some time after an edit, and a webview may have the focus. */
+  async save(name: string): Promise<void> {
+    const edited = this.page.locator(`.tab.dirty[data-resource-name="${name}"]`);
+    await edited.waitFor();
+    await poll(`${name} to be saved`, async () => {
+      await this.runCommand('File: Save All Files');
+      return succeeds(edited.waitFor({ state: 'detached', timeout: 5_000 }));
+    });
   }
 
   /** Saves until that has had its effect: VS Code gives up on repairs that take too long, as on a busy machine. */
   async saveUntil(effect: string, holds: () => boolean): Promise<void> {
     await poll(effect, async () => {
-      await this.save();
+      await this.page.keyboard.press('Control+S');
+      await this.page.locator(`${EDITOR} .tab.active.dirty`).waitFor({ state: 'detached' });
       return holds();
     });
   }
