@@ -1,5 +1,5 @@
 /** Lists the places where the analysis gave up, so that silence there is not read as a pass. */
-import { hasLockWord, isAcquireName, isReleaseName } from '../knowledge/vocabulary.js';
+import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -19,7 +19,7 @@ import { localSite } from './sites.js';
 import type { AnalysisContext, Trace } from './trace.js';
 
 export interface Gap {
-  readonly kind: 'budgetExhausted' | 'unreachedAcquire' | 'unresolvedImport';
+  readonly kind: 'budgetExhausted' | 'unreachedAcquire' | 'unresolvedImport' | 'unresolvedReceiver';
   /** Always in the analysed file. */
   readonly site: Node;
   /** The pattern of the affected key, if a run got far enough to see it. */
@@ -37,7 +37,7 @@ export function findGaps(context: AnalysisContext): Gap[] {
   ].filter((keyState) => !isImportedInitialisation(keyState));
   const gaps: Gap[] = [
     ...findUnreachedAcquires(context, traces),
-    ...findUnresolvedReceivers(context),
+    ...findUnresolvedReceivers(context, traces),
     ...unfinished.map(({ acquire, pattern }): Gap => ({
       kind: 'budgetExhausted',
       site: localSite(acquire),
@@ -86,16 +86,15 @@ function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Tr
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
-/** The lock operations whose receiver's declared type lies beyond the limit of that search. */
-function findUnresolvedReceivers({ program, declaredTypes }: AnalysisContext): Gap[] {
-  const { lockCalls, releaseCalls } = prescan(program);
-  const isCutShort = (call: Node): boolean =>
-    call.type === 'CallExpression' &&
-    declaredTypes.cutShort.some((receiver) => contains(call.callee, receiver)) &&
-    (lockCalls.has(call) || isReleaseName(calledName(call)));
-  return [...lockCalls, ...releaseCalls]
-    .filter(isCutShort)
-    .map((site) => ({ kind: 'budgetExhausted', site, pattern: null }));
+/** The acquires that sent no command, because their receiver was not resolved. */
+function findUnresolvedReceivers({ program, receivers }: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const calls = [...prescan(program).lockCalls].filter(
+    (call) =>
+      call.type === 'CallExpression' &&
+      receivers.unresolved.some((receiver) => contains(call.callee, receiver)) &&
+      !traces.some(({ commands }) => commands.some(({ callStack }) => callStack.includes(call))),
+  );
+  return calls.map((site) => ({ kind: 'unresolvedReceiver', site, pattern: null }));
 }
 
 /** False for a call such as `templates.create(…)`, whose callee writes conditionally but whose caller does nothing that a holder does. */

@@ -31,13 +31,13 @@ import {
   type Program,
   type TSESTree,
 } from '../syntax.js';
-import type { DeclaredTypes } from './declared-types.js';
 import { singletonAt } from './inner-entries.js';
 import { callStack } from './key-context.js';
 import { isLockCandidate } from './path.js';
 import { constructedIn } from './prescan/constructed.js';
 import { prescan } from './prescan/index.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
+import type { Receivers } from './receivers.js';
 import { haveSameClass } from './returned.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
@@ -49,20 +49,20 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];
   private readonly isolated: boolean;
-  private readonly types: DeclaredTypes;
+  private readonly receivers: Receivers;
 
-  constructor(options: EnvironmentOptions & { readonly isolated: boolean; readonly types: DeclaredTypes }) {
+  constructor(options: EnvironmentOptions & { readonly isolated: boolean; readonly receivers: Receivers }) {
     super(options);
     this.isolated = options.isolated;
-    this.types = options.types;
+    this.receivers = options.receivers;
   }
 
   override call(call: ExternalCall): Value | undefined {
-    return this.callByDeclaredType(call) ?? this.callModel(call);
+    return this.callResolvedReceiver(call) ?? this.callModel(call);
   }
 
-  /** Sends a lock operation on an unknown receiver to the class or library that its declared type names. */
-  private callByDeclaredType(call: ExternalCall): Value | undefined {
+  /** Sends a lock operation on an unknown receiver to the class or library that stands behind it. */
+  private callResolvedReceiver(call: ExternalCall): Value | undefined {
     const { self, callee, name, args, site, scope } = call;
     if (self?.kind !== 'unknown' || callee.kind !== 'unknown' || site.type !== 'CallExpression')
       return undefined;
@@ -71,7 +71,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     const method = unwrapExpression(site.callee);
     if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
     if (!prescan(module.program).relevantCalls.has(site)) return undefined;
-    const receiver = this.types.receiverOf(module, method.object, self.module === null ? name : null);
+    const receiver = this.receivers.find(module, method.object, name);
     if (!receiver) return undefined;
     if ('library' in receiver) {
       const typed = { module: receiver.library };

@@ -8,11 +8,11 @@ import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
-import { DeclaredTypes, type TypeHost } from './declared-types.js';
 import type { Entry } from './entries.js';
 import type { Overlap } from './overlap.js';
 import { linkFile, type Helper } from './prescan/imported-helpers.js';
 import { prescan } from './prescan/index.js';
+import { Receivers, type ReceiverHost } from './receivers.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
 import { runSteps, type StepResult } from './steps.js';
 
@@ -63,11 +63,11 @@ export interface Trace {
 }
 
 /** The state that all runs of one program share. */
-export interface AnalysisContext extends Omit<Host, 'resolve'> {
+export interface AnalysisContext extends Omit<Host, 'resolve' | 'receivers'> {
   readonly budget: Budget;
   readonly program: Program;
   readonly files: Files;
-  readonly declaredTypes: DeclaredTypes;
+  readonly receivers: Receivers;
   /** The traces so far, by their first step. Many checks ask for the same run. */
   readonly runs: Map<object | undefined, Trace[]>;
 }
@@ -86,7 +86,9 @@ export interface Host {
   readonly helpersOf?: (from: string, source: string) => readonly Helper[];
   /** False if an imported module surely lacks an export. It is then not parsed in the search for that name. */
   readonly mayExport?: (from: string, source: string, name: string) => boolean;
-  readonly types?: TypeHost;
+  /** The lock helpers that a file may call without importing them. */
+  readonly helpersReceivedBy?: (path: string) => readonly Helper[];
+  readonly receivers?: ReceiverHost;
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
@@ -119,12 +121,12 @@ export function createContext(program: Program, host: Host): AnalysisContext {
     return file;
   };
   const files = new Files(resolve, host.mayExport);
-  const declaredTypes = new DeclaredTypes(files, host.types);
-  return { ...host, program, files, declaredTypes, budget: new Budget(), runs: new Map() };
+  const receivers = new Receivers(files, host.receivers);
+  return { ...host, program, files, receivers, budget: new Budget(), runs: new Map() };
 }
 
 export function startRun(
-  { path, program, files, declaredTypes, majors = {}, names }: AnalysisContext,
+  { path, program, files, receivers, majors = {}, names }: AnalysisContext,
   plan: Plan,
 ): { module: Module; environment: GuidedEnvironment; run: Run } {
   const environment = new GuidedEnvironment({
@@ -132,7 +134,7 @@ export function startRun(
     preheld: plan.preheld ?? null,
     outage: plan.outage ?? null,
     isolated: plan.isolated ?? false,
-    types: declaredTypes,
+    receivers,
     scripts: prescan(program).scripts,
     majors,
     names,

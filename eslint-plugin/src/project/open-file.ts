@@ -1,6 +1,5 @@
 /** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
-import { dirname, relative } from 'node:path';
-import type { Host } from 'lockproof-engine';
+import type { Helper, Host } from 'lockproof-engine';
 import type { Language } from '../frontends/traits.js';
 import { findLocks, type Lock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
@@ -12,7 +11,8 @@ import { describeLock } from './fragments.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { ProjectModel } from './model.js';
 import { findCrossFileFacts } from './partners.js';
-import { listProviders } from './providers.js';
+import { listReceivedHelpers } from './providers.js';
+import { createReceiverHost } from './receivers.js';
 import type { LockFragment } from './records.js';
 import { findSeparatedByCallers } from './token-callers.js';
 import type { Program } from '../support/types.js';
@@ -96,7 +96,11 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
       const module = resolver.resolve(from, specifier);
       return module !== null && project.mayExport(module, name);
     },
-    ...(settings.imports && !traits.language && { types: createTypeHost(model) }),
+    ...(settings.imports &&
+      !traits.language && {
+        helpersReceivedBy: (from) => findReceivedHelpers(model, from),
+        receivers: createReceiverHost(model),
+      }),
     names: settings,
     throws: traits.throws,
     hasThreads: traits.language !== null,
@@ -106,20 +110,10 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
   };
 }
 
-const specifierOf = (from: string, path: string): string => `./${relative(dirname(from), path)}`;
-
-function createTypeHost(model: ProjectModel): NonNullable<Host['types']> {
-  const { workspace } = model;
-  return {
-    resolve(from, specifier) {
-      const module = workspace.resolver.resolve(from, specifier);
-      return module === null ? null : model.parseModule(module);
-    },
-    implementersOf: (from, name) =>
-      workspace.index
-        .subtypesOf(workspace.list(from), name)
-        .filter((path) => path !== from && model.isApplicationCode(path))
-        .map((path) => specifierOf(from, path)),
-    providersOf: (from, method) => listProviders(model, from, method).map((path) => specifierOf(from, path)),
-  };
+function findReceivedHelpers(model: ProjectModel, path: string): Helper[] {
+  const parsed = model.parse(path);
+  const helpers = parsed instanceof Error ? [] : listReceivedHelpers(model, path, parsed.sourceCode.text);
+  // A file's summary scans it without these roles, so that must not happen during its analysis.
+  if (helpers.length > 0) model.helpers.exportedBy(path);
+  return helpers;
 }

@@ -68,6 +68,10 @@ const GAPS = {
     en: 'The import `{{detail}}` could not be resolved or parsed',
     zh: '无法解析导入 `{{detail}}`',
   },
+  unresolvedReceiver: {
+    en: 'This may be a lock helper of the project, but the object that it is called on could not be resolved',
+    zh: '这可能是项目中的加锁函数，但无法确定调用它的对象',
+  },
   valueEscapes: {
     en: 'The stored value is passed to code that was not analysed',
     zh: '锁的值被传给了未经分析的代码',

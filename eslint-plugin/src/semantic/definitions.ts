@@ -5,6 +5,7 @@ import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree }
 import { parametersOf, promiseInto, resultsOf } from './functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
 import { callersOf } from './references.js';
+import { contextualParametersOf, declaredResultsOf } from './signatures.js';
 import { findFile, nodesIn } from './sources.js';
 import { memoizeByReach } from './memoize.js';
 import { bindingOf, writesOf } from './variables.js';
@@ -140,11 +141,28 @@ function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[]
     return requireModule(first, reach);
   if (first && calleeName(call) === 'freeze') return definitionsOf(first, reach);
   return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {
-    if (callee.kind === 'package') return [{ ...callee, member: null, node: call }];
-    return callee.kind === 'value' && isFunction(callee.node)
-      ? evaluateResult(callee.node, reach)
-      : [{ kind: 'unknown', node: call }];
+    if (callee.kind === 'value' && isFunction(callee.node)) return evaluateResult(callee.node, reach);
+    const declared = evaluateOpaqueResult(call, reach);
+    if (declared.length > 0) return declared;
+    return [
+      callee.kind === 'package' ? { ...callee, member: null, node: call } : { kind: 'unknown', node: call },
+    ];
   });
+}
+
+/** The result of a callee whose code is not known, as far as its declaration or its arguments tell. */
+function evaluateOpaqueResult(call: CallExpression, reach: Reach): readonly Definition[] {
+  const declared = declaredResultsOf(call, reach).flatMap((type) => evaluateType(type, reach));
+  const [first] = call.arguments;
+  if (declared.length > 0 || !reach.approximates) return declared;
+  // `container.get<Gate>('gate')`
+  if (call.typeArguments) return evaluateType(call.typeArguments.params[0], reach);
+  if (first && isFunction(first)) return calleeName(call) === 'then' ? evaluateResult(first, reach) : [];
+  // `container.resolve(Gate)`
+  const classes = first?.type === 'Identifier' ? valuesOf(first, reach) : [];
+  return classes.flatMap(({ kind, node }) =>
+    kind === 'value' && isClass(node) ? { kind: 'instance', node } : [],
+  );
 }
 
 export const evaluateResult = (fn: FunctionNode, reach: Reach): readonly Definition[] =>
@@ -186,6 +204,7 @@ function evaluateVariable(identifier: Node, reach: Reach): readonly Definition[]
     return select(module, node.type === 'ImportSpecifier' ? propertyName(node.imported) : 'default', reach);
   }
   if (node.type === 'TSImportEqualsDeclaration') return definitionsOf(node.moduleReference, reach);
+  if (node.type === 'TSTypeParameter') return [{ kind: 'value', node }];
   if (node.type !== 'VariableDeclarator' && 'id' in node && node.id === name)
     return [{ kind: 'value', node }];
   const targets = new Set([name, ...writesOf(variable).map((write) => write.identifier)]);
@@ -234,15 +253,21 @@ function evaluateTarget(target: Node, reach: Reach): readonly Definition[] {
   }
 }
 
-function evaluateArguments(parameter: Node, { callers: reach }: Reach): readonly Definition[] {
+function evaluateArguments(parameter: Node, own: Reach): readonly Definition[] {
   const fn = functionOf(parameter);
   const index = fn ? parametersOf(fn).indexOf(parameter) : -1;
-  if (!fn || index < 0 || !reach) return UNKNOWN;
+  if (!fn || index < 0) return UNKNOWN;
+  const declared = contextualParametersOf(fn, index, own).flatMap((each) =>
+    each.type === 'Identifier' ? evaluateType(each.typeAnnotation?.typeAnnotation, own) : [],
+  );
+  if (declared.some(({ kind }) => kind !== 'shape')) return declared;
+  const reach = own.callers;
+  if (!reach) return [...UNKNOWN, ...declared];
   const { calls, escape } = callersOf(fn, reach);
   const passed = calls.flatMap(({ arguments: { [index]: argument } }) =>
     argument ? definitionsOf(argument, reach) : UNKNOWN,
   );
-  return escape || calls.length === 0 ? [...passed, ...UNKNOWN] : passed;
+  return escape || calls.length === 0 ? [...passed, ...UNKNOWN, ...declared] : passed;
 }
 
 /** Replaces what is unknown about a value by its declared type. */
@@ -259,7 +284,8 @@ export function refine(
   return [...found.filter(({ kind }) => kind !== 'unknown'), ...declared];
 }
 
-const TRANSPARENT_TYPES = /^(?:Promise|Awaited|Readonly|NonNullable|InstanceType|ReturnType)$/;
+const TRANSPARENT_TYPES = /^(?:Promise|Awaited|Readonly|Required|NonNullable|ReturnType)$/;
+const NARROWING_TYPES = /^(?:Pick|Omit|Partial)$/;
 
 function evaluateType(type: Node | undefined, reach: Reach): readonly Definition[] {
   // The types that the Go, Java and Python frontends add are not linked to their file.
@@ -277,10 +303,20 @@ const evaluateTypeNode = memoizeByReach((type: Node, reach): readonly Definition
       return definitionsOf(type.exprName, reach).flatMap((one) =>
         one.node && isFunction(one.node) ? evaluateResult(one.node, reach) : one,
       );
-    case 'TSTypeReference':
-      return TRANSPARENT_TYPES.test(propertyName(type.typeName) ?? '')
+    case 'TSImportType':
+      return instantiate(definitionsOf(type, reach), reach);
+    case 'TSIndexedAccessType':
+      return type.indexType.type === 'TSLiteralType'
+        ? select(evaluateType(type.objectType, reach), propertyName(type.indexType.literal), reach)
+        : [];
+    case 'TSTypeReference': {
+      const name = propertyName(type.typeName) ?? '';
+      if (name === 'InstanceType')
+        return instantiate(evaluateType(type.typeArguments?.params[0], reach), reach);
+      return TRANSPARENT_TYPES.test(name) || (reach.approximates && NARROWING_TYPES.test(name))
         ? evaluateType(type.typeArguments?.params[0], reach)
         : instantiate(definitionsOf(type.typeName, reach), reach);
+    }
     default:
       return [];
   }
@@ -294,6 +330,7 @@ export function instantiate(types: readonly Definition[], reach: Reach): readonl
     if (node && isClass(node)) return [{ kind: 'instance', node }];
     if (node?.type === 'FunctionDeclaration') return [{ kind: 'constructed', node }];
     if (node?.type === 'TSTypeAliasDeclaration') return evaluateType(node.typeAnnotation, reach);
+    if (node?.type === 'TSTypeParameter' && node.constraint) return evaluateType(node.constraint, reach);
     return node?.type === 'TSInterfaceDeclaration' ? [{ kind: 'shape', node: node.body }] : UNKNOWN;
   });
 }

@@ -98,12 +98,29 @@ function lookUp(object: Definition, name: string, reach: Reach): readonly Defini
     case 'TSEnumDeclaration':
       return storedIn(node, name).flatMap((one) => definitionsOf(one, reach));
     case 'TSInterfaceBody':
-      return [...declaredProperty(node.body, name, reach), ...implementedMethod(node.parent, name, reach)];
+      return interfaceMember(node.parent, name, reach);
     case 'TSTypeLiteral':
       return declaredProperty(node.members, name, reach);
     default:
       return [];
   }
+}
+
+function interfaceMember(
+  contract: TSESTree.TSInterfaceDeclaration,
+  name: string,
+  reach: Reach,
+): readonly Definition[] {
+  const own = [
+    ...declaredProperty(contract.body.body, name, reach),
+    ...implementedMethod(contract, name, reach),
+  ];
+  if (own.length > 0 || listSignatures(contract, name).length > 0) return own;
+  // An inherited method has other implementations than those of its base.
+  const bases = contract.extends.flatMap(({ expression }) =>
+    instantiate(definitionsOf(expression, reach), reach),
+  );
+  return select(bases, name, reach).filter(({ kind }) => kind === 'instance' || kind === 'shape');
 }
 
 const declaredProperty = (members: readonly Node[], name: string, reach: Reach): Definition[] =>

@@ -6,13 +6,24 @@ export interface Reach {
   readonly searches: boolean;
   /** Whether such a search includes tests. */
   readonly tests: boolean;
+  /** Whether `Pick<Gate, …>` and `container.get(Gate)` count as a `Gate`. That finds locks, but is too loose for an edit. */
+  readonly approximates: boolean;
   /** The reach for the arguments that callers pass to a parameter. Null leaves parameters unknown. */
   readonly callers: Reach | null;
 }
 
-export const FILE: Reach = { opens: () => false, searches: false, tests: false, callers: null };
+export const FILE: Reach = {
+  opens: () => false,
+  searches: false,
+  tests: false,
+  approximates: false,
+  callers: null,
+};
 
 export const IMPORTS: Reach = { ...FILE, opens: () => true };
+
+/** For the receiver of a call that may be a lock operation. */
+export const RECEIVERS: Reach = { ...IMPORTS, approximates: true };
 
 const searching = (callers: Reach | null): Reach => ({ ...IMPORTS, searches: true, callers });
 

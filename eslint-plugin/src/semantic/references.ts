@@ -284,6 +284,11 @@ const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
 const HAS_OWN_LOCKS =
   /(?:^|\/)(?:redlock|redis-semaphore|async-(?:lock|mutex|sema)|proper-lockfile|lockproof|generic-pool|pg|mysql2?|typeorm)(?:\/|$)/;
 
+/** True for an object whose `acquire` and `release` are a package's. */
+export const hasOwnLocks = (object: Node, reach = PROJECT): boolean =>
+  valuesOf(object, reach).every((one) => one.kind === 'package' && HAS_OWN_LOCKS.test(one.name)) ||
+  isPooledConnection(object);
+
 /** True for what a database pool hands out. */
 function isPooledConnection(object: Node): boolean {
   const made = resolve(object);
@@ -295,12 +300,7 @@ function isPooledConnection(object: Node): boolean {
 
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
 function mayStandFor(node: Node, fn: FunctionNode): boolean {
-  if (
-    node.type === 'MemberExpression' &&
-    valuesOf(node.object).every((one) => one.kind === 'package' && HAS_OWN_LOCKS.test(one.name))
-  )
-    return false;
-  if (node.type === 'MemberExpression' && isPooledConnection(node.object)) return false;
+  if (node.type === 'MemberExpression' && hasOwnLocks(node.object)) return false;
   const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
   const signature =
     node.type === 'TSPropertySignature'

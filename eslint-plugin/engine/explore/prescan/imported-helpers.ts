@@ -30,14 +30,16 @@ export interface Helper {
   readonly holder: string;
 }
 
-type HelperHost = Pick<Host, 'annotationAt' | 'helpersOf' | 'names'>;
+type HelperHost = Pick<Host, 'annotationAt' | 'helpersOf' | 'helpersReceivedBy' | 'names'>;
 
-/** Prescans a file with the roles of its imported and configured helpers. */
+/** Prescans a file with the roles of its imported, received and configured helpers. */
 export function linkFile(file: SourceFile, host: HelperHost): Prescan {
   const imported = importHelpers(file, host, 'imports');
   return prescanWith(file.program, {
     roles: new Map([
-      ...imported.map(({ name, role }) => [name, role] as const),
+      ...[...(host.helpersReceivedBy?.(file.path) ?? []), ...imported].map(
+        ({ name, role }) => [name, role] as const,
+      ),
       ...rolesOf(host.names.wrappers),
     ]),
     holders: imported.map(({ holder }) => holder),

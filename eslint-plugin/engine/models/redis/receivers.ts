@@ -9,6 +9,8 @@ import { packageOf } from './begin.js';
 const NOT_REDIS =
   /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
 
+const NOT_A_KEY: ReadonlySet<Value['kind']> = new Set(['class', 'collection', 'function', 'object']);
+
 export function isOtherReceiver(
   self: Value | null,
   method: string,
@@ -16,7 +18,7 @@ export function isOtherReceiver(
   site: Node,
 ): boolean {
   const [key] = args;
-  if (!key || key.kind === 'function' || key.kind === 'object' || key.kind === 'collection') return true;
+  if (!key || NOT_A_KEY.has(key.kind)) return true;
   // `api.get('/orders', handler)`
   if (key.kind === 'constant' && String(key.value).startsWith('/')) return true;
   // In Egg, `app.redis.get('orders')` selects one of several clients.

@@ -44,19 +44,16 @@ export function createVerifiers(
   };
   const verifierOf = (file: OpenFile, program: Program): FixVerifier => {
     const host = file.host();
-    const toFixed =
-      (resolve: Host['resolve']): Host['resolve'] =>
-      (from, specifier) => {
-        const found = resolve(from, specifier);
-        return fixed.find((one) => one.path === found?.path) ?? found;
-      };
-    const types = host.types && { ...host.types, resolve: toFixed(host.types.resolve) };
+    const resolve: Host['resolve'] = (from, specifier) => {
+      const found = host.resolve(from, specifier);
+      return fixed.find((one) => one.path === found?.path) ?? found;
+    };
     const hasNewSignature = ({ range }: Node): boolean =>
       signatures.some((span) => span.path === file.path && span.range[1] === range[1]);
     return new FixVerifier(
       file.locks().verdict,
       { program, isChanged, isBesideEdit, hasNewSignature },
-      { ...host, resolve: toFixed(host.resolve), ...(types && { types }) },
+      { ...host, resolve },
     );
   };
   return {

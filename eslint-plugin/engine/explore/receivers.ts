@@ -1,0 +1,100 @@
+/**
+ * Chooses the object behind a receiver that a run knows nothing about, such as an injected service. The host says what it may be; of
+ * those, the only one that may acquire a lock is taken.
+ */
+import type { Files, SourceFile } from '../interpreter/files.js';
+import { isLibrary } from '../knowledge/libraries.js';
+import { importsClient } from '../models/redis/packages.js';
+import { ancestorsOf, childrenOf, nodesWithin, propertyName, type Node } from '../syntax.js';
+import { prescan } from './prescan/index.js';
+import { bindingsIn, importsOf } from './prescan/module-bindings.js';
+
+/** A top-level class, or without a name the file's object literal with the method. It holds no node, so it also fits an edited file. */
+export interface Owner {
+  /** A specifier, relative to the file of the call; null for that file. */
+  readonly source: string | null;
+  readonly name: string | null;
+}
+
+/** A class followed by its superclasses, or an object literal alone. */
+export type Lineage = readonly Owner[];
+
+export interface ReceiverHost {
+  readonly libraryOf: (receiver: Node) => string | null;
+  /** What the receiver may be, by one source of evidence after another. */
+  readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
+  /** True if the file uses the receiver as it would use a lock helper of the project, and nothing says that it is something else. */
+  readonly resemblesHelper: (receiver: Node, method: string) => boolean;
+}
+
+type ProjectReceiver =
+  { readonly file: SourceFile; readonly name: string } | { readonly file: SourceFile; readonly object: Node };
+
+export type Receiver = { readonly library: string } | ProjectReceiver;
+
+export class Receivers {
+  /** The receivers that may be a lock helper, but were not resolved. */
+  readonly unresolved: Node[] = [];
+  private readonly files: Files;
+  private readonly host: ReceiverHost | undefined;
+  private readonly known = new Map<Node, Receiver | null>();
+
+  constructor(files: Files, host: ReceiverHost | undefined) {
+    this.files = files;
+    this.host = host;
+  }
+
+  find(file: SourceFile, expression: Node, method: string): Receiver | null {
+    let receiver = this.known.get(expression);
+    if (receiver === undefined) {
+      receiver = this.choose(file, expression, method);
+      if (!receiver && this.host?.resemblesHelper(expression, method)) this.unresolved.push(expression);
+      this.known.set(expression, receiver);
+    }
+    return receiver;
+  }
+
+  private choose(file: SourceFile, expression: Node, method: string): Receiver | null {
+    const library = this.host?.libraryOf(expression);
+    if (library) return { library };
+    for (const candidates of this.host?.candidatesOf(expression, method) ?? []) {
+      const acquiring = candidates
+        .map((lineage) => lineage.flatMap((owner) => this.locate(file, owner, method)))
+        .filter((lineage) => lineage.some(mayAcquire));
+      if (acquiring.length === 0) continue;
+      // An in-memory twin has lock methods too.
+      const [only, another] =
+        acquiring.length > 1 ? acquiring.filter((lineage) => lineage.some(reachesRedis)) : acquiring;
+      return another ? null : (only?.[0] ?? null);
+    }
+    return null;
+  }
+
+  private locate(from: SourceFile, { source, name }: Owner, method: string): ProjectReceiver | [] {
+    const file = source === null ? from : this.files.find(from.path, source);
+    if (!file) return [];
+    if (name !== null) return { file, name };
+    const [only, another] = literalsWith(file.program, method)
+      .map((object) => ({ file, object }))
+      .filter(mayAcquire);
+    return only && !another ? only : [];
+  }
+}
+
+const literalsWith = (node: Node, method: string): Node[] =>
+  node.type === 'ObjectExpression' && node.properties.some((member) => propertyName(member) === method)
+    ? [node]
+    : childrenOf(node).flatMap((child) => literalsWith(child, method));
+
+function mayAcquire(receiver: ProjectReceiver): boolean {
+  const { program } = receiver.file;
+  // The methods of `return { enter, leave }` stand beside the literal.
+  const code =
+    'object' in receiver
+      ? ancestorsOf(receiver.object).find(({ parent }) => parent === program)
+      : bindingsIn(program).find(({ name }) => name === receiver.name)?.value;
+  return !!code && nodesWithin(code, prescan(program).acquireCalls).length > 0;
+}
+
+const reachesRedis = ({ file: { program } }: ProjectReceiver): boolean =>
+  importsClient(program) || importsOf(program).some(({ source }) => isLibrary(source));

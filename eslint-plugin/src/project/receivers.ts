@@ -1,0 +1,133 @@
+/** Tells the engine what an unknown receiver may be, from points-to analysis and declared types. */
+import { dirname, relative } from 'node:path';
+import { isLibrary, type Helper, type Lineage, type Owner, type ReceiverHost } from 'lockproof-engine';
+import { propertyName } from 'lockproof-engine/syntax';
+import { isClass } from '../semantic/ast.js';
+import { subtypesOf, supertypesOf } from '../semantic/contracts.js';
+import { refine, valuesOf, type Definition } from '../semantic/definitions.js';
+import { PROJECT, RECEIVERS } from '../semantic/reach.js';
+import { hasOwnLocks } from '../semantic/references.js';
+import {
+  fileOf,
+  findFile,
+  nodesIn,
+  openProgram,
+  searchPrograms,
+  SearchTooLarge,
+} from '../semantic/sources.js';
+import type { Node } from '../support/types.js';
+import type { ProjectModel } from './model.js';
+import { listImportingProviders, listProviders, listReceivedHelpers } from './providers.js';
+
+export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
+  libraryOf: (receiver) =>
+    declaredValuesOf(receiver).flatMap((value) =>
+      value.kind === 'package' && isLibrary(value.name) ? value.name : [],
+    )[0] ?? null,
+  *candidatesOf(receiver, method) {
+    try {
+      for (const owners of findOwners(model, receiver, method))
+        yield [...new Set(owners)].map((owner) => lineageOf(owner, receiver));
+    } catch (error) {
+      if (!(error instanceof SearchTooLarge)) throw error;
+    }
+  },
+  resemblesHelper(receiver, method) {
+    const values = declaredValuesOf(receiver);
+    const isOpen = values.length > 0 && !values.some(isConcrete) && !hasOwnLocks(receiver, RECEIVERS);
+    const helpers = isOpen ? helpersReceivedAt(model, receiver) : [];
+    const called = helpers.length > 0 ? methodsCalledOn(receiver) : [];
+    return (
+      helpers.some(({ name, role }) => name === method && role === 'acquire') &&
+      helpers.some(({ name, role }) => called.includes(name) && role === 'release')
+    );
+  },
+});
+
+/** A node that the engine synthesized has none. */
+const declaredValuesOf = (receiver: Node): Definition[] =>
+  findFile(receiver) ? valuesOf(receiver, RECEIVERS) : [];
+
+/** The classes and object literals that the receiver may be. Each further list takes a wider search. */
+function* findOwners(model: ProjectModel, receiver: Node, method: string): Generator<Node[]> {
+  const values = declaredValuesOf(receiver);
+  yield listConcrete(values);
+  if (values.every(isConcrete) || hasOwnLocks(receiver, RECEIVERS)) return;
+  const { path } = fileOf(receiver);
+  const ownersIn = (paths: readonly string[]): Node[] =>
+    paths.flatMap((each) => openProgram(receiver, each) ?? []).flatMap((file) => listOwners(file, method));
+  const contracts = values.flatMap(({ kind, node }) => (kind === 'shape' || kind === 'instance' ? node : []));
+  if (contracts.length > 0)
+    yield [
+      ...contracts.flatMap(subtypesOf).filter(isInstantiable),
+      ...ownersIn(listProviders(model, path, method)).filter((owner) =>
+        supertypesOf(owner).some((type) => contracts.some((contract) => contract === type)),
+      ),
+    ];
+  if (helpersReceivedAt(model, receiver).some(({ name }) => name === method)) {
+    yield listConcrete(augmentedValuesOf(receiver));
+    yield listConcrete(valuesOf(receiver, PROJECT));
+  }
+  if (values.every(({ kind }) => kind !== 'package'))
+    yield ownersIn(listImportingProviders(model, path, method));
+}
+
+const isInstantiable = (node: Node): boolean => node.type === 'ClassDeclaration' && !node.abstract;
+
+const isConcrete = ({ kind, node }: Definition): boolean =>
+  kind === 'instance' ? !node.abstract : kind === 'value' || kind === 'constructed' || kind === 'module';
+
+const listConcrete = (values: readonly Definition[]): Node[] =>
+  values.flatMap(({ kind, node }) =>
+    (kind === 'instance' ? isInstantiable(node) : node?.type === 'ObjectExpression') && node ? node : [],
+  );
+
+const listOwners = (program: Node, method: string): Node[] =>
+  nodesIn(program).filter((node) => {
+    const members: readonly Node[] =
+      node.type === 'ObjectExpression'
+        ? node.properties
+        : node.type === 'ClassDeclaration'
+          ? node.body.body
+          : [];
+    return members.some((member) => propertyName(member) === method);
+  });
+
+/** `app.gate`, after `declare module 'fastify' { interface FastifyInstance { gate: Gate } }`. */
+function augmentedValuesOf(receiver: Node): Definition[] {
+  const name = receiver.type === 'MemberExpression' ? propertyName(receiver) : null;
+  if (name === null) return [];
+  return searchPrograms(receiver, name, AUGMENTS)
+    .flatMap(nodesIn)
+    .filter((node) => node.type === 'TSModuleDeclaration' && node.declare)
+    .flatMap(nodesIn)
+    .flatMap((node) =>
+      node.type === 'TSPropertySignature' && propertyName(node) === name
+        ? refine([], node.typeAnnotation, RECEIVERS)
+        : [],
+    );
+}
+
+const AUGMENTS = { id: 'augments', test: (text: string) => /declare (?:module|global)\b/.test(text) };
+
+function helpersReceivedAt(model: ProjectModel, node: Node): Helper[] {
+  const { path, sourceCode } = fileOf(node);
+  return listReceivedHelpers(model, path, sourceCode.text);
+}
+
+/** The methods that a file calls on receivers with the same last name. */
+const methodsCalledOn = (receiver: Node): (string | null)[] =>
+  fileOf(receiver).calls.flatMap(({ callee }) =>
+    callee.type === 'MemberExpression' && propertyName(callee.object) === propertyName(receiver)
+      ? propertyName(callee)
+      : [],
+  );
+
+const lineageOf = (owner: Node, from: Node): Lineage =>
+  (isClass(owner) ? [owner, ...supertypesOf(owner).filter(isClass)] : [owner]).map((node): Owner => {
+    const [home, path] = [fileOf(from).path, fileOf(node).path];
+    return {
+      source: path === home ? null : `./${relative(dirname(home), path)}`,
+      name: isClass(node) ? (node.id?.name ?? 'default') : null,
+    };
+  });

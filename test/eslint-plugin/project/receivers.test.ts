@@ -1,0 +1,195 @@
+/** A call on an object that a run knows nothing about is resolved by types and wiring, whatever words it contains. */
+import { describe, expect, test } from 'vitest';
+import { BERTHS, leak, rulesOf } from './berths.js';
+import { CLIENT, setUp } from './support.js';
+
+describe('an unknown receiver has its declared type', () => {
+  const IMPORT = "import { Berths } from './berths';\n";
+
+  test.each([
+    [
+      'a field',
+      `class Crane { private b: Berths; constructor(o) { this.b = o.b; } async load(id) { ${leak('this.b')} } }`,
+    ],
+    [
+      'a member of options',
+      `interface Deps { b: Berths } export async function load(id, deps: Deps) { ${leak('deps.b')} }`,
+    ],
+    [
+      'a destructured parameter',
+      `export async function load({ id, b }: { id: string; b: Berths }) { ${leak('b')} }`,
+    ],
+    [
+      'a getter',
+      `class Crane { get b(): Berths { return injector.resolve(); } async load(id) { ${leak('this.b')} } }`,
+    ],
+    [
+      'an awaited result',
+      `declare function open(): Promise<Berths>; export async function load(id) { const b = await open(); ${leak('b')} }`,
+    ],
+    [
+      'an assertion',
+      `export async function load(id, app) { const b = app.find('b') as Berths; ${leak('b')} }`,
+    ],
+    [
+      'an inherited field',
+      `class Base { protected b?: Berths; } class Crane extends Base { async load(id) { ${leak('this.b')} } }`,
+    ],
+    ...[
+      ["Pick<Berths, 'occupy' | 'vacate'>", 'x'],
+      ['{ db: Db } & { b: Berths }', 'x.b'],
+      ["{ b: Berths }['b']", 'x'],
+      ['InstanceType<typeof Berths>', 'x'],
+      ["import('./berths').Berths", 'x'],
+      ['() => Promise<Berths>', '(await x())'],
+      ['{ open(): Berths }', 'x.open()'],
+    ].map(([type = '', receiver = '']) => [
+      type,
+      `export async function load(id, x: ${type}) { const b = ${receiver}; ${leak('b')} }`,
+    ]),
+    ['a type parameter', `export async function load<B extends Berths>(id, b: B) { ${leak('b')} }`],
+    [
+      'a member of a second base interface',
+      `interface A { a: 1 } interface B { b: Berths } interface Deps extends A, B {}
+      export async function load(id, deps: Deps) { ${leak('deps.b')} }`,
+    ],
+    [
+      "a parameter of a handler's type",
+      `type Handler = (id: string, b: Berths) => void; export const load: Handler = async (id, b) => { ${leak('b')} };`,
+    ],
+    [
+      'what a container returns for a class',
+      `export async function load(id, ref) { const b = ref.get(Berths, { strict: false }); ${leak('b')} }`,
+    ],
+    [
+      'what a container returns for a type',
+      `export async function load(id, ref) { const b = ref.find<Berths>('b'); ${leak('b')} }`,
+    ],
+  ])('as %s', async (_, code) => {
+    expect(await rulesOf({ 'berths.ts': BERTHS, 'main.ts': IMPORT + code })).toEqual(['require-release']);
+  });
+
+  test('behind a factory of a workspace package', async () => {
+    const files = {
+      'package.json': '{ "workspaces": ["packages/*"] }',
+      'packages/port/package.json': '{ "name": "@acme/port", "main": "dist/index.js" }',
+      'packages/port/src/index.ts': "export * from './clock.js'; export * from './shared.js';",
+      'packages/port/src/clock.ts': 'export const now = () => Date.now();',
+      'packages/port/src/berths.ts': BERTHS,
+      'packages/port/src/shared.ts': `${IMPORT}const made = new Map();
+        export async function berthsOf(port): Promise<Berths> { await connect(); return made.get(port); }`,
+      'main.ts': `import { berthsOf } from '@acme/port';
+        export async function load(id) { const b = await berthsOf('north'); ${leak('b')} }`,
+    };
+    expect(await rulesOf(files)).toEqual(['require-release']);
+  });
+
+  test('for an interface, that of the implementation with Redis', async () => {
+    const files = {
+      'port.ts':
+        'export interface Port { put(key: string, value: string): Promise<boolean>; drop(key: string): Promise<void> }',
+      'memory.ts': `import type { Port } from './port';
+        export class Memory implements Port { held = new Set(); async put(key) { return !!this.held.add(key); } async drop() {} }`,
+      'shared.ts': `import type { Port } from './port';${CLIENT}export class Shared implements Port {
+        async put(key, value) { return (await redis.set(key, value, 'EX', 9, 'NX')) !== null; }
+        async drop(key) { await redis.del(key); }
+      }`,
+      'main.ts': `import type { Port } from './port';
+        export async function load(id, port: Port) {
+          const lockKey = 'lock:berth:' + id;
+          if (!(await port.put(lockKey, crypto.randomUUID()))) return;
+          try { await lift(id); } finally { await port.drop(lockKey); }
+        }`,
+    };
+    expect(await rulesOf(files)).toEqual(['no-blind-release']);
+  });
+});
+
+const IMPORT = "import { Berths } from './berths';\n";
+
+test.each([3, 80])('a declared type is followed through %i subclasses', async (depth) => {
+  const classes = Array.from({ length: depth }, (_, at) => `class C${at + 1} extends C${at} {}`).join('\n');
+  const main = `${IMPORT}class C0 { b: Berths; } ${classes}
+    export async function load(id, crane: C${depth}) { ${leak('crane.b')} }`;
+  const { findings, gaps } = await setUp({ 'berths.ts': BERTHS, 'main.ts': main }).summarize('main.ts');
+  expect(findings.map(({ rule }) => rule)).toEqual(['lockproof/require-release']);
+  expect(gaps).toEqual([]);
+});
+
+describe('a file that does not import the helper', () => {
+  const PORT = 'export interface Port { occupy(key: string, ms: number): Promise<string> }';
+  const TYPED = "import type { Port } from './port';";
+  const METHODS = BERTHS.slice(BERTHS.indexOf('  async occupy'), -1).replace('}\n  async', '},\n  async');
+  const user = (head: string, parameter: string, receiver = 'x'): string =>
+    `${head} export async function load(id, ${parameter}) { ${leak(receiver)} }`;
+
+  test.each<[string, Record<string, string>]>([
+    [
+      'a context type of another file',
+      {
+        'context.ts': `${IMPORT}export type Context = { docks: { b: Berths } };`,
+        'main.ts': user("import type { Context } from './context';", 'x: Context', 'x.docks.b'),
+      },
+    ],
+    [
+      'the result type of a factory',
+      {
+        'context.ts': `${IMPORT}export const make = async () => ({ b: new Berths() });`,
+        'main.ts': user(
+          "import type { make } from './context';",
+          'x: Awaited<ReturnType<typeof make>>',
+          'x.b',
+        ),
+      },
+    ],
+    [
+      'a subclass',
+      {
+        'north.ts': `${IMPORT}export class North extends Berths {}`,
+        'main.ts': user("import type { North } from './north';", 'x: North'),
+      },
+    ],
+    [
+      'an interface that a class implements',
+      {
+        'port.ts': PORT,
+        'berths.ts': TYPED + BERTHS.replace('class Berths', 'class Berths implements Port'),
+        'main.ts': user(TYPED, 'x: Port'),
+      },
+    ],
+    [
+      'an interface that a factory returns',
+      {
+        'port.ts': PORT,
+        'berths.ts': `${TYPED}${CLIENT}export function make(): Port { return { ${METHODS} }; }`,
+        'main.ts': user(TYPED, 'x: Port'),
+      },
+    ],
+    [
+      "an addition to a package's interface",
+      {
+        'plugin.ts': `${IMPORT}declare module 'fastify' { interface FastifyInstance { b: Berths } }`,
+        'main.ts': user("import type { FastifyInstance } from 'fastify';", 'x: FastifyInstance', 'x.b'),
+      },
+    ],
+    [
+      'the argument of its caller',
+      {
+        'start.ts': `${IMPORT}import { load } from './main'; load(1, { b: new Berths() });`,
+        'main.ts': user('', 'x', 'x.b'),
+      },
+    ],
+  ])('reaches it through %s', async (_, files) => {
+    expect(await rulesOf({ 'berths.ts': BERTHS, ...files })).toEqual(['require-release']);
+  });
+
+  test.each([
+    ['is unknown', user('', 'x'), ['unresolvedReceiver']],
+    ['is another class', user('class Chairs { occupy() {} vacate() {} }', 'x: Chairs'), []],
+    ['has locks of its own', user("import type { Mutex } from 'async-mutex';", 'x: Mutex'), []],
+  ])('gets no finding from the names of the methods if the receiver %s', async (_, main, kinds) => {
+    const { findings, gaps } = await setUp({ 'berths.ts': BERTHS, 'main.ts': main }).summarize('main.ts');
+    expect(findings).toEqual([]);
+    expect(gaps.map(({ kind }) => kind)).toEqual(kinds);
+  });
+});
