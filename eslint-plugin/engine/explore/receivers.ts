@@ -3,9 +3,11 @@
  * those, the only one that may acquire a lock is taken.
  */
 import type { Files, SourceFile } from '../interpreter/files.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
+import { isModelledCommand } from '../knowledge/commands.js';
 import { isLibrary } from '../knowledge/libraries.js';
 import { importsClient } from '../models/redis/packages.js';
-import { ancestorsOf, childrenOf, nodesWithin, propertyName, type Node } from '../syntax.js';
+import { ancestorsOf, childrenOf, isFunction, nodesWithin, propertyName, type Node } from '../syntax.js';
 import { prescan } from './prescan/index.js';
 import { bindingsIn, importsOf } from './prescan/module-bindings.js';
 
@@ -23,6 +25,8 @@ export interface ReceiverHost {
   readonly libraryOf: (receiver: Node) => string | null;
   /** What the receiver may be, by one source of evidence after another. */
   readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
+  /** For a receiver of no known class, the owners of the method in the files that import the receiver's. */
+  readonly providersOf: (receiver: Node, method: string) => readonly Owner[];
   /** True if the file uses the receiver as it would use a lock helper of the project, and nothing says that it is something else. */
   readonly resemblesHelper: (receiver: Node, method: string) => boolean;
 }
@@ -44,23 +48,25 @@ export class Receivers {
     this.host = host;
   }
 
-  find(file: SourceFile, expression: Node, method: string): Receiver | null {
+  /** @param isImported the run knows that the value comes from a module, so no importer of the file provides it */
+  find(file: SourceFile, expression: Node, method: string, isImported: boolean): Receiver | null {
     let receiver = this.known.get(expression);
     if (receiver === undefined) {
-      receiver = this.choose(file, expression, method);
+      receiver = this.resolve(file, expression, method);
+      if (!receiver && !isImported) receiver = this.findProvided(file, expression, method);
       if (!receiver && this.host?.resemblesHelper(expression, method)) this.unresolved.push(expression);
       this.known.set(expression, receiver);
     }
     return receiver;
   }
 
-  private choose(file: SourceFile, expression: Node, method: string): Receiver | null {
+  private resolve(file: SourceFile, expression: Node, method: string): Receiver | null {
     const library = this.host?.libraryOf(expression);
     if (library) return { library };
     for (const candidates of this.host?.candidatesOf(expression, method) ?? []) {
       const acquiring = candidates
         .map((lineage) => lineage.flatMap((owner) => this.locate(file, owner, method)))
-        .filter((lineage) => lineage.some(mayAcquire));
+        .filter((lineage) => lineage.some((each) => hasCalls(each, 'acquireCalls')));
       if (acquiring.length === 0) continue;
       // An in-memory twin has lock methods too.
       const [only, another] =
@@ -70,13 +76,22 @@ export class Receivers {
     return null;
   }
 
+  /** The only class or object in the file's importers that has the method, and visibly acquires. */
+  private findProvided(file: SourceFile, expression: Node, method: string): Receiver | null {
+    if (isModelledCommand(canonicalName(method))) return null;
+    const [only, another] = (this.host?.providersOf(expression, method) ?? [])
+      .flatMap((owner) => this.locate(file, owner, method))
+      .filter((each) => hasCalls(each, 'lockCalls'));
+    return another ? null : (only ?? null);
+  }
+
   private locate(from: SourceFile, { source, name }: Owner, method: string): ProjectReceiver | [] {
     const file = source === null ? from : this.files.find(from.path, source);
     if (!file) return [];
     if (name !== null) return { file, name };
     const [only, another] = literalsWith(file.program, method)
       .map((object) => ({ file, object }))
-      .filter(mayAcquire);
+      .filter((each) => hasCalls(each, 'acquireCalls'));
     return only && !another ? only : [];
   }
 }
@@ -86,15 +101,18 @@ const literalsWith = (node: Node, method: string): Node[] =>
     ? [node]
     : childrenOf(node).flatMap((child) => literalsWith(child, method));
 
-function mayAcquire(receiver: ProjectReceiver): boolean {
+function hasCalls(receiver: ProjectReceiver, kind: 'acquireCalls' | 'lockCalls'): boolean {
   const { program } = receiver.file;
-  // The methods of `return { enter, leave }` stand beside the literal.
   const code =
     'object' in receiver
-      ? ancestorsOf(receiver.object).find(({ parent }) => parent === program)
+      ? codeOfLiteral(receiver.object)
       : bindingsIn(program).find(({ name }) => name === receiver.name)?.value;
-  return !!code && nodesWithin(code, prescan(program).acquireCalls).length > 0;
+  return !!code && nodesWithin(code, prescan(program)[kind]).length > 0;
 }
+
+/** The methods of `return { enter, leave }` stand beside the literal. */
+const codeOfLiteral = (object: Node): Node =>
+  (object.parent?.type === 'ReturnStatement' ? ancestorsOf(object).find(isFunction) : null) ?? object;
 
 const reachesRedis = ({ file: { program } }: ProjectReceiver): boolean =>
   importsClient(program) || importsOf(program).some(({ source }) => isLibrary(source));

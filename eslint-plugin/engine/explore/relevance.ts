@@ -71,7 +71,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     const method = unwrapExpression(site.callee);
     if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
     if (!prescan(module.program).relevantCalls.has(site)) return undefined;
-    const receiver = this.receivers.find(module, method.object, name);
+    const receiver = this.receivers.find(module, method.object, name, self.module !== null);
     if (!receiver) return undefined;
     if ('library' in receiver) {
       const typed = { module: receiver.library };

@@ -96,11 +96,10 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
       const module = resolver.resolve(from, specifier);
       return module !== null && project.mayExport(module, name);
     },
-    ...(settings.imports &&
-      !traits.language && {
-        helpersReceivedBy: (from) => findReceivedHelpers(model, from),
-        receivers: createReceiverHost(model),
-      }),
+    ...(!traits.language && {
+      helpersReceivedBy: (from) => findReceivedHelpers(model, from),
+      receivers: createReceiverHost(model),
+    }),
     names: settings,
     throws: traits.throws,
     hasThreads: traits.language !== null,

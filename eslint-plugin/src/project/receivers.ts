@@ -5,7 +5,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { isClass } from '../semantic/ast.js';
 import { subtypesOf, supertypesOf } from '../semantic/contracts.js';
 import { refine, valuesOf, type Definition } from '../semantic/definitions.js';
-import { PROJECT, RECEIVERS } from '../semantic/reach.js';
+import { FILE, PROJECT, RECEIVERS, type Reach } from '../semantic/reach.js';
 import { hasOwnLocks } from '../semantic/references.js';
 import {
   fileOf,
@@ -32,9 +32,15 @@ export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
       if (!(error instanceof SearchTooLarge)) throw error;
     }
   },
+  providersOf(receiver, method) {
+    const values = declaredValuesOf(receiver);
+    if (values.every((value) => isConcrete(value) || value.kind === 'package')) return [];
+    const providers = listImportingProviders(model, fileOf(receiver).path, method);
+    return listOwners(providers, receiver, method).map((owner) => describeOwner(owner, receiver));
+  },
   resemblesHelper(receiver, method) {
     const values = declaredValuesOf(receiver);
-    const isOpen = values.length > 0 && !values.some(isConcrete) && !hasOwnLocks(receiver, RECEIVERS);
+    const isOpen = values.length > 0 && !values.some(isConcrete) && !hasOwnLocks(receiver, reachOf(receiver));
     const helpers = isOpen ? helpersReceivedAt(model, receiver) : [];
     const called = helpers.length > 0 ? methodsCalledOn(receiver) : [];
     return (
@@ -46,21 +52,21 @@ export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
 
 /** A node that the engine synthesized has none. */
 const declaredValuesOf = (receiver: Node): Definition[] =>
-  findFile(receiver) ? valuesOf(receiver, RECEIVERS) : [];
+  findFile(receiver) ? valuesOf(receiver, reachOf(receiver)) : [];
+
+const reachOf = (node: Node): Reach => (fileOf(node).settings.imports ? RECEIVERS : FILE);
 
 /** The classes and object literals that the receiver may be. Each further list takes a wider search. */
 function* findOwners(model: ProjectModel, receiver: Node, method: string): Generator<Node[]> {
   const values = declaredValuesOf(receiver);
   yield listConcrete(values);
-  if (values.every(isConcrete) || hasOwnLocks(receiver, RECEIVERS)) return;
+  if (values.every(isConcrete) || hasOwnLocks(receiver, reachOf(receiver))) return;
   const { path } = fileOf(receiver);
-  const ownersIn = (paths: readonly string[]): Node[] =>
-    paths.flatMap((each) => openProgram(receiver, each) ?? []).flatMap((file) => listOwners(file, method));
   const contracts = values.flatMap(({ kind, node }) => (kind === 'shape' || kind === 'instance' ? node : []));
   if (contracts.length > 0)
     yield [
       ...contracts.flatMap(subtypesOf).filter(isInstantiable),
-      ...ownersIn(listProviders(model, path, method)).filter((owner) =>
+      ...listOwners(listProviders(model, path, method), receiver, method).filter((owner) =>
         supertypesOf(owner).some((type) => contracts.some((contract) => contract === type)),
       ),
     ];
@@ -68,8 +74,6 @@ function* findOwners(model: ProjectModel, receiver: Node, method: string): Gener
     yield listConcrete(augmentedValuesOf(receiver));
     yield listConcrete(valuesOf(receiver, PROJECT));
   }
-  if (values.every(({ kind }) => kind !== 'package'))
-    yield ownersIn(listImportingProviders(model, path, method));
 }
 
 const isInstantiable = (node: Node): boolean => node.type === 'ClassDeclaration' && !node.abstract;
@@ -82,16 +86,20 @@ const listConcrete = (values: readonly Definition[]): Node[] =>
     (kind === 'instance' ? isInstantiable(node) : node?.type === 'ObjectExpression') && node ? node : [],
   );
 
-const listOwners = (program: Node, method: string): Node[] =>
-  nodesIn(program).filter((node) => {
-    const members: readonly Node[] =
-      node.type === 'ObjectExpression'
-        ? node.properties
-        : node.type === 'ClassDeclaration'
-          ? node.body.body
-          : [];
-    return members.some((member) => propertyName(member) === method);
-  });
+/** The classes and object literals with a method, in some files. */
+const listOwners = (paths: readonly string[], from: Node, method: string): Node[] =>
+  paths
+    .flatMap((path) => openProgram(from, path) ?? [])
+    .flatMap(nodesIn)
+    .filter((node) => {
+      const members: readonly Node[] =
+        node.type === 'ObjectExpression'
+          ? node.properties
+          : node.type === 'ClassDeclaration'
+            ? node.body.body
+            : [];
+      return members.some((member) => propertyName(member) === method);
+    });
 
 /** `app.gate`, after `declare module 'fastify' { interface FastifyInstance { gate: Gate } }`. */
 function augmentedValuesOf(receiver: Node): Definition[] {
@@ -124,10 +132,14 @@ const methodsCalledOn = (receiver: Node): (string | null)[] =>
   );
 
 const lineageOf = (owner: Node, from: Node): Lineage =>
-  (isClass(owner) ? [owner, ...supertypesOf(owner).filter(isClass)] : [owner]).map((node): Owner => {
-    const [home, path] = [fileOf(from).path, fileOf(node).path];
-    return {
-      source: path === home ? null : `./${relative(dirname(home), path)}`,
-      name: isClass(node) ? (node.id?.name ?? 'default') : null,
-    };
-  });
+  (isClass(owner) ? [owner, ...supertypesOf(owner).filter(isClass)] : [owner]).map((each) =>
+    describeOwner(each, from),
+  );
+
+function describeOwner(owner: Node, from: Node): Owner {
+  const [home, path] = [fileOf(from).path, fileOf(owner).path];
+  return {
+    source: path === home ? null : `./${relative(dirname(home), path)}`,
+    name: isClass(owner) ? (owner.id?.name ?? 'default') : null,
+  };
+}

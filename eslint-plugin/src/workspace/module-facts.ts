@@ -1,5 +1,5 @@
 /**
- * Reads the imports, exports and supertypes of a JavaScript or TypeScript module from its text, without building a tree. Every list
+ * Reads the imports and exports of a JavaScript or TypeScript module from its text, without building a tree. Every list
  * may have too many entries, such as an import inside a comment. They only choose the files that are parsed.
  */
 import { detach } from './words.js';
@@ -50,9 +50,3 @@ export function readExports(text: string): ModuleExports {
     reExports: [...capturesOf(RE_EXPORT, text), ...passedOn].map(detach),
   };
 }
-
-/** The head of a class or interface, from its first `extends` or `implements` to its body. */
-const HERITAGE = /\b(?:class|interface)\s[^{};]{0,200}?\b(?:extends|implements)\s([^{};]{1,400})/g;
-
-/** The types that the module's classes and interfaces extend or implement. */
-export const listSupertypes = (text: string): string[] => capturesOf(HERITAGE, text).flatMap(namesIn);

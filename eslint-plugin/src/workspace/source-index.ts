@@ -1,5 +1,5 @@
 /**
- * Plain facts about each source file, read from its text: what it imports, exports and implements, and its words. A fact is read
+ * Plain facts about each source file, read from its text: what it imports and exports, and its words. A fact is read
  * when it is first asked for, and dropped when its file changes. No file is parsed or lowered.
  */
 import { basename, dirname, extname, isAbsolute } from 'node:path';
@@ -10,7 +10,7 @@ import { isScript } from './languages.js';
 import type { ModuleResolver } from './resolver.js';
 import { LAYOUT, textOf, type FileStore } from './store.js';
 import type { Listing } from './walk.js';
-import { listSpecifiers, listSupertypes, readExports, type ModuleExports } from './module-facts.js';
+import { listSpecifiers, readExports, type ModuleExports } from './module-facts.js';
 import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
 
 const MAX_SEARCHES = 20_000;
@@ -122,12 +122,6 @@ export class SourceIndex {
     );
     for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
     return [...found].sort();
-  }
-
-  /** The files with a class or interface that extends or implements a type of this name. */
-  subtypesOf(listing: Listing, name: string): string[] {
-    const filter = { id: 'subtypes', test: (text: string) => listSupertypes(text).includes(name) };
-    return this.search(listing, [name], filter).filter(isScript);
   }
 
   /** False if a file lacks one of the words of a text. */

@@ -170,40 +170,6 @@ expectMarked(
         try { await task(); } finally { await this.desks.leave(desk); }
       }
     }`,
-    'of two classes that implement an interface, the one that reaches Redis is followed': `${START}
-    interface Desks { enter(desk: string): Promise<boolean>; leave(desk: string): Promise<void> }
-    class RedisDesks implements Desks {
-      async enter(desk: string) { return (await redis.set('desk:' + desk, 'x', 'EX', 30, 'NX')) === 'OK'; } // ! fixedValue
-      async leave(desk: string) { await redis.del('desk:' + desk); } // ! blindDelete
-    }
-    class FreeDesks implements Desks {
-      async enter() { return true; }
-      async leave() {}
-    }
-    export class Office {
-      constructor(private readonly desks: Desks) {}
-      async work(desk: string, task: () => Promise<void>) {
-        if (!(await this.desks.enter(desk))) return;
-        try { await task(); } finally { await this.desks.leave(desk); }
-      }
-    }`,
-    'of two classes that implement an interface on Redis, nobody knows which one a service gets': `${START}
-    interface Desks { enter(desk: string): Promise<boolean>; leave(desk: string): Promise<void> }
-    class RedisDesks implements Desks {
-      async enter(desk: string) { return (await redis.set('desk:' + desk, 'x', 'EX', 30, 'NX')) === 'OK'; }
-      async leave(desk: string) { await redis.del('desk:' + desk); }
-    }
-    class CountedDesks implements Desks {
-      async enter(desk: string) { return (await redis.set('seen:' + desk, 'x', 'EX', 30, 'NX')) === 'OK'; }
-      async leave(desk: string) { await redis.del('page:' + desk); }
-    }
-    export class Office {
-      constructor(private readonly desks: Desks) {}
-      async work(desk: string, task: () => Promise<void>) {
-        if (!(await this.desks.enter(desk))) return;
-        try { await task(); } finally { await this.desks.leave(desk); }
-      }
-    }`,
     'the entry that a lock is for has a key of its own': `${START}
     export class Store {
       old = [];

@@ -193,3 +193,54 @@ describe('a file that does not import the helper', () => {
     expect(gaps.map(({ kind }) => kind)).toEqual(kinds);
   });
 });
+
+test("a client that is passed in is not taken for an importer's class with a method of the same name", async () => {
+  const files = {
+    'marks.ts': `export const mark = (redis, id) => redis.set('mark:' + id, '1', 'EX', 9, 'NX');
+      export const unmark = (redis, id) => redis.del('mark:' + id);`,
+    'berths.ts': `import { mark } from './marks';${BERTHS.replace('occupy', 'del')}`,
+    'main.ts': `import { mark, unmark } from './marks';
+      export async function load(id, redis) {
+        if (!(await mark(redis, id))) return;
+        try { await lift(id); } finally { await unmark(redis, id); }
+      }`,
+  };
+  const { locks } = await setUp(files).summarize('main.ts');
+  expect(locks.map(({ keyPattern }) => keyPattern)).toEqual(['mark:*']);
+});
+
+describe.each([true, false])(
+  'of two classes of a file that implement an interface, with imports: %s',
+  (imports) => {
+    const findingsWith = (otherMethods: string): Promise<string[]> =>
+      setUp({
+        'lockproof.config.json': JSON.stringify({ imports }),
+        'main.ts': `${CLIENT}interface Desks { enter(desk: string): Promise<boolean>; leave(desk: string): Promise<void> }
+      class RedisDesks implements Desks {
+        async enter(desk: string) { return (await redis.set('desk:' + desk, 'x', 'EX', 30, 'NX')) === 'OK'; }
+        async leave(desk: string) { await redis.del('desk:' + desk); }
+      }
+      class OtherDesks implements Desks { ${otherMethods} }
+      export class Office {
+        constructor(private readonly desks: Desks) {}
+        async work(desk: string, task: () => Promise<void>) {
+          if (!(await this.desks.enter(desk))) return;
+          try { await task(); } finally { await this.desks.leave(desk); }
+        }
+      }`,
+      }).findings('main.ts');
+
+    test('the one that reaches Redis is followed', async () => {
+      expect(await findingsWith('async enter() { return true; } async leave() {}')).toEqual([
+        '4 fixedValue',
+        '5 blindDelete',
+      ]);
+    });
+
+    test('neither is followed if both reach Redis', async () => {
+      const counted = `async enter(desk: string) { return (await redis.set('seen:' + desk, 'x', 'EX', 30, 'NX')) === 'OK'; }
+      async leave(desk: string) { await redis.del('page:' + desk); }`;
+      expect(await findingsWith(counted)).toEqual([]);
+    });
+  },
+);
