@@ -145,6 +145,8 @@ export class Platform {
     }
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
+    // Every call of `os.hostname()` gives the same name.
+    if (source === 'host' && args.length === 0) return { ...fresh(source, source, 'once'), site };
     const derives = isDerived && args.length > 0;
     if (source && !derives && functionsIn(args).length === 0) {
       const created = run.loading ? 'once' : 'perRequest';
