@@ -98,6 +98,14 @@ test.each([
   const stock = await db.getStock(key);
   await db.setStock(key, stock - 1);`,
   ],
+  [
+    'a release behind another condition',
+    section(WORK, 'if (redis.status === "ready") await releaseLease(redis, key, token);'),
+  ],
+  [
+    'clean-up that may throw before the release',
+    section(WORK, 'scanner.close();\n    await releaseLease(redis, key, token);'),
+  ],
 ])('renews %s', (_, body) => {
   const code = service(body);
   const [report, ...others] = lint(code);
@@ -110,16 +118,6 @@ test.each([
 
 test.each([
   ['work before the try', section(WORK, undefined, '\n  await warmUp();'), 'in a `finally` that always runs'],
-  [
-    'a release behind another condition',
-    section(WORK, 'if (redis.status === "ready") await releaseLease(redis, key, token);'),
-    'in a `finally` that always runs',
-  ],
-  [
-    'clean-up that may throw before the release',
-    section(WORK, 'scanner.close();\n    await releaseLease(redis, key, token);'),
-    'in a `finally` that always runs',
-  ],
   ['a token that the work uses', section('await db.setStock(key, token);'), 'reads the value'],
   ['a TTL that the runtime rejects', section().replace('1000', '50'), 'how long the work may take'],
 ])('declines %s', (_, body, reason) => {

@@ -14,14 +14,20 @@ import { checkBeforeWrites } from './checks.js';
 import { replaceParameters } from './helper-signature.js';
 import type { RenewingLease } from './section.js';
 
-/** Empty if no callback needs a check, or one might mistake the lease for an argument of its own. */
+/** Empty if no callback needs a check, it may outlast the lease, or one might mistake the lease for an argument of its own. */
 export function passLeaseToCallbacks(names: Names, lease: RenewingLease): DraftEdit[] {
   const [call, another] = lease.work
     .flatMap(nodesIn)
     .filter((node) => node.type === 'CallExpression')
     .filter(({ callee }) => asParameter(callee)?.fn === functionOf(lease.acquire ?? callee));
   const parameter =
-    call && !another && call.arguments.length === 0 && lease.isHeldAt(call) ? asParameter(call.callee) : null;
+    call &&
+    !another &&
+    call.arguments.length === 0 &&
+    call.parent.type === 'AwaitExpression' &&
+    lease.isHeldAt(call)
+      ? asParameter(call.callee)
+      : null;
   if (!call || !parameter || !readsOf(parameter.variable).every((read) => invocationOf(read) === call))
     return [];
   const { calls, escape } = callersOf(parameter.fn);
@@ -38,13 +44,17 @@ export function passLeaseToCallbacks(names: Names, lease: RenewingLease): DraftE
 
 function checkCallback(names: Names, callback: FunctionNode): DraftEdit[] {
   const name = names.declare(callback, 'lease', 'lockLease');
-  const checks = checkBeforeWrites({
-    acquire: null,
-    name,
-    work: [callback.body],
-    isHeldAt: () => true,
-    reachesCallbacks: true,
-  });
+  const checks = checkBeforeWrites(
+    {
+      acquire: null,
+      name,
+      work: [callback.body],
+      isHeldAt: () => true,
+      reachesCallbacks: true,
+    },
+    '',
+    names,
+  );
   return checks.length > 0 ? [replaceParameters(callback, [name]), ...checks] : [];
 }
 

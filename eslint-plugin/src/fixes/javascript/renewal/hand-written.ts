@@ -1,111 +1,96 @@
-/** Replaces a SET NX and its release by a renewing lease, which brings its own token. */
-import { SHORTEST_TTL_MS } from 'lockproof-engine';
+/** Swaps a hand-written lock for a renewing lease, in every request that shares its SET. */
 import { contains } from 'lockproof-engine/syntax';
 import type { Lock } from '../../../locks/index.js';
-import { calleeName, functionOf, isOptionalChain } from '../../../semantic/ast.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { asParameter } from '../../../semantic/functions.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
+import { PROJECT } from '../../../semantic/reach.js';
+import { textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
-import { Obstacle, decline } from '../../plan/draft.js';
-import { listsKeys } from '../../../project/key-search/mentions.js';
-import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
-import { identifyClient } from '../lock/client.js';
-import type { KeyUses, Use } from '../lock/uses.js';
-import { isPure } from '../text/dead-code.js';
-import { bindLease, type Call } from './replies.js';
-import { assertInFinally, isAcquiredAt, type RenewingLease } from './section.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import { RouteRecord } from '../lock/route/record.js';
 import type { TokenPlan } from '../lock/token.js';
-import type { Release } from './release.js';
-import { formatCall, statementOf } from '../text/edits.js';
+import { findUses, type Use } from '../lock/uses.js';
+import { returnLease } from './acquire-helper.js';
+import { assertNoNestedWait } from './deadlock.js';
+import { keepHandle, returnsHandle } from './handles.js';
+import { assertChangeable } from './helper-signature.js';
+import { acquireOf, isAcquiredAt } from './outcome.js';
+import { chooseRoute, writeReleases } from './release-routes.js';
+import { bindLease, type WriteCall } from './replies.js';
+import { listRequests } from './requests.js';
+import { closeSection, type Section } from './section.js';
+import { assertNoOtherReader, writeAcquire } from './set-command.js';
+import type { LeaseSource } from './source.js';
+import { copyWrapper } from './wrapper-copy.js';
 
-export function swapInLease(
-  plan: TokenPlan,
-  lock: Lock,
-  command: RedisCommand,
-  found: KeyUses,
-  release: Release,
-): RenewingLease {
-  const { call, value } = command;
-  const [callee, args] = writeAcquire(plan, lock, command);
-  const { block } = assertInFinally(call, release.anchor);
-  const token = value && bindingOf(value);
-  const reader =
-    token?.scope.variableScope.block === functionOf(call) &&
-    readsOf(token).find((read) => ![call, ...release.replaced].some((part) => contains(part, read)));
-  if (reader) decline('ownerRead', reader);
-  assertNoOtherReader(lock, found, command, release.command);
-  const write = (before: string): string => formatCall(statementOf(call) ?? call, before, callee, args);
-  const lease = bindLease(plan.names, call, release.replaced, write, false);
-  const isHeldAt = (place: Node): boolean => isAcquiredAt(place, call);
-  const releasing = release.write(lease.name, isHeldAt(release.anchor));
-  plan.edits.push(...lease.edits, ...releasing);
-  plan.replaced.push(call, ...release.replaced);
-  return { acquire: call, name: lease.name, work: [block], isHeldAt, reachesCallbacks: lease.isConstant };
+export interface Swap {
+  readonly sections: readonly Section[];
+  /** The further edits that bring the lease to the requests in which new code names it. */
+  readonly deliver: (edits: readonly DraftEdit[]) => DraftEdit[];
 }
 
-/** The call of the runtime that replaces a SET NX. */
-export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command: RedisCommand): Call {
-  const { call, op, options, receiver, keys, value } = command;
-  if (op !== 'set' || options.get || options.hidden || !value || !isPure(value))
-    decline('otherCommand', call);
-  if (!options.nx) decline('withoutNx', call);
-  const { certainty } = identifyClient(command);
-  const [key] = keys;
-  if (!receiver || !key || isOptionalChain(call)) decline('otherClient', call);
-  const ttl = ttlOf({ command, wrappers: [] }) ?? decline('unknownDuration', call);
-  // Redis refuses a missing TTL among the arguments too, but a client drops it from an object of options.
-  const isGiven = options.spelling === 'positional' || (!!options.ttl && hasType(options.ttl.node, 'number'));
-  const isTtlValid = ttl.suitsLease || (isGiven && (lock.ttl?.ms ?? Infinity) >= SHORTEST_TTL_MS);
-  if (!isTtlValid) decline('unknownDuration', call);
-  if (!suitsRuntime(key)) decline('otherCommand', key);
-  caveats.push({ change: 'runtimeErrors' });
-  if (listsKeys(fileOf(call))) caveats.push({ change: 'unknownUse' });
-  if (certainty === 'guessed') caveats.push({ change: 'unknownClient' });
-  const settings = [ttl.text === 'ttlMs' ? ttl.text : `ttlMs: ${ttl.text}`, 'renew: true'];
-  return [names.import(call, 'tryAcquireLease'), [textOf(receiver), textOf(key), settings]];
-}
-
-/** The lease stores another value, so no other code may depend on the old one. */
-export function assertNoOtherReader(
-  lock: Lock,
-  { uses, readers, gaps }: KeyUses,
-  { call, value }: Pick<RedisCommand, 'call' | 'value'>,
-  release: Node,
-): void {
-  const source = value && resolve(value);
-  // To other code, one random token is as good as another.
-  if (
-    lock.token.isUnique &&
-    source?.type === 'CallExpression' &&
-    contains(functionOf(call) ?? call, source) &&
-    calleeName(source) !== 'stringify'
-  )
-    return;
-  const isOfOtherRequest = ({ call: other, value: expected }: Use): boolean =>
-    uses.some(
-      (own) =>
-        own.role === 'acquire' &&
-        own.call !== call &&
-        functionOf(own.call) === functionOf(other) &&
-        !!own.value &&
-        !!expected &&
-        !!bindingOf(expected) &&
-        bindingOf(own.value) === bindingOf(expected) &&
-        !asParameter(expected),
+/** @param reported the SET, or a call of the function that sends it */
+export function swapInLeases(file: OpenFile, plan: TokenPlan, lock: Lock, reported: CallExpression): Swap {
+  const search = { reach: PROJECT, record: new RouteRecord(file) };
+  const found = findUses(file, lock);
+  const { set, helper, requests } = listRequests(found.uses, search, reported);
+  const write = writeAcquire(plan, lock, set.command);
+  const unreleased = requests.find(({ releases }) => releases.length === 0);
+  if (unreleased) declineUnreleased(lock, unreleased.acquire);
+  const releases = requests.flatMap((request) => request.releases.map(({ use }) => use));
+  assertNoOtherReader(lock, found, set, releases);
+  // Other code can name a value such as a user's id by itself, but not the token of a lease.
+  const [stranger] = requests.flatMap((request) => request.releases.flatMap((path) => path.stranger ?? []));
+  if (stranger && !lock.token.isUnique) decline('otherReleaser', stranger);
+  if (helper) assertChangeable(plan, search, helper);
+  const source = !helper
+    ? (set.wrappers.length > 0 ? copyWrapper : acquireInPlace)(plan, set, write)
+    : returnsHandle(helper)
+      ? keepHandle(plan, set, helper, write, releases)
+      : returnLease(plan, set, helper, write);
+  const held = requests.map(({ acquire, releases: paths }) => {
+    const routes = paths.map((path) => chooseRoute(path, !!source.nameToken));
+    const rewritten = routes.flatMap(({ replaced }) => replaced);
+    if (lock.token.isUnique) assertTokenUnread(acquire, source.listDropped(acquire), rewritten);
+    const holder = source.bind(
+      acquire,
+      rewritten,
+      routes.map(({ anchor }) => anchor),
     );
-  const reader = uses.find(
-    (use) =>
-      use.call !== release &&
-      !isOfOtherRequest(use) &&
-      use.role !== 'acquire' &&
-      use.role !== 'testExists' &&
-      (use.role !== 'release' || use.isAtomic),
-  );
-  if (reader) decline('ownerRead', reader.call);
-  if (readers[0]) throw new Obstacle('ownerRead', readers[0]);
-  if (gaps[0]) throw new Obstacle('unknownUse', gaps[0]);
+    return { holder, routes: routes.map((route) => ({ ...route, holder })) };
+  });
+  const routes = held.flatMap((request) => request.routes);
+  writeReleases(plan, search, routes, source.nameToken ?? textOf);
+  const sections = held.map((request) => closeSection(plan, request.holder, request.routes));
+  assertNoNestedWait([acquireOf(set.command.call), ...held.map(({ holder }) => holder.acquire)], sections);
+  return { sections, deliver: source.deliver ?? (() => []) };
+}
+
+/** A release that a trace has seen is missing from a request if it is no plain DEL or comparison of the token. */
+function declineUnreleased({ releases }: Lock, acquire: CallExpression): never {
+  const seen = releases.find(({ call }) => contains(functionOf(acquire) ?? acquire, call));
+  return seen ? decline('notPlainRelease', seen.call) : decline('releaseNotInFinally', acquire);
+}
+
+const acquireInPlace = (plan: TokenPlan, { value }: Use, write: WriteCall): LeaseSource => ({
+  listDropped: () => (value ? [value] : []),
+  bind(call, rewritten, places) {
+    const acquire = acquireOf(call);
+    const { name, isConstant, edits } = bindLease(plan.names, acquire, write, { rewritten, places });
+    plan.edits.push(...edits);
+    plan.replaced.push(call);
+    return { acquire, name, isHeldAt: (place) => isAcquiredAt(place, acquire), reachesCallbacks: isConstant };
+  },
+});
+
+/** A token that the request makes, and that is stored no more, must not be used for anything else, such as a log line or a row. */
+function assertTokenUnread(acquire: Node, dropped: readonly Node[], rewritten: readonly Node[]): void {
+  const reader = dropped
+    .flatMap((argument) => (asParameter(argument) ? [] : (bindingOf(argument) ?? [])))
+    .filter((variable) => variable.scope.variableScope.block === functionOf(acquire))
+    .flatMap(readsOf)
+    .find((read) => ![acquire, ...rewritten].some((part) => contains(part, read)));
+  if (reader) decline('ownerRead', reader);
 }

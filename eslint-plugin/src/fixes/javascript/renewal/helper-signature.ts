@@ -4,20 +4,32 @@ import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
+import { familyOf, type Search } from '../lock/route/callers.js';
+import { checkSignature } from '../lock/route/signature-users.js';
 import type { TokenPlan } from '../lock/token.js';
 import { docCommentOf } from '../text/comments.js';
 import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
 import { formatCall, replaceRange } from '../text/edits.js';
 
 export interface Signature {
-  /** @param lease the argument for the new parameter, if there is one */
-  readonly writeCall: (call: CallExpression, lease?: string) => string;
+  /** `lease` is the argument for the new parameter, and `callee` replaces the call's own. */
+  readonly writeCall: (
+    call: CallExpression,
+    changes?: { lease?: string; callee?: string | undefined },
+  ) => string;
   readonly listDropped: (call: CallExpression) => Node[];
+}
+
+/** Declines unless all callers of a helper are known, and no type declares it a second time. */
+export function assertChangeable(plan: TokenPlan, search: Search, fn: FunctionNode): void {
+  const [declared] = familyOf(fn).signatures;
+  if (declared) decline('fixedSignature', declared);
+  checkSignature(plan, search, { fn, position: null, together: [fn], changesAlike: () => false });
 }
 
 /**
  * Adds the edits of the body and of the signature to the plan.
- * @param lease the new first parameter. Without one, the helper's result becomes a lease.
+ * @param lease the new first parameter. Without one, the helper's result becomes a lease, unless `keepsResult`.
  */
 export function reviseSignature(
   plan: TokenPlan,
@@ -25,6 +37,7 @@ export function reviseSignature(
   edits: readonly DraftEdit[],
   replaced: readonly Node[],
   lease: { readonly name: string; readonly type: string } | null,
+  keepsResult = false,
 ): Signature {
   const parameters = parametersOf(fn);
   if (parameters.length < fn.params.length || parameters.some(({ type }) => type === 'RestElement'))
@@ -41,20 +54,20 @@ export function reviseSignature(
   });
   const isDropped = (_: Node, index: number): boolean => dead.some((one) => one === parameters[index]);
   const kept = parameters.filter((parameter) => !dead.includes(parameter)).map(textOf);
-  plan.edits.push(...edits, ...reviseDocComment(fn, dead, lease?.name ?? null));
+  plan.edits.push(...edits, ...reviseDocComment(fn, dead, lease?.name ?? null, keepsResult));
   plan.replaced.push(...replaced, ...dead);
   if (lease || dead.length > 0)
     plan.edits.push(replaceParameters(fn, lease ? [lease.name + lease.type, ...kept] : kept));
   return {
     listDropped: (call) => call.arguments.filter(isDropped),
-    writeCall(call, argument) {
+    writeCall(call, { lease: argument, callee: name = textOf(call.callee) } = {}) {
       const obstacle = call.arguments.find(
         (one, index) => one.type === 'SpreadElement' || (isDropped(one, index) && !isPure(one)),
       );
       if (obstacle) decline('sideEffect', obstacle);
-      if (!lease && dead.length === 0) return textOf(call);
+      if (!lease && dead.length === 0 && name === textOf(call.callee)) return textOf(call);
       const args = call.arguments.filter((one, index) => !isDropped(one, index)).map(textOf);
-      const callee = textOf(call.callee) + (call.typeArguments ? textOf(call.typeArguments) : '');
+      const callee = name + (call.typeArguments ? textOf(call.typeArguments) : '');
       return formatCall(call, 'const lease = await ', callee, argument ? [argument, ...args] : args);
     },
   };
@@ -72,7 +85,12 @@ export function replaceParameters(fn: FunctionNode, parameters: readonly string[
 }
 
 /** Drops the tags of the removed parameters, and describes the lease. */
-function reviseDocComment(fn: FunctionNode, dead: readonly Node[], lease: string | null): DraftEdit[] {
+function reviseDocComment(
+  fn: FunctionNode,
+  dead: readonly Node[],
+  lease: string | null,
+  keepsResult: boolean,
+): DraftEdit[] {
   const comment = docCommentOf(fn);
   const names = dead.map((parameter) => bindingOf(patternOf(parameter))?.name);
   const tags = [
@@ -90,7 +108,7 @@ function reviseDocComment(fn: FunctionNode, dead: readonly Node[], lease: string
       ? names.includes(name)
         ? ''
         : whole
-      : lease
+      : lease || keepsResult
         ? whole
         : `${margin}@returns The lease, if the lock was acquired`;
     return added + own === whole ? [] : replaceRange(fn, [start, start + whole.length], added + own);

@@ -1,15 +1,18 @@
 /** Turns on the renewal of a lease that the runtime already acquires. */
+import { contains } from 'lockproof-engine/syntax';
 import type { Lock } from '../../../locks/index.js';
-import { calleeName, objectProperty } from '../../../semantic/ast.js';
+import { calleeName, functionOf, objectProperty } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
 import { isReassigned } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { append, lines, statementsIn } from '../text/edits.js';
-import { assertInFinally, findRelease, isAcquiredAt, type RenewingLease } from './section.js';
+import { acquireOf, isAcquiredAt } from './outcome.js';
+import { closeSection, type Section } from './section.js';
 import type { TokenPlan } from '../lock/token.js';
 
-export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): RenewingLease {
+export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): Section {
   const reply = replyNode(call);
   const variable = holderOf(reply) ?? decline('outOfScope', call);
   const declaration = reply.parent?.parent;
@@ -21,13 +24,23 @@ export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: Redis
   const separator = property && property.loc.start.line > last.loc.start.line ? lines(',', '') : ', ';
   const mayBeRefused = calleeName(call)?.startsWith('try') ?? true;
   plan.edits.push(property ? append(property, `${separator}renew: true`) : append(last, ', { renew: true }'));
-  return {
-    acquire: call,
+  const releases = lock.releases
+    .map((one) => one.call)
+    .filter((one) => one.range[0] >= call.range[1] && contains(functionOf(call) ?? one, one));
+  const acquire = acquireOf(call, !mayBeRefused);
+  const holder = {
+    acquire,
     name: variable.name,
-    work: isScoped
-      ? (statementsIn(declaration.parent) ?? [])
-      : [assertInFinally(call, findRelease(lock, call)).block],
-    isHeldAt: (place) => !mayBeRefused || isAcquiredAt(place, call),
+    isHeldAt: (place: Node) => isAcquiredAt(place, acquire),
     reachesCallbacks: !isReassigned(variable),
   };
+  if (isScoped)
+    return { ...holder, acquire: call, work: statementsIn(declaration.parent) ?? [], releases, wrapped: [] };
+  const isOwn = (anchor: Node): boolean =>
+    lock.releases.some((one) => one.call === anchor && !one.isSentElsewhere);
+  return closeSection(
+    plan,
+    holder,
+    releases.map((anchor) => ({ anchor, isCertain: isOwn(anchor), isByToken: false })),
+  );
 }
