@@ -130,7 +130,9 @@ function findModel(current: Session, context: Rule.RuleContext, traits: Traits):
   };
   if (current.models[0] !== entry)
     current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
-  entry.model.trim(context.filename === current.buffer ? 1 : CACHE_SHARE_BETWEEN_FILES);
+  // The model of another parser may still hold the last tree that it adopted.
+  for (const { model } of current.models)
+    model.trim(context.filename === current.buffer ? 1 : CACHE_SHARE_BETWEEN_FILES);
   entry.model.helpers.refresh();
   return entry.model;
 }
