@@ -11,7 +11,7 @@ const WORD_MASK = Int32Array.from({ length: 256 }, (_, code) =>
   /[a-z\d]/i.test(String.fromCharCode(code)) ? -1 : 0,
 );
 
-/** Scratch space. `recent` is all zero between calls. */
+/** Scratch space of `readWords`. */
 const recent = new Int32Array(2 ** 13);
 let scratch = new Int32Array(2 ** 16);
 
@@ -28,31 +28,33 @@ export function hashWords(text: string): Int32Array {
   return hashes.subarray(0, hashInto(hashes, bytes));
 }
 
-/** Returns the number of words. The loop has no branch, which the processor would mispredict at the end of most words. */
+/**
+ * Returns the number of words. The loop counts without a branch, which the processor would mispredict at the end of most words.
+ * Nothing may follow it: V8 optimises it during a large first file, and would then fall back to slow code at every file's end.
+ */
 function hashInto(hashes: Int32Array, bytes: Uint8Array): number {
   const { length } = bytes;
   let count = 0;
   let hash = 0;
-  for (let index = 0; index < length; index++) {
-    const code = bytes[index] ?? 0;
+  for (let index = 0; index <= length; index++) {
+    const code = index < length ? (bytes[index] ?? 0) : 0;
     const mask = WORD_MASK[code] ?? 0;
     hashes[count] = hash;
     count += ((hash | -hash) >>> 31) & ~mask;
     hash = (Math.imul(hash, 131) + code) & mask;
   }
-  hashes[count] = hash;
-  return hash === 0 ? count : count + 1;
+  return count;
 }
 
 /** Drops most repeats, so that the table can be small. @returns the number that remain */
 function dropRepeats(hashes: Int32Array, length: number): number {
+  recent.fill(0);
   let count = 0;
   for (let index = 0; index < length; index++) {
     const hash = hashes[index] ?? 0;
     const slot = hash & (recent.length - 1);
     if (recent[slot] !== hash) recent[slot] = hashes[count++] = hash;
   }
-  for (let index = 0; index < count; index++) recent[(hashes[index] ?? 0) & (recent.length - 1)] = 0;
   return count;
 }
 
