@@ -74,18 +74,18 @@ function analyzeFile(request: SummaryRequest): Result {
   const { model, path, explicit } = request;
   const { workspace } = model;
   if (workspace.configOf(path).excludes(path)) return skip(request, 'excluded');
-  const isSkippedTest = (): boolean => workspace.isTest(path) && !model.settingsFor(path).tests;
+  const isSkippedTest = model.isSkippedTest(path);
   // Tests are often a third of a project, and their extension is enough to skip them.
-  if (![null, 'lua'].includes(languageOfFile(path)) && isSkippedTest()) return skip(request, 'test');
+  if (![null, 'lua'].includes(languageOfFile(path)) && isSkippedTest) return skip(request, 'test');
   const content = workspace.store.read(path);
   if ('failure' in content) {
-    if (isSkippedTest()) return skip(request, 'test');
+    if (isSkippedTest) return skip(request, 'test');
     return fail(request, content.failure, content.failure === 'tooLarge' ? MAX_MEGABYTES : content.detail);
   }
   const { text } = content;
   const language = languageOfFile(path, text);
   if (language === null) return skip(request, 'unsupported');
-  if (language !== 'lua' && isSkippedTest()) return skip(request, 'test');
+  if (language !== 'lua' && isSkippedTest) return skip(request, 'test');
   if (!model.mayContainLock(path)) return CLEAN;
   if (!explicit && model.isGenerated(path)) return skip(request, 'generated');
   if (text.length > MAX_FILE_BYTES) return fail(request, 'tooLarge', MAX_MEGABYTES);

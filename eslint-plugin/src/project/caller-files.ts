@@ -13,8 +13,8 @@ export function listUserFiles(
   names: readonly string[],
 ): string[] {
   const owner = classOf(command)?.id?.name;
-  const namingOwner = new Set(owner ? project.filesContaining(owner) : []);
-  const [first = [], ...others] = names.map((name) => project.filesContaining(name));
+  const namingOwner = new Set(owner ? project.codeContaining(owner) : []);
+  const [first = [], ...others] = names.map((name) => project.codeContaining(name));
   return first.filter(
     (other) =>
       other !== path &&

@@ -5,12 +5,15 @@ import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../work
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { Cache } from '../workspace/cache.js';
-import { attempt } from '../workspace/errors.js';
+import { attempt, ConfigError } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
 import { HelperGraph } from './helpers.js';
 import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
+import { once } from '../support/once.js';
+import type { TextFilter } from '../workspace/source-index.js';
+import type { Listing } from '../workspace/walk.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
@@ -173,6 +176,30 @@ export class ProjectModel {
     );
   }
 
+  /** The files in the repository of `from` that contain every needle, apart from the tests that are not analysed. */
+  search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
+    const { index } = this.workspace;
+    return index.search(this.withoutTests(this.workspace.list(from)), needles, filter);
+  }
+
+  /** Tests are often half of a project's text. */
+  private readonly withoutTests = once((listing: Listing): Listing => {
+    const sources = listing.sources.filter((path) => {
+      try {
+        return !this.isSkippedTest(path);
+      } catch (error) {
+        // An invalid configuration is reported only if a search finds one of its files.
+        if (error instanceof ConfigError) return true;
+        throw error;
+      }
+    });
+    return sources.length === listing.sources.length ? listing : { ...listing, sources };
+  });
+
+  isSkippedTest(path: string): boolean {
+    return this.workspace.isTest(path) && !this.settingsFor(path).tests;
+  }
+
   /** Counts the traces of an analysis towards the size of the cache. */
   retain(path: string, steps: number): void {
     this.opened.addWeight(path, steps);
@@ -180,11 +207,7 @@ export class ProjectModel {
 
   /** False for tests and generated files, whose commands are no part of the application's locks. */
   isApplicationCode(path: string): boolean {
-    return this.derive(
-      'application',
-      path,
-      () => (!this.workspace.isTest(path) || this.settingsFor(path).tests) && !this.isGenerated(path),
-    );
+    return this.derive('application', path, () => !this.isSkippedTest(path) && !this.isGenerated(path));
   }
 
   /** True for the output of a compiler, bundler or minifier. */

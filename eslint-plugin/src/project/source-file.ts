@@ -29,6 +29,7 @@ function createSources(model: ProjectModel, from: string): Sources {
     mayExport: (path, name) => !isScript(path) || workspace.index.mayExport(path, name),
     mayUse: (path, module) => model.mayUse(path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
+    codeContaining: (text, filter) => model.search(from, [text], filter),
     listForeignSources: () => workspace.list(from).foreignSources,
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),

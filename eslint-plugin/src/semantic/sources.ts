@@ -31,6 +31,8 @@ export interface Sources {
   readonly mayUse: (path: string, module: string) => boolean;
   /** Includes tests. `text` must not start or end in the middle of a word. */
   readonly filesContaining: (text: string, filter?: TextFilter) => string[];
+  /** The same without the tests that are not analysed, which then need not be read. */
+  readonly codeContaining: (text: string, filter?: TextFilter) => string[];
   /** Code in languages that are not analysed, such as PHP or shell. */
   readonly listForeignSources: () => readonly string[];
   readonly isIndexComplete: () => boolean;
@@ -94,7 +96,8 @@ export function openProgram(from: Node, path: string): Program | null {
 /** The node's own file, and every other file in reach with this text. */
 export function searchFiles(from: Node, text: string, filter?: TextFilter, reach: Reach = PROJECT): string[] {
   const { path: home, project } = fileOf(from);
-  const found = reach.searches ? project.filesContaining(text, filter) : [];
+  const search = reach.tests ? project.filesContaining : project.codeContaining;
+  const found = reach.searches ? search(text, filter) : [];
   return [...new Set([home, ...found.filter((path) => reach.tests || !project.isTest(path))])];
 }
 

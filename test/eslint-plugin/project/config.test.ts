@@ -124,3 +124,17 @@ test.each<[unknown, string]>([
   await expect(summary).rejects.toThrow(ConfigError);
   await expect(summary).rejects.toThrow(cause);
 });
+
+test.each([
+  [false, ['a.js:4', 'a.js:5']],
+  [true, ['a.js:4', 'a.js:5', 'test/b.js:2']],
+])('with `tests: %s` for their folder, the search for a key finds %j', async (tests, expected) => {
+  const { locks, place } = setUp({
+    'a.js': WRONG,
+    'test/lockproof.config.json': JSON.stringify({ tests }),
+    'test/b.js': `${CLIENT}export const isBusy = (id) => redis.exists(\`dock:lock:\${id}\`);`,
+    'test/invalid/lockproof.config.json': '{',
+    'test/invalid/c.js': '',
+  });
+  expect((await locks(['a.js'])).flatMap(({ uses }) => uses.map(place))).toEqual(expected);
+});

@@ -20,7 +20,7 @@ export function findLiteralFiles(
       literalPartsOf(mention.pattern).some((other) => isSamePart(part, other)),
     );
   const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
-  return model.workspace.search(from, segments, {
+  return model.search(from, segments, {
     id: `${pattern} ${filter?.id ?? ''}`,
     test: (text) =>
       (filter?.test(text) ?? true) && literalPartsOf(pattern).every((part) => spells(text, part)),
@@ -40,7 +40,7 @@ export function findKeyFiles(model: ProjectModel, pattern: string, from: string)
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
   for (const definer of definers)
     for (const name of findNamesOfKey(model, definer, pattern))
-      for (const path of model.workspace.search(from, [name])) {
+      for (const path of model.search(from, [name])) {
         if (files.has(path) || (path !== definer && !model.workspace.index.mayImport(path, definer)))
           continue;
         if (!model.isApplicationCode(path) || (path !== definer && declares(model.readCode(path), name)))

@@ -137,7 +137,7 @@ function findPieces(from: Node, own: string): { nodes: Node[]; gaps: Span[] } {
   const project = projectOf(from);
   const words = wordsOf(own);
   const [word] = words.toSorted(
-    (a, b) => project.filesContaining(a).length - project.filesContaining(b).length,
+    (a, b) => project.codeContaining(a).length - project.codeContaining(b).length,
   );
   const found = { nodes: new Array<Node>(), gaps: new Array<Span>() };
   if (!word) return found;

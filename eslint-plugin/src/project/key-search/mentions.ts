@@ -82,7 +82,7 @@ export function findMentions(file: SourceFile, word: string, inScripts: boolean)
   const others =
     known.get(id) ??
     project
-      .filesContaining(word, inScripts ? undefined : SENDS_GET)
+      .codeContaining(word, inScripts ? undefined : SENDS_GET)
       .filter((path) => isScript(path) === inScripts && !project.isTest(path))
       .map(read);
   known.set(id, others);
@@ -127,7 +127,7 @@ const listsThenGets = (text: string, offset: number): boolean =>
 
 /** The file itself, and the application's files with the word. Data flow covers JavaScript for a lock in JavaScript. */
 const listTextFiles = ({ path: own, project }: SourceFile, word: string): string[] =>
-  [...new Set([own, ...project.filesContaining(word)])].filter((path) =>
+  [...new Set([own, ...project.codeContaining(word)])].filter((path) =>
     isScript(own) ? !isScript(path) && !project.isTest(path) : path === own || !project.isTest(path),
   );
 
