@@ -6,6 +6,7 @@ import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../
 import { isEmptyValue } from './definitions.js';
 import { chainedCall } from './functions.js';
 import { callersOf } from './references.js';
+import { findFile } from './sources.js';
 import { bindingOf, readsOf } from './variables.js';
 
 /** An expression that is truthy exactly when the call succeeded, or exactly when it did not. */
@@ -53,7 +54,10 @@ export function readsOfReply(call: CallExpression): Node[] {
 
 /** Every test of a reply, also through variables. */
 export function testsOf(call: CallExpression): Test[] {
-  const tests = [widenTest(replyNode(call))];
+  // A Node-style callback gets the reply after the error.
+  const parameter = findFile(call)?.facts().commandOf.get(call)?.callback?.params[1];
+  const given = parameter && bindingOf(parameter);
+  const tests = (given ? readsOf(given) : [replyNode(call)]).map((reply) => widenTest(reply));
   const seen = new Set<Variable>();
   for (const { node, isPositive } of tests) {
     const variable = holderOf(node);
@@ -81,7 +85,7 @@ export function outcomeAt(
   const conditions = [place, ...ancestorsOf(place)].flatMap(conditionsOf);
   return (
     conditions
-      .filter(([condition]) => condition.range[1] >= call.range[1])
+      .filter(([condition]) => condition.range[1] > call.callee.range[1])
       .map(([condition, isTrue]) => imply(condition, isTrue))
       .find((outcome) => outcome !== null) ?? null
   );

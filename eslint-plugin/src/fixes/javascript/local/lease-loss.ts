@@ -1,20 +1,18 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import type { LockCall } from '../../../locks/index.js';
-import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { isLoop } from '../../../semantic/functions.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { checkReplyInCallback } from '../lock/callback.js';
 import { trackHeld } from '../lock/held.js';
-import { failWorkOnLoss, isOnTimer, writeLossWarning } from '../lock/loss.js';
+import { checkReply, failWorkOnLoss, isOnTimer, writeIsFailure, writeLossWarning } from '../lock/loss.js';
 import { existingRef, TokenPlan } from '../lock/token.js';
 import {
-  append,
-  block,
-  ifStatement,
   insertAfter,
   insertAt,
   insertBefore,
@@ -28,46 +26,17 @@ import {
 import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
 
-/** A call that `?.` has skipped replies nothing. */
-const writeIsFailure = (call: CallExpression, reply: string): string =>
-  isOptionalChain(call) ? `${reply} === 0` : `!${reply}`;
-
-/** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
-function checkReply(
-  names: Names,
-  call: CallExpression,
-  flag: string,
-  onLoss: string,
-  writeTest = (name: string): string => writeIsFailure(call, name),
-): DraftEdit[] {
-  const reply = replyNode(call);
-  const statement = reply.parent;
-  if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
-    if (!isDropped(call)) decline('replyPassedOn', call);
-    return [
-      append(
-        call,
-        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, writeTest(flag), onLoss))})`,
-      ),
-    ];
-  }
-  const name = names.declare(statement.parent, flag);
-  const check = ifStatement(statement, writeTest(name), onLoss);
-  const hasOwnLine =
-    statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
-  return hasOwnLine
-    ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
-    : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
-}
-
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
-  if (command?.callback) decline('answersCallback', call);
   const plan = new TokenPlan();
   const [token] = command?.args ?? [];
   const held =
     (acquire && trackHeld(plan, acquire.call, call)) ??
     (token && existingRef(token, call).isNullable ? operandText(token) : null);
   const [warning, condition] = [writeLossWarning(call, keyNode), held ? `${held} && ` : ''];
+  if (command?.callback) {
+    if (held) decline('answersCallback', call);
+    return { title: 'warnWhenLost', edits: checkReplyInCallback(plan.names, command, warning) };
+  }
   const batch = command?.queued ? findBatchReply(command) : null;
   const check = batch
     ? checkReply(plan.names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))

@@ -6,10 +6,11 @@ import { functionOf } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
-import { Obstacle } from '../../plan/draft.js';
+import { decline, Obstacle } from '../../plan/draft.js';
+import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import { findOwnUses } from './uses.js';
+import { findOwnUses, findUses } from './uses.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =
@@ -31,6 +32,17 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
     .filter(({ command }) => reported === lock.acquire?.call || command.callStack.includes(reported))
     .map(findObstacleOfRelease);
   return obstacles.includes(null) ? null : (obstacles[0] ?? null);
+}
+
+/** The refusals that the uses of the key show. They spare the search for its requests. */
+export function refuseByUses(file: OpenFile, lock: Lock, reported: Node): null {
+  const { uses } = findUses(file, lock);
+  const overwrite = uses.find(({ role }) => role === 'overwrite');
+  if (overwrite) decline('valueOverwritten', overwrite.call);
+  const own = uses.find(({ call, role, isAtomic }) => call === reported && role === 'release' && !isAtomic);
+  if (own?.wrappers.length === 0)
+    identifyClient({ ...own.command, queued: false, callback: null, keys: [own.key] }, true);
+  return null;
 }
 
 /** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */

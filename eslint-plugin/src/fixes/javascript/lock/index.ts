@@ -9,7 +9,7 @@ import { mayImportRuntime } from '../../manifest.js';
 import { attempt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { planLock, rewriteLock } from '../../plan/lock.js';
 import { identifyClient } from './client.js';
-import { refuseEarly } from './early-refusal.js';
+import { refuseByUses, refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { scriptTextOf } from './roles.js';
@@ -17,7 +17,7 @@ import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lea
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {
-  const refusal = attempt(() => refuseEarly(file, lock, reported));
+  const refusal = attempt(() => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported));
   if (refusal) {
     yield refusal;
     return;

@@ -13,7 +13,7 @@ import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../../semantic/strings.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { attempt, Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { quote, replaceRange, withParentheses } from '../text/edits.js';
+import { append, quote, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
 import { serialisedOperandOf } from './generic-wrappers.js';
@@ -21,12 +21,14 @@ import { chainOf, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { isRecord, type TokenPlan } from './token.js';
 import type { Use } from './uses.js';
 
-/** True for an awaited GET whose reply is the stored text. Upstash parses it. */
+const PASSES_PROMISE = new Set(['ArrowFunctionExpression', 'AwaitExpression', 'ReturnStatement']);
+
+/** True for an awaited or returned GET whose reply is the stored text. Upstash parses it. */
 export function readsRawText({ call, command, wrappers, role }: Use): boolean {
   if (command.op !== 'get' || wrappers.length > 0 || role === 'testExists') return false;
   const client = attempt(() => identifyClient(command));
   return (
-    call.parent.type === 'AwaitExpression' && !(client instanceof Obstacle) && client.library !== 'upstash'
+    PASSES_PROMISE.has(call.parent.type) && !(client instanceof Obstacle) && client.library !== 'upstash'
   );
 }
 
@@ -105,5 +107,6 @@ export function removeTokenFromReply(names: Names, { call }: Use): DraftEdit {
     'The value of a lock ends in the random token of its holder.',
   );
   const reply = call.parent;
+  if (reply.type !== 'AwaitExpression') return append(call, `.then(${name})`);
   return replaceRange(reply, withParentheses(reply), `${name}(${textOf(reply)})`);
 }

@@ -15,6 +15,7 @@ import { soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
+import { isPure } from '../text/dead-code.js';
 import { block, statementsIn } from '../text/edits.js';
 import { suitsRuntime, writeAtomicCall } from './atomic-call.js';
 import { writeLossWarning } from './loss.js';
@@ -33,40 +34,55 @@ export function releaseEach(plan: TokenPlan, site: Site, token: TokenRef, throws
     use.wrappers.length > 0 ||
     token.isNullable ||
     isOptionalChain(call) ||
-    !holdsOnlyAcquiredKeys(use.key, site)
+    !(namesOnlyAcquiredKeys(site) || holdsOnlyAcquiredKeys(use.key, site))
   )
     decline('severalKeys', call);
   const whole = findTestForKeys(statement, use.key) ?? statement;
   const element = plan.names.declare(whole, 'key', 'lockKey', 'heldKey');
-  const atomic = writeAtomicCall(plan, use, token, { throws, keepsTtl: false, element });
+  const atomic = writeAtomicCall(plan, { ...use, command: { ...use.command, keys: [use.key] } }, token, {
+    throws,
+    keepsTtl: false,
+    element,
+  });
   const onLoss = atomic.recordsLoss ? null : writeLossWarning(call, element);
   const release = writeStatements({ names: plan.names, atomic, flag: 'released', onLoss }, whole);
+  const { keys } = use.command;
+  const list = keys.length > 1 ? `[${keys.map(textOf).join(', ')}]` : textOf(use.key);
   plan.replaced.push(call);
-  return replaceKeepingComments([whole], block(`for (const ${element} of ${textOf(use.key)})`, release));
+  return replaceKeepingComments([whole], block(`for (const ${element} of ${list})`, release));
 }
 
+/** True for `del(from, to)` after both acquires have succeeded. */
+export const namesOnlyAcquiredKeys = (site: Site): boolean =>
+  site.use.command.keys.length > 1 &&
+  site.use.command.keys.every((key) => isPure(key) && isAcquired(key, site));
+
+const isAcquired = (key: Node, { partners }: Site): boolean =>
+  partners.some(
+    (acquire) =>
+      !acquire.inner &&
+      suitsRuntime(acquire.use.key) &&
+      outcomeAt(key, acquire.call) === true &&
+      identityOf(evaluateString(key)) === identityOf(evaluateString(acquire.use.key)),
+  );
+
 /** True for an array of the request that starts empty and gains a key only once the request has acquired it. */
-function holdsOnlyAcquiredKeys(list: Node, { call, partners }: Site): boolean {
+function holdsOnlyAcquiredKeys(list: Node, site: Site): boolean {
+  const { call, use } = site;
   const [variable, start] = [bindingOf(list), soleValueOf(list)];
   if (
     !variable ||
+    use.command.keys.length > 1 ||
     isReassigned(variable) ||
     start?.type !== 'ArrayExpression' ||
     start.elements.length > 0 ||
     activationOf(start) !== activationOf(call)
   )
     return false;
-  const isAcquired = (key: Node): boolean =>
-    partners.some(
-      (acquire) =>
-        !acquire.inner &&
-        suitsRuntime(acquire.use.key) &&
-        outcomeAt(key, acquire.call) === true &&
-        identityOf(evaluateString(key)) === identityOf(evaluateString(acquire.use.key)),
-    );
   return readsOf(variable).every((read) => {
     const method = chainedCall(read);
-    if (method) return calleeName(method) === 'push' && method.arguments.every(isAcquired);
+    if (method)
+      return calleeName(method) === 'push' && method.arguments.every((key) => isAcquired(key, site));
     return contains(call, read) || isLengthOf(read.parent, list) || !!logCallAround(read);
   });
 }

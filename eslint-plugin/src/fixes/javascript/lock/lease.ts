@@ -70,7 +70,7 @@ export function findSection(sites: readonly Site[]): Section | null {
     sourceOf(call).getCommentsInside(call).length > 0
   )
     return null;
-  if (clientText(acquire) !== clientText(release)) return null;
+  if (!release.command.receiver || clientText(acquire) !== clientText(release)) return null;
   const reply = replyNode(call);
   const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
   const siblings = statementsIn(statement?.parent) ?? [];

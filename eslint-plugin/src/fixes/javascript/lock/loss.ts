@@ -1,11 +1,19 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
-import { calleeName, functionOf, functionsAround } from '../../../semantic/ast.js';
+import { calleeName, functionOf, functionsAround, isOptionalChain } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
-import type { Node, TSESTree } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import {
+  append,
+  block,
   firstCommonStatement,
+  ifStatement,
+  prepend,
+  replaceStatement,
+  statementsIn,
   insertAfter,
   insertBefore,
   lines,
@@ -43,6 +51,40 @@ function writeKeyInMessage(key: Node): string | null {
     : null;
 }
 
+/** A call that `?.` has skipped replies nothing. */
+export const writeIsFailure = (call: CallExpression, reply: string): string =>
+  isOptionalChain(call) ? `${reply} === 0` : `!${reply}`;
+
+/** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
+export function checkReply(
+  names: Names,
+  call: CallExpression,
+  flag: string,
+  onLoss: string,
+  writeTest = (name: string): string => writeIsFailure(call, name),
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.parent;
+  if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
+    if (!isDropped(call)) decline('replyPassedOn', call);
+    return [
+      append(
+        call,
+        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, writeTest(flag), onLoss))})`,
+      ),
+    ];
+  }
+  const name = names.declare(statement.parent, flag);
+  const check = ifStatement(statement, writeTest(name), onLoss);
+  const hasOwnLine =
+    statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
+  return hasOwnLine
+    ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
+    : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
+}
+
+export const writeLossError = (at: Node): string => `throw new Error(${quote(at, 'the lock was lost')});`;
+
 export interface LossHandler {
   /** The statement to run when a renewal fails. */
   readonly statement: string;
@@ -53,7 +95,7 @@ export interface LossHandler {
 
 /** Fails the work at once or at its end. Null if the throw has to be deferred and no suitable `try` block encloses the work. */
 export function failWorkOnLoss(names: Names, renewal: Node): LossHandler | null {
-  const fail = `throw new Error(${quote(renewal, 'the lock was lost')});`;
+  const fail = writeLossError(renewal);
   const isTimed = isOnTimer(renewal);
   const swallowing = isTimed ? null : findSwallowingTry(renewal);
   if (!isTimed && !swallowing) return { statement: fail, edits: [], throws: true };

@@ -1,12 +1,12 @@
 /** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
 import { findForceTest } from 'lockproof-engine';
 import { functionOf } from '../../../semantic/ast.js';
-import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
+import { isPublished } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../../../semantic/functions.js';
+import { isErrorHandled, resultsOf } from '../../../semantic/functions.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
   insertAfter,
@@ -17,15 +17,24 @@ import {
   statementsIn,
 } from '../text/edits.js';
 import { guardOwnScript } from './own-script.js';
+import { handleRenewalLoss } from './renewal-loss.js';
 import { findOwnDelete } from './roles.js';
-import { releaseEach } from './key-list.js';
+import { namesOnlyAcquiredKeys, releaseEach } from './key-list.js';
 import { mayBeList, ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
+import { releaseWithCallback } from './callback.js';
 import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
-import { failWorkOnLoss, isOnTimer, writeLossWarning } from './loss.js';
+import { writeLossWarning } from './loss.js';
 import { hasSameKey } from './route/same-key.js';
 import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './route/sites.js';
-import { findPlainCheck, mergeGuard, recordLossInGuard, rewriteCommand, type Rewriting } from './rewrite.js';
+import {
+  findPlainCheck,
+  mergeGuard,
+  recordLossInGuard,
+  returnOutcome,
+  rewriteCommand,
+  type Rewriting,
+} from './rewrite.js';
 import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
@@ -33,7 +42,7 @@ import { queueRelease, separateOtherKeys } from './shared-delete.js';
 import { callAtomicTwin } from './wrapper.js';
 import { outlineScript } from 'lockproof-engine/lua';
 import { removeNotesOfRace } from '../text/comments.js';
-import { callersOf } from '../../../semantic/references.js';
+import { findCallers } from '../../../semantic/references.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import type { CallExpression } from '../../../support/types.js';
 
@@ -58,15 +67,17 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   const site = context.all.find((one) => one.call === call);
   const ownDelete = findOwnDelete(command, use.key);
   if (ownDelete) return guardOwnScript(use, token, ownDelete);
-  // A check in front of a batch may decide about its other commands too.
-  if (command.queued && !guard && site && isPaired(site)) return [queueRelease(plan, use, token)];
+  // A check in front of a batch may decide about its other commands too, so it stays.
+  if (command.queued && site && isPaired(site))
+    return [...(guard?.owner ? replaceValue(plan, use, token) : []), queueRelease(plan, use, token)];
+  if (command.op === 'del' && site && (mayBeList(use.key) || namesOnlyAcquiredKeys(site)))
+    return releaseEach(plan, site, token, context.alwaysThrows || hasErrorHandler(site));
+  if (command.callback && site && isPaired(site)) return [releaseWithCallback(plan, use, token)];
   if (command.op === 'del' && command.keys.length > 1 && !command.queued) {
     if (!site || !isPaired(site) || !use.isHeldKey) decline('severalKeys', call);
     const [others, own] = separateOtherKeys(use);
     return [others, ...makeAtomic(plan, own, token, context)];
   }
-  if (command.op === 'del' && site && mayBeList(use.key))
-    return releaseEach(plan, site, token, context.alwaysThrows || hasErrorHandler(site));
   const isReplyCompared = command.op === 'getdel' && !isDropped(call);
   // Outside a request, GETDEL may be meant to consume the key whatever it holds.
   if (
@@ -81,10 +92,12 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     decline('newValue', call);
   const isPlain = !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
   const hasTwin = findClientText(use) === null;
+  // The verifier may call the function by itself and see its result change, so the cautious draft keeps that.
+  const isReplyUnread = (isOnRoute(plan, call) || !context.alwaysThrows) && isReturnedInVain(call);
   const throws =
     context.alwaysThrows ||
     !isPlain ||
-    !(isDropped(call) || isReturnedInVain(plan, call)) ||
+    !(isDropped(call) || (isOnRoute(plan, call) && isReplyUnread)) ||
     (!!site && hasErrorHandler(site));
   const atomic = requireHeld(
     plan,
@@ -100,7 +113,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
   if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
   const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
   const handler =
-    site && isRenewal && isPlain && !hasTwin && mayFailWork(site) ? failWorkOnLoss(plan.names, call) : null;
+    site && isRenewal && isPlain && !hasTwin ? handleRenewalLoss(plan.names, site, atomic) : null;
   const rewriting: Rewriting = {
     names: plan.names,
     call,
@@ -108,7 +121,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     flag: isRenewal ? 'renewed' : 'released',
     onLoss: context.onLoss ?? handler?.statement ?? (atomic.recordsLoss ? null : warning),
     replies: repliesOf(use),
-    isReplyUnread: isReturnedInVain(plan, call),
+    isReplyUnread,
     isReplyCompared,
   };
   plan.replaced.push(call, ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []));
@@ -116,6 +129,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     ...(handler?.edits ?? []),
     ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
   );
+  if (handler?.statement === null) return [returnOutcome(rewriting)];
   // The generated `…IfOwner` method keeps the wrapper's return value, so its result cannot replace the owner check.
   const merged = guard && (isPlain || !hasTwin) ? mergeGuard(rewriting, guard) : null;
   if (merged) return merged;
@@ -156,14 +170,23 @@ export function checkScriptReply(
   ];
 }
 
-/** True for the result of a helper whose signature changes anyway, if none of its callers reads it. */
-function isReturnedInVain({ signatures }: TokenPlan, call: CallExpression): boolean {
+/** True for the result of a function of an application, if none of its callers reads it. */
+function isReturnedInVain(call: CallExpression): boolean {
   const fn = functionOf(call);
   if (!fn || fn.returnType || !resultsOf(fn).includes(replyNode(call))) return false;
-  const { path, range } = spanOf(fn);
-  if (!signatures.some((one) => one.path === path && one.range === range)) return false;
-  const { calls, escape } = callersOf(fn, WITH_TESTS);
-  return !escape && calls.length > 0 && calls.every((one) => one.type === 'CallExpression' && isDropped(one));
+  const { calls, escape, isExported } = findCallers(fn, WITH_TESTS, true);
+  return (
+    !escape &&
+    !(isExported && isPublished(fileOf(fn).path)) &&
+    calls.length > 0 &&
+    calls.every((one) => one.type === 'CallExpression' && isDropped(one))
+  );
+}
+
+/** True in a helper whose signature changes. Only then are the error handlers of its callers known. */
+function isOnRoute({ signatures }: TokenPlan, call: CallExpression): boolean {
+  const { path, range } = spanOf(functionOf(call) ?? call);
+  return signatures.some((one) => one.path === path && one.range === range);
 }
 
 const hasErrorHandler = (site: Site): boolean =>
@@ -207,30 +230,6 @@ function skipRefusedCallers(plan: TokenPlan, site: Site): void {
     const flag = trackHeld(plan, acquire.call, caller.call);
     if (flag) plan.edits.push(prepend(statement, `if (${flag}) `));
   }
-}
-
-/** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
-function mayFailWork({ call, partners }: Site): boolean {
-  if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
-  // After an early release the timer's renewal fails too, although no work needs the lock any more.
-  if (isOnTimer(call))
-    return partners
-      .flatMap((acquire) => acquire.partners)
-      .every((other) => other.use.role !== 'release' || isInCleanup(other.call));
-  const reply = replyNode(call);
-  const statement = reply.parent;
-  const next =
-    statement?.parent?.type === 'BlockStatement'
-      ? statement.parent.body.find(({ range }) => range[0] > call.range[0])
-      : undefined;
-  const hasMoreWork = next
-    ? !alwaysExits(next) || nodesIn(next).some(({ type }) => type === 'AwaitExpression')
-    : ancestorsOf(call).some(isLoop);
-  return (
-    hasMoreWork &&
-    reply.type === 'AwaitExpression' &&
-    partners.some((acquire) => functionOf(call) === activationOf(acquire.call))
-  );
 }
 
 function repliesOf({ call, command }: Use): Rewriting['replies'] {

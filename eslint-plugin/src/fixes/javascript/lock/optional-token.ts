@@ -76,11 +76,8 @@ export function removeTokenCheck({ check, fallback, kept }: TokenCheck): DraftEd
   const last = isBlock ? source.getLastToken(kept, { ...options, skip: 1 }) : kept;
   // A name that leaves its block may meet another one.
   const { upper, variables } = source.getScope(kept);
-  const clashes =
-    isBlock &&
-    variables.some(
-      ({ name }) => upper?.set.has(name) || upper?.through.some(({ identifier }) => identifier.name === name),
-    );
+  const outer = [...(upper?.variables ?? []), ...(upper?.through.map(({ identifier }) => identifier) ?? [])];
+  const clashes = isBlock && variables.some(({ name }) => outer.some((other) => other.name === name));
   if (!first || !last || clashes) decline('optionalToken', check);
   const end = Math.max(check.range[1], fallback.at(-1)?.range[1] ?? 0);
   return [

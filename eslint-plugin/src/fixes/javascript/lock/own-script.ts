@@ -22,7 +22,8 @@ export function guardOwnScript(
 ): DraftEdit[] {
   const { call, command, guard, wrappers } = use;
   const [argument] = call.arguments;
-  const [{ node: literal = null } = {}, another] = argument ? valuesOf(argument) : [];
+  const [definition, another] = argument ? valuesOf(argument) : [];
+  const literal = definition?.node;
   if (
     !literal ||
     another ||

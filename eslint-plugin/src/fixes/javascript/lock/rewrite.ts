@@ -150,6 +150,14 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
     : [prepend(statement, lines(declared, '')), substitute(reply, name)];
 }
 
+/** Makes the helper that ends with the command return whether it succeeded. */
+export function returnOutcome({ call, atomic }: Rewriting): DraftEdit {
+  const reply = replyNode(call);
+  const head = reply.parent?.type === 'ExpressionStatement' ? 'return ' : '';
+  const code = atomic.write(call, `${textBefore(reply)}${head}(await `);
+  return replace(reply, head + (atomic.recordsLoss ? code : `(await ${code}) === 1`));
+}
+
 /** Widens a reply that is compared with the token to the largest expression that only tests this. */
 function widenComparison(reply: Node): Test {
   const { parent } = wrapped(reply);

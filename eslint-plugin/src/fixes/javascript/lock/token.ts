@@ -4,7 +4,8 @@ import { calledOn, calleeName, objectProperty, unwrap } from '../../../semantic/
 import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { resultsOf } from '../../../semantic/functions.js';
 import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
@@ -84,6 +85,7 @@ export function existingRef(
 export const isPresenceAt = (place: Node, text: string, isPresent: boolean): boolean =>
   [place, ...ancestorsOf(place)]
     .flatMap(conditionsOf)
+    .flatMap(splitCondition)
     .some(([condition, isTrue]) =>
       nodesIn(condition).some(
         (one) =>
@@ -92,6 +94,12 @@ export const isPresenceAt = (place: Node, text: string, isPresent: boolean): boo
           widenTest(one).isPositive === (isTrue === isPresent),
       ),
     );
+
+/** `a && b` being true is two conditions, and so is `a || b` being false. */
+const splitCondition = ([node, isTrue]: [Node, boolean]): [Node, boolean][] =>
+  node.type === 'LogicalExpression' && node.operator === (isTrue ? '&&' : '||')
+    ? [node.left, node.right].flatMap((side) => splitCondition([side, isTrue]))
+    : [[node, isTrue]];
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
 export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): boolean {
@@ -141,23 +149,30 @@ function writeNewValue(plan: TokenPlan, value: Node, key: Node, at: Node): strin
     const separator = gap.trim() === '' && gap !== '' ? gap : ' ';
     return `${text.slice(node.range[0], last.range[1])},${separator}token: ${random}${text.slice(last.range[1], node.range[1])}`;
   }
-  if (isRecord(node)) decline('ownerRead', value);
+  if (isRecord(node)) {
+    const fields = findSerialised(node);
+    const maker = fields?.parent;
+    const isJson = maker?.type === 'CallExpression' && qualifiedNameOf(maker.callee) === 'JSON.stringify';
+    if (!isJson || maker.arguments.length > 1 || !hasPlainFields(fields)) decline('ownerRead', value);
+    plan.extendsRecord = true;
+    return `JSON.stringify({ ...JSON.parse(${textOf(node)}), token: ${random} })`;
+  }
   if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
   return isKeptCall ? joinToken(value, random) : labelToken(value, key, random);
 }
 
-/** True for a constant that only `JSON.stringify` reads, and whose plain fields a copy with a token would all keep. */
+/** True for a constant that only `JSON.stringify` reads. */
 function isExtensible(name: Node): boolean {
-  const [variable, record] = [bindingOf(name), soleValueOf(name)];
-  return (
-    !!variable &&
-    readsOf(variable).length === 1 &&
-    record?.type === 'ObjectExpression' &&
-    record.properties.every(
-      (one) => one.type === 'Property' && ![null, 'token', 'toJSON'].includes(propertyName(one)),
-    )
-  );
+  const variable = bindingOf(name);
+  return !!variable && readsOf(variable).length === 1 && hasPlainFields(soleValueOf(name));
 }
+
+/** True for an object literal whose fields a copy with a token would all keep. */
+const hasPlainFields = (record: Node | null | undefined): boolean =>
+  record?.type === 'ObjectExpression' &&
+  record.properties.every(
+    (one) => one.type === 'Property' && ![null, 'token', 'toJSON'].includes(propertyName(one)),
+  );
 
 /** The random part, after the old value if that names a holder. */
 export function labelToken(value: Node, key: Node, random: string): string {
@@ -206,7 +221,15 @@ const makesRandomId = (call: Node | null): boolean =>
   call.arguments.length === 0 &&
   RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '');
 
-export function isRecord(value: Node): boolean {
+export const isRecord = (value: Node): boolean => !!findSerialised(value);
+
+/** The operand of the `JSON.stringify` that makes a value, also in a constant or in a function that returns it. */
+function findSerialised(value: Node): Node | undefined {
   const node = resolve(value);
-  return node.type === 'CallExpression' && calleeName(node) === 'stringify';
+  if (node.type !== 'CallExpression') return undefined;
+  if (calleeName(node) === 'stringify') return node.arguments[0];
+  const fn = targetOf(node.callee);
+  const [result, another] = fn && !fn.async ? resultsOf(fn) : [];
+  const made = result && !another ? resolve(result) : null;
+  return made?.type === 'CallExpression' && calleeName(made) === 'stringify' ? made.arguments[0] : undefined;
 }

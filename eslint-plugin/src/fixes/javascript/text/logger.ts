@@ -7,19 +7,21 @@ import {
   classOf,
   functionOf,
   functionsAround,
+  isClass,
   objectProperty,
   stringValue,
 } from '../../../semantic/ast.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isOptional, parametersOf } from '../../../semantic/functions.js';
+import { isOptional, parametersOf, patternOf } from '../../../semantic/functions.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isLogCall, isSentence } from '../../../semantic/logging.js';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { supertypesOf } from '../../../semantic/contracts.js';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
@@ -36,7 +38,8 @@ export const writeWarning = (at: Node, message: string): string =>
 /** Null if no logger of the file is known to take a message. */
 export function writeOwnWarning(at: Node, message: string): string | null {
   const program = sourceOf(at).ast;
-  const inScope = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
+  const own = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
+  const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
   const calls =
     [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(([first]) =>
       isAlwaysSet(calledOn(first) ?? first),
@@ -48,6 +51,26 @@ export function writeOwnWarning(at: Node, message: string): string | null {
   if (logger && method && args) return formatCall(at, '', `${textOf(logger)}.${method}`, args);
   const callee = findLogFunction(at) ?? findUnusedLogger(at);
   return callee && formatCall(at, '', callee, [message]);
+}
+
+/** The calls of a base class on a logger in one of its fields, unless that is private. */
+function listInheritedLogCalls(at: Node): CallExpression[] {
+  const owner = isInMethod(at) ? classOf(at) : null;
+  return (owner?.superClass ? supertypesOf(owner).filter(isClass) : []).flatMap((base) =>
+    listLogCalls(sourceOf(base).ast).filter((call) => {
+      const logger = calledOn(call);
+      if (logger?.type !== 'MemberExpression' || logger.object.type !== 'ThisExpression') return false;
+      const isPrivate = nodesIn(base).some(
+        (node) =>
+          'accessibility' in node &&
+          node.accessibility === 'private' &&
+          propertyName(patternOf(node)) === propertyName(logger),
+      );
+      return (
+        classOf(call) === base && isInMethod(call) && logger.property.type === 'Identifier' && !isPrivate
+      );
+    }),
+  );
 }
 
 /** A function such as `logWarning(text)` or `logError(text, error?)` that the file calls. */
@@ -108,9 +131,7 @@ function isInScope(logger: Node | null, at: Node): boolean {
     const isReady = !declared || declared.range[0] < at.range[0] || variable.scope.block.type === 'Program';
     return isReady && variable === variableNamed(logger, logger.name);
   }
-  return (
-    logger?.type === 'ThisExpression' && classOf(logger) === classOf(at) && [logger, at].every(isInMethod)
-  );
+  return logger?.type === 'ThisExpression' && !!holderOfThis(at) && holderOfThis(logger) === holderOfThis(at);
 }
 
 /** False for a logger that the file tests for, or sets only later or on some paths. */
@@ -142,10 +163,15 @@ function isAlwaysSet(logger: Node): boolean {
   );
 }
 
-function isInMethod(node: Node): boolean {
+/** The body of the class, or the object literal such as a mixin, whose method a node is in. */
+function holderOfThis(node: Node): Node | null {
   const member = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
-  return member?.type === 'MethodDefinition' && !member.static;
+  return member?.type === 'Property' || (member?.type === 'MethodDefinition' && !member.static)
+    ? member.parent
+    : null;
 }
+
+const isInMethod = (node: Node): boolean => holderOfThis(node)?.type === 'ClassBody';
 
 const isPlainLogger = ({ callee }: CallExpression): boolean =>
   valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
@@ -159,7 +185,17 @@ function findMethod(model: CallExpression): string | null {
     return !!own && !!node && 'params' in node && node.params.length === own.params.length;
   });
   if (level === 'warn' || isPlainLogger(model) || (members.length > 0 && hasTwin)) return 'warn';
-  return level === 'debug' ? null : level;
+  return level === 'debug' ? null : level === 'info' && warnsElsewhere(model) ? 'warn' : level;
+}
+
+/** True if the logger is out of sight, and the project calls `warn` on one of its name. */
+function warnsElsewhere(model: CallExpression): boolean {
+  const logger = calledOn(model) ?? model;
+  const call = `${propertyName(logger) ?? textOf(logger)}.warn(`;
+  return (
+    valuesOf(logger).every(({ kind }) => kind === 'package' || kind === 'unknown') &&
+    projectOf(model).filesContaining('warn', { id: call, test: (text) => text.includes(call) }).length > 0
+  );
 }
 
 /** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */

@@ -129,6 +129,7 @@ function pair(site: Site, acquires: readonly Site[], search: Search): void {
   const outcome = isOneOfBatch(last, site) ? null : outcomeAt(site.call, last.call);
   if (
     outcome === false ||
+    (outcome === null && !last.inner && !!last.use.command.callback) ||
     (outcome === null && (mayPrecedeAcquire(site, met) || mayBeHeldAlready(last, site)))
   )
     return;
@@ -155,7 +156,9 @@ function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolea
   if (fileOf(acquire.call) !== fileOf(other.call)) return false;
   // A named function is shared by its callers, so only a closure can be a part of the request around it.
   const limit = helperAround(acquire) ?? ancestorsOf(acquire.call).at(-1);
-  if (!limit || !contains(limit, other.call) || contains(acquire.call, other.call)) return false;
+  const { callback } = acquire.use.command;
+  const isOperand = contains(acquire.call, other.call) && !(callback && contains(callback, other.call));
+  if (!limit || !contains(limit, other.call) || isOperand) return false;
   if (isAssertedBusy(acquire.call)) return false;
   // The symbolic test comes first, because a trace may need the analysis of another file.
   const isSpeltAlike =

@@ -6,16 +6,30 @@
  *     if (token) await unlock(id, token);
  */
 import { contains } from 'lockproof-engine/syntax';
-import { functionOf, unwrap } from '../../../../semantic/ast.js';
+import { functionOf, functionsAround, unwrap } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isEmptyValue } from '../../../../semantic/definitions.js';
 import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
-import { holderOf, isCondition, outcomeAt, readsOfReply, testsOf } from '../../../../semantic/reply-uses.js';
+import {
+  holderOf,
+  isCondition,
+  outcomeAt,
+  readsOfReply,
+  testsOf,
+  widenTest,
+} from '../../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle, type DraftEdit } from '../../../plan/draft.js';
-import { append, insertAfter, prepend, replace, replaceRange } from '../../text/edits.js';
+import {
+  append,
+  insertAfter,
+  prepend,
+  replace,
+  replaceRange,
+  statementStartingWith,
+} from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
 import { slotOf } from './operands.js';
@@ -67,7 +81,7 @@ export class ReturningRoute extends Route {
         !!acquire.inner && !!findSilentEnd(acquire.inner) && isDeclaredBefore(acquire.call, others);
       const isNarrowed =
         outcomeAt(site.call, acquire.call) === true &&
-        functionOf(site.call) === functionOf(acquire.call) &&
+        seesNarrowedType(site.call, acquire.call, others) &&
         !testsOf(acquire.call)
           .slice(1)
           .some(({ node }) => holderOf(node));
@@ -149,6 +163,21 @@ function findSilentEnd({ helper, inner, use }: Site): Node | undefined {
   return isPlain && !returns && body.body.length > 1 && !contains(body.body.at(-1) ?? body, use.call)
     ? body.body.at(-1)
     : undefined;
+}
+
+/** TypeScript narrows a variable within a closure only if it is a constant, and never within a function declaration. */
+function seesNarrowedType(place: Node, acquire: CallExpression, readers: readonly Node[]): boolean {
+  const closures = functionsAround(place).filter((fn) => !contains(fn, acquire));
+  const [holder, statement] = [
+    holderOf(widenTest(replyNode(acquire)).node),
+    statementStartingWith(replyNode(acquire)),
+  ];
+  const isConstant =
+    (!holder || (statement?.type === 'VariableDeclaration' && statement.kind === 'const')) &&
+    readers.every((reader) => statement?.parent && contains(statement.parent, reader));
+  return closures.length === 0
+    ? functionOf(place) === functionOf(acquire)
+    : isConstant && closures.every(({ type }) => type !== 'FunctionDeclaration');
 }
 
 /** True if the call is a statement of the block that has all the readers. */

@@ -1,0 +1,109 @@
+/** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
+import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
+import { functionOf } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../../../semantic/functions.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
+import { callersOf } from '../../../semantic/references.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import type { CallExpression, FunctionNode } from '../../../support/types.js';
+import { isPublished } from '../../manifest.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { replace, statementsIn } from '../text/edits.js';
+import type { Names } from '../text/names.js';
+import type { AtomicCall } from './atomic-call.js';
+import { checkReply, failWorkOnLoss, isOnTimer, writeLossError } from './loss.js';
+import { familyOf } from './route/callers.js';
+import type { Site } from './route/sites.js';
+
+export interface RenewalLoss {
+  /** The statement to run where the command is sent; null if its helper returns the outcome instead. */
+  readonly statement: string | null;
+  readonly edits: readonly DraftEdit[];
+}
+
+/** Null if a loss can only be logged. */
+export function handleRenewalLoss(
+  names: Names,
+  site: Site,
+  { precondition }: AtomicCall,
+): RenewalLoss | null {
+  if (mayFailWork(site)) return failWorkOnLoss(names, site.call);
+  const fn = functionOf(site.call);
+  if (!fn || site.use.guard || !isLastAction(site.call, fn)) return null;
+  if (isOnlyAwaitedByWork(fn)) return { statement: writeLossError(site.call), edits: [] };
+  const [caller, another] = site.helper?.fn === fn && !site.helper.escape ? site.helper.callers : [];
+  if (
+    !caller ||
+    another ||
+    precondition ||
+    !fn.async ||
+    !mayFailWork(caller) ||
+    familyOf(fn).signatures.length > 0
+  )
+    return null;
+  const handler = failWorkOnLoss(names, caller.call);
+  if (!handler) return null;
+  const retyped = fn.returnType ? [replace(fn.returnType.typeAnnotation, 'Promise<boolean>')] : [];
+  return {
+    statement: null,
+    edits: [...handler.edits, ...checkReply(names, caller.call, 'renewed', handler.statement), ...retyped],
+  };
+}
+
+/** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
+function mayFailWork({ call, partners }: Site): boolean {
+  if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
+  // After an early release the timer's renewal fails too, although no work needs the lock any more.
+  if (isOnTimer(call))
+    return partners
+      .flatMap((acquire) => acquire.partners)
+      .every((other) => other.use.role !== 'release' || isInCleanup(other.call));
+  return precedesWork(call) && partners.some((acquire) => functionOf(call) === activationOf(acquire.call));
+}
+
+function precedesWork(renewal: CallExpression): boolean {
+  const reply = replyNode(renewal);
+  const block = reply.parent?.parent;
+  const next =
+    block?.type === 'BlockStatement' ? block.body.find(({ range }) => range[0] > renewal.range[0]) : null;
+  const hasMoreWork = next
+    ? !alwaysExits(next) || nodesIn(next).some(({ type }) => type === 'AwaitExpression')
+    : ancestorsOf(renewal).some(isLoop);
+  return hasMoreWork && reply.type === 'AwaitExpression';
+}
+
+/** True if the function ends by awaiting or returning the command, and has no other way out. */
+function isLastAction(command: CallExpression, fn: FunctionNode): boolean {
+  const reply = replyNode(command);
+  const last = statementsIn(fn.body)?.at(-1);
+  const exits = nodesIn(fn.body).filter(({ type }) => type === 'ReturnStatement');
+  if (resultsOf(fn).includes(reply))
+    return fn.body === reply || (reply.parent === last && exits.length === 1);
+  return reply.type === 'AwaitExpression' && reply.parent === last && exits.length === 0;
+}
+
+/** True if an error of the function ends the work of each caller, and reaches no timer or handler on its way. */
+function isOnlyAwaitedByWork(fn: FunctionNode): boolean {
+  const { calls, escape } = callersOf(fn, WITH_TESTS);
+  return (
+    !escape &&
+    calls.length > 0 &&
+    !isPublished(fileOf(fn).path) &&
+    calls.every(
+      (call) =>
+        call.type === 'CallExpression' &&
+        replyNode(call).parent?.type === 'ExpressionStatement' &&
+        precedesWork(call) &&
+        isInTryOfOwnFunction(call) &&
+        ![isOnTimer, isInCleanup, isErrorHandled].some((test) => test(call)),
+    )
+  );
+}
+
+/** The `finally` shows that the function is the request, and releases the lock after the error. */
+const isInTryOfOwnFunction = (call: CallExpression): boolean =>
+  ancestorsOf(call).some(
+    (node) => node.type === 'TryStatement' && node.finalizer && functionOf(node) === functionOf(call),
+  );
