@@ -25,6 +25,7 @@ import { isReentry } from './non-atomic-acquire.js';
 import {
   hasOpaqueTest,
   isCalledExternally,
+  isMethodOfReply,
   isTestedExternally,
   isWokenExternally,
   mayBeStopped,
@@ -100,11 +101,15 @@ export function checkContendedAcquire(lock: LockContext): void {
 function findUnknownPart(lock: LockContext): BasisName | null {
   const { acquire } = lock.keyState;
   if (spreadsUnknownOptions(acquire)) return 'optionsNotRead';
+  const { trace } = lock.contended;
+  const refused = trace.commands[acquire.number];
   const isHandledElsewhere =
     lock.contended.replyEscapes ||
     isCalledExternally(acquire) ||
     isWokenExternally(lock) ||
-    hasOpaqueTest(acquire, lock.baselineTrace);
+    hasOpaqueTest(acquire, lock.baselineTrace) ||
+    (!!refused && hasOpaqueTest(refused, trace)) ||
+    lock.contended.eventsIfAcquired.some((event) => isMethodOfReply(event, acquire));
   return isHandledElsewhere ? 'refusalHandled' : null;
 }
 

@@ -15,6 +15,7 @@ import {
   protectedBlockOf,
   type FunctionNode,
   type Node,
+  type TSESTree,
 } from '../syntax.js';
 import { commonCall } from './ordering/section.js';
 
@@ -25,7 +26,7 @@ export const isReleasedWithoutWork = (trace: Trace, { acquire }: KeyState, relea
     .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
 
 /** True for `if (await isDone()) { await release(); return; }` under the lock, before anything is written. */
-export function backsOut({ run, commands }: Trace, { acquire }: KeyState, release: Command): boolean {
+export function backsOut({ run, commands, events }: Trace, { acquire }: KeyState, release: Command): boolean {
   const owner = acquire.number >= 0 && commonCall(acquire, release);
   if (!owner) return false;
   const isBetween = (index: number): boolean => acquire.eventIndex < index && index < release.eventIndex;
@@ -35,21 +36,29 @@ export function backsOut({ run, commands }: Trace, { acquire }: KeyState, releas
       ({ eventIndex, effects }) => isBetween(eventIndex) && effects.some(({ kind }) => kind === 'write'),
     );
   const call = callStack(release).find(({ caller }) => caller === owner)?.site ?? release.site;
-  return !hasWritten && isInEarlyExit(call, acquire.callStack, run.branches);
+  const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
+  const sides = listChosenSides(call, acquire.callStack, run.branches);
+  // A call may be the work, unless the branch then exits.
+  return !hasWritten && sides.some((side) => !hasCalled || side.some(exitsBlock));
 }
 
-/** True inside a branch that exits, unless the acquire is in it too, or its reply has settled the condition, as in `if (acquired)`. */
-function isInEarlyExit(call: Node, acquireCalls: readonly Node[], branches: readonly Branch[]): boolean {
+/** The branches and cases around a call, except those that hold the acquire too or that its reply has settled, as in `if (acquired)`. */
+function listChosenSides(
+  call: Node,
+  acquireCalls: readonly Node[],
+  branches: readonly Branch[],
+): TSESTree.Statement[][] {
   const around = ancestorsOf(call);
-  return around
-    .slice(0, around.findIndex(isFunction))
-    .some(
-      (node) =>
-        node.type === 'IfStatement' &&
-        branches.some(({ site }) => site && (site === node || contains(node.test, site))) &&
-        [node.consequent, node.alternate].some((side) => side && contains(side, call) && exitsBlock(side)) &&
-        !acquireCalls.some((acquire) => contains(node, acquire)),
+  const isChosen = (choice: Node, test: Node | null): boolean =>
+    branches.some(({ site }) => site && (site === choice || (!!test && contains(test, site)))) &&
+    !acquireCalls.some((acquire) => contains(choice, acquire));
+  return around.slice(0, around.findIndex(isFunction)).flatMap((node) => {
+    if (node.type === 'SwitchCase') return isChosen(node, node.test) ? [node.consequent] : [];
+    if (node.type !== 'IfStatement' || !isChosen(node, node.test)) return [];
+    return [node.consequent, node.alternate].flatMap((side) =>
+      side && contains(side, call) ? [[side]] : [],
     );
+  });
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { ContendedRun } from '../explore/contended-run.js';
 import { callStack, type LockContext } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
-import type { TraceEvent } from '../interpreter/run.js';
+import type { Branch, TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
@@ -69,9 +69,23 @@ export function isTestedExternally({
 }
 
 /** True if a condition on the reply could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. The program does test it. */
-export const hasOpaqueTest = ({ reply, eventIndex }: Command, { run }: Trace): boolean =>
-  reply?.kind === 'reply' &&
-  run.branches.some((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply));
+export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
+  listOpaqueTests(command, trace).length > 0;
+
+const listOpaqueTests = ({ reply, eventIndex }: Command, { run }: Trace): Branch[] =>
+  reply?.kind === 'reply'
+    ? run.branches.filter((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply))
+    : [];
+
+/** True if a path takes the other side of such a test than the holder's path does. That is the side of a refused request. */
+export const takesRefusedSide = (acquire: Command, path: Trace, holder: Trace): boolean =>
+  listOpaqueTests(acquire, path).some(({ id, value }) =>
+    holder.run.branches.some((usual) => usual.id === id && usual.value !== value),
+  );
+
+/** True for a method of the reply that has no model, as in `Optional.ofNullable(reply).orElseThrow()`. */
+export const isMethodOfReply = ({ kind, self }: TraceEvent, { reply }: Command): boolean =>
+  kind === 'call' && reply?.kind === 'reply' && self === reply;
 
 /** In `createGateway({ acquire() { … }, release() { … } })`, external code decides what follows a refusal. */
 export const isCalledExternally = (acquire: Command): boolean =>

@@ -89,3 +89,37 @@ test('redis 3 answers true before the server has said anything', () => {
   expect(defects(code, 3)).toEqual(['cannotFail']);
   expect(defects(code, 4)).toEqual([]);
 });
+
+const TAKE = "const reply = await redis.set(seat, token, 'PX', 8000, 'NX');";
+
+expectMarked(['uncheckedAcquire', 'leavesLocked'], {
+  'a test that can be evaluated only for OK is still a test': sell(
+    `${TAKE} if (String(reply).localeCompare('OK')) return;`,
+  ),
+  'the exit of a test that is not understood belongs to the refused request': sell(
+    `${TAKE} const isTaken = isOk(reply); if (!isTaken) return;`,
+  ),
+  'a later exit does not': sell(`${TAKE} const isTaken = isOk(reply); if (!isTaken) return;
+    if (await isSold(seat)) return; // ! leavesLocked`),
+});
+
+const UNLOCKED = 'await redis.eval(UNLOCK, 1, seat, token);';
+const CHECKED = "if (!(await redis.eval(UNLOCK, 1, seat, token))) console.warn('lost');";
+const holding = (body: string): string => `${START}
+  export async function sell(seat, pay) {
+    const token = randomUUID();
+    if (!(await redis.set(seat, token, 'PX', 8000, 'NX'))) return;
+    ${body}
+  }`;
+
+expectMarked(['uncheckedRelease'], {
+  'a case backs out': holding(
+    `switch (await stateOf(seat)) { case 'sold': ${UNLOCKED} return; } await pay(seat); ${CHECKED}`,
+  ),
+  'a branch without work backs out, though it does not exit': holding(
+    `if (await redis.exists('free:' + seat)) { await pay(seat); ${CHECKED} } else { ${UNLOCKED} }`,
+  ),
+  'a branch with work does not': holding(`if (await redis.exists('free:' + seat)) { await pay(seat);
+    ${UNLOCKED} // ! uncheckedRelease
+    } else { ${UNLOCKED} }`),
+});

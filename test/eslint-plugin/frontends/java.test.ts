@@ -56,6 +56,10 @@ describe('an answer', () => {
       `String reply = pool.getResource().set(key, token, SetParams.setParams().nx().px(8000));
     if (reply == null || !reply.equalsIgnoreCase("ok")) return;`,
     ],
+    [
+      'an Optional that throws',
+      'Optional.ofNullable(pool.getResource().set(key, token, SetParams.setParams().nx().px(8000))).orElseThrow();',
+    ],
     ['a helper for it', `${ask}if (!BooleanUtil.isTrue(ok)) return;`],
     [
       'asked again and again',

@@ -6,6 +6,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { methodOf } from '../../models/databases/queries.js';
 import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
+import { isMethodOfReply } from '../opaque-guards.js';
 import { promiseUseOf } from './promise-use.js';
 import { acquireSite, callsBelow, isUnderLock, locate, openSection, type Section } from './section.js';
 
@@ -23,6 +24,7 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
     .filter(
       (event, offset) =>
         mayFail(event) &&
+        !isMethodOfReply(event, keyState.acquire) &&
         isUnderLock(section, locate(event), start + offset) &&
         !isInErrorHandler(event.site) &&
         !callsBelow(owner, locate(event)).some((call) => helpers.has(call) || isInErrorHandler(call.here)),

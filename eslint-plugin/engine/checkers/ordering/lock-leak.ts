@@ -12,6 +12,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { concat, isUndefined, truth } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { takesRefusedSide } from '../opaque-guards.js';
 import { makerOf } from '../token-sources.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
 import { isOwnershipPassedOn } from './handover.js';
@@ -61,6 +62,7 @@ function checkEarlyExits(section: Section, owner: Activation, paths: readonly Tr
     const site = held && !assumesEmptyToken(faultTrace, held) && findOtherExit(faultTrace, held, owner);
     const isLeak =
       site &&
+      !takesRefusedSide(held.acquire, faultTrace, section.baselineTrace) &&
       !isKeptOnSuccess(faultTrace, site, section) &&
       !storesResult(faultTrace, held) &&
       !isKeptByLeader(faultTrace, held) &&
