@@ -9,7 +9,7 @@ export interface Defect<Item extends Finding = Finding> {
   readonly findings: readonly [Item, ...Item[]];
   /** The locks that it makes wrong. */
   readonly locks: readonly Lock[];
-  /** For a defect of a helper: where each lock of another file calls it. */
+  /** For a defect of a helper: where each lock of another file calls it, or else where its own file's locks start. */
   readonly callers: readonly Location[];
 }
 
@@ -66,10 +66,12 @@ export function groupDefects<Item extends Finding>(
           compareLocations(a, b),
       );
       const wrong = affected.get(idOf(first))?.map(({ lock }) => lock) ?? [];
+      const outside = wrong.flatMap((lock) => findCaller(lock, first.path) ?? []);
+      const isShared = outside.length === 0 && wrong.length > 1;
       return {
         findings: group,
         locks: wrong,
-        callers: wrong.flatMap((lock) => findCaller(lock, first.path) ?? []),
+        callers: (isShared ? wrong.flatMap(({ uses }) => uses[0] ?? []) : outside).sort(compareLocations),
       };
     })
     .sort((a, b) => compareLocations(a.findings[0], b.findings[0]));

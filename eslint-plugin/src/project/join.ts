@@ -44,7 +44,9 @@ export function joinLock(
   const lock = mergeFragments({ ...merged, basis, gaps });
   const collect = (kind: 'findings' | 'suppressed'): Finding[] => {
     const own = files.flatMap((file) => file[kind].get(lock.id) ?? []);
-    return [...new Set([...own, ...inherited[kind]])].sort(compareLocations);
+    return [...new Set([...own, ...inherited[kind], ...findAtSharedCalls(lock, kind, summaryOf)])].sort(
+      compareLocations,
+    );
   };
   const findings = collect('findings');
   const isChecked = lock.confidence !== 'undecided' && lock.gaps.every(({ kind }) => isAdvisory(kind));
@@ -106,6 +108,30 @@ function inheritFromHelpers(
     gaps: helpers.flatMap(({ gaps }) => gaps.filter(({ kind }) => !isAdvisory(kind))),
   };
 }
+
+/** A file reports a call once, under one lock, although other locks with their own acquires release or renew through it too. */
+const findAtSharedCalls = (
+  { uses, confidence }: LockFragment,
+  kind: 'findings' | 'suppressed',
+  summaryOf: SummaryOf,
+): Finding[] =>
+  uses
+    .filter(({ role }) => confidence !== 'undecided' && (role === 'release' || role === 'renew'))
+    .filter((use) => depthOf(use) === 0 && use.callStack.length > 1)
+    .flatMap((use) =>
+      summaryOf(use.path)[kind].filter(
+        (finding) => INTRINSIC.has(finding.messageId) && idOfLocation(finding) === idOfLocation(use),
+      ),
+    );
+
+/** The defects of a command that do not depend on who calls it. */
+const INTRINSIC = new Set([
+  'blindDelete',
+  'blindRenew',
+  'compareInClient',
+  'compareThenRenew',
+  'uncheckedRelease',
+]);
 
 const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');

@@ -89,11 +89,13 @@ export const collectOptions = <Field extends keyof RuleOption>(
     ),
   );
 
-function withKey(
-  { data, lock, finding, messageId }: Problem<string>,
-  { messages }: RuleDefinition,
-): TextData {
-  const key = lock && describeKey(lock, finding);
+function withKey(problem: Problem<string>, { messages }: RuleDefinition, { locks }: Locks): TextData {
+  const { data, node, lock, finding, messageId } = problem;
+  // Locks with their own acquires may share a release helper.
+  const sharing = locks.filter(({ releases, renewals }) =>
+    [...releases, ...renewals].some(({ call }) => call === node),
+  );
+  const key = lock && describeKey([lock, ...sharing], finding);
   return { ...data, key: key ?? data.key ?? describeUnnamedKey(messages[messageId]?.en ?? '') };
 }
 
@@ -109,7 +111,7 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     locks: file.locks(),
     locksIn: (path) => file.open(path)?.locks() ?? null,
     report: (problem) =>
-      reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule) }),
+      reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
   return reports;
 }

@@ -24,10 +24,10 @@ export function keyPatternOf(lock: Lock): string | null {
   return others.length === 0 ? only : null;
 }
 
-/** Names a lock's key by its patterns; null if it has none, or too many. An ordering defect belongs to one caller and its key. */
-export function describeKey(lock: Lock, finding: Finding | undefined): Text | null {
+/** Names the key of some locks by its patterns; null for none or too many. An ordering defect belongs to one caller and its key. */
+export function describeKey(locks: readonly Lock[], finding: Finding | undefined): Text | null {
   const own = finding?.details && keyNamesOf(finding.keyState.acquire).pattern;
-  const patterns = (own ? [own] : listKeyPatterns(lock)).map(quote);
+  const patterns = (own ? [own] : [...new Set(locks.flatMap(listKeyPatterns))].sort()).map(quote);
   return patterns.length > 0 && patterns.length <= MAX_NAMED_PATTERNS
     ? { en: patterns.join(' or '), zh: patterns.join(' 或 ') }
     : null;
@@ -47,12 +47,11 @@ function listKeyPatterns({ commands }: Lock): string[] {
   return acquired.length > 0 ? acquired : listPatterns(commands);
 }
 
-const listPatterns = (commands: Lock['commands']): string[] =>
-  [
-    ...new Set(
-      commands.flatMap(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern ?? []),
-    ),
-  ].sort();
+const listPatterns = (commands: Lock['commands']): string[] => [
+  ...new Set(
+    commands.flatMap(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern ?? []),
+  ),
+];
 
 export const lineOf = (node: Node): string => String(node.loc.start.line);
 

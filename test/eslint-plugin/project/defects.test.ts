@@ -147,3 +147,22 @@ ${callers}`,
     `This deletes ${name} without checking who owns it`,
   ]);
 });
+
+test('a release helper makes each lock of its own file wrong, and is one defect', async () => {
+  const sections = ['build', 'mail'].map(
+    (name) => `export async function ${name}(work) {
+  if (!(await redis.set('${name}:lock', crypto.randomUUID(), 'EX', 60, 'NX'))) return;
+  try { await work(); } finally { await unlock('${name}:lock'); }
+}`,
+  );
+  const { locks, defects } = await analyze({
+    'a.js': [CLIENT + 'const unlock = (key) => redis.del(key);', ...sections].join('\n'),
+  });
+  expect(locks.map(({ verdict }) => verdict)).toEqual(['wrong', 'wrong']);
+  expect(defects).toMatchObject([
+    {
+      findings: [{ headline: 'This deletes `build:lock` or `mail:lock` without checking who owns it' }],
+      callers: [{ line: 5 }, { line: 9 }],
+    },
+  ]);
+});
