@@ -69,7 +69,7 @@ it('plans a declined fix again on save only after its lock or another file has c
   if (!(await redis.set('sweep:lock', 'on', 'PX', 8000, 'NX'))) return;
   try { await work(); } finally { await redis.del('sweep:lock'); }
 }\n`;
-  const reader = "export const isOn = async () => (await redis.get('sweep:lock')) === 'on';\n";
+  const reader = "export const isOn = async () => (await redis.mget('sweep:lock', 'mode')).includes('on');\n";
   const { open, changeOnDisk } = createWorkspace(server, { 'sweep.js': lock + reader, 'status.js': '' });
   const document = await open('sweep.js');
   const save = () =>
