@@ -22,7 +22,7 @@ export interface Owner {
 export type Lineage = readonly Owner[];
 
 export interface ReceiverHost {
-  readonly libraryOf: (receiver: Node) => string | null;
+  readonly libraryOf: (receiver: Node, method: string) => string | null;
   /** What the receiver may be, by one source of evidence after another. */
   readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
   /** For a receiver of no known class, the owners of the method in the files that import the receiver's. */
@@ -61,7 +61,7 @@ export class Receivers {
   }
 
   private resolve(file: SourceFile, expression: Node, method: string): Receiver | null {
-    const library = this.host?.libraryOf(expression);
+    const library = this.host?.libraryOf(expression, method);
     if (library) return { library };
     for (const candidates of this.host?.candidatesOf(expression, method) ?? []) {
       const acquiring = candidates

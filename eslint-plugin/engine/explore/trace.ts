@@ -87,7 +87,7 @@ export interface Host {
   /** False if an imported module surely lacks an export. It is then not parsed in the search for that name. */
   readonly mayExport?: (from: string, source: string, name: string) => boolean;
   /** The lock helpers that a file may call without importing them. */
-  readonly helpersReceivedBy?: (path: string) => readonly Helper[];
+  readonly helpersReceivedBy?: (program: Program) => readonly Helper[];
   readonly receivers?: ReceiverHost;
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */

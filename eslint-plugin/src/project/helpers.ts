@@ -6,6 +6,7 @@
 import { listExportedHelpers, type Helper, type SourceFile } from 'lockproof-engine';
 import { addTo, distinct } from '../support/groups.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { escapeRegExp } from '../support/regexp.js';
 import { containsWords } from '../workspace/words.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { isScript } from '../workspace/languages.js';
@@ -28,6 +29,8 @@ export class HelperGraph {
   /** The work that remains. An entry is removed when it is done, so an interrupted request loses nothing. */
   private readonly unread = new Set<string>();
   private readonly unsettled = new Set<string>();
+  /** Matches a call of any helper method that is known so far. */
+  private methodCall: RegExp | null = null;
   private revision = 0;
 
   constructor(model: ProjectModel) {
@@ -52,6 +55,22 @@ export class HelperGraph {
     return imports.some((path) =>
       this.exportedBy(path).some(({ name, holder }) => mentions(text, name) && mentions(text, holder)),
     );
+  }
+
+  /** The helpers that a text calls by name: functions of the modules that it imports, and methods of any module that these lead to. */
+  calledIn(text: string, imports: readonly string[]): Helper[] {
+    const imported = imports.flatMap((path) => this.exportedBy(path));
+    const functions = imported.filter(({ name, holder }) => name === holder && text.includes(`${name}(`));
+    this.methodCall ??= this.buildMethodPattern();
+    const called = new Set(Array.from(text.matchAll(this.methodCall), ([, name]) => name));
+    const behind = called.size > 0 ? this.closureOf(imports).flatMap((path) => this.known(path)) : [];
+    return [...functions, ...behind.filter(({ name, holder }) => name !== holder && called.has(name))];
+  }
+
+  /** True if imports lead to a module that may send an acquire, or uses a lock library. */
+  leadsToAcquire(imports: readonly string[]): boolean {
+    for (const path of imports) this.exportedBy(path);
+    return this.closureOf(imports).some((path) => this.modules.get(path)?.sendsAcquire);
   }
 
   /** Starts again if a changed file has other imports or helpers than before. Call it before each request. */
@@ -94,6 +113,7 @@ export class HelperGraph {
       // Summaries only grow, so that a cycle of imports settles too.
       if (!module || helpers.length <= module.helpers.length) continue;
       module.helpers = helpers;
+      this.methodCall = null;
       for (const importer of this.importers.get(path) ?? []) this.unsettled.add(importer);
     }
   }
@@ -132,6 +152,18 @@ export class HelperGraph {
         this.known(provider).some(({ name, holder }) => mentions(text, holder === '*' ? name : holder)) ||
         this.model.workspace.index.modulesBehind(path).has(provider),
     );
+  }
+
+  private buildMethodPattern(): RegExp {
+    const helpers = [...this.modules.values()].flatMap((module) => module.helpers);
+    const names = new Set(helpers.flatMap(({ name, holder }) => (name === holder ? [] : escapeRegExp(name))));
+    return new RegExp(names.size > 0 ? String.raw`\.(${[...names].join('|')})\((?!\))` : '^(?!)', 'g');
+  }
+
+  private closureOf(imports: readonly string[]): string[] {
+    const closure = new Set(imports);
+    for (const path of closure) for (const next of this.modules.get(path)?.imports ?? []) closure.add(next);
+    return [...closure];
   }
 
   private known(path: string): readonly Helper[] {

@@ -17,7 +17,7 @@ import type { Listing } from '../workspace/walk.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
-import { mayReceiveLock } from './providers.js';
+import { mayCallHelper } from './providers.js';
 import { createSourceFile } from './source-file.js';
 
 /** The largest file that is parsed. */
@@ -160,9 +160,7 @@ export class ProjectModel {
       mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
       (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
       hasAnnotation(text) ||
-      (settings.imports &&
-        isScript(path) &&
-        (this.helpers.isUsedIn(text, listImports()) || mayReceiveLock(this, path, text)))
+      (settings.imports && isScript(path) && mayCallHelper(this, { path, text, imports: listImports() }))
     );
   }
 

@@ -1,5 +1,5 @@
 /** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
-import type { Helper, Host } from 'lockproof-engine';
+import type { Host } from 'lockproof-engine';
 import type { Language } from '../frontends/traits.js';
 import { findLocks, type Lock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
@@ -11,12 +11,12 @@ import { describeLock } from './fragments.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { ProjectModel } from './model.js';
 import { findCrossFileFacts } from './partners.js';
-import { listReceivedHelpers } from './providers.js';
+import { helpersReceivedBy } from './providers.js';
 import { createReceiverHost } from './receivers.js';
 import type { LockFragment } from './records.js';
 import { findSeparatedByCallers } from './token-callers.js';
 import type { Program } from '../support/types.js';
-import type { SourceFile } from '../semantic/sources.js';
+import { findFile, type SourceFile } from '../semantic/sources.js';
 
 export interface OpenFile extends SourceFile {
   /** The project's root folder. */
@@ -97,7 +97,7 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
       return module !== null && project.mayExport(module, name);
     },
     ...(!traits.language && {
-      helpersReceivedBy: (from) => findReceivedHelpers(model, from),
+      helpersReceivedBy: (program) => helpersReceivedBy(model, findFile(program)),
       receivers: createReceiverHost(model),
     }),
     names: settings,
@@ -107,12 +107,4 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
     annotationAt: findAnnotation,
     checkCancelled: model.checkCancelled,
   };
-}
-
-function findReceivedHelpers(model: ProjectModel, path: string): Helper[] {
-  const parsed = model.parse(path);
-  const helpers = parsed instanceof Error ? [] : listReceivedHelpers(model, path, parsed.sourceCode.text);
-  // A file's summary scans it without these roles, so that must not happen during its analysis.
-  if (helpers.length > 0) model.helpers.exportedBy(path);
-  return helpers;
 }

@@ -1,10 +1,10 @@
 /** Tells the engine what an unknown receiver may be, from points-to analysis and declared types. */
 import { dirname, relative } from 'node:path';
-import { isLibrary, type Helper, type Lineage, type Owner, type ReceiverHost } from 'lockproof-engine';
+import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
 import { isClass } from '../semantic/ast.js';
 import { subtypesOf, supertypesOf } from '../semantic/contracts.js';
-import { refine, valuesOf, type Definition } from '../semantic/definitions.js';
+import { refine, select, valuesOf, type Definition } from '../semantic/definitions.js';
 import { FILE, PROJECT, RECEIVERS, type Reach } from '../semantic/reach.js';
 import { hasOwnLocks } from '../semantic/references.js';
 import {
@@ -17,13 +17,14 @@ import {
 } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
 import type { ProjectModel } from './model.js';
-import { listImportingProviders, listProviders, listReceivedHelpers } from './providers.js';
+import { helpersReceivedBy, listImportingProviders, listProviders } from './providers.js';
 
 export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
-  libraryOf: (receiver) =>
-    declaredValuesOf(receiver).flatMap((value) =>
-      value.kind === 'package' && isLibrary(value.name) ? value.name : [],
-    )[0] ?? null,
+  // The method may be inherited: `class Locks extends Redlock`.
+  libraryOf: (receiver, method) =>
+    declaredValuesOf(receiver)
+      .flatMap((value) => (value.kind === 'instance' ? select([value], method, reachOf(receiver)) : value))
+      .flatMap((value) => (value.kind === 'package' && isLibrary(value.name) ? value.name : []))[0] ?? null,
   *candidatesOf(receiver, method) {
     try {
       for (const owners of findOwners(model, receiver, method))
@@ -41,7 +42,7 @@ export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
   resemblesHelper(receiver, method) {
     const values = declaredValuesOf(receiver);
     const isOpen = values.length > 0 && !values.some(isConcrete) && !hasOwnLocks(receiver, reachOf(receiver));
-    const helpers = isOpen ? helpersReceivedAt(model, receiver) : [];
+    const helpers = isOpen ? helpersReceivedBy(model, findFile(receiver)) : [];
     const called = helpers.length > 0 ? methodsCalledOn(receiver) : [];
     return (
       helpers.some(({ name, role }) => name === method && role === 'acquire') &&
@@ -70,7 +71,7 @@ function* findOwners(model: ProjectModel, receiver: Node, method: string): Gener
         supertypesOf(owner).some((type) => contracts.some((contract) => contract === type)),
       ),
     ];
-  if (helpersReceivedAt(model, receiver).some(({ name }) => name === method)) {
+  if (helpersReceivedBy(model, findFile(receiver)).some(({ name }) => name === method)) {
     yield listConcrete(augmentedValuesOf(receiver));
     yield listConcrete(valuesOf(receiver, PROJECT));
   }
@@ -117,11 +118,6 @@ function augmentedValuesOf(receiver: Node): Definition[] {
 }
 
 const AUGMENTS = { id: 'augments', test: (text: string) => /declare (?:module|global)\b/.test(text) };
-
-function helpersReceivedAt(model: ProjectModel, node: Node): Helper[] {
-  const { path, sourceCode } = fileOf(node);
-  return listReceivedHelpers(model, path, sourceCode.text);
-}
 
 /** The methods that a file calls on receivers with the same last name. */
 const methodsCalledOn = (receiver: Node): (string | null)[] =>

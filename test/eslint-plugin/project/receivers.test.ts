@@ -244,3 +244,49 @@ describe.each([true, false])(
     });
   },
 );
+
+describe('a caller that has only the type of its context', () => {
+  const context = (type: string, from: string): string =>
+    `import type ${type} from '${from}'; export interface Context { b: ${type.replaceAll(/[{}]/g, '')} }`;
+  const main = (body: string): string =>
+    `import type { Context } from './context'; export async function load(id, { b }: Context) { ${body} }`;
+  const REDLOCK = `const held = await b.acquire(['berth:' + id], 9000);
+    if (await isEmpty(id)) return;
+    try { await lift(id); } finally { await held.release(); }`;
+
+  test.each<[string, Record<string, string>]>([
+    [
+      'a helper that runs its callback',
+      {
+        'docks.ts': `${IMPORT}export class Docks {
+          private b = new Berths();
+          async run(id, job) { const token = await this.b.occupy('berth:' + id, 9000); try { await job(); } finally { await this.b.vacate('berth:' + id, token); } }
+        }`,
+        'context.ts': context('{ Docks }', './docks'),
+        'main.ts': main('await b.run(id, async () => { await lift(id); process.exit(0); });'),
+      },
+    ],
+    ['a library', { 'context.ts': context('Redlock', 'redlock'), 'main.ts': main(REDLOCK) }],
+    [
+      "a subclass of a library's class",
+      {
+        'docks.ts': "import Redlock from 'redlock'; export class Docks extends Redlock {}",
+        'context.ts': context('{ Docks }', './docks'),
+        'main.ts': main(REDLOCK),
+      },
+    ],
+  ])('reaches %s', async (_, files) => {
+    expect(await rulesOf({ 'berths.ts': BERTHS, ...files })).toEqual(['require-release']);
+  });
+});
+
+test.each(["await import('./berths')", "require('./berths')"])(
+  'a function reaches a helper by %s',
+  async (load) => {
+    const berths = `${BERTHS} const b = new Berths();
+    export const take = (key, ms) => b.occupy(key, ms); export const free = (key, token) => b.vacate(key, token);`;
+    const body = leak('b').replace('b.occupy', 'take').replace('b.vacate', 'free');
+    const main = `export async function load(id) { const { take, free } = ${load}; ${body} }`;
+    expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
+  },
+);

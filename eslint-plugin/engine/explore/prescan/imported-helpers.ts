@@ -37,7 +37,7 @@ export function linkFile(file: SourceFile, host: HelperHost): Prescan {
   const imported = importHelpers(file, host, 'imports');
   return prescanWith(file.program, {
     roles: new Map([
-      ...[...(host.helpersReceivedBy?.(file.path) ?? []), ...imported].map(
+      ...[...(host.helpersReceivedBy?.(file.program) ?? []), ...imported].map(
         ({ name, role }) => [name, role] as const,
       ),
       ...rolesOf(host.names.wrappers),
