@@ -15,7 +15,7 @@ import type { ProjectModel } from './model.js';
 /** The application files that mention a method and may send an acquire. */
 export const listProviders = (model: ProjectModel, path: string, method: string): string[] =>
   model.settingsFor(path).imports
-    ? model.workspace.search(path, [method], SENDS_ACQUIRE).filter((other) => model.isApplicationCode(other))
+    ? model.search(path, [method], SENDS_ACQUIRE).filter((other) => model.isApplicationCode(other))
     : [];
 
 /** Those that import the file, and so may hand it any object: `new Orders({ locks: { acquire(key) { … } } })`. */
