@@ -291,3 +291,18 @@ describe('a file that only deletes a key', () => {
     expect(await rulesOf(files(holder))).not.toContain('no-release-without-acquire');
   });
 });
+
+test('a helper that starts a renewal is no whole critical section', async () => {
+  const RENEW = COMPARE.replace("'del', KEYS[1]", "'pexpire', KEYS[1], 9000");
+  const berths = BERTHS.replace(
+    'return token;',
+    'this.timer = setInterval(() => this.renew(key, token), 3000); return token;',
+  )
+    .replace('ttlMs, ', '9000, ')
+    .replace(
+      'async vacate',
+      `async renew(key, token) { await redis.eval(${RENEW}, 1, key, token); } async vacate`,
+    );
+  const main = `import { Berths } from './berths'; export async function load(id, b: Berths) { ${leak('b')} }`;
+  expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
+});

@@ -133,10 +133,14 @@ export function mayCallLocal({ name, node }: ScannedCall): boolean {
 }
 
 /** The regions that contain one of the calls, and their transitive callers. */
-export function regionsReaching({ callsByName }: CallGraph, calls: readonly ScannedCall[]): Set<Region> {
-  const reached = new Set(calls.flatMap(({ enclosing }) => enclosing));
+export function regionsReaching(
+  { callsByName }: CallGraph,
+  calls: readonly ScannedCall[],
+  regionsOf: (call: ScannedCall) => readonly Region[] = ({ enclosing }) => enclosing,
+): Set<Region> {
+  const reached = new Set(calls.flatMap(regionsOf));
   for (const { name } of reached)
     for (const call of callsByName.get(name) ?? [])
-      if (mayCallLocal(call)) for (const region of call.enclosing) reached.add(region);
+      if (mayCallLocal(call)) for (const region of regionsOf(call)) reached.add(region);
   return reached;
 }

@@ -2,7 +2,15 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
-import { boundNames, childrenOf, contains, isFunction, type Node, type TSESTree } from '../../syntax.js';
+import {
+  boundNames,
+  calledName,
+  childrenOf,
+  contains,
+  isFunction,
+  type Node,
+  type TSESTree,
+} from '../../syntax.js';
 import {
   MAP_METHODS,
   mayCallLocal,
@@ -33,10 +41,11 @@ export function findHelpers(
   const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
   const releases = graph.calls.filter(isRelease);
   const acquiring = regionsReaching(graph, acquires);
-  const releasing = regionsReaching(graph, [
-    ...releases,
-    ...acquires.filter(({ node }) => receivesWork(node)),
-  ]);
+  const releasing = regionsReaching(
+    graph,
+    [...releases, ...acquires.filter(({ node }) => receivesWork(node))],
+    regionsWaitingFor,
+  );
   const acquirers = new Set([...acquiring].map(({ name }) => name));
   const isAcquiring = ({ node, name }: ScannedCall): boolean => lockCalls.has(node) || acquirers.has(name);
   const add = ({ node, name }: Region, role: CallRole): void => {
@@ -70,6 +79,13 @@ function isRelease({ node, name, role }: ScannedCall): boolean {
     ? kind === 'delete' || kind === 'script'
     : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
 }
+
+/** A function that only starts a timer, as for a renewal, still holds the lock when it returns. */
+const regionsWaitingFor = ({ enclosing }: ScannedCall): readonly Region[] =>
+  enclosing.slice(Math.max(enclosing.findLastIndex(isTimerCallback), 0));
+
+const isTimerCallback = ({ node: { parent } }: Region): boolean =>
+  parent?.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calledName(parent));
 
 /** The arguments, with the values of an options object in its place. */
 const operandsOf = (call: TSESTree.CallExpression): Node[] =>
