@@ -135,7 +135,7 @@ export function startRun(
     outage: plan.outage ?? null,
     isolated: plan.isolated ?? false,
     receivers,
-    scripts: prescan(program).scripts,
+    scripts: (each) => prescan(each).scripts,
     majors,
     names,
   });

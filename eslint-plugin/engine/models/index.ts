@@ -1,13 +1,12 @@
 /** Dispatches the external calls of one run to the models. */
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Unknown, Value } from '../interpreter/values.js';
-import type { Node } from '../syntax.js';
 import { callAsyncStorage } from './async-context.js';
 import { Libraries } from './libraries/index.js';
 import { callOpaqueWrapper } from './opaque-wrapper.js';
 import { Platform, platformMember } from './platform.js';
 import { Clients } from './redis/client.js';
-import { Scripts } from './redis/scripts.js';
+import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
 import { Server, type Interleaving, type PreheldKey, type ServerFaults } from './redis/server.js';
 import { callWrapper, type Wrapper } from './wrappers.js';
 
@@ -16,8 +15,7 @@ export interface EnvironmentOptions {
   readonly preheld: PreheldKey | null;
   readonly outage: ServerFaults['outage'];
 
-  /** Script definitions, by the name of the custom command. */
-  readonly scripts: ReadonlyMap<string, Node>;
+  readonly scripts: ScriptDefinitions;
   /** The installed major versions of clients and lock libraries, by package. */
   readonly majors: Readonly<Record<string, number>>;
   readonly names: ProjectNames;

@@ -306,3 +306,43 @@ test('a helper that starts a renewal is no whole critical section', async () => 
   const main = `import { Berths } from './berths'; export async function load(id, b: Berths) { ${leak('b')} }`;
   expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
 });
+
+describe('the callers of a helper are analysed', () => {
+  const SET = "await redis.set(key, token, 'PX', 9000, 'NX')";
+  const SCRIPT = `"return redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', 9000)"`;
+
+  test.each([
+    [
+      'clears a stale key',
+      '',
+      `if ((await redis.pttl(key)) === -1) await redis.del(key); return (${SET}) && token;`,
+    ],
+    [
+      'backs out',
+      '',
+      `if (!(${SET})) return null; if (await isShut()) { await vacate(key, token); return null; } return token;`,
+    ],
+    [
+      'has its options in a variable',
+      '',
+      'const once = { NX: true, PX: 9000 }; return (await redis.set(key, token, once)) && token;',
+    ],
+    [
+      'acquires by a script',
+      `const TAKE = ${SCRIPT};`,
+      'return (await redis.eval(TAKE, 1, key, token)) && token;',
+    ],
+    [
+      'acquires by a custom command',
+      `redis.defineCommand('moor', { numberOfKeys: 1, lua: ${SCRIPT} });`,
+      'return (await redis.moor(key, token)) && token;',
+    ],
+  ])('if it %s', async (_, head, body) => {
+    const berths = `${CLIENT}${head}
+      export async function occupy(key) { const token = crypto.randomUUID(); ${body} }
+      export async function vacate(key, token) { if (!(await redis.eval(${COMPARE}, 1, key, token))) console.warn('lost'); }`;
+    const main = `import * as b from './berths';
+      export async function load(id) { ${leak('b').replace(';', '; if (!token) return;')} }`;
+    expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
+  });
+});

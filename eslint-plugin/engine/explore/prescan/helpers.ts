@@ -1,8 +1,10 @@
 /** Tells a file's lock helpers, whose callers can misuse the lock, from its critical sections, whose callers cannot. */
+import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
 import {
+  ancestorsOf,
   boundNames,
   calledName,
   childrenOf,
@@ -20,6 +22,8 @@ import {
   type ScannedCall,
 } from './call-graph.js';
 import { findClosedSections } from './closed-sections.js';
+import { findIndirectAcquires } from './indirect-acquires.js';
+import { resultsOf } from './results.js';
 import { isVisibleAcquire, type CallRole, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
@@ -32,19 +36,22 @@ export interface OwnHelper {
 
 export function findHelpers(
   graph: CallGraph,
-  lockCalls: ReadonlySet<Node>,
+  visibleAcquires: ReadonlySet<Node>,
   imported: CallRoles,
 ): { helpers: OwnHelper[]; criticalSections: Set<Node>; closedSections: Set<Node> } {
+  const indirect = findIndirectAcquires(graph);
+  const lockCalls = new Set([...visibleAcquires, ...indirect]);
   const criticalSections = new Set<Node>();
   const helpers: OwnHelper[] = [];
   if (lockCalls.size === 0) return { helpers, criticalSections, closedSections: new Set() };
   const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
-  const releases = graph.calls.filter(isRelease);
+  const releases = graph.calls.filter((call) => isRelease(call) && !indirect.includes(call.node));
   const acquiring = regionsReaching(graph, acquires);
+  const holding = [...acquiring].filter((region) => returnsHolding(region, acquires));
   const releasing = regionsReaching(
     graph,
     [...releases, ...acquires.filter(({ node }) => receivesWork(node))],
-    regionsWaitingFor,
+    (call) => (holding.some((region) => call.enclosing.includes(region)) ? [] : regionsWaitingFor(call)),
   );
   const acquirers = new Set([...acquiring].map(({ name }) => name));
   const isAcquiring = ({ node, name }: ScannedCall): boolean => lockCalls.has(node) || acquirers.has(name);
@@ -61,12 +68,12 @@ export function findHelpers(
     lockCalls,
   );
   for (const region of acquiring)
-    if (lendsLock(region)) add(region, 'acquire');
+    if (lendsLock(region) || holding.includes(region)) add(region, 'acquire');
     else if (releasing.has(region)) {
       criticalSections.add(region.node);
       const own = region.calls.flatMap(({ node }) => (lockCalls.has(node) ? node : []));
       if (!closedSections.has(region.node) && leavesTokenToCaller(region.node, own)) add(region, 'acquire');
-    } else if (handsLockOn(region, region.calls.filter(isAcquiring))) add(region, 'acquire');
+    } else if (handsLockOn(region, region.calls.filter(isAcquiring), indirect)) add(region, 'acquire');
   if (helpers.length > 0)
     for (const region of new Set(releases.flatMap(({ enclosing }) => enclosing)))
       if (!acquiring.has(region)) add(region, 'release');
@@ -79,6 +86,26 @@ function isRelease({ node, name, role }: ScannedCall): boolean {
     ? kind === 'delete' || kind === 'script'
     : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
 }
+
+/**
+ * True for a function that acquires, has no `finally`, and is named as an acquire or returns the value that it stored. Its deletes
+ * then back out or clear a stale key.
+ */
+function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly ScannedCall[]): boolean {
+  const own = acquires.filter(({ node }) => ancestorsOf(node).find(isFunction) === fn && !receivesWork(node));
+  if (own.length === 0 || !isFunction(fn) || calls.some(isInFinally)) return false;
+  const operands = own.flatMap(({ node }) =>
+    node.arguments.slice(1).flatMap((each) => (each.type === 'Identifier' ? each.name : [])),
+  );
+  return (
+    isAcquireName(name) ||
+    resultsOf(fn).some((result) => operands.some((each) => identifiersIn(result).has(each)))
+  );
+}
+
+const isInFinally = ({ node, name }: ScannedCall): boolean =>
+  name === 'finally' ||
+  ancestorsOf(node).some((each) => each.parent?.type === 'TryStatement' && each.parent.finalizer === each);
 
 /** A function that only starts a timer, as for a renewal, still holds the lock when it returns. */
 const regionsWaitingFor = ({ enclosing }: ScannedCall): readonly Region[] =>
@@ -119,7 +146,11 @@ function lendsLock({ node: fn, calls }: Region): boolean {
  * True if a function that acquires and does not release may leave the rest to its caller. Otherwise every function above a marker
  * such as `if (!(await claim(event))) return` would be a helper.
  */
-function handsLockOn({ node: fn, name }: Region, acquires: readonly ScannedCall[]): boolean {
+function handsLockOn(
+  { node: fn, name }: Region,
+  acquires: readonly ScannedCall[],
+  indirect: readonly Node[],
+): boolean {
   if (isAcquireName(name) || hasLockWord(name)) return true;
   const parameters = parametersOf(fn);
   const isParameter = (node: Node | undefined): boolean =>
@@ -127,6 +158,7 @@ function handsLockOn({ node: fn, name }: Region, acquires: readonly ScannedCall[
   return acquires.some(
     ({ node, name: called }) =>
       isVisibleAcquire(node, called) ||
+      indirect.includes(node) ||
       // A thin wrapper returns the reply or passes its work on: `withLock(key, task)`.
       (operandsOf(node).some(isParameter) && isOnlyWork(node, fn)),
   );

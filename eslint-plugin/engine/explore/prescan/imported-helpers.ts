@@ -5,19 +5,12 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isLibrary } from '../../knowledge/libraries.js';
-import {
-  calledName,
-  childrenOf,
-  contains,
-  isFunction,
-  unwrapExpression,
-  type FunctionNode,
-  type Node,
-} from '../../syntax.js';
+import { calledName, childrenOf, contains, isFunction, unwrapExpression, type Node } from '../../syntax.js';
 import type { Host } from '../trace.js';
 import { constructedIn } from './constructed.js';
 import { prescanWith, type Prescan } from './index.js';
 import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
+import { resultsOf } from './results.js';
 import { rolesOf, type CallRole } from './roles.js';
 import { typeNameIn } from './type-names.js';
 
@@ -136,12 +129,4 @@ function givesAccess(value: Node, helper: Helper): boolean {
         : [node.callee]
       : childrenOf(node);
   return parts.some((part) => givesAccess(part, helper));
-}
-
-function resultsOf({ body }: FunctionNode): Node[] {
-  const returnedIn = (node: Node): Node[] => {
-    if (node.type === 'ReturnStatement') return childrenOf(node);
-    return isFunction(node) ? [] : childrenOf(node).flatMap(returnedIn);
-  };
-  return body.type === 'BlockStatement' ? returnedIn(body) : [body];
 }

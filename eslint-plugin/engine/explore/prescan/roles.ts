@@ -179,7 +179,7 @@ export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): b
   );
 }
 
-const mentionsNx = (node: Node): boolean =>
+export const mentionsNx = (node: Node): boolean =>
   /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName(node) ?? '') ||
   (!isFunction(node) && childrenOf(node).some(mentionsNx));
 

@@ -1,8 +1,8 @@
 /** Finds the text of Lua scripts and runs them on the server model. */
-import type { Scope } from '../../interpreter/scope.js';
+import type { Activation, Scope } from '../../interpreter/scope.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { runScript } from '../../lua/run.js';
-import type { Node } from '../../syntax.js';
+import type { Node, Program } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
 import { executeCommand } from './commands.js';
 import { executeHashLockCommand } from './hash-lock.js';
@@ -14,15 +14,17 @@ export interface NamedScript {
   readonly keys: number | null;
 }
 
+/** The script definitions that a file's syntax shows, by the name of the custom command. */
+export type ScriptDefinitions = (program: Program) => ReadonlyMap<string, Node>;
+
 /** The custom commands and loaded scripts of one run. */
 export class Scripts {
   private readonly loaded = new Map<string, Value>();
   private readonly defined = new Map<string, Value>();
-  private readonly definitions: ReadonlyMap<string, Node>;
+  private readonly definitionsIn: ScriptDefinitions;
 
-  /** @param definitions the script definitions that the prescan found, by name */
-  constructor(definitions: ReadonlyMap<string, Node>) {
-    this.definitions = definitions;
+  constructor(definitionsIn: ScriptDefinitions) {
+    this.definitionsIn = definitionsIn;
   }
 
   /** Records an executed `defineCommand`. It takes precedence over the prescan, because local variables are resolved. */
@@ -32,8 +34,7 @@ export class Scripts {
 
   /** The script behind `client.release(key, token)`. */
   named(method: string, scope: Scope): NamedScript | null {
-    const node = this.definitions.get(method);
-    const definition = this.defined.get(method) ?? (node && scope.activation.module.evaluate(node));
+    const definition = this.defined.get(method) ?? this.findDefinition(method, scope.activation);
     if (!definition) return null;
     const read = (...names: string[]): Value | undefined =>
       definition.kind === 'object'
@@ -43,6 +44,15 @@ export class Scripts {
     const keys = read('numberOfKeys', 'NUMBER_OF_KEYS');
     if (!text) return null;
     return { text, keys: keys?.kind === 'constant' ? Number(keys.value) : null };
+  }
+
+  /** Looks in the file of the call, and then in those of its callers. */
+  private findDefinition(method: string, { module, caller }: Activation): Value | undefined {
+    const node = this.definitionsIn(module.program).get(method);
+    if (node) return module.evaluate(node);
+    let outer = caller;
+    while (outer?.module === module) outer = outer.caller;
+    return outer ? this.findDefinition(method, outer) : undefined;
   }
 
   /** Implements SCRIPT LOAD, returning a symbolic hash. */
