@@ -99,6 +99,10 @@ export const REASONS = {
     en: 'the release and the commit cannot swap places: move the release after the end of the transaction',
     zh: '释放锁和提交无法直接对调：请把释放锁移到事务结束之后',
   },
+  convertedValue: {
+    en: 'a wrapper builds or parses the stored value: store and read the lock through the client itself',
+    zh: '封装函数会构造或解析存入的值：请直接用客户端写入和读取这把锁',
+  },
   declaredAgain: {
     en: 'a helper is also declared by a type, an overload or a decorator: add the token parameter there too',
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',

@@ -96,7 +96,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     if (sites.length === 0) decline('otherCommand', this.reported);
     if (sites.every(isAcquire)) return null;
     const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
-    if (opaque) decline('sentElsewhere', opaque.call);
+    if (opaque) decline('convertedValue', opaque.call);
     if (leader) return this.carryInLeader(carrier, leader);
     if (carrier === 'existing') return carryExisting(sites, needs, perAcquisitionClass(sites));
     if (!sites.some(isAcquire)) return null;

@@ -3,17 +3,17 @@
  *
  *     await redis.del(...taken);        for (const key of taken) await releaseLease(redis, key, token);
  */
-import { contains } from 'lockproof-engine/syntax';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { activationOf, chainedCall } from '../../../semantic/functions.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { logCallAround } from '../../../semantic/trace.js';
 import { soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isPure } from '../text/dead-code.js';
 import { block, statementsIn } from '../text/edits.js';
@@ -66,25 +66,54 @@ const isAcquired = (key: Node, { partners }: Site): boolean =>
       identityOf(evaluateString(key)) === identityOf(evaluateString(acquire.use.key)),
   );
 
-/** True for an array of the request that starts empty and gains a key only once the request has acquired it. */
+/** True for an array of the request that starts empty and gains a key only once that is acquired, or whose keys a loop acquires. */
 function holdsOnlyAcquiredKeys(list: Node, site: Site): boolean {
-  const { call, use } = site;
+  const { call, use, partners } = site;
   const [variable, start] = [bindingOf(list), soleValueOf(list)];
-  if (
-    !variable ||
-    use.command.keys.length > 1 ||
-    isReassigned(variable) ||
-    start?.type !== 'ArrayExpression' ||
-    start.elements.length > 0 ||
-    activationOf(start) !== activationOf(call)
-  )
-    return false;
-  return readsOf(variable).every((read) => {
+  if (!variable || !start || isReassigned(variable) || use.command.keys.length > 1) return false;
+  const loops = partners
+    .flatMap((acquire) => findLoopOverKeys(acquire, call) ?? [])
+    .map(({ right }) => right);
+  const isEmpty = start.type === 'ArrayExpression' && start.elements.length === 0;
+  const isAcquiredWhole = loops.some((one) => bindingOf(one) === variable);
+  const isHarmless = (read: Node): boolean => {
     const method = chainedCall(read);
     if (method)
-      return calleeName(method) === 'push' && method.arguments.every((key) => isAcquired(key, site));
-    return contains(call, read) || isLengthOf(read.parent, list) || !!logCallAround(read);
-  });
+      return (
+        isEmpty && calleeName(method) === 'push' && method.arguments.every((key) => isAcquired(key, site))
+      );
+    return (
+      contains(call, read) ||
+      loops.some((one) => one === read) ||
+      isLengthOf(read.parent, list) ||
+      !!logCallAround(read)
+    );
+  };
+  return (
+    (isEmpty || isAcquiredWhole) &&
+    activationOf(start) === activationOf(call) &&
+    readsOf(variable).every(isHarmless)
+  );
+}
+
+/** The `for (const key of keys)` that a request has to complete, with each acquire successful, before it reaches the release. */
+function findLoopOverKeys({ call, use, inner }: Site, release: Node): TSESTree.ForOfStatement | null {
+  const loop: Node | undefined = bindingOf(use.key)?.defs[0]?.parent?.parent;
+  if (
+    inner ||
+    loop?.type !== 'ForOfStatement' ||
+    !contains(loop.parent, release) ||
+    release.range[0] < loop.range[1]
+  )
+    return null;
+  const refusal = testsOf(call).find(({ isPositive }) => !isPositive)?.node.parent;
+  const leavesEarly = nodesIn(loop).some(
+    ({ type }) => type === 'BreakStatement' || type === 'ContinueStatement',
+  );
+  const isUnconditional = refusal === loop.body || refusal?.parent === loop.body;
+  return refusal?.type === 'IfStatement' && alwaysExits(refusal.consequent) && isUnconditional && !leavesEarly
+    ? loop
+    : null;
 }
 
 const isLengthOf = (node: Node | undefined, list: Node): boolean =>

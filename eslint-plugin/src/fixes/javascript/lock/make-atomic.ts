@@ -87,7 +87,7 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     decline('otherCommand', call);
   if (isReplyCompared && use.value) plan.replaced.push(use.value);
   const isRenewal = use.role !== 'release';
-  if (guard && !returnsRawValue(guard.read)) decline('sentElsewhere', guard.read.call);
+  if (guard && !returnsRawValue(guard.read)) decline('convertedValue', guard.read.call);
   if (use.role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
     decline('newValue', call);
   const isPlain = !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
@@ -129,11 +129,11 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
     ...(handler?.edits ?? []),
     ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
   );
-  if (handler?.statement === null) return [returnOutcome(rewriting)];
+  if (handler?.needsResult) return [returnOutcome(rewriting)];
   // The generated `…IfOwner` method keeps the wrapper's return value, so its result cannot replace the owner check.
   const merged = guard && (isPlain || !hasTwin) ? mergeGuard(rewriting, guard) : null;
   if (merged) return merged;
-  if (hasTwin && !isDropped(call) && atomic.precondition) decline('sentElsewhere', call);
+  if (hasTwin && !isDropped(call) && atomic.precondition) decline('replyPassedOn', call);
   const edits =
     hasTwin && !isDropped(call) ? [replace(call, atomic.write(call, ''))] : rewriteCommand(rewriting);
   return guard

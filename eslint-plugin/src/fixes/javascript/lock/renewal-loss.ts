@@ -5,9 +5,9 @@ import { replyNode } from '../../../semantic/commands.js';
 import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf } from '../../../semantic/references.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { isDropped, widenTest } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import type { CallExpression, FunctionNode } from '../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPublished } from '../../manifest.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { replace, statementsIn } from '../text/edits.js';
@@ -18,8 +18,10 @@ import { familyOf } from './route/callers.js';
 import type { Site } from './route/sites.js';
 
 export interface RenewalLoss {
-  /** The statement to run where the command is sent; null if its helper returns the outcome instead. */
+  /** The statement to run where the command is sent; null if a caller of its helper reacts. */
   readonly statement: string | null;
+  /** True if the helper has to return the outcome for that. */
+  readonly needsResult?: boolean;
   readonly edits: readonly DraftEdit[];
 }
 
@@ -30,24 +32,23 @@ export function handleRenewalLoss(
   { precondition }: AtomicCall,
 ): RenewalLoss | null {
   if (mayFailWork(site)) return failWorkOnLoss(names, site.call);
-  const fn = functionOf(site.call);
-  if (!fn || site.use.guard || !isLastAction(site.call, fn)) return null;
-  if (isOnlyAwaitedByWork(fn)) return { statement: writeLossError(site.call), edits: [] };
+  const { call, use } = site;
+  const fn = functionOf(call);
+  if (!fn) return null;
+  const { node: test, isPositive } = widenTest(replyNode(call));
+  if (!isPositive || !isLastAction(test, fn, use.guard?.branch)) return null;
+  const returnsOutcome = test !== replyNode(call);
+  if (!returnsOutcome && isOnlyAwaitedByWork(fn)) return { statement: writeLossError(call), edits: [] };
   const [caller, another] = site.helper?.fn === fn && !site.helper.escape ? site.helper.callers : [];
-  if (
-    !caller ||
-    another ||
-    precondition ||
-    !fn.async ||
-    !mayFailWork(caller) ||
-    familyOf(fn).signatures.length > 0
-  )
+  if (!caller || another || use.guard || precondition || !fn.async || familyOf(fn).signatures.length > 0)
     return null;
-  const handler = failWorkOnLoss(names, caller.call);
+  const handler = mayFailWork(caller) ? failWorkOnLoss(names, caller.call) : null;
   if (!handler) return null;
-  const retyped = fn.returnType ? [replace(fn.returnType.typeAnnotation, 'Promise<boolean>')] : [];
+  const retyped =
+    fn.returnType && !returnsOutcome ? [replace(fn.returnType.typeAnnotation, 'Promise<boolean>')] : [];
   return {
     statement: null,
+    needsResult: !returnsOutcome,
     edits: [...handler.edits, ...checkReply(names, caller.call, 'renewed', handler.statement), ...retyped],
   };
 }
@@ -74,14 +75,13 @@ function precedesWork(renewal: CallExpression): boolean {
   return hasMoreWork && reply.type === 'AwaitExpression';
 }
 
-/** True if the function ends by awaiting or returning the command, and has no other way out. */
-function isLastAction(command: CallExpression, fn: FunctionNode): boolean {
-  const reply = replyNode(command);
+/** True if the function ends by awaiting or returning the reply, perhaps under its owner check, and has no other way out. */
+function isLastAction(reply: Node, fn: FunctionNode, check: Node | undefined): boolean {
   const last = statementsIn(fn.body)?.at(-1);
   const exits = nodesIn(fn.body).filter(({ type }) => type === 'ReturnStatement');
   if (resultsOf(fn).includes(reply))
     return fn.body === reply || (reply.parent === last && exits.length === 1);
-  return reply.type === 'AwaitExpression' && reply.parent === last && exits.length === 0;
+  return reply.type === 'AwaitExpression' && (check ?? reply.parent) === last && exits.length === 0;
 }
 
 /** True if an error of the function ends the work of each caller, and reaches no timer or handler on its way. */

@@ -11,6 +11,7 @@ import {
   isCondition,
   isDropped,
   isEquality,
+  testsPresence,
   widenTest,
   type Test,
 } from '../../../semantic/reply-uses.js';
@@ -52,7 +53,7 @@ export interface Rewriting {
   readonly replies: readonly [success: string, failure: string];
   /** True if the reply is returned, and no caller reads it. */
   readonly isReplyUnread: boolean;
-  /** True if the old command replied with the stored value, which the code compares with its own. */
+  /** True if the old command replied with the stored value, which the code tests or compares with its own. */
   readonly isReplyCompared: boolean;
 }
 
@@ -160,6 +161,7 @@ export function returnOutcome({ call, atomic }: Rewriting): DraftEdit {
 
 /** Widens a reply that is compared with the token to the largest expression that only tests this. */
 function widenComparison(reply: Node): Test {
+  if (testsPresence(wrapped(reply))) return widenTest(reply);
   const { parent } = wrapped(reply);
   return isEquality(parent)
     ? widenTest(parent, parent.operator.startsWith('='))

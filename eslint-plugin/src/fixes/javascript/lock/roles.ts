@@ -133,12 +133,14 @@ function describeRead(call: CallExpression): Description {
     : { role: 'readValue' };
 }
 
-/** A GETDEL is a DEL if its reply is dropped, and tells of a lost lease if that is compared with the token. */
+/** A GETDEL is a DEL if its reply is dropped, and tells of a lost lease if that is tested, or compared with the token. */
 function describeGetDel({ call, callback, queued }: RedisCommand): Description {
   if (callback || queued) return { role: 'readValue' };
   if (isDropped(call)) return { role: 'release' };
   const [read, another] = readsOfReply(call);
-  return read && !another && isEquality(read.parent) && !testsPresence(read)
+  if (!read || another) return { role: 'readValue' };
+  if (testsPresence(read)) return { role: 'release' };
+  return isEquality(read.parent)
     ? { role: 'release', value: otherOperand(read.parent, read) }
     : { role: 'readValue' };
 }

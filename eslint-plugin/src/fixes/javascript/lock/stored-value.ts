@@ -41,7 +41,7 @@ export function asStored(token: TokenRef, uses: readonly Use[]): TokenRef {
   if (!json) return token;
   const isPlain = (use: Use): boolean =>
     use.role === 'acquire' ? !!serialisedOperandOf(use) : !use.value && !use.isAtomic;
-  if (token.isNullable || !uses.every(isPlain)) decline('sentElsewhere', json.call);
+  if (token.isNullable || !uses.every(isPlain)) decline('convertedValue', json.call);
   return stringRef(`JSON.stringify(${token.text})`);
 }
 
