@@ -3,11 +3,10 @@ import { availableParallelism } from 'node:os';
 import { Problem, type Call, type Options } from '../command.js';
 import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
-import { ruleName } from './result.js';
+import { ruleName, THRESHOLDS, type Threshold } from './result.js';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
 const FORMATS = ['text', 'agent', 'github'] as const;
-const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
 
 /** Each thread compiles and warms up its own analyser, so more of them mostly add memory. */
 const MAX_DEFAULT_THREADS = 4;
@@ -44,7 +43,7 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   /** The only rules to run, without their prefix. Undefined leaves the choice to the preset. */
   readonly rules: readonly string[] | undefined;
   readonly format: (typeof FORMATS)[number];
-  readonly failOn: (typeof THRESHOLDS)[number];
+  readonly failOn: Threshold;
   readonly fix: 'write' | 'preview' | null;
   readonly unsafeFixes: boolean;
   readonly listsLocks: boolean;

@@ -2,7 +2,6 @@
 import type { Finding, Gap, Lock, Outcome } from 'eslint-plugin-lockproof/project';
 import { EXIT, type Exit } from '../command.js';
 import type { Replacement } from '../replace-files.js';
-import type { CheckOptions } from './options.js';
 
 /** A file that was not fully analysed. Discovery and configuration add reasons of their own to the model's. */
 export interface FileOutcome {
@@ -107,7 +106,12 @@ export const hasFailed = ({ outcomes, unmatched }: CheckResult): boolean =>
 export const findSearchLimit = ({ locks }: CheckResult): Gap | undefined =>
   locks.flatMap(({ gaps }) => gaps).find(({ kind }) => kind === 'indexIncomplete');
 
-export function exitCodeOf(result: CheckResult, { failOn }: CheckOptions): Exit {
+/** The values of `--fail-on`. */
+export const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
+
+export type Threshold = (typeof THRESHOLDS)[number];
+
+export function exitCodeOf(result: CheckResult, { failOn }: { readonly failOn: Threshold }): Exit {
   if (hasFailed(result)) return EXIT.failed;
   if (result.findings.some(({ severity }) => severity === 'error' || failOn !== 'error')) return EXIT.found;
   const isUndecided =
