@@ -35,11 +35,6 @@ interface Session {
 }
 
 const MAX_MODELS = 3;
-/**
- * V8 lets a linter's heap grow to four times its live size, so little is kept from one file to the next. An editor lints one file
- * again and again, and keeps all that it needs.
- */
-const CACHE_SHARE_BETWEEN_FILES = 0.2;
 
 /** A linter runs all rules on one file before it opens the next, so one entry is enough. */
 let last: { sourceCode: object; given: object; filename: string; linted: LintedFile | null } | undefined;
@@ -131,8 +126,7 @@ function findModel(current: Session, context: Rule.RuleContext, traits: Traits):
   if (current.models[0] !== entry)
     current.models = [...new Set([entry, ...current.models])].slice(0, MAX_MODELS);
   // The model of another parser may still hold the last tree that it adopted.
-  for (const { model } of current.models)
-    model.trim(context.filename === current.buffer ? 1 : CACHE_SHARE_BETWEEN_FILES);
+  for (const { model } of current.models) model.trim();
   entry.model.helpers.refresh();
   return entry.model;
 }

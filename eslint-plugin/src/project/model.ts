@@ -213,16 +213,15 @@ export class ProjectModel {
     return this.workspace.buildOutput.includes(path) || isGenerated(path, this.readCode(path));
   }
 
-  /** @param share the part of their capacity that trees and traces may keep */
-  trim(share = 1): void {
+  trim(): void {
     const { opened, parsed } = this;
     if (this.adopted) this.adopted = this.current = null;
-    opened.trim(share);
+    opened.trim();
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
-    if (parsed.trim(share, (path) => opened.hasRead(path))) this.current = null;
-    if (parsed.isFull(share)) {
+    if (parsed.trim((path) => opened.hasRead(path))) this.current = null;
+    if (parsed.isFull()) {
       opened.clear();
-      parsed.trim(share);
+      parsed.trim();
     }
     this.derived.trim();
   }

@@ -122,22 +122,18 @@ export class Cache<T> {
     this.weight += weight;
   }
 
-  /**
-   * Evicts the least recently used entries, and returns whether it was full. Never called while a request holds nodes.
-   *
-   * @param share the part of the capacity that may stay in use
-   */
-  trim(share = 1, isPinned: (key: string) => boolean = () => false): boolean {
-    if (!this.isFull(share)) return false;
+  /** Evicts the least recently used entries, and returns whether it was full. Never called while a request holds nodes. */
+  trim(isPinned: (key: string) => boolean = () => false): boolean {
+    if (!this.isFull()) return false;
     for (const [key] of [...this.entries].sort(([, a], [, b]) => a.usedAt - b.usedAt)) {
-      if (this.weight <= this.capacity * share * 0.75) break;
+      if (this.weight <= this.capacity * 0.75) break;
       if (!isPinned(key)) this.remove(key);
     }
     return true;
   }
 
-  isFull(share = 1): boolean {
-    return this.weight > this.capacity * share;
+  isFull(): boolean {
+    return this.weight > this.capacity;
   }
 
   /** True if a cached value depends on the input. */

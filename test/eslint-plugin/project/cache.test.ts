@@ -83,13 +83,6 @@ test('a full cache evicts the least recently used entries', () => {
   expect(['a', 'b', 'd'].map((key) => cache.get(key, () => 'evicted'))).toEqual(['kept', 'evicted', 'kept']);
 });
 
-test('a cache can be trimmed to a share of its capacity', () => {
-  const cache = new Cache<string>(new Inputs(), 20);
-  for (const key of 'abc') cache.get(key, () => 'kept');
-  cache.trim(0.1);
-  expect(['b', 'c'].map((key) => cache.get(key, () => 'evicted'))).toEqual(['evicted', 'kept']);
-});
-
 test('a computation depends on what a large set of inputs has gained since it last read it', () => {
   const inputs = new Inputs();
   const large = new Set(Array.from({ length: 100 }, (_, index) => String(index)));
