@@ -146,8 +146,8 @@ export function rowsOf(rows: readonly Row[]): string[] {
   return rows.map(([name, text]) => `  ${name}${' '.repeat(width - widthOf(name))}  ${text}`);
 }
 
-/** A line may break after a space or before a Chinese character, so paths stay whole and no line starts with punctuation. */
-const BREAK = /(?<= )|(?<![（“])(?=\p{Script=Han})/u;
+/** A line may break after a space, `、` or `：`, or before a Chinese character, so paths stay whole and no line starts with punctuation. */
+const BREAK = /(?<=[ 、：])|(?<![（“])(?=\p{Script=Han})/u;
 
 /** Wraps and indents a text. */
 export function wrapped(text: string, indent: string, width: number): string {

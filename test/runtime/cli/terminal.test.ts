@@ -13,6 +13,7 @@ test('a colour terminal gets our styles, and no escape sequence of the user', ()
 test.each([
   ['see src/orders/lock.ts for it', '  see\n  src/orders/lock.ts\n  for it'],
   ['先加锁再，释放锁', '  先加锁\n  再，释放\n  锁'],
+  ['用到：src/a.ts、src/b.ts', '  用到：\n  src/a.ts、\n  src/b.ts'],
 ])('%s wraps by columns', (text, expected) => {
   expect(wrapped(text, '  ', 10)).toBe(expected);
 });
