@@ -9,6 +9,7 @@ export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentsOf } from './explore/arguments.js';
 export type { Gap } from './explore/gaps.js';
+export { MAP_METHODS } from './explore/prescan/call-graph.js';
 export { listExportedHelpers, type Helper } from './explore/prescan/imported-helpers.js';
 export { findForceTest } from './explore/names.js';
 export type { Lineage, Owner, ReceiverHost } from './explore/receivers.js';

@@ -86,13 +86,13 @@ function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Tr
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
-/** The acquires that sent no command, because their receiver was not resolved. */
+/** The acquires that took no key, because their receiver was not resolved. */
 function findUnresolvedReceivers({ program, receivers }: AnalysisContext, traces: readonly Trace[]): Gap[] {
-  const calls = [...prescan(program).lockCalls].filter(
+  const calls = prescan(program).acquireCalls.filter(
     (call) =>
       call.type === 'CallExpression' &&
       receivers.unresolved.some((receiver) => contains(call.callee, receiver)) &&
-      !traces.some(({ commands }) => commands.some(({ callStack }) => callStack.includes(call))),
+      !traces.some(({ server }) => server.acquired.some(({ acquire }) => acquire.callStack.includes(call))),
   );
   return calls.map((site) => ({ kind: 'unresolvedReceiver', site, pattern: null }));
 }

@@ -3,7 +3,7 @@
  * modules that may send an acquire are parsed, and then those that mention what these export, until no summary changes. The
  * result does not depend on the order in which files are asked for.
  */
-import { listExportedHelpers, type Helper, type SourceFile } from 'lockproof-engine';
+import { listExportedHelpers, MAP_METHODS, type Helper, type SourceFile } from 'lockproof-engine';
 import { addTo, distinct } from '../support/groups.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { escapeRegExp } from '../support/regexp.js';
@@ -29,7 +29,7 @@ export class HelperGraph {
   /** The work that remains. An entry is removed when it is done, so an interrupted request loses nothing. */
   private readonly unread = new Set<string>();
   private readonly unsettled = new Set<string>();
-  /** Matches a call of any helper method that is known so far. */
+  /** Matches a call of any helper method that is known so far, other than those that every Map has. */
   private methodCall: RegExp | null = null;
   private revision = 0;
 
@@ -156,7 +156,11 @@ export class HelperGraph {
 
   private buildMethodPattern(): RegExp {
     const helpers = [...this.modules.values()].flatMap((module) => module.helpers);
-    const names = new Set(helpers.flatMap(({ name, holder }) => (name === holder ? [] : escapeRegExp(name))));
+    const names = new Set(
+      helpers.flatMap(({ name, holder }) =>
+        name === holder || MAP_METHODS.has(name) ? [] : escapeRegExp(name),
+      ),
+    );
     return new RegExp(names.size > 0 ? String.raw`\.(${[...names].join('|')})\((?!\))` : '^(?!)', 'g');
   }
 

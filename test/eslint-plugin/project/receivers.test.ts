@@ -290,3 +290,19 @@ test.each(["await import('./berths')", "require('./berths')"])(
     expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
   },
 );
+
+describe.each(['add', 'get'])('a helper whose method is named %s, like that of any collection,', (name) => {
+  const berths = BERTHS.replace('occupy', name);
+  const body = leak('b').replace('occupy', name);
+
+  test('is reached', async () => {
+    const main = `${IMPORT}export async function load(id, b: Berths) { ${body} }`;
+    expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
+  });
+
+  test('leaves a gap if its receiver is unknown', async () => {
+    const main = `export async function load(id, b) { ${body} }`;
+    const { gaps } = await setUp({ 'berths.ts': berths, 'main.ts': main }).summarize('main.ts');
+    expect(gaps.map(({ kind }) => kind)).toEqual(['unresolvedReceiver']);
+  });
+});

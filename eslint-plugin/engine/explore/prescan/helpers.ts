@@ -55,10 +55,10 @@ export function findHelpers(
   );
   const acquirers = new Set([...acquiring].map(({ name }) => name));
   const isAcquiring = ({ node, name }: ScannedCall): boolean => lockCalls.has(node) || acquirers.has(name);
-  const add = ({ node, name }: Region, role: CallRole): void => {
+  const add = (region: Region, role: CallRole): void => {
+    const { node, name } = region;
     if (node.parent?.type === 'ExportDefaultDeclaration') helpers.push({ node, name: name ?? '', role });
-    else if (name && !commandSpec(canonicalName(name)) && (name === 'add' || !MAP_METHODS.has(name)))
-      helpers.push({ node, name, role });
+    else if (name && !isNamedAsStore(name, region, lockCalls)) helpers.push({ node, name, role });
   };
   const closedSections = findClosedSections(
     [...acquiring].filter((region) => releasing.has(region) && !lendsLock(region)),
@@ -78,6 +78,17 @@ export function findHelpers(
     for (const region of new Set(releases.flatMap(({ enclosing }) => enclosing)))
       if (!acquiring.has(region)) add(region, 'release');
   return { helpers, criticalSections, closedSections };
+}
+
+/**
+ * A wrapper's `set` or `del` has that command's role already, and every cache has one. An `add` has no role, and neither has a `get`
+ * that does nothing but acquire.
+ */
+function isNamedAsStore(name: string, { calls }: Region, lockCalls: ReadonlySet<Node>): boolean {
+  const withRole = calls.filter(({ role }) => role !== null);
+  const onlyAcquires = withRole.every(({ node }) => lockCalls.has(node));
+  if (name === 'add' || (name === 'get' && onlyAcquires)) return false;
+  return !!commandSpec(canonicalName(name)) || MAP_METHODS.has(name);
 }
 
 function isRelease({ node, name, role }: ScannedCall): boolean {
