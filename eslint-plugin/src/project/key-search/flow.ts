@@ -23,7 +23,7 @@ import {
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
 import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js';
 import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
-import { once } from '../../support/once.js';
+import { lazy, once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
 import { isWrapper, listKeys } from './keys.js';
@@ -62,10 +62,17 @@ export function followKey(file: SourceFile, lock: Lock): KeyFlow {
   const pieces = patterns.map((own) => findPieces(from, own));
   const starts = [...keys, ...spellings.flatMap(sourcesOf), ...pieces.flatMap(({ nodes }) => nodes)];
   const { sinks, gaps } = traceKey(starts, patterns);
+  // A fix that the sinks already rule out does not ask for readers.
+  const wider = lazy(() => distinctive.flatMap((own) => traceWiderKeys(from, own)));
+  const textReaders = lazy(() => written.flatMap((own) => findTextReaders(file, own)));
   return {
     sinks,
-    wider: distinctive.flatMap((own) => traceWiderKeys(from, own)),
-    textReaders: written.flatMap((own) => findTextReaders(file, own)),
+    get wider() {
+      return wider();
+    },
+    get textReaders() {
+      return textReaders();
+    },
     gaps: [...pieces.flatMap((found) => found.gaps), ...gaps],
   };
 }
