@@ -1,6 +1,13 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
 import { initialValue } from '../explore/key-context.js';
-import { derivesFrom, leavesOf, somePart, type FreshSource, type Value } from '../interpreter/values.js';
+import {
+  derivesFrom,
+  leavesOf,
+  somePart,
+  type FreshSource,
+  type Unknown,
+  type Value,
+} from '../interpreter/values.js';
 import { isRequestContextName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
 import { keepsPrecision } from '../knowledge/generators.js';
@@ -158,6 +165,8 @@ function makerOfUnknown(value: Value): TokenMaker {
     case 'parameter':
       return 'caller';
     case 'member': {
+      // One character of a UUID may be its version, which never changes.
+      if (parent?.kind === 'fresh' && isElement(value)) return 'unknown';
       const maker = parent ? makerOfUnknown(parent) : 'unknown';
       const mayBeGetter = parent?.kind === 'unknown' && isRequestContextName(parent.name);
       return maker === 'process' && mayBeGetter ? 'unknown' : maker;
@@ -174,10 +183,12 @@ function makerOfUnknown(value: Value): TokenMaker {
   }
 }
 
+const isElement = ({ origin, name }: Unknown): boolean => origin === 'member' && /^\d+$/.test(name);
+
 /** Also true for an element of random bytes, as in `alphabet[bytes[i] & mask]`. */
 const isRandomPerRequest = (value: Value): boolean =>
   value.kind === 'unknown'
-    ? value.origin === 'member' && /^\d+$/.test(value.name) && value.from.some(isRandomPerRequest)
+    ? isElement(value) && value.from.some(isRandomPerRequest)
     : value.kind === 'fresh' &&
       value.created === 'perRequest' &&
       !value.isGuessed &&

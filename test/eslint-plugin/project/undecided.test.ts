@@ -101,6 +101,17 @@ test.each([
   expect(await locks()).toMatchObject([{ verdict }]);
 });
 
+test('one character of a UUID is no token that passes', async () => {
+  const { locks } = setUp({
+    'a.js': `${CLIENT}export async function run(key) {
+      const token = 'v' + crypto.randomUUID()[14];
+      if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+      try { await save(); } finally { ${RELEASE} }
+    }`,
+  });
+  expect(await locks()).toMatchObject([{ verdict: 'undecided' }]);
+});
+
 test.each([
   ['analysed', "db.query('SELECT pg_advisory_lock($1)', [name])"],
   ['partial', "redis.set(name, '1', 'EX', 9, 'NX')"],
