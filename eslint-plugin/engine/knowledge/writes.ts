@@ -4,8 +4,9 @@ import { isBookkeepingName, operationOfMethod, operationOfSql, type Operation } 
 
 const HARMLESS: ReadonlySet<Operation | undefined> = new Set(['read', 'reload', 'lockRow', 'rollback']);
 
-/** Calls that wait, test or parse. */
-const PASSIVE = /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text)(?![a-z])/;
+/** Calls that wait, test, parse or calculate, unless the name has a second verb, as `checkAndSettle` does. */
+const PASSIVE =
+  /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text|compute|calculate)(?![a-z])(?!.*And[A-Z])/;
 
 /** @param sql the call's first argument, if that is a known string */
 export function mayWrite(method: string, sql: string | null): boolean {

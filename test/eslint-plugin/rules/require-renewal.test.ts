@@ -126,8 +126,13 @@ test.each([
   expect(report?.suggestions).toBeUndefined();
 });
 
+test('takes a call that tests and does more for a write', () => {
+  expect(lint(service(section('await db.checkAndSettle(key);')))).toHaveLength(1);
+});
+
 test.each([
   ['only reads', 'return await db.getStock(key);'],
+  ['only calculates', 'return await pricing.computeTotal(key);'],
   ['checks the owner before it writes', `if ((await redis.get(key)) !== token) return;\n${WORK}`],
   ['renews', `await redis.pexpire(key, 1000);\n${WORK}`],
 ])('does not report work that %s', (_, work) => {
