@@ -43,7 +43,7 @@ export function swapInLeases(file: OpenFile, plan: TokenPlan, lock: Lock, report
   assertNoOtherReader(lock, found, set, releases);
   // Other code can name a value such as a user's id by itself, but not the token of a lease.
   const [stranger] = requests.flatMap((request) => request.releases.flatMap((path) => path.stranger ?? []));
-  if (stranger && !lock.token.isUnique) decline('otherReleaser', stranger);
+  if (stranger && !lock.token.isUnique) decline('releasedByOthers', stranger);
   if (helper) assertChangeable(plan, search, helper);
   const source = !helper
     ? (set.wrappers.length > 0 ? copyWrapper : acquireInPlace)(plan, set, write)

@@ -1,8 +1,9 @@
 /** Removes the parameters that a helper's new body no longer reads, and writes its calls to match. */
+import { contains } from 'lockproof-engine/syntax';
 import { parametersOf, patternOf } from '../../../semantic/functions.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import type { CallExpression, FunctionNode, Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { familyOf, type Search } from '../lock/route/callers.js';
 import { checkSignature } from '../lock/route/signature-users.js';
@@ -23,7 +24,7 @@ export interface Signature {
 /** Declines unless all callers of a helper are known, and no type declares it a second time. */
 export function assertChangeable(plan: TokenPlan, search: Search, fn: FunctionNode): void {
   const [declared] = familyOf(fn).signatures;
-  if (declared) decline('fixedSignature', declared);
+  if (declared) decline('declaredByType', declared);
   checkSignature(plan, search, { fn, position: null, together: [fn], changesAlike: () => false });
 }
 
@@ -44,8 +45,10 @@ export function reviseSignature(
     decline('fixedSignature', fn);
   const cleaned = withoutDeadCode(edits, replaced);
   const dead = parameters.filter((parameter) => {
-    const variable = bindingOf(patternOf(parameter));
-    const reads = variable ? readsOf(variable) : [];
+    const reads = sourceOf(fn)
+      .getDeclaredVariables(fn)
+      .filter(({ identifiers }) => identifiers.some((name) => contains(parameter, name as Node)))
+      .flatMap((variable) => readsOf(variable as Variable));
     return (
       reads.length > 0 &&
       isPure(parameter) &&

@@ -108,7 +108,7 @@ export function writeReleases(
   for (const [, group] of groupBy(routes, ({ calls }) => calls.at(-1))) {
     const [{ use, kind, holder, anchor }] = group;
     const other = group.find((route) => route.kind !== kind);
-    if (other) decline('otherReleaser', other.anchor);
+    if (other) decline('releasedByOthers', other.anchor);
     if (kind === 'lease') {
       passLease(plan, search, use, group);
       continue;
@@ -125,7 +125,7 @@ export function writeReleases(
       replaced: [passed],
     } of token ? group : []) {
       if (!passed) continue;
-      if (!holder.isHeldAt(passed) && !mayLackToken(passed)) decline('takenUnknown', passed);
+      if (!holder.isHeldAt(passed) && !mayLackToken(passed)) decline('leaseOutOfReach', passed);
       edits.push(replace(passed, `${holder.name}${holder.isHeldAt(passed) ? '.' : '?.'}token`));
       replaced.push(passed);
     }
@@ -185,7 +185,7 @@ function findLeaseTaker(plan: TokenPlan, search: Search, use: Use, routes: reado
   if (!fn || deep || (use.wrappers.length > 0 && !isBypassed(use)))
     decline('blindRelease', deep?.anchor ?? use.call);
   const unpaired = listCalls(fn, search).calls.find((call) => !calls.includes(call));
-  if (unpaired) decline('otherReleaser', unpaired);
+  if (unpaired) decline('releasedByOthers', unpaired);
   assertChangeable(plan, search, fn);
   return fn;
 }

@@ -132,10 +132,11 @@ function readAwaited(reply: Node, write: (before: string) => string): DraftEdit[
     );
   if (!variable) return test.node !== reply || isCondition(reply) ? [outcome()] : null;
   const declarator = findDeclarator(variable, { ...test, isPositive: true });
-  const tests = retest(variable, variable.name, [], true);
-  if (declarator.init === test.node && test.isPositive) {
-    const target = `${patternFor(variable)} = await `;
-    return [replace(declarator, target + write(textBefore(declarator) + target)), ...tests];
-  }
-  return textOf(declarator.id) === variable.name || test.node !== reply ? [outcome(), ...tests] : null;
+  // A variable that is assigned later may still be undefined where it is compared.
+  if (declarator.init !== test.node || !test.isPositive) return test.node === reply ? null : [outcome()];
+  const target = `${patternFor(variable)} = await `;
+  return [
+    replace(declarator, target + write(textBefore(declarator) + target)),
+    ...retest(variable, variable.name, [], true),
+  ];
 }

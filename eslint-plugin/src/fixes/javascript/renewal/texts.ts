@@ -6,6 +6,10 @@ export const RENEWAL_REASONS = {
     en: 'the work does not call the function that sends the acquire: use `tryAcquireLease` there with `renew: true`, and return the lease to the work',
     zh: '执行工作的代码没有直接调用发送加锁命令的函数：请在该处改用 `tryAcquireLease` 并设置 `renew: true`，再把租约返回给工作代码',
   },
+  declaredByType: {
+    en: 'a type declares the helper too: let it and each implementation pass a `LockLease`',
+    zh: '这个辅助函数还在类型中声明过：请让该类型及其每个实现都传递 `LockLease`',
+  },
   leaseOutOfReach: {
     en: 'this result cannot carry a lease to the work: return the lease of `tryAcquireLease` there, or null',
     zh: '这个返回值无法把租约带给工作代码：请在该处返回 `tryAcquireLease` 的租约或 null',
@@ -21,6 +25,10 @@ export const RENEWAL_REASONS = {
   notPlainRelease: {
     en: 'the release is more than a DEL of the key, or a comparison of its whole value: give the lock such a release of its own',
     zh: '释放命令不只是删除这个键或比较它的完整值：请为这把锁单独写一条这样的释放命令',
+  },
+  releasedByOthers: {
+    en: 'this call releases the lock too, and has no lease: give it a release of its own',
+    zh: '这个调用也会释放这把锁，但它没有租约：请为它单独写一个释放操作',
   },
   releaseInCallback: {
     en: 'a callback or a generator releases the lock, and may never run: await the work in a `try`, and release in its `finally`',
