@@ -3,7 +3,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { parametersOf, patternOf } from '../../../semantic/functions.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node, Variable } from '../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { familyOf, type Search } from '../lock/route/callers.js';
 import { checkSignature } from '../lock/route/signature-users.js';
@@ -47,8 +47,8 @@ export function reviseSignature(
   const dead = parameters.filter((parameter) => {
     const reads = sourceOf(fn)
       .getDeclaredVariables(fn)
-      .filter(({ identifiers }) => identifiers.some((name) => contains(parameter, name as Node)))
-      .flatMap((variable) => readsOf(variable as Variable));
+      .filter(({ identifiers }) => identifiers.some((name) => contains(parameter, name)))
+      .flatMap(readsOf);
     return (
       reads.length > 0 &&
       isPure(parameter) &&

@@ -93,7 +93,7 @@ function listPresenceTests(token: Node): Test[] {
   return (variable ? readsOf(variable) : []).filter(testsPresence).map((read) => widenTest(read));
 }
 
-export interface HeldRoute extends Route {
+interface HeldRoute extends Route {
   readonly holder: Holder;
 }
 

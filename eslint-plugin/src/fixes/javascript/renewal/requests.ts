@@ -19,7 +19,7 @@ export interface ReleasePath {
   readonly stranger: Node | null;
 }
 
-export interface Request {
+interface Request {
   readonly acquire: CallExpression;
   readonly releases: readonly ReleasePath[];
 }
