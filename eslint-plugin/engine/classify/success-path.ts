@@ -3,10 +3,17 @@ import { callStack, hasEffect } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
-import { derivesFrom } from '../interpreter/values.js';
+import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isFailureHandlerName } from '../knowledge/vocabulary.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, contains, functionName, protectedBlockOf, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  contains,
+  functionName,
+  protectedBlockOf,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
 import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
@@ -33,7 +40,7 @@ export function isReleasedAfterWork(facts: Facts): boolean {
       (read) => hasEffect(read, 'read') && read.command.eventIndex === command.eventIndex - 1,
     );
     const mayKeep = workIfKept.length > 0 && !testsKey;
-    if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work))) return false;
+    if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work, baselineTrace))) return false;
     if (command.callStack.some(isInFinally)) return true;
     const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;
     // A side path that keeps the key and does less work is an early return that leaks the lock.
@@ -125,13 +132,29 @@ function haveSameCallers(a: Command, b: Command): boolean {
 }
 
 /** True for `if (!receipt.ok) await redis.del(key)`: the release is under a condition that the first work is not. */
-function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[]): boolean {
+function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[], trace: Trace): boolean {
   const workSites = first ? [first.site, ...callStack(first.scope).flatMap(({ site }) => site ?? [])] : [];
   return release.callStack
     .flatMap(ancestorsOf)
     .some(
       (node) =>
         node.type === 'IfStatement' &&
+        !isChosenByCaller(node, trace) &&
         !workSites.some((site) => contains(node, site) && !contains(node.test, site)),
     );
 }
+
+/** True for `if (!options.keep)`, which tests only the request's arguments. */
+function isChosenByCaller(statement: TSESTree.IfStatement, { run }: Trace): boolean {
+  const tests = run.branches.filter(
+    ({ site }) => site && (site === statement || contains(statement.test, site)),
+  );
+  return tests.length > 0 && tests.every(({ condition }) => isArgument(condition));
+}
+
+const isArgument = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  (value.origin === 'parameter' ||
+    ((value.origin === 'member' || value.origin === 'computed') &&
+      value.from.some(isArgument) &&
+      value.from.every((part) => part.kind === 'constant' || isArgument(part))));

@@ -114,6 +114,15 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
         addFunction(`${name}.${key}`, name, member, self, (inside) =>
           propertyOf(self(inside), key, inside.scope),
         );
+      for (const [key, member] of listSpecialisedMethods(value))
+        addFunction(
+          `${name}.${key}`,
+          name,
+          member,
+          self,
+          (inside) => propertyOf(self(inside), key, inside.scope),
+          true,
+        );
       for (const [key, member] of value.kind === 'class' ? value.statics : value.properties)
         addFunction(`${name}.${key}`, name, member, find, (inside) =>
           propertyOf(find(inside), key, inside.scope),
@@ -207,6 +216,18 @@ function outermostCallback(call: Node): FunctionNode | null {
 
 const methodsOf = (value: Value): [string, Value][] =>
   value.kind === 'object' && value.proto?.kind === 'object' ? [...value.proto.properties] : [];
+
+/** The inherited methods, if one of them calls a method that the class overrides, such as the one that makes the token. */
+function listSpecialisedMethods(owner: Value): [string, Value][] {
+  if (owner.kind !== 'class') return [];
+  const own = [...owner.prototype.properties.keys()].filter((key) => key !== 'constructor');
+  const inherited = methodsOf(owner.prototype).filter(([key]) => !owner.prototype.properties.has(key));
+  const overridden = own.filter((key) => methodsOf(owner.prototype).some(([other]) => other === key));
+  const callsOverride = ([, method]: [string, Value]): boolean =>
+    method.kind === 'function' && overridden.some((key) => identifiersIn(method.node).has(key));
+  // The release belongs to the same instance, although it may call no override.
+  return inherited.some(callsOverride) ? inherited : [];
+}
 
 /** The methods of `new Jobs(new Locks())`. The instance that stands for the class itself lacks that argument. */
 function listWiredMethods(instance: Instance, lockFunctions: ReadonlySet<Node>): [string, Value][] {

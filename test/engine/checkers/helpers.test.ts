@@ -29,6 +29,21 @@ expectMarked(
       if (!(await setIfNotExistsWithExpiry(lockKey, 'x', 30))) return; // ! fixedValue
       try { await work(); } finally { await deleteRedisKey(lockKey); } // ! blindDelete
     }`,
+    'a release in a finally that the caller may switch off': `${START}
+    export async function print(page, work, options) {
+      if (!(await redis.set('page:' + page, 'x', 'EX', 30, 'NX'))) return; // ! fixedValue
+      try { await work(); } finally { if (!options.keep) await redis.del('page:' + page); } // ! blindDelete
+    }`,
+    'a subclass that makes the token of its base class a fixed value': `${START}
+    class Desks {
+      badge() { return randomUUID(); }
+      async work(desk, task) {
+        const badge = this.badge();
+        if (!(await redis.set('desk:' + desk, badge, 'EX', 30, 'NX'))) return; // ! fixedValue
+        try { await task(); } finally { await redis.eval(UNLOCK, 1, 'desk:' + desk, badge); }
+      }
+    }
+    export class PlainDesks extends Desks { badge() { return 'x'; } }`,
     'a cache removes what it has stored': `${START}
     export class Tokens {
       constructor(cache) { this.cache = cache; }
