@@ -104,7 +104,17 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
 
 /** For any other package, and for an object that a framework passes in: a method for a log level that gets a message, and whose result is dropped. */
 const writesLogLine = (call: Invocation, method: string): boolean =>
-  isLogMethod(method) && call.parent.type === 'ExpressionStatement' && call.arguments.some(isSentence);
+  isLogMethod(method) && isWholeAction(call) && call.arguments.some(isSentence);
+
+/** True for a statement, and for the body of a handler as in `.catch((error) => logger.error(…))`. */
+function isWholeAction({ parent }: Invocation): boolean {
+  const consumer = parent.type === 'ArrowFunctionExpression' ? parent.parent : parent;
+  return consumer === parent
+    ? parent.type === 'ExpressionStatement'
+    : consumer.type === 'CallExpression' &&
+        calleeName(consumer) === 'catch' &&
+        replyNode(consumer).parent?.type === 'ExpressionStatement';
+}
 
 /** Words with a space between them, or Chinese. */
 export const isSentence = (node: Node): boolean =>

@@ -3,8 +3,9 @@ import { calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
 import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../support/types.js';
-import { isEmptyValue } from './definitions.js';
-import { chainedCall } from './functions.js';
+import { isEmptyValue, targetOf } from './definitions.js';
+import { chainedCall, resultsOf } from './functions.js';
+import { memoize } from './memoize.js';
 import { callersOf } from './references.js';
 import { findFile } from './sources.js';
 import { bindingOf, readsOf } from './variables.js';
@@ -57,7 +58,9 @@ export function testsOf(call: CallExpression): Test[] {
   // A Node-style callback gets the reply after the error.
   const parameter = findFile(call)?.facts().commandOf.get(call)?.callback?.params[1];
   const given = parameter && bindingOf(parameter);
-  const tests = (given ? readsOf(given) : [replyNode(call)]).map((reply) => widenTest(reply));
+  const helper = findFile(call)?.facts().commandOf.has(call) ? null : targetOf(call.callee);
+  const isPositive = !helper || !reportsRefusal(helper);
+  const tests = (given ? readsOf(given) : [replyNode(call)]).map((reply) => widenTest(reply, isPositive));
   const seen = new Set<Variable>();
   for (const { node, isPositive } of tests) {
     const variable = holderOf(node);
@@ -67,6 +70,26 @@ export function testsOf(call: CallExpression): Test[] {
   }
   return tests;
 }
+
+/** True for a helper such as `isRunningElsewhere`, which acquires the lock and returns true if it could not. */
+export const reportsRefusal: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {
+  const [acquire, another] = (findFile(fn)?.facts().commands ?? []).filter(
+    ({ call, options }) => options.nx && functionOf(call) === fn,
+  );
+  if (!acquire || another || acquire.options.get) return false;
+  const refusals = testsOf(acquire.call).flatMap(({ node, isPositive }) => (isPositive ? [] : node));
+  const is = (result: Node, value: boolean): boolean => result.type === 'Literal' && result.value === value;
+  const others = resultsOf(fn).filter(
+    (result) => !is(result, true) || outcomeAt(result, acquire.call) === true,
+  );
+  return (
+    others.length > 0 &&
+    others.every(
+      (result) =>
+        refusals.includes(result) || (is(result, false) && outcomeAt(result, acquire.call) === true),
+    )
+  );
+}, false);
 
 /** Whether the call has succeeded whenever `place` runs; null if the branches around it do not say. */
 export function outcomeAt(

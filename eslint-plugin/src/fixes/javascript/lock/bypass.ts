@@ -9,6 +9,7 @@ import {
   conditionsOf,
   holderOf,
   outcomeAt,
+  reportsRefusal,
   testsOf,
   widenTest,
   type Test,
@@ -70,7 +71,7 @@ function findForcedSuccess(acquire: Site, release: Site): Node | null {
     .slice(1)
     .flatMap(({ call }) => {
       const fn = functionOf(call);
-      return (fn ? resultsOf(fn) : [])
+      return (fn && !reportsRefusal(fn) ? resultsOf(fn) : [])
         .filter((result) => result.type === 'Literal' && result.value === true)
         .filter((result) => result.range[1] < call.range[0] || outcomeAt(result, call) === false);
     });

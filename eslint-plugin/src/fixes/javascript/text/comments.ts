@@ -20,6 +20,9 @@ function mark(edit: DraftEdit): DraftEdit {
 const isDirective = ({ value }: TSESTree.Comment): boolean =>
   /eslint|lockproof|@ts-|-ignore|#region/.test(value);
 
+/** Such a comment is about the module, although it stands above one statement. */
+const hasParagraphs = ({ value }: TSESTree.Comment): boolean => /\n[ \t]*\*?[ \t]*\r?\n/.test(value);
+
 const commentsAbove = (statement: Node): TSESTree.Comment[] => {
   const start = startWithComments(sourceOf(statement), statement);
   return sourceOf(statement)
@@ -37,7 +40,7 @@ export function removeWithComments(statement: Node, mayDropAbove = true): DraftE
   const isOwn =
     mayDropAbove &&
     statement.type !== 'ImportDeclaration' &&
-    !above.some(isDirective) &&
+    !above.some((comment) => isDirective(comment) || hasParagraphs(comment)) &&
     (standsAlone || !!above.at(-1)?.value.startsWith('*'));
   const start = (isOwn ? above[0]?.range[0] : null) ?? statement.range[0];
   const isAloneOnLine = source.getTokenBefore(statement)?.loc.end.line !== statement.loc.start.line;

@@ -15,6 +15,7 @@ import {
   isCondition,
   outcomeAt,
   readsOfReply,
+  reportsRefusal,
   testsOf,
   widenTest,
 } from '../../../../semantic/reply-uses.js';
@@ -96,6 +97,7 @@ export class ReturningRoute extends Route {
     if (!helper?.fn.async || functionOf(call) !== helper.fn || this.returning.has(helper.fn) || slotOf(site))
       decline('callersToken', call);
     const { fn, callers } = helper;
+    if (reportsRefusal(fn)) decline('callersToken', call);
     if (callers.some(leadsBack)) decline('recursiveHelper', call);
     this.returning.add(fn);
     if (returnsStoredValue(site)) {

@@ -36,7 +36,15 @@ import { trackHeldToken } from './held-token.js';
 import { mayBeShutdownHook } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
 import { replaceSlots } from './slots.js';
-import { connect, hasPairedCaller, isAcquire, isPaired, pairedSitesOf, type Site } from './sites.js';
+import {
+  connect,
+  hasPairedCaller,
+  isAcquire,
+  isPaired,
+  pairedSitesOf,
+  withCallers,
+  type Site,
+} from './sites.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
@@ -148,6 +156,10 @@ export class Route {
     const { fn } = site.helper ?? decline('noRequest', site.call);
     // A handler that `fn` registers acquires many times for one call of `fn`.
     if (isAcquire(site) && !isPaired(site) && activationOf(site.call) !== fn) decline('noRequest', site.call);
+    // The callers of a function that acquires the lock itself have no token to pass.
+    const acquires = this.roots.filter(isAcquire).flatMap(withCallers);
+    if (!isAcquire(site) && !isPaired(site) && acquires.some(({ call }) => activationOf(call) === fn))
+      decline('takenUnknown', site.call);
     // A renewal that acquires again may be in the request of its own acquire.
     if (this.entered.has(site)) decline('recursiveHelper', site.call);
     this.entered.add(site);
