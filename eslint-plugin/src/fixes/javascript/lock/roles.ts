@@ -170,7 +170,8 @@ function describeScript(
   if (outline?.inspectsValue) return { role: 'readValue' };
   if (!outline || outline.commands.some((kind) => kind === 'write') || (executed && !executed.act.compares))
     return { role: 'unknown' };
-  const readsValue = outline.commands.includes('read') || outline.commands.length === 1;
+  // A script that is out of sight shows no commands, and a single one may be a conditional DEL.
+  const readsValue = outline.commands.includes('read') || outline.commands.length <= 1;
   const position = outline.comparedArgument ?? (executed && args.length === 1 && readsValue ? 1 : 0);
   const value = args[position - 1];
   // The value may also be published or stored, and is then more than a token.
