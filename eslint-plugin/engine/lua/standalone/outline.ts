@@ -13,8 +13,10 @@ export interface ScriptOutline {
   readonly isWhole: boolean;
   /** True if it decodes, searches or converts anything but its arguments. */
   readonly inspectsValue: boolean;
-  /** The position in ARGV of the first argument that is compared for equality. */
+  /** The position in ARGV of the first argument that is compared for equality with anything but a literal. */
   readonly comparedArgument: number | null;
+  /** True if it compares an argument with a literal, as in `ARGV[1] == 'failed'`. */
+  readonly hasModeArgument: boolean;
   /** Each position in ARGV, once for every time that it is read. */
   readonly argumentReads: readonly number[];
   /** True if the script is nothing but a DEL of `KEYS[1]`. */
@@ -30,11 +32,15 @@ export function outlineScript(text: string): ScriptOutline | null {
   const nodes = listNodes(parsed.chunk.body);
   const calls = nodes.filter(isRedisCall);
   const results = nodes.flatMap((node) => (node.type === 'ReturnStatement' ? node.arguments : []));
-  const compared = nodes.flatMap((node) =>
+  const comparisons = nodes.flatMap((node) =>
     node.type === 'BinaryExpression' && (node.operator === '==' || node.operator === '~=')
-      ? [node.left, node.right]
+      ? [[node.left, node.right]]
       : [],
   );
+  const listCompared = (withLiteral: boolean): number[] =>
+    comparisons
+      .filter((sides) => sides.some((side) => 'raw' in side) === withLiteral)
+      .flatMap((sides) => sides.flatMap((side) => positionIn('ARGV', side) ?? []));
   const [statement, ...others] = parsed.chunk.body;
   const only =
     statement?.type === 'CallStatement'
@@ -49,7 +55,8 @@ export function outlineScript(text: string): ScriptOutline | null {
       !parsed.comments.some(({ value }) => value.includes('@include')),
     shape: nodes.flatMap(describeNode).join(' '),
     inspectsValue: nodes.some(inspectsValue),
-    comparedArgument: compared.flatMap((node) => positionIn('ARGV', node) ?? [])[0] ?? null,
+    comparedArgument: listCompared(false)[0] ?? null,
+    hasModeArgument: listCompared(true).length > 0,
     argumentReads: nodes.flatMap((node) => positionIn('ARGV', node) ?? []),
     onlyDeletes: others.length === 0 && !!only && deletesFirstKey(only),
     returnsCount:

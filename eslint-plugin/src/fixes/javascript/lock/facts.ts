@@ -70,8 +70,8 @@ function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): Lock
   const isShared =
     (restsOn('objectPerRequest') || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
     !perAcquisitionClass(sites);
-  // Callers have had no reason to pass a unique value if no command compares it.
-  const isUnproven = restsOn('callerToken') && !sites.some(({ use }) => use.role !== 'acquire' && use.value);
+  // Callers have had no reason to pass a unique value if no release compares it.
+  const isUnproven = restsOn('callerToken') && !sites.some(({ use }) => use.role === 'release' && use.value);
   return {
     isAccepted,
     isShared,

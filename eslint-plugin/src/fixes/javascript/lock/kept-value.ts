@@ -41,6 +41,10 @@ export function mayKeepValue(
   const acquires = all.filter(isAcquire);
   return (
     readers.length > 0 &&
+    // The fix makes an owner check compare the whole token, so its reply cannot be shortened.
+    !changed.some(
+      ({ use: { guard } }) => guard?.owner && readers.some(({ call }) => call === guard.read.call),
+    ) &&
     // A value that got no random part could end in something like one.
     acquires.every((site) => changed.includes(site)) &&
     acquires.every(({ use }) => use.value && !isRecord(use.value) && !serialisedOperandOf(use)) &&

@@ -13,9 +13,10 @@ import type { DraftEdit } from '../../plan/draft.js';
 import { replace, statementsIn } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import type { AtomicCall } from './atomic-call.js';
+import { findBypass } from './bypass.js';
 import { checkReply, failWorkOnLoss, isOnTimer, writeLossError } from './loss.js';
 import { familyOf } from './route/callers.js';
-import type { Site } from './route/sites.js';
+import { isPaired, pairedSitesOf, type Site } from './route/sites.js';
 
 export interface RenewalLoss {
   /** The statement to run where the command is sent; null if a caller of its helper reacts. */
@@ -31,6 +32,8 @@ export function handleRenewalLoss(
   site: Site,
   { precondition }: AtomicCall,
 ): RenewalLoss | null {
+  // A request that works without the lock has not lost it.
+  if (!isPaired(site) || pairedSitesOf(site).some(findBypass)) return null;
   if (mayFailWork(site)) return failWorkOnLoss(names, site.call);
   const { call, use } = site;
   const fn = functionOf(call);

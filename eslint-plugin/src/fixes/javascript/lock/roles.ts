@@ -172,7 +172,9 @@ function describeScript(
     return { role: 'unknown' };
   // A script that is out of sight shows no commands, and a single one may be a conditional DEL.
   const readsValue = outline.commands.includes('read') || outline.commands.length <= 1;
-  const position = outline.comparedArgument ?? (executed && args.length === 1 && readsValue ? 1 : 0);
+  const position =
+    outline.comparedArgument ??
+    (executed && args.length === 1 && readsValue && !outline.hasModeArgument ? 1 : 0);
   const value = args[position - 1];
   // The value may also be published or stored, and is then more than a token.
   if (!value || outline.argumentReads.filter((read) => read === position).length > 1)
