@@ -4,6 +4,7 @@ import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
+import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
@@ -94,17 +95,23 @@ function describeRecord(record: LockRecord, lock: Lock): KeyUses {
     );
   // The record also has what execution saw and data flow did not, such as a command in another language.
   const recorded = record.uses.filter(({ callStack }) => !callStack.some(isExplained));
-  const byValue = uses.flatMap(({ role, key, value }) =>
-    role === 'acquire' && value ? findValueReaders(key, value) : [],
-  );
-  return {
-    uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
-    readers: [
+  // A fix that the uses already rule out does not search for readers.
+  const readers = lazy(() => {
+    const byValue = uses.flatMap(({ role, key, value }) =>
+      role === 'acquire' && value ? findValueReaders(key, value) : [],
+    );
+    return [
       ...spansOf('reader'),
       ...recorded.filter(({ role }) => role === 'readValue' || role === 'compareOwner'),
       ...flow.textReaders,
       ...[...byValue.map(spanOf), ...findReadersAmong(flow.wider, lock)].filter((read) => !isExplained(read)),
-    ],
+    ];
+  });
+  return {
+    uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
+    get readers() {
+      return readers();
+    },
     gaps: [...flow.gaps, ...spansOf('gap'), ...recorded.filter(({ role }) => role === 'overwrite')],
   };
 }
