@@ -6,7 +6,7 @@ import type { LockCall, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */
 export function groupCommands(
-  { locks, unpaired, verdict: analysis }: Locks,
+  { locks, unpaired, analysis }: Locks,
   reports: readonly Range[] = [],
 ): CommandGroup[] {
   const describe = (

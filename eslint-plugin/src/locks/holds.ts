@@ -10,7 +10,7 @@ export interface Hold {
   readonly releasedThrough: readonly string[] | null;
 }
 
-export const listHolds = ({ verdict: { traces } }: Locks): Hold[] =>
+export const listHolds = ({ analysis: { traces } }: Locks): Hold[] =>
   traces
     .filter(({ stopped, plan }) => stopped === null && !plan.failingCall)
     .flatMap(({ server, commands }) =>

@@ -58,17 +58,17 @@ export interface Lock {
 interface LocatedFinding<D extends Defect = Defect> {
   readonly defect: D;
   /** The reported call. */
-  readonly act: LockCall;
+  readonly reportedCall: LockCall;
   readonly lock: Lock;
   /** The related command, such as the GET before a DEL. */
-  readonly other: LockCall | null;
+  readonly relatedCall: LockCall | null;
   /** The related command, or the call of a helper that only forwards it. */
-  readonly otherAt: Node | null;
+  readonly relatedSite: Node | null;
   readonly finding: Finding;
 }
 
 export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
-  readonly verdict: AnalysisResult;
+  readonly analysis: AnalysisResult;
   /** Confirmed and likely locks. */
   readonly locks: readonly Lock[];
   readonly undecided: readonly Lock[];
@@ -118,7 +118,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   });
   const byCommand = groupBy(commands, ({ command }) => command);
   return {
-    verdict: analysis,
+    analysis,
     locks,
     undecided: groupPaths(analysis.undecided).map(merge),
     unpaired: {
@@ -224,10 +224,10 @@ function locateFinding(finding: Finding, lock: Lock, calls: CallDescriber): Loca
   const { defect, site, keyState, related } = finding;
   return {
     defect,
-    act: calls.describeSite(site),
+    reportedCall: calls.describeSite(site),
     lock,
-    other: related && calls.describeCommand(related),
-    otherAt: related && blameSite(related, keyState.key),
+    relatedCall: related && calls.describeCommand(related),
+    relatedSite: related && blameSite(related, keyState.key),
     finding,
   };
 }

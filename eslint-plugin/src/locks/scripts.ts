@@ -65,7 +65,9 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
       isReleaseOrRenewal: lock !== null && !place.names.some(isForcedName),
       hits: locks
         .findingsOf('unguardedScript')
-        .flatMap(({ act, finding: { range } }) => (act.call === call && range ? [range] : [])),
+        .flatMap(({ reportedCall, finding: { range } }) =>
+          reportedCall.call === call && range ? [range] : [],
+        ),
     });
     if (effects.length === 0) return [];
     const analysis = analyzeScript(script.text);

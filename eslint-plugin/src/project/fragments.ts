@@ -33,7 +33,7 @@ export function createUse(site: Node, role: Role, calls: readonly Node[] = [site
 
 /** Many traces repeat a command; the first one with each call stack describes it. */
 export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
-  const { traces } = file.locks().verdict;
+  const { traces } = file.locks().analysis;
   const stackOf = ({ command }: TracedCommand): string =>
     command.callStack.map(({ range }) => range[1]).join();
   return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
@@ -52,7 +52,7 @@ export function describeUses(file: OpenFile, commands: readonly TracedCommand[])
 
 /** The places where the engine gave up, each with the lock that it affects. */
 export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
-  locks().verdict.gaps.flatMap(({ kind, site, detail }) => {
+  locks().analysis.gaps.flatMap(({ kind, site, detail }) => {
     const location = locate(site);
     return location
       ? { lock: locks().at(site), gap: createGap(kind, location, settings.language, detail) }

@@ -47,7 +47,7 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
     const found = findLocks(facts(), given);
     model.retain(
       path,
-      found.verdict.traces.reduce((sum, { run }) => sum + run.steps + run.hiddenSteps, 0),
+      found.analysis.traces.reduce((sum, { run }) => sum + run.steps + run.hiddenSteps, 0),
     );
     return found;
   };

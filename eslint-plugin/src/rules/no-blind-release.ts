@@ -16,8 +16,14 @@ export default defineRule<'blindDelete'>({
     },
   },
   check({ locks, report }) {
-    for (const { act, lock, finding } of locks.findingsOf('blindDelete')) {
-      report({ node: act.call, lock, messageId: 'blindDelete', data: describeRelease(lock), finding });
+    for (const { reportedCall, lock, finding } of locks.findingsOf('blindDelete')) {
+      report({
+        node: reportedCall.call,
+        lock,
+        messageId: 'blindDelete',
+        data: describeRelease(lock),
+        finding,
+      });
     }
   },
 });

@@ -20,12 +20,15 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
     },
   },
   check({ locks, report }) {
-    for (const { defect, act, lock, other, finding } of locks.findingsOf('blindRenew', 'compareThenRenew')) {
+    for (const { defect, reportedCall, lock, relatedCall, finding } of locks.findingsOf(
+      'blindRenew',
+      'compareThenRenew',
+    )) {
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: defect === 'compareThenRenew' ? 'compareThenRenew' : 'blindRenew',
-        data: { get: other ? lineOf(other.call) : '' },
+        data: { get: relatedCall ? lineOf(relatedCall.call) : '' },
         finding,
       });
     }

@@ -16,12 +16,12 @@ export default defineRule<'deleteAfterLost'>({
     },
   },
   check({ locks, report }) {
-    for (const { act, lock, other, finding } of locks.findingsOf('deleteAfterLost')) {
+    for (const { reportedCall, lock, relatedCall, finding } of locks.findingsOf('deleteAfterLost')) {
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: 'deleteAfterLost',
-        data: { line: other ? lineOf(other.call) : '' },
+        data: { line: relatedCall ? lineOf(relatedCall.call) : '' },
         finding,
       });
     }

@@ -59,24 +59,24 @@ export default defineRule<
   check({ sourceCode, filename, file, language, locks, report }) {
     // A frontend writes the calls of other languages in forms of its own choice.
     if (language) return;
-    for (const { act, lock, finding } of locks.findingsOf('missingMethod')) {
-      const { callee } = act.call;
+    for (const { reportedCall, lock, finding } of locks.findingsOf('missingMethod')) {
+      const { callee } = reportedCall.call;
       const library = finding.keyState.acquire.library ?? '';
       const method = callee.type === 'MemberExpression' ? callee.property : callee;
       const missing = sourceCode.getText(method);
       const present = replacementMethod(library, missing);
       if (!present) continue;
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: 'missingMethod',
         data: { library, missing, present },
       });
     }
-    for (const { act, lock, other, finding } of locks.findingsOf('outdatedLock')) {
-      const extension = (other ?? act).call;
+    for (const { reportedCall, lock, relatedCall, finding } of locks.findingsOf('outdatedLock')) {
+      const extension = (relatedCall ?? reportedCall).call;
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: 'outdatedLock',
         data: {

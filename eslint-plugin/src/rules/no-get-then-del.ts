@@ -34,17 +34,17 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
     },
   },
   check({ sourceCode, language, locks, options, report }) {
-    for (const { act, lock, other, finding } of locks.findingsOf('compareInClient')) {
+    for (const { reportedCall, lock, relatedCall, finding } of locks.findingsOf('compareInClient')) {
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: language?.comparesBytes(sourceCode.text, finding) ? 'comparesBytes' : 'compareInClient',
-        data: { ...describeRelease(lock), get: other ? lineOf(other.call) : '' },
+        data: { ...describeRelease(lock), get: relatedCall ? lineOf(relatedCall.call) : '' },
         finding,
       });
     }
     if (options.checkSharedWatch !== true) return;
-    for (const { act, lock } of locks.findingsOf('sharedWatch'))
-      report({ node: act.call, lock, messageId: 'sharedWatch', data: describeRelease(lock) });
+    for (const { reportedCall, lock } of locks.findingsOf('sharedWatch'))
+      report({ node: reportedCall.call, lock, messageId: 'sharedWatch', data: describeRelease(lock) });
   },
 });

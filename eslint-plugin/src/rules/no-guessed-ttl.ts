@@ -103,7 +103,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
 
 /** Each is located where it is chosen: at the command, or at the outermost wrapper call that passes it. */
 function listConstantTtls(locks: Locks) {
-  const ttls = locks.verdict.locks.flatMap(({ keyState, ttl, baselineTrace: trace }) => {
+  const ttls = locks.analysis.locks.flatMap(({ keyState, ttl, baselineTrace: trace }) => {
     if (!ttl) return [];
     const lock = locks.locks.find(({ acquire }) => acquire?.call === localSite(keyState.acquire));
     const isLocal = keyState.expiry?.activation.module.tag === '';

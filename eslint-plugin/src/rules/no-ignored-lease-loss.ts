@@ -61,11 +61,14 @@ export default defineRule<MessageId>({
     },
   },
   check({ sourceCode, locks, options, report }) {
-    for (const { defect, act, lock, finding } of locks.findingsOf('droppedRenewal', 'swallowedLoss')) {
-      report({ node: act.call, lock, messageId: defect, data: {}, finding });
+    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(
+      'droppedRenewal',
+      'swallowedLoss',
+    )) {
+      report({ node: reportedCall.call, lock, messageId: defect, data: {}, finding });
     }
-    for (const { act, lock, finding } of locks.findingsOf('endlessRenewal')) {
-      report({ node: act.call, lock, messageId: 'endlessRenewal', data: {}, finding });
+    for (const { reportedCall, lock, finding } of locks.findingsOf('endlessRenewal')) {
+      report({ node: reportedCall.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
     const unawaited = orderingProblems(locks, 'unawaitedWork')
       .map((problem) => ({ ...problem, node: returnedChain(problem.node) ?? problem.node }))
@@ -86,9 +89,9 @@ export default defineRule<MessageId>({
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }
     if (options.checkLoops !== true) return;
-    for (const { act, lock, finding } of locks.findingsOf('deafLoop')) {
-      const data = { line: lineOf(act.call) };
-      report({ node: act.call, lock, messageId: 'deafLoop', data, finding });
+    for (const { reportedCall, lock, finding } of locks.findingsOf('deafLoop')) {
+      const data = { line: lineOf(reportedCall.call) };
+      report({ node: reportedCall.call, lock, messageId: 'deafLoop', data, finding });
     }
   },
 });

@@ -63,11 +63,11 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
   },
 });
 
-const findFailingScripts = ({ verdict, commands }: Locks): Command[] =>
+const findFailingScripts = ({ analysis, commands }: Locks): Command[] =>
   [
     ...new Set([
       ...commands.map(({ command }) => command),
-      ...verdict.traces.flatMap((trace) => trace.commands),
+      ...analysis.traces.flatMap((trace) => trace.commands),
     ]),
   ].filter(({ scriptErrors }) => scriptErrors.length > 0);
 
@@ -80,8 +80,8 @@ const isLockScript = ({ args, written: [script] }: Command, context: string): bo
   (script?.kind === 'constant' && LOCK_IDIOM.test(String(script.value)));
 
 /** True if the script is given a key and the generated value that an earlier SET NX stored in it. */
-const receivesToken = ({ args }: Command, { verdict }: Locks): boolean =>
-  verdict.traces.some(({ server }) =>
+const receivesToken = ({ args }: Command, { analysis }: Locks): boolean =>
+  analysis.traces.some(({ server }) =>
     server.acquired.some(
       ({ acquire, key, value }) =>
         value.kind === 'fresh' &&

@@ -47,11 +47,11 @@ export default defineRule<
         : { en: `on line ${data.acquire}`, zh: `第 ${data.acquire} 行` };
       report({ ...problem, data: { ...data, holder } });
     }
-    for (const { defect, act, lock, finding } of locks.findingsOf(
+    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(
       'releaseWithoutAcquire',
       'releaseOfNothing',
     )) {
-      report({ node: act.call, lock, messageId: defect, data: describeRelease(lock), finding });
+      report({ node: reportedCall.call, lock, messageId: defect, data: describeRelease(lock), finding });
     }
   },
 });

@@ -39,15 +39,15 @@ export default defineRule<MessageId>({
     },
   },
   check({ language, locks, report }) {
-    for (const { defect, act, lock, other, finding } of locks.findingsOf(...DEFECTS)) {
+    for (const { defect, reportedCall, lock, relatedCall, finding } of locks.findingsOf(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: defect,
         data: {
-          line: lineOf((other ?? act).call),
+          line: lineOf((relatedCall ?? reportedCall).call),
           harm: release && !release.compares ? harmOf(release) : '',
           reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',
         },

@@ -34,11 +34,11 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
   },
   check({ locks, language, options, report }) {
     if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
-    for (const { act, lock, finding } of locks.findingsOf('uncheckedRelease')) {
+    for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
-      if (isReplyTested(act.call)) continue;
+      if (isReplyTested(reportedCall.call)) continue;
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: 'uncheckedRelease',
         data: describeRelease(lock),

@@ -17,9 +17,9 @@ export default defineRule<'handWritten'>({
     },
   },
   check({ sourceCode, locks, report }) {
-    for (const { act, lock, finding } of locks.findingsOf('handWritten')) {
+    for (const { reportedCall, lock, finding } of locks.findingsOf('handWritten')) {
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: 'handWritten',
         data: describeAcquire(sourceCode, lock),

@@ -20,16 +20,16 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
     },
   },
   check({ locks, report }) {
-    for (const { defect, act, lock, otherAt, finding } of locks.findingsOf(
+    for (const { defect, reportedCall, lock, relatedSite, finding } of locks.findingsOf(
       'missingExpiry',
       'nonAtomicExpiry',
     )) {
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
-        range: [act.call.range[0], Math.max(act.call.range[1], otherAt?.range[1] ?? 0)],
+        range: [reportedCall.call.range[0], Math.max(reportedCall.call.range[1], relatedSite?.range[1] ?? 0)],
         messageId: defect === 'nonAtomicExpiry' ? 'nonAtomicExpiry' : 'missingExpiry',
-        data: { line: lineOf(otherAt ?? act.call) },
+        data: { line: lineOf(relatedSite ?? reportedCall.call) },
         finding,
       });
     }

@@ -82,15 +82,15 @@ export default defineRule<MessageId>({
     },
   },
   check({ sourceCode, filename, locks, locksIn, report }) {
-    for (const { defect, act, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
+    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
       if ([...listHelperFiles(finding, filename)].some((path) => isReportedIn(locksIn(path), finding, path)))
         continue;
-      const value = finding.part ?? act.command?.value;
+      const value = finding.part ?? reportedCall.command?.value;
       const release = releaseIn(finding);
       // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);
       report({
-        node: act.call,
+        node: reportedCall.call,
         lock,
         messageId: defect,
         data: {
@@ -100,7 +100,7 @@ export default defineRule<MessageId>({
             lock.releases.find(({ call }) => call === release),
           ),
           value: describeValue(finding, value && sourceCode.getText(unwrap(value))),
-          origin: describeSite(finding.origin ?? value ?? act.call, sourceCode),
+          origin: describeSite(finding.origin ?? value ?? reportedCall.call, sourceCode),
           source: weak ? SOURCE[weak] : '',
         },
         finding,

@@ -45,8 +45,8 @@ const OWNERSHIP = new Set<string>([
 /** An engine finding with the calls that it is about. */
 interface Located {
   readonly file: OpenFile;
-  readonly act: LockCall;
-  readonly other: LockCall | null;
+  readonly reportedCall: LockCall;
+  readonly relatedCall: LockCall | null;
   readonly lock: Lock;
   readonly finding: Finding;
 }
@@ -55,36 +55,41 @@ type Fixers<Input> = Readonly<Record<string, (input: Input) => Candidate>>;
 
 const askAboutBusy = (): Obstacle => new Obstacle('whenBusy');
 const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
-const moveAcquire = ({ lock, act }: Located): Candidate =>
-  (lock.acquire && acquireBeforeTry(lock.acquire, act)) ?? new Obstacle('takenUnknown');
+const moveAcquire = ({ lock, reportedCall }: Located): Candidate =>
+  (lock.acquire && acquireBeforeTry(lock.acquire, reportedCall)) ?? new Obstacle('takenUnknown');
 
 const isEverReleased = (file: OpenFile, lock: Lock): boolean =>
   recordOf(file, lock).uses.some(({ role }) => role === 'release');
 
-const fixExpiry = ({ act, other }: Located): Candidate =>
-  other ? mergeExpiry(act, other) : (addExpiry(act) ?? askAboutTtl());
+const fixExpiry = ({ reportedCall, relatedCall }: Located): Candidate =>
+  relatedCall ? mergeExpiry(reportedCall, relatedCall) : (addExpiry(reportedCall) ?? askAboutTtl());
 
 const FROM_TRACE: Fixers<Located> = {
-  cannotFail: ({ act }) => awaitAcquire(act) ?? askAboutBusy(),
-  checkThenSet: ({ act, other }) => other && mergeCheckIntoSet(act, other),
-  deafLoop: ({ act, finding }) => checkLeaseInLoop(act.call, finding.keyState.acquire.library),
-  deleteAfterLost: ({ act }) => removeDelete(act),
-  droppedRenewal: ({ act }) => throwWhenLost(act.call),
-  endlessRenewal: ({ act, lock }) => stopRenewal(act.call, lock.releases),
+  cannotFail: ({ reportedCall }) => awaitAcquire(reportedCall) ?? askAboutBusy(),
+  checkThenSet: ({ reportedCall, relatedCall }) =>
+    relatedCall && mergeCheckIntoSet(reportedCall, relatedCall),
+  deafLoop: ({ reportedCall, finding }) =>
+    checkLeaseInLoop(reportedCall.call, finding.keyState.acquire.library),
+  deleteAfterLost: ({ reportedCall }) => removeDelete(reportedCall),
+  droppedRenewal: ({ reportedCall }) => throwWhenLost(reportedCall.call),
+  endlessRenewal: ({ reportedCall, lock }) => stopRenewal(reportedCall.call, lock.releases),
   handWritten: ({ file, lock }) => swapInRuntime(file, lock, 'useLease'),
   invertedReply: askAboutBusy,
   missingExpiry: fixExpiry,
-  missingMethod: ({ act, finding }) => renameMethod(act.call, finding.keyState.acquire.library ?? ''),
+  missingMethod: ({ reportedCall, finding }) =>
+    renameMethod(reportedCall.call, finding.keyState.acquire.library ?? ''),
   nonAtomicExpiry: fixExpiry,
-  outdatedLock: ({ act, other }) => keepExtendedLock((other ?? act).call),
+  outdatedLock: ({ reportedCall, relatedCall }) => keepExtendedLock((relatedCall ?? reportedCall).call),
   releaseOfNothing: moveAcquire,
   releaseWithoutAcquire: moveAcquire,
-  setWithoutNx: ({ act }) => addNx(act) ?? askAboutBusy(),
-  swallowedLoss: ({ act }) => rethrowLoss(act.call),
+  setWithoutNx: ({ reportedCall }) => addNx(reportedCall) ?? askAboutBusy(),
+  swallowedLoss: ({ reportedCall }) => rethrowLoss(reportedCall.call),
   // A lock that only expires is still held by the same worker's previous call.
-  uncheckedAcquire: ({ act, file, lock }) =>
-    awaitAcquire(act) ?? (isEverReleased(file, lock) ? throwWhenBusy(act) : null) ?? askAboutBusy(),
-  uncheckedRelease: ({ act, lock }) => warnWhenLost(act, lock.acquire),
+  uncheckedAcquire: ({ reportedCall, file, lock }) =>
+    awaitAcquire(reportedCall) ??
+    (isEverReleased(file, lock) ? throwWhenBusy(reportedCall) : null) ??
+    askAboutBusy(),
+  uncheckedRelease: ({ reportedCall, lock }) => warnWhenLost(reportedCall, lock.acquire),
 };
 
 const FROM_SYNTAX: Fixers<FixRequest> = {
@@ -126,7 +131,7 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
       messageId === 'unguardedScript'
         ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
         : null;
-    const read = messageId.startsWith('compare') ? located?.other?.call : undefined;
+    const read = messageId.startsWith('compare') ? located?.relatedCall?.call : undefined;
     const check = read && planCheckFix(file, lock, node, read);
     if (check?.isPreferred) yield keepComments(request, check.write());
     for (const candidate of fixOwnership(file, lock, script?.command.call ?? node))
@@ -156,7 +161,7 @@ function locate({ file, messageId, node, finding }: FixRequest): Located | undef
   const found = file
     .locks()
     .findingsOf(messageId as Finding['defect'])
-    .find((one) => (finding ? one.finding === finding : one.act.call === node));
+    .find((one) => (finding ? one.finding === finding : one.reportedCall.call === node));
   return found && { ...found, file };
 }
 

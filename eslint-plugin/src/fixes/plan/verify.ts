@@ -51,7 +51,7 @@ export function createVerifiers(
     const hasNewSignature = ({ range }: Node): boolean =>
       signatures.some((span) => span.path === file.path && span.range[1] === range[1]);
     return new FixVerifier(
-      file.locks().verdict,
+      file.locks().analysis,
       { program, isChanged, isBesideEdit, hasNewSignature },
       { ...host, resolve },
     );

@@ -126,7 +126,7 @@ function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dial
   const comparesInClient = source.file
     .locks()
     .findingsOf('compareInClient', 'compareThenRenew')
-    .some(({ act }) => act.call.range[0] === call.startIndex);
+    .some(({ reportedCall }) => reportedCall.call.range[0] === call.startIndex);
   if (!check && comparesInClient) throw obstacleAt(source, 'checkApart', call);
   if (!check) return [replace(call, guarded)];
   if (!keepsValue && !(value && isSameValue(check.owner, value)))
