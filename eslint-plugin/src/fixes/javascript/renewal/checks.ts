@@ -151,10 +151,19 @@ function isWrite(node: Node, acquire: Node): boolean {
 
 /** True for the call in `return db.save(row)`, unless it only computes a result or sends a response. */
 function returnsPromise(call: CallExpression, acquire: Node): boolean {
-  if (call.parent.type !== 'ReturnStatement' || isPure(call) || isLogCall(call)) return false;
+  if (!isReturned(call) || isPure(call) || isLogCall(call)) return false;
   const target = targetOf(call.callee);
   if (target) return target.async || resultsOf(target).some(({ type }) => type === 'CallExpression');
   return !calledOn(call) || asParameter(rootOf(call.callee))?.fn !== functionOf(acquire);
+}
+
+/** Also true for a branch of `return isDue ? save(row) : null`. */
+function isReturned(node: Node): boolean {
+  const { parent } = node;
+  const isBranch =
+    (parent?.type === 'ConditionalExpression' && parent.test !== node) ||
+    (parent?.type === 'LogicalExpression' && parent.right === node);
+  return isBranch ? isReturned(parent) : parent?.type === 'ReturnStatement';
 }
 
 /** True for a variable from outside the function, and for a property of such a variable, of a parameter or of `this`. */
