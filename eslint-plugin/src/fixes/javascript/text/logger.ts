@@ -223,7 +223,7 @@ function listArguments(model: CallExpression, message: string): string[] | null 
   // The type of a package's logger is out of sight. A field that it requires would be a constant, such as the name of an event.
   const isOpen = own ? !!type && takesAnyFields(type) : !!second && first.properties.every(holdsData);
   if (isTypeScript(model) && !isOpen) return null;
-  if (second) return hasType(second, 'string') ? ['{}', message] : null;
+  if (second) return hasType(second, 'string') || propertyName(second) === 'message' ? ['{}', message] : null;
   const field = ['message', 'msg'].find((name) => objectProperty(first, name));
   return field ? [`{ ${field}: ${message} }`] : null;
 }
