@@ -31,7 +31,9 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
   [
     'one of its replies goes to a callback: await the command instead (line 8)',
     'no-blind-release',
-    releasing('redis.del(key, (error) => { if (error) console.error(error); });'),
+    releasing('redis.del(key, (error) => { if (error) console.error(error); });')
+      .replace("{ Redis } from 'ioredis'", "{ createClient } from 'redis'")
+      .replace('new Redis()', 'createClient()'),
   ],
   [
     'only you know how long the work may take',

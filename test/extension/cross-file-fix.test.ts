@@ -102,7 +102,7 @@ it('names the line in the way, and opens it only when the action is chosen', asy
 });
 
 it('does not fix on save while another file reads the value, and names that reader', async () => {
-  const reader = `${REDIS}export const isBusy = async (id) => (await redis.get(\`order:lock:\${id}\`)) === 'locked';\n`;
+  const reader = `${REDIS}export const isBusy = async (id) => (await redis.mget(\`order:lock:\${id}\`))[0] === 'locked';\n`;
   const { open } = createWorkspace(server, { 'busy.js': reader });
   const stock = await open('stock.ts');
   expect(await stock.fixAll()).toEqual([]);
