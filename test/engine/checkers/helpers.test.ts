@@ -44,6 +44,17 @@ expectMarked(
       }
     }
     export class PlainDesks extends Desks { badge() { return 'x'; } }`,
+    'a poller that uses its own id for each of its keys': `${START}
+    export class Poller {
+      id = randomUUID();
+      constructor({ desks }) { this.desks = desks; }
+      async poll() {
+        for (const desk of this.desks) {
+          if (!(await redis.set('desk:' + desk, this.id, 'EX', 30, 'NX'))) continue; // ! sharedToken
+          try { await read(desk); } finally { await redis.eval(UNLOCK, 1, 'desk:' + desk, this.id); }
+        }
+      }
+    }`,
     'a cache removes what it has stored': `${START}
     export class Tokens {
       constructor(cache) { this.cache = cache; }

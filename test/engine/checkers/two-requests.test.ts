@@ -335,6 +335,11 @@ describe('a lock without a defect of its token rests on', () => {
       'twoRequests',
       'calledOnce',
     ],
+    'a service that is made for one key, by unknown code': [
+      `export class Press { id = randomUUID(); constructor(desk) { this.desk = desk; }
+         async run() { ${section("'desk:' + this.desk", 'this.id')} } }`,
+      'overlapNotFollowed',
+    ],
     'a service that each request gets anew': [
       `@Injectable({ scope: Scope.REQUEST })
        export class Press { id = randomUUID(); async run(desk) { ${section(BY_DESK, 'this.id')} } }`,

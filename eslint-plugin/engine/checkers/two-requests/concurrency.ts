@@ -85,7 +85,10 @@ export function findReasonNotToOverlap(
     (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
     inputsOf,
   );
-  if (!isShared && (isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner))))
+  if (!isShared && isKeyCaptured && owner && !outlivesCall && !runsCallersWork(lock)) {
+    // An object that does its own work is a service. It is a long-lived one if it goes through a list of keys.
+    if (!somePart(key, isListItem, inputsOf)) return 'overlapNotFollowed';
+  } else if (!isShared && (isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner))))
     return 'objectPerRequest';
   // An acquire and a release in separate entries have no caller here that shows whether two requests overlap.
   if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
@@ -93,6 +96,11 @@ export function findReasonNotToOverlap(
   if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
   return findSingleCall(call);
 }
+
+const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
+  events.some(({ callee }) => callee?.kind === 'unknown' && callee.origin === 'parameter');
+
+const isListItem = ({ id }: Value): boolean => /\[\d+\]›$/.test(id);
 
 /** A candidate may step down at once on one path, and keep the key on another. A path that also skips work may just leak it. */
 function findKeptLease({ traces, keyState, baselineTrace }: KeyContext): BasisName | null {
