@@ -8,6 +8,7 @@ import { fileOf, isTypeScript, projectOf, sourceOf, textOf } from '../../../sema
 import { annotationOf, namedType } from '../../../semantic/type-annotations.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.js';
+import { isPrivate } from '../text/private-members.js';
 
 export interface Home {
   /** The statement or member to copy. */
@@ -18,6 +19,10 @@ export interface Home {
   /** The module from which the caller imports the function by name. */
   readonly source: string | null;
 }
+
+/** True if the original goes once its last call has moved to the copy, so that no comment should name it. */
+export const mayBeRemoved = ({ whole, listings }: Home): boolean =>
+  isPrivate(whole) || (/^(?:Function|Variable)Declaration$/.test(whole.type) && listings.length === 0);
 
 /** Null if the caller's import or type may not have the copy. */
 export function findHome(fn: FunctionNode, call: CallExpression): Home | null {

@@ -17,7 +17,7 @@ import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { Use } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
-import { findHome } from './wrapper-home.js';
+import { findHome, mayBeRemoved } from './wrapper-home.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
@@ -67,7 +67,9 @@ export function callAtomicTwin(
         edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
       ) ?? decline('sentElsewhere', call);
     const copy = lines(
-      `/** Like \`${home.name.name}\`, but only while the key still holds this token. */`,
+      mayBeRemoved(home)
+        ? '/** Changes the key only while it still holds this token. */'
+        : `/** Like \`${home.name.name}\`, but only while the key still holds this token. */`,
       applyEdits(textOf(home.whole), relative),
     );
     plan.edits.push(

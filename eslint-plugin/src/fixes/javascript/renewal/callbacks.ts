@@ -8,6 +8,8 @@ import { isTypeScript, nodesIn } from '../../../semantic/sources.js';
 import { readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
+import { familyOf, rivalsOf } from '../lock/route/callers.js';
+import { findOtherDeclaration } from '../lock/route/signature-users.js';
 import { insertAt } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { checkBeforeWrites } from './checks.js';
@@ -33,6 +35,13 @@ export function passLeaseToCallbacks(names: Names, lease: RenewingLease): DraftE
   const { calls, escape } = callersOf(parameter.fn);
   const callbacks = calls.flatMap(({ arguments: args }) => args[parameter.index] ?? []);
   if (escape || !callbacks.every((callback) => targetOf(callback)?.params.length === 0)) return [];
+  if (
+    isDeclaredAgain(
+      parameter.fn,
+      calls.filter((one) => one.type === 'CallExpression'),
+    )
+  )
+    return [];
   const checks = callbacks
     .map(unwrap)
     .filter(isFunction)
@@ -41,6 +50,12 @@ export function passLeaseToCallbacks(names: Names, lease: RenewingLease): DraftE
     checks.length > 0 && declareArgument(names, parametersOf(parameter.fn)[parameter.index], call);
   return declared ? [...declared, insertAt(call, call.range[1] - 1, lease.name), ...checks] : [];
 }
+
+/** A type or an overload would still promise the callbacks no lease, and another implementation would pass them none. */
+const isDeclaredAgain = (helper: FunctionNode, calls: readonly CallExpression[]): boolean =>
+  familyOf(helper).signatures.length > 0 ||
+  !!findOtherDeclaration(helper) ||
+  rivalsOf(helper, calls).length > 0;
 
 function checkCallback(names: Names, callback: FunctionNode): DraftEdit[] {
   const name = names.declare(callback, 'lease', 'lockLease');

@@ -1,15 +1,16 @@
 /** A lease stores a token of its own, so what the old value was made of may lose its last reader. `withoutDeadCode` removes most of that. */
 import { isFunction } from 'lockproof-engine/syntax';
 import { calleeName, unwrap } from '../../../semantic/ast.js';
-import { fileOf, sourceOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { removeWithComments } from '../text/comments.js';
 import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
 import { prepend, replaceRange } from '../text/edits.js';
+import { isPrivate, membersNamed, usesOfMember } from '../text/private-members.js';
 
-/** Also marks a parameter as unused, which its callers still pass. Declines if a variable with side effects would be left over. */
+/** Also marks a parameter as unused, which its callers still pass. Declines if a variable with side effects or a private member would be left over. */
 export function withoutUnreadNames(edits: readonly DraftEdit[], replaced: readonly Node[]): DraftEdit[] {
   const cleaned = withoutDeadCode(edits, replaced);
   const isGone = (node: Node): boolean => isRemovedBy(cleaned, node);
@@ -22,11 +23,27 @@ export function withoutUnreadNames(edits: readonly DraftEdit[], replaced: readon
       return name && isUnread && !isEdited(cleaned, name) ? name : [];
     });
   const retired = unread.map((name) => retire(name, cleaned)).filter((one) => one !== null);
-  if (retired.length === 0) return cleaned;
+  if (retired.length === 0) {
+    assertMembersRead(cleaned, replaced);
+    return cleaned;
+  }
   return withoutUnreadNames(
     [...edits, ...retired.map(({ edit }) => edit)],
     [...replaced, ...retired.flatMap(({ dropped }) => dropped ?? [])],
   );
+}
+
+/** A parameter property cannot go, because callers pass it, nor can a field whose value has side effects. */
+function assertMembersRead(edits: readonly DraftEdit[], replaced: readonly Node[]): void {
+  const isGone = (node: Node): boolean => isRemovedBy(edits, node);
+  const isWrite = (use: Node): boolean =>
+    use.parent?.type === 'AssignmentExpression' && use.parent.left === use;
+  for (const access of [...new Set(replaced.map(sourceOf))].flatMap(({ ast }) => nodesIn(ast))) {
+    if (access.type !== 'MemberExpression' || !isGone(access) || isReadAgain(edits, access)) continue;
+    const member = membersNamed(access).find((one) => isPrivate(one) && !isGone(one));
+    if (member && usesOfMember(access).every((use) => isGone(use) || isWrite(use)))
+      decline('valueLeftOver', member);
+  }
 }
 
 const isEdited = (edits: readonly DraftEdit[], name: Node): boolean =>

@@ -5,7 +5,7 @@ import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline } from '../../plan/draft.js';
 import { TokenPlan } from '../lock/token.js';
 import type { Use } from '../lock/uses.js';
-import { findHome } from '../lock/wrapper-home.js';
+import { findHome, mayBeRemoved } from '../lock/wrapper-home.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { append, insertAfter, insertIntoList, lines, replaceRange } from '../text/edits.js';
 import { returnLease } from './acquire-helper.js';
@@ -36,7 +36,9 @@ export function copyWrapper(
     normalizeEdits(edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text }))) ??
     decline('acquireTooDeep', call);
   const copy = lines(
-    `/** Like \`${home.name.name}\`, but returns a lease that renews until it is released. */`,
+    mayBeRemoved(home)
+      ? '/** Returns a lease that renews until it is released. */'
+      : `/** Like \`${home.name.name}\`, but returns a lease that renews until it is released. */`,
     applyEdits(textOf(whole), relative),
   );
   if (!nodesIn(whole.parent ?? whole).some((node) => node.type === 'Identifier' && node.name === name))

@@ -1,6 +1,6 @@
-/** Removes the variables, private fields and imports whose last reader a draft replaces. */
+/** Removes the variables, functions, private members and imports whose last reader a draft replaces. */
 import { calledOn, calleeName, classOf, unwrap } from '../../../semantic/ast.js';
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
@@ -10,6 +10,7 @@ import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
 import { removeWithComments } from './comments.js';
+import { isPrivate, membersNamed, usesOfMember } from './private-members.js';
 import { takenMethod } from '../../../semantic/commands.js';
 import { scriptOf } from '../../../semantic/scripts.js';
 import { isPublished } from '../../manifest.js';
@@ -57,7 +58,8 @@ export function withoutDeadCode(edits: readonly DraftEdit[], replaced: readonly 
   const isGone = (node: Node): boolean => isRemovedBy(all, node);
   const pending = replaced.flatMap(nodesIn);
   for (const node of pending) {
-    const found = node.type === 'MemberExpression' ? findField(node) : findVariable(node);
+    const found =
+      node.type === 'MemberExpression' ? (findMethod(node) ?? findField(node)) : findVariable(node);
     if (!found?.reads.includes(node) || !found.reads.every(isGone) || found.declarations.some(isGone))
       continue;
     if (isReadAgain(edits, node)) continue;
@@ -113,14 +115,25 @@ function makeRoom(edit: DraftEdit, all: readonly DraftEdit[]): DraftEdit {
     at === end &&
     all.find(({ path, range, text }) => path === edit.path && text === '' && range[0] < at && at < range[1]);
   if (!removal) return edit;
+  const [, lineEnd, paragraph] = /^(\r?\n)[ \t]*\r?\n(.*)$/s.exec(edit.text) ?? [];
+  if (lineEnd && paragraph) {
+    const tail = lineEnd.repeat(removal.range[1] - at > lineEnd.length ? 2 : 1);
+    return { ...edit, range: [removal.range[0], removal.range[0]], text: paragraph + tail };
+  }
   const text = /^\r?\n/.test(edit.text)
     ? edit.text.replace(/^(\r?\n)(.*)$/s, '$2$1')
     : edit.text.replace(/^(.*\n)([ \t]*)$/s, '$2$1');
   return { ...edit, range: [removal.range[0], removal.range[0]], text };
 }
 
+const PROSE = /\/\*.*?\*\/|\/\/[^\n]*|(['"])(?:\\.|(?!\1)[^\\\n])*\1|`(?:\\.|\$\{[^}]*\}|[^`\\])*`/gs;
+
+/** A script or a message may have the name of a function, such as `del` or `release`, as a word. The holes of templates stay. */
+const withoutProse = (code: string): string =>
+  code.replaceAll(PROSE, (prose) => ` ${/\$\{.*\}/s.exec(prose)?.[0] ?? ''} `);
+
 const mentions = (code: string, node: Node): boolean =>
-  code
+  (node.type === 'Identifier' && targetOf(node) ? withoutProse(code) : code)
     .split(/\.{3}|[^\p{ID_Continue}$.#]+/u)
     .some((word) => `${word}.`.startsWith(`${sourceOf(node).getText(node)}.`));
 
@@ -139,6 +152,10 @@ function findVariable(node: Node): Binding | null {
     if (declared.parent.specifiers.length === 1) return { reads, declarations: [declared.parent] };
     return declared.type === 'ImportSpecifier' ? { reads, declarations: [declared] } : null;
   }
+  if (declared.type === 'FunctionDeclaration')
+    return declared.id === name && statementsIn(declared.parent) && writesOf(variable).length === 0
+      ? { reads: reads.filter((read) => !contains(declared, read)), declarations: [declared] }
+      : null;
   if (declared.type !== 'VariableDeclarator' || !statementsIn(declared.parent.parent)) return null;
   const declaration = findRemovablePart(declared, name);
   const writes = writesOf(variable).flatMap(({ identifier, init }) =>
@@ -158,7 +175,14 @@ function findRemovablePart(declarator: TSESTree.VariableDeclarator, name: Node):
     if (id.properties.some(({ type }) => type === 'RestElement')) return null;
     if (id.properties.length > 1) return name.parent;
   }
-  if (!init || isPure(init) || loadsScript(init) || requiresBuiltIn(init) || takesMethod(init))
+  if (
+    !init ||
+    isFunction(init) ||
+    isPure(init) ||
+    loadsScript(init) ||
+    requiresBuiltIn(init) ||
+    takesMethod(init)
+  )
     return isAlone ? declaration : declarator;
   return id !== name && isAlone && init.type === 'AwaitExpression' ? id : null;
 }
@@ -192,13 +216,25 @@ function removableWriteOf(target: Node): Node | null {
     : null;
 }
 
+/** A private method, getter or field that holds a function, with its overloads. A decorator may hand it to a framework. */
+function findMethod(access: Node): Binding | null {
+  const declarations = membersNamed(access);
+  const isRemovable = (member: Node): boolean =>
+    isPrivate(member) &&
+    (member.type === 'MethodDefinition' ||
+      (member.type === 'PropertyDefinition' && !!member.value && isFunction(member.value))) &&
+    !nodesIn(member).some(({ type }) => type === 'Decorator');
+  if (declarations.length === 0 || !declarations.every(isRemovable)) return null;
+  const reads = usesOfMember(access).filter((use) => !declarations.some((member) => contains(member, use)));
+  return { reads, declarations };
+}
+
 function findField(node: Node): Binding | null {
   const owner = classOf(node);
   const field = owner?.body.body.find((member) => propertyName(member) === propertyName(node));
   if (!owner || (field && (field.type !== 'PropertyDefinition' || (field.value && !isPure(field.value)))))
     return null;
-  const isPrivate = field?.accessibility === 'private' || field?.key.type === 'PrivateIdentifier';
-  if (!isPrivate && !isKeptToClass(node, owner)) return null;
+  if (!(field && isPrivate(field)) && !isKeptToClass(node, owner)) return null;
   const accesses = nodesIn(owner).filter(
     (one) => one.type === 'MemberExpression' && propertyName(one) === propertyName(node),
   );

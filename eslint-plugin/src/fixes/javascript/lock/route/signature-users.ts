@@ -162,7 +162,7 @@ function standInBreaks(node: Node, { position }: Change): boolean {
 }
 
 /** Overloads, a declared function type, decorators and declaration files all repeat or depend on the signature. */
-function findOtherDeclaration(fn: FunctionNode): Node | undefined {
+export function findOtherDeclaration(fn: FunctionNode): Node | undefined {
   const { parent } = fn;
   const { signatures, overridden } = familyOf(fn);
   if (hasDeclarationFile(fn)) return fn;

@@ -1,0 +1,31 @@
+/** The declarations and uses of a member within its class, which are all that a private one has. */
+import { propertyName } from 'lockproof-engine/syntax';
+import { classOf } from '../../../semantic/ast.js';
+import { patternOf } from '../../../semantic/functions.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import type { Node } from '../../../support/types.js';
+
+export const isPrivate = (member: Node): boolean =>
+  ('accessibility' in member && member.accessibility === 'private') ||
+  ('key' in member && member.key.type === 'PrivateIdentifier');
+
+/** The members and parameter properties of the class around an access that have its name. */
+export function membersNamed(access: Node): Node[] {
+  const name = propertyName(access);
+  return (name === null ? [] : (classOf(access)?.body.body ?? [])).flatMap((member): Node[] => {
+    if (member.type !== 'MethodDefinition' || member.kind !== 'constructor')
+      return propertyName(member) === name ? [member] : [];
+    return member.value.params.filter(
+      (one) => one.type === 'TSParameterProperty' && propertyName(patternOf(one)) === name,
+    );
+  });
+}
+
+/** The accesses and destructurings with the same name in the class around an access. */
+export const usesOfMember = (access: Node): Node[] =>
+  nodesIn(classOf(access) ?? access).filter(
+    (node) =>
+      (node.type === 'MemberExpression' ||
+        (node.type === 'Property' && node.parent.type === 'ObjectPattern')) &&
+      propertyName(node) === propertyName(access),
+  );
