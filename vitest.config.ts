@@ -17,7 +17,7 @@ const LONG = [
   'test/**/*.long.test.ts',
   'test/examples/{demo,order-inventory,playground,readme}.test.ts',
   'test/extension/{bad-input,complaints,cross-file-fix,scan,typescript-bundle}.test.ts',
-  'test/eslint-plugin/{bad-input,metamorphic,properties,silence,lua/robustness}.test.ts',
+  'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,silence,fixes/import,lua/robustness}.test.ts',
   'test/engine/{checkers/shapes,classify/names}.test.ts',
   'test/**/generated.test.ts',
   'test/runtime/{cli/check-over-files,cli/init-test,cli/prove,waiting/interleavings}.test.ts',
@@ -28,7 +28,7 @@ const ELSEWHERE = ['test/{e2e,full}/**'];
 /** Analyses make much garbage, and on Node 20 each worker would optimise functions sooner than its tests repay. */
 const V8_FLAGS = [
   '--max-semi-space-size=64',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000'] : []),
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--no-turbo-inlining'] : []),
 ];
 
 const { LONG: withLong, FULL: withAll } = process.env;
