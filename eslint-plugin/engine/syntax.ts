@@ -277,6 +277,9 @@ export function propertyName(node: Node): string | null {
   }
 }
 
+export const isInFinally = (site: Node): boolean =>
+  ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
+
 const sortedCopies = new WeakMap<object, readonly Node[]>();
 
 /** The nodes that lie in a range, in source order. The collection is indexed once, so it must not change. */

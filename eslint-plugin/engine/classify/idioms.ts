@@ -15,6 +15,7 @@ import {
   namesLockKey,
 } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
+import { isInFinally } from '../syntax.js';
 import {
   backsOff,
   hasCall,
@@ -40,7 +41,6 @@ import {
 import {
   isDeletedInFinally,
   isDeletedOnlyInCatch,
-  isInFinally,
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';

@@ -3,8 +3,7 @@ import { callStack } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Command } from '../models/redis/server.js';
-import { childrenOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
-import { isInFinally } from './success-path.js';
+import { childrenOf, functionName, isFunction, isInFinally, type Node, type Program } from '../syntax.js';
 
 /** The file acquires nothing, and is in `scripts/`, reads its command line, or deletes the key as soon as it is run. */
 export function isOperatorScript(command: Command, { context }: Trace, traces: readonly Trace[]): boolean {

@@ -10,6 +10,7 @@ import {
   ancestorsOf,
   contains,
   functionName,
+  isInFinally,
   protectedBlockOf,
   type Node,
   type TSESTree,
@@ -17,9 +18,6 @@ import {
 import { isSameRequest } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
-
-export const isInFinally = (site: Node): boolean =>
-  ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
 
 export const isInCatch = (site: Node): boolean =>
   ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);

@@ -85,11 +85,11 @@ export function findReasonNotToOverlap(
     (part) => isParameter(part) || (part.kind === 'unknown' && part.origin === 'field'),
     inputsOf,
   );
-  if (!isShared && isKeyCaptured && owner && !outlivesCall && !runsCallersWork(lock)) {
-    // An object that does its own work is a service. It is a long-lived one if it goes through a list of keys.
-    if (!somePart(key, isListItem, inputsOf)) return 'overlapNotFollowed';
-  } else if (!isShared && (isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner))))
-    return 'objectPerRequest';
+  const isService = isKeyCaptured && !!owner && !outlivesCall && !runsCallersWork(lock);
+  // A service that goes through a list of keys outlives a request; one that has a single key may not.
+  if (!isShared && isService && !somePart(key, isListItem, inputsOf)) return 'overlapNotFollowed';
+  const mayServeOne = isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner));
+  if (!isShared && !isService && mayServeOne) return 'objectPerRequest';
   // An acquire and a release in separate entries have no caller here that shows whether two requests overlap.
   if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
   if (!outlivesCall && runsInPool(acquire)) return null;

@@ -10,6 +10,7 @@ import {
   childrenOf,
   contains,
   isFunction,
+  isInFinally,
   type Node,
   type TSESTree,
 } from '../../syntax.js';
@@ -104,7 +105,7 @@ function isRelease({ node, name, role }: ScannedCall): boolean {
  */
 function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly ScannedCall[]): boolean {
   const own = acquires.filter(({ node }) => ancestorsOf(node).find(isFunction) === fn && !receivesWork(node));
-  if (own.length === 0 || !isFunction(fn) || calls.some(isInFinally)) return false;
+  if (own.length === 0 || !isFunction(fn) || calls.some(isCleanUp)) return false;
   const operands = own.flatMap(({ node }) =>
     node.arguments.slice(1).flatMap((each) => (each.type === 'Identifier' ? each.name : [])),
   );
@@ -114,9 +115,7 @@ function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly Sc
   );
 }
 
-const isInFinally = ({ node, name }: ScannedCall): boolean =>
-  name === 'finally' ||
-  ancestorsOf(node).some((each) => each.parent?.type === 'TryStatement' && each.parent.finalizer === each);
+const isCleanUp = ({ node, name }: ScannedCall): boolean => name === 'finally' || isInFinally(node);
 
 /** A function that only starts a timer, as for a renewal, still holds the lock when it returns. */
 const regionsWaitingFor = ({ enclosing }: ScannedCall): readonly Region[] =>
