@@ -297,6 +297,10 @@ export const REASONS = {
     en: 'a variable would become unused, which Go rejects: remove it together with the old value',
     zh: '有变量会变成未使用，Go 不允许这样：请连同旧值一起删掉它',
   },
+  valueLeftOver: {
+    en: 'the fix stores a token of its own, so this value would be left unused: store a random token instead',
+    zh: '修复会存入自己的令牌，这个值将不再被使用：请改为存入随机令牌',
+  },
   valueOverwritten: {
     en: 'other code overwrites the value of the lock: store that data under another key',
     zh: '其他代码会覆盖锁的值：请把那些数据存到另一个键',

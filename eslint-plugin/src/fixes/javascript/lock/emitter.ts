@@ -8,7 +8,7 @@ import { functionOf } from '../../../semantic/ast.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
-import { withoutDeadCode } from '../text/dead-code.js';
+import { withoutUnreadNames } from '../text/unread.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
 import type { LockFacts } from './facts.js';
@@ -195,7 +195,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     );
     const adapters = isKept ? this.readers.map((use) => removeTokenFromReply(plan.names, use)) : [];
     const { edits: imports, importsRuntime } = plan.names.finish();
-    const edits = withoutDeadCode([...imports, ...plan.edits, ...rewritten], plan.replaced);
+    const edits = withoutUnreadNames([...imports, ...plan.edits, ...rewritten], plan.replaced);
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
     const mocks = sendsScript
       .flatMap(({ call }) => findMocks(call))

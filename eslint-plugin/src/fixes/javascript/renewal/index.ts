@@ -13,7 +13,7 @@ import { checkBeforeWrites } from './checks.js';
 import { swapInLeases, type Swap } from './hand-written.js';
 import { turnOnRenewal } from './runtime-lease.js';
 import { indentWrapped } from './section.js';
-import { withoutUnreadNames } from './unread.js';
+import { withoutUnreadNames } from '../text/unread.js';
 
 /** @param reachesCallers false leaves the callbacks that callers pass as they are */
 export function addRenewal(request: FixRequest, reachesCallers: boolean): Draft {

@@ -34,10 +34,6 @@ export const RENEWAL_REASONS = {
     en: 'a callback or a generator releases the lock, and may never run: await the work in a `try`, and release in its `finally`',
     zh: '锁由回调或生成器释放，而它们可能永远不执行：请在 `try` 里 await 工作，并在它的 `finally` 里释放',
   },
-  valueLeftOver: {
-    en: 'a lease stores a token of its own, so this value would be left unused: store a random token instead',
-    zh: '租约会存入自己的令牌，这个值将不再被使用：请改为存入随机令牌',
-  },
   waitsForItself: {
     en: 'the work may wait for the same lock again, and a lease that renews would never let it in: move this call out of the lock',
     zh: '工作代码可能再次等待同一把锁，而会续期的租约永远不会让它拿到：请把这个调用移到锁外',

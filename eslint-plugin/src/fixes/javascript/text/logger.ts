@@ -20,8 +20,8 @@ import { isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../sem
 import { formatCall } from './edits.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isLogCall, isSentence } from '../../../semantic/logging.js';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { supertypesOf } from '../../../semantic/contracts.js';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { listSignatures, supertypesOf } from '../../../semantic/contracts.js';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
@@ -45,12 +45,27 @@ export function writeOwnWarning(at: Node, message: string): string | null {
       isAlwaysSet(calledOn(first) ?? first),
     ) ?? [];
   // One call may show that the logger has the method, and another what the method takes.
-  const [method] = calls.flatMap((call) => findMethod(call) ?? []);
   const args = calls.map((model) => listArguments(model, message)).find((list) => list !== null);
   const logger = calls[0] && calledOn(calls[0]);
+  const method = calls
+    .flatMap((call) => findMethod(call) ?? [])
+    .find((name) => logger && args && !requiresMore(logger, name, args.length));
   if (logger && method && args) return formatCall(at, '', `${textOf(logger)}.${method}`, args);
   const callee = findLogFunction(at) ?? findUnusedLogger(at);
   return callee && formatCall(at, '', callee, [message]);
+}
+
+/** True if a declaration of the logger's method has more required parameters. */
+function requiresMore(logger: Node, method: string, count: number): boolean {
+  const loggers = valuesOf(logger);
+  const declared = [
+    ...loggers.flatMap(({ node }) => (node ? listSignatures(node, method) : [])),
+    ...select(loggers, method, PROJECT).flatMap(({ node }) => (node && isFunction(node) ? node : [])),
+  ];
+  return (
+    isTypeScript(logger) &&
+    declared.some((fn) => parametersOf(fn).filter((one) => !isOptional(one)).length > count)
+  );
 }
 
 /** The calls of a base class on a logger in one of its fields, unless that is private. */

@@ -1,14 +1,14 @@
-/** A lease stores a token of its own, so what the old value was made of may lose its last reader. `withoutDeadCode` removes most of that. */
+/** A fix stores a token of its own, so what the old value was made of may lose its last reader. `withoutDeadCode` removes most of that. */
 import { isFunction } from 'lockproof-engine/syntax';
 import { calleeName, unwrap } from '../../../semantic/ast.js';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { removeWithComments } from '../text/comments.js';
-import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
-import { prepend, replaceRange } from '../text/edits.js';
-import { isPrivate, membersNamed, usesOfMember } from '../text/private-members.js';
+import { removeWithComments } from './comments.js';
+import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from './dead-code.js';
+import { prepend, replaceRange } from './edits.js';
+import { isPrivate, membersNamed, usesOfMember } from './private-members.js';
 
 /** Also marks a parameter as unused, which its callers still pass. Declines if a variable with side effects or a private member would be left over. */
 export function withoutUnreadNames(edits: readonly DraftEdit[], replaced: readonly Node[]): DraftEdit[] {
