@@ -131,6 +131,7 @@ function replaceResults(
   const [first, second] = [statementOf(call), statementOf(result) ?? result];
   assertReached(set, second);
   const isAdjacent =
+    result.parent === second &&
     first?.type === 'VariableDeclaration' &&
     sourceOf(first).getTokenAfter(first)?.range[0] === second.range[0];
   if (isAdjacent && first.declarations.length === 1 && sourceOf(first).getCommentsBefore(second).length === 0)

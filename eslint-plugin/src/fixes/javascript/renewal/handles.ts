@@ -78,7 +78,7 @@ export function keepHandle(
     null,
     true,
   );
-  const isOptional = isTypeScript(fn) && !!fn.returnType;
+  const isOptional = isTypeScript(fn) && (!!fn.returnType || shape.hasOtherHandle);
   const wanted: { readonly name: string; readonly at: Node; readonly edits: readonly DraftEdit[] }[] = [];
   return {
     ...(ownToken && { nameToken }),
@@ -128,6 +128,8 @@ interface Shape {
   readonly isHeld: boolean;
   readonly throwsWhenBusy: boolean;
   readonly mayBeEmpty: boolean;
+  /** True if a refused request gets an object too, which has no lease. */
+  readonly hasOtherHandle: boolean;
   /** True if every other result is empty. */
   readonly isTruthy: boolean;
   /** The properties or indexes that are truthy exactly for a holder. */
@@ -158,6 +160,7 @@ function readShape(fn: FunctionNode, set: Acquire): Shape {
     isHeld,
     throwsWhenBusy: isHeld && others.length === 0 && !mayReturnNothing(fn),
     mayBeEmpty: mayReturnNothing(fn) || !others.every(isHandle),
+    hasOtherHandle: others.some(isHandle),
     isTruthy: isHeld && others.every(isEmptyValue),
     flags: [...membersOf(success)].flatMap(([name, member]) =>
       isSet(member) && others.every((result) => lacks(result, name)) ? name : [],

@@ -11,7 +11,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../../semantic/functions.js';
 import { isDropped, testsPresence, widenTest, type Test } from '../../../semantic/reply-uses.js';
-import { isTypeScript } from '../../../semantic/sources.js';
+import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { hasType } from '../../../semantic/types.js';
 import { readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -186,6 +186,13 @@ function findLeaseTaker(plan: TokenPlan, search: Search, use: Use, routes: reado
     decline('blindRelease', deep?.anchor ?? use.call);
   const unpaired = listCalls(fn, search).calls.find((call) => !calls.includes(call));
   if (unpaired) decline('releasedByOthers', unpaired);
+  // The lease takes the place of the key, so a call for another key would release the lock.
+  const forOtherKey = calls.find((call) =>
+    calls.some((other) => functionOf(other) === functionOf(call) && argumentsOf(other) !== argumentsOf(call)),
+  );
+  if (forOtherKey) decline('releasedByOthers', forOtherKey);
   assertChangeable(plan, search, fn);
   return fn;
 }
+
+const argumentsOf = (call: CallExpression): string => call.arguments.map(textOf).join();
