@@ -137,22 +137,25 @@ function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[], trac
     .some(
       (node) =>
         node.type === 'IfStatement' &&
-        !isChosenByCaller(node, trace) &&
+        !ignoresWork(node, trace) &&
         !workSites.some((site) => contains(node, site) && !contains(node.test, site)),
     );
 }
 
-/** True for `if (!options.keep)`, which tests only the request's arguments. */
-function isChosenByCaller(statement: TSESTree.IfStatement, { run }: Trace): boolean {
+/** True for `if (!options.keep)` and `if (Date.now() < deadline)`, which test nothing that the work produces. */
+function ignoresWork(statement: TSESTree.IfStatement, { run }: Trace): boolean {
   const tests = run.branches.filter(
     ({ site }) => site && (site === statement || contains(statement.test, site)),
   );
-  return tests.length > 0 && tests.every(({ condition }) => isArgument(condition));
+  return tests.length > 0 && tests.every(({ condition }) => isMadeOfInputs(condition));
 }
 
-const isArgument = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  (value.origin === 'parameter' ||
-    ((value.origin === 'member' || value.origin === 'computed') &&
-      value.from.some(isArgument) &&
-      value.from.every((part) => part.kind === 'constant' || isArgument(part))));
+/** The request's arguments, the environment, the clock and constants. */
+function isMadeOfInputs(value: Value): boolean {
+  if (value.kind === 'constant') return true;
+  if (value.kind === 'fresh') return value.source === 'clock';
+  if (value.kind !== 'unknown') return false;
+  if (value.origin === 'parameter' || value.path[0] === 'process') return true;
+  const isDerived = value.origin === 'member' || value.origin === 'computed';
+  return isDerived && value.from.length > 0 && value.from.every(isMadeOfInputs);
+}

@@ -34,6 +34,12 @@ expectMarked(
       if (!(await redis.set('page:' + page, 'x', 'EX', 30, 'NX'))) return; // ! fixedValue
       try { await work(); } finally { if (!options.keep) await redis.del('page:' + page); } // ! blindDelete
     }`,
+    'a release in a finally that only a late request skips': `${START}
+    export async function print(page, work) {
+      const end = Date.now() + Number(process.env.TTL_MS);
+      if (!(await redis.set('page:' + page, 'x', 'EX', 30, 'NX'))) return; // ! fixedValue
+      try { await work(); } finally { if (Date.now() < end) await redis.del('page:' + page); } // ! blindDelete
+    }`,
     'a subclass that makes the token of its base class a fixed value': `${START}
     class Desks {
       badge() { return randomUUID(); }

@@ -46,10 +46,12 @@ export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
   return facts;
 }
 
+/** Under these, two requests would share the token if they overlapped in one object. */
+const RESTS_ON_NO_OVERLAP: readonly BasisName[] = ['objectPerRequest', 'overlapNotFollowed'];
 const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
 /** The `isShared` of the facts, for a fix that needs no others. */
 export const isValueShared = (file: OpenFile, lock: Lock, uses: readonly Use[]): boolean =>
-  lock.bases.some(({ name }) => name === 'objectPerRequest' || ASSUMES_OWN_TOKEN.includes(name)) &&
+  lock.bases.some(({ name }) => RESTS_ON_NO_OVERLAP.includes(name) || ASSUMES_OWN_TOKEN.includes(name)) &&
   describeValue(file, lock, findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })).isShared;
 
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
@@ -68,7 +70,7 @@ function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): Lock
     sites.some((site) => site.use.role === 'release' && isPaired(site));
   const isAccepted = defects.length === 0 && !(acquire && token.followsFromKey);
   const isShared =
-    (restsOn('objectPerRequest') || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
+    (RESTS_ON_NO_OVERLAP.some(restsOn) || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
     !perAcquisitionClass(sites);
   // Callers have had no reason to pass a unique value if no release compares it.
   const isUnproven = restsOn('callerToken') && !sites.some(({ use }) => use.role === 'release' && use.value);
