@@ -164,6 +164,9 @@ const typesOfAnnotation = memoize<Node, Types>(
         return typesOf(type.literal);
       case 'TSUnionType':
         return type.types.flatMap(declaredTypes);
+      // A branded type, such as `string & { brand: 'token' }`, is its primitive at run time.
+      case 'TSIntersectionType':
+        return type.types.some((part) => part.type === 'TSStringKeyword') ? ['string'] : ['unknown'];
       case 'TSArrayType':
       case 'TSInterfaceDeclaration':
       case 'TSTypeLiteral':

@@ -2,11 +2,13 @@
  * Checks the type of a lock's value. Each client turns buffers, dates and objects into text in its own way, so only a string or a
  * number is known to equal what Redis holds.
  */
+import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import { asParameter } from '../../../semantic/functions.js';
 import { isEquality } from '../../../semantic/reply-uses.js';
 import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript } from '../../../semantic/sources.js';
+import { bindingOf } from '../../../semantic/variables.js';
 import { decline } from '../../plan/draft.js';
 import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
@@ -54,6 +56,12 @@ function assertTakesToken(use: Use): void {
     const [type] = typeArguments?.params ?? [];
     if (type && !includesString(type)) decline('valueType', type);
   }
+  // A new token would lack the brand of `'locked' as LockToken`.
+  const declarator: Node | undefined = use.value ? bindingOf(use.value)?.defs[0]?.node : undefined;
+  const made = declarator?.type === 'VariableDeclarator' ? declarator.init : use.value;
+  const cast = made?.type === 'TSAsExpression' ? made.typeAnnotation : null;
+  if (cast?.type === 'TSTypeReference' && propertyName(cast.typeName) !== 'const' && !includesString(cast))
+    decline('valueType', cast);
   for (const depth of wrappers.keys()) {
     const operand = liftOperand(serialisedOperandOf(use) ?? command.value, wrappers.slice(0, depth));
     const declared = operand && asParameter(operand)?.variable.identifiers[0];
