@@ -65,9 +65,9 @@ function tuneV8(): void {
   setFlagsFromString('--heap-growing-percent=40');
   // The analyser has many warm functions and few hot ones, so inlining costs the compiler more time than it saves.
   setFlagsFromString('--no-turbo-inlining');
-  // Node 20 optimises functions sooner than a short run repays. Later versions do not have this flag.
-  if (process.versions.node.startsWith('20.'))
-    setFlagsFromString(`--interrupt-budget=${availableParallelism() === 1 ? 1_500_000 : 250_000}`);
+  // Node 20 optimises functions sooner than a short run repays, unless another core does it. Later versions do not have this flag.
+  if (process.versions.node.startsWith('20.') && availableParallelism() === 1)
+    setFlagsFromString('--interrupt-budget=1500000');
 }
 
 function writeJson(file: string, report: object): void {
