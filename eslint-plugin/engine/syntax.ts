@@ -34,6 +34,15 @@ export const isFunction = (node: Node): node is FunctionNode =>
   node.type === 'FunctionExpression' ||
   node.type === 'ArrowFunctionExpression';
 
+const JUMPS: ReadonlySet<string> = new Set([
+  'BreakStatement',
+  'ContinueStatement',
+  'ReturnStatement',
+  'ThrowStatement',
+]);
+
+export const isJump = ({ type }: Node): boolean => JUMPS.has(type);
+
 /** Innermost first. */
 export function ancestorsOf(node: Node): Node[] {
   const ancestors: Node[] = [];
@@ -179,12 +188,8 @@ export function alwaysExits(
   throws?: (expression: Node) => boolean,
 ): boolean {
   const exits = (inner: Statement | null): boolean => alwaysExits(inner, throws);
+  if (statement && isJump(statement)) return true;
   switch (statement?.type) {
-    case 'ReturnStatement':
-    case 'ThrowStatement':
-    case 'ContinueStatement':
-    case 'BreakStatement':
-      return true;
     case 'BlockStatement':
       return statement.body.some(exits);
     case 'IfStatement':

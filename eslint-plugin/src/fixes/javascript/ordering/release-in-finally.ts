@@ -1,5 +1,5 @@
 /** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
-import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { alwaysExits, contains, isJump } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
@@ -91,8 +91,7 @@ const returnsVariable = (statement: Node): boolean =>
 
 /** A jump out of `finally` would discard the work's result or error. */
 const canRunInFinally = (statement: Node): boolean =>
-  /^(?:Expression|If)Statement$/.test(statement.type) &&
-  !nodesIn(statement).some(({ type }) => /^(?:Return|Throw|Break|Continue)Statement$/.test(type));
+  /^(?:Expression|If)Statement$/.test(statement.type) && !nodesIn(statement).some(isJump);
 
 const referencesTo = (statements: readonly Node[]): Node[] =>
   statements

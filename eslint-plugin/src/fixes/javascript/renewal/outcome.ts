@@ -1,5 +1,5 @@
 /** Where an acquire is known to have succeeded, and what may keep a request from going on after that. */
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isJump } from 'lockproof-engine/syntax';
 import { functionOf, rootOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isInvocation, isLoop, type Invocation } from '../../../semantic/functions.js';
@@ -181,7 +181,9 @@ const isHarmless = ({ callee }: Invocation): boolean =>
 /** @param beside a node of the function that may be left */
 export const mayLeave = (node: Node, beside: Node): boolean =>
   functionOf(node) === functionOf(beside) &&
-  (/^(?:(?:Await|Yield)Expression|(?:Return|Throw|Break|Continue)Statement)$/.test(node.type) ||
+  (node.type === 'AwaitExpression' ||
+    node.type === 'YieldExpression' ||
+    isJump(node) ||
     (isInvocation(node) && (!isPure(node) || parsesText(node)) && !isLogCall(node) && !isHarmless(node)) ||
     mayLackObject(node));
 

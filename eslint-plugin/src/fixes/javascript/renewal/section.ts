@@ -2,7 +2,7 @@
  * Finds the work under a lock, and makes sure that the renewal ends with it: a lease that renews for ever would block its key.
  * If the release may be skipped, a `finally` calls `letExpire()`, so that the TTL ends the lock as it did before.
  */
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isJump } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -204,11 +204,7 @@ function findTrailingRelease(
     node.type === 'IfStatement' && !!reply && readsOf(reply).some((read) => contains(node.test, read));
   const jumps = statements
     .flatMap(nodesIn)
-    .some(
-      (node) =>
-        /^(?:Return|Throw|Break|Continue)Statement$/.test(node.type) &&
-        functionOf(node) === functionOf(first),
-    );
+    .some((node) => isJump(node) && functionOf(node) === functionOf(first));
   const isApart = !findReference(work, (name) => name.range[0] >= first.range[0]);
   return first.type !== 'TryStatement' && !jumps && isApart && release.slice(1).every(testsReply)
     ? release
