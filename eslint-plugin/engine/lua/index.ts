@@ -1,6 +1,6 @@
 /** Parsing and standalone analysis of Redis scripts. */
 export { rangeOf, type lua } from './ast.js';
-export { parseLua } from './parse.js';
+export { holeName, parseLua } from './parse.js';
 export { analyzeScript, type ScriptEffect } from './standalone/analyze.js';
 export { effectName, findUnguardedLockEffects, isBuilt, keyName } from './standalone/findings.js';
 export { findBlindDelete, type BlindDelete } from './standalone/blind-delete.js';

@@ -52,4 +52,5 @@ function parse(text: string): LuaParse {
 }
 
 /** The placeholder for a value that JavaScript interpolates: `__js_0__`, `__js_1__` … */
+export const holeName = (index: number): string => `__js_${index}__`;
 export const HOLE = /__js_\d+__/;

@@ -11,7 +11,7 @@ import { raiseScriptError, toReply } from './interpreter/library/redis.js';
 import { Scope } from './interpreter/scope.js';
 import { Script, type ScriptHost } from './interpreter/script.js';
 import { at, sequence, type Lua } from './interpreter/values.js';
-import { parseLua } from './parse.js';
+import { holeName, parseLua } from './parse.js';
 
 /**
  * Runs a script as EVAL does.
@@ -89,7 +89,7 @@ function sourceOf(script: Value): Source | null {
   if (script.kind !== 'template') return null;
   const parts = script.parts.map((part) => {
     if (part.kind === 'constant') return String(part.value);
-    const name = `__js_${holes.size}__`;
+    const name = holeName(holes.size);
     holes.set(name, part);
     return name;
   });

@@ -1,4 +1,5 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
+import { holeName } from 'lockproof-engine/lua';
 import type { CallExpression, Node, TSESTree } from '../support/types.js';
 import { calleeName, objectProperty, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
@@ -74,7 +75,7 @@ function textOf(expression: Node, holes: { count: number }): string | null {
   }
 }
 
-const hole = (holes: { count: number }): string => `__js_${String(holes.count++)}__`;
+const hole = (holes: { count: number }): string => holeName(holes.count++);
 
 function holeText(expression: Node, holes: { count: number }): string {
   return textOf(resolve(expression), holes) ?? hole(holes);

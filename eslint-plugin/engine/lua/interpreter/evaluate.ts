@@ -88,6 +88,7 @@ function readUndefined(node: lua.Identifier, { script }: Scope): Lua {
 }
 
 const HOLES = new RegExp(`(${HOLE.source})`);
+const ONLY_HOLES = new RegExp(`^(?:${HOLE.source})+$`);
 
 /** Substitutes the values that JavaScript interpolates into a string literal. */
 const interpolate = (written: string, { script }: Scope): Lua =>
@@ -97,7 +98,7 @@ const interpolate = (written: string, { script }: Scope): Lua =>
 
 /** Resolves an identifier that consists only of interpolations. */
 const readHole = (name: string, scope: Scope): Lua | null =>
-  /^(?:__js_\d+__)+$/.test(name) ? interpolate(name, scope) : null;
+  ONLY_HOLES.test(name) ? interpolate(name, scope) : null;
 
 /** Evaluates an expression list. The last expression may yield several values. */
 export function evaluateAll(nodes: readonly lua.Expression[], scope: Scope): Lua[] {

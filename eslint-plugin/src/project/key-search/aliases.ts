@@ -5,7 +5,7 @@ import type { Node } from '../../support/types.js';
 import type { Part } from '../../semantic/strings.js';
 import { nodesIn, searchPrograms } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/variables.js';
-import { outlineScript } from 'lockproof-engine/lua';
+import { holeName, outlineScript } from 'lockproof-engine/lua';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
@@ -52,6 +52,6 @@ function nameOfSource(node: Node): string | null {
 /** True for a Lua script that spells the key itself instead of receiving it in KEYS. A piece of a script counts if it may. */
 export function spellsKeyInLua(code: string, isKey: (string: string) => boolean): boolean {
   if (!code.includes('redis.')) return false;
-  const outline = outlineScript(code.replaceAll('*', '__js_0__'));
+  const outline = outlineScript(code.replaceAll('*', holeName(0)));
   return outline ? outline.strings.some(isKey) : code.includes('call(');
 }

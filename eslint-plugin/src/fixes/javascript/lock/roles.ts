@@ -18,7 +18,7 @@ import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { Use } from './uses.js';
-import { findBlindDelete, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
+import { findBlindDelete, holeName, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
 import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
@@ -210,7 +210,7 @@ export function scriptTextOf({
   if (script) return script.text;
   const parts = argument ? evaluateString(argument) : [];
   return parts.some((part) => 'text' in part)
-    ? parts.map((part) => ('text' in part ? part.text : '__js_0__')).join('')
+    ? parts.map((part) => ('text' in part ? part.text : holeName(0))).join('')
     : '';
 }
 
