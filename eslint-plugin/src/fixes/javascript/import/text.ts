@@ -21,8 +21,12 @@ export function indentAt({ text }: SourceCode, offset: number): string {
 }
 
 /** The end of the line, when only white space and comments follow on it; else null. */
-export function endOfLine({ text }: SourceCode, offset: number): number | null {
-  const rest = /[^\S\r\n]*(?:\/\*(?:(?!\*\/)[^\r\n])*\*\/[^\S\r\n]*)*(?:\/\/[^\r\n]*)?(?=[\r\n]|$)/y;
-  rest.lastIndex = offset;
-  return rest.test(text) ? rest.lastIndex : null;
+export function endOfLine(sourceCode: SourceCode, offset: number): number | null {
+  const { line } = sourceCode.getLocFromIndex(offset);
+  const end = sourceCode.getIndexFromLoc({ line, column: 0 }) + (sourceCode.lines[line - 1]?.length ?? 0);
+  const isBlank = (from: number, to: number): boolean => sourceCode.text.slice(from, to).trim() === '';
+  let at = offset;
+  for (const { range } of sourceCode.getAllComments())
+    if (at <= range[0] && range[1] <= end && isBlank(at, range[0])) at = range[1];
+  return isBlank(at, end) ? end : null;
 }

@@ -16,7 +16,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { chainedCall, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { attempt, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
@@ -216,5 +216,6 @@ function findRefusal({ call, role }: Use, read: Use): string | null {
         (variableNamed(node, node.name)?.identifiers[0]?.range[0] ?? 0) <
           (statementOf(read.call)?.range[0] ?? 0),
     );
-  return isReusable ? textOf(exit).replace(/;?$/, ';') : null;
+  if (!isReusable) return null;
+  return sourceOf(exit).getLastToken(exit)?.value === ';' ? textOf(exit) : `${textOf(exit)};`;
 }

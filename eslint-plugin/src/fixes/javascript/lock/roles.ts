@@ -145,10 +145,12 @@ function describeGetDel({ call, callback, queued }: RedisCommand): Description {
     : { role: 'readValue' };
 }
 
-/** True for `expire(key, 0)`. An option such as GT makes it conditional. */
+/** True for `expire(key, 0)` and a negative TTL. An option such as GT makes it conditional. */
 function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
   const time = ttl && !option ? resolve(ttl) : null;
-  return !!time && /^(?:0|-\d+)$/.test(textOf(time));
+  const negated = time?.type === 'UnaryExpression' && time.operator === '-' ? time.argument : null;
+  if (negated) return negated.type === 'Literal' && Number.isInteger(negated.value);
+  return time?.type === 'Literal' && time.value === 0;
 }
 
 function describeScript(
