@@ -54,7 +54,8 @@ export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: n
   };
 }
 
-const WORD = /[\p{ID_Continue}$]+/gu;
+/** A name, keyword or number. */
+export const WORD = /[\p{ID_Continue}$]+/gu;
 
 /** Words in both texts keep their offsets, as `client()` does from `client().del(key)` to `release(client(), key)`. */
 function alignWords(text: string, { range, text: added }: Edit, newStart: number): Difference[] {

@@ -5,9 +5,7 @@ import { nodesIn } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/variables.js';
 import type { Node, SourceCode } from '../../support/types.js';
 import type { Edit, FileChange, Footprint, Rewrite } from '../result.js';
-import { applyEdits } from './apply.js';
-
-const WORD = /[\p{ID_Continue}$]+/gu;
+import { applyEdits, WORD } from './apply.js';
 
 export function footprintOf(source: SourceCode, { edits }: FileChange): Footprint {
   const functionAt = ({ range }: Edit): Node | undefined => {
