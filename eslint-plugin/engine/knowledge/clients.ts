@@ -99,3 +99,11 @@ export const NOT_REDIS_NAMES: ReadonlySet<string> = new Set([
   'jQuery',
   '_',
 ]);
+
+/** Further names that rule out a client which execution could not identify. A static query does not rely on them. */
+const SELDOM_REDIS =
+  /^(?:fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
+
+/** Heuristic, for the name of an object or of its constructor. */
+export const suggestsOtherReceiver = (name: string): boolean =>
+  NOT_REDIS.has(name) || NOT_REDIS_NAMES.has(name) || SELDOM_REDIS.test(name);

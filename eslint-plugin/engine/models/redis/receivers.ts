@@ -1,13 +1,10 @@
 /** Heuristics that rule out receivers which share method names with a Redis client. */
 import type { Unknown, Value } from '../../interpreter/values.js';
+import { suggestsOtherReceiver } from '../../knowledge/clients.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
 import { receiverName, type Node } from '../../syntax.js';
 import { calleePath } from '../platform.js';
 import { packageOf } from './begin.js';
-
-/** Receivers that have `get`, `set` or `delete` and are not Redis. */
-const NOT_REDIS =
-  /^(?:localStorage|sessionStorage|axios|app|router|express|https?|prisma|db|\$|jQuery|_|fs|window|document|headers|cookies?|searchParams|params|formData|req|res|request|response|ctx|reply|reflector|i18n|Reflect|Object|URLSearchParams|Headers|FormData|Map|Set|NodeCache|LRU|LRUCache|QuickLRU|Keyv|Conf|Store|MemoryCache|moduleRef|injector)$|[Cc]ontainer|[Cc]onfig|[Ss]ettings|^env/;
 
 const NOT_A_KEY: ReadonlySet<Value['kind']> = new Set(['class', 'collection', 'function', 'object']);
 
@@ -25,7 +22,7 @@ export function isOtherReceiver(
   if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
   if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
   if (self.module === 'config' || self.module === 'nconf') return true;
-  if (NOT_REDIS.test(self.name) || isMadeBy(self, NOT_REDIS)) return true;
+  if (suggestsOtherReceiver(self.name) || suggestsOtherReceiver(constructorOf(self))) return true;
   // `c.get('user')` is Hono's context, but `c` may also name a client.
   if (self.name === 'c' && key.kind === 'constant') return true;
   // `env.CACHE.delete(key)`: a binding of Cloudflare
@@ -44,5 +41,4 @@ const isUsedLikeMap = (self: Unknown, method: string, args: readonly Value[], si
   site.arguments.length === args.length &&
   /^(?:ExpressionStatement|VariableDeclarator|BinaryExpression)$/.test(site.parent.type);
 
-const isMadeBy = ({ path }: Unknown, names: RegExp): boolean =>
-  path.at(-1) === 'new' && names.test(path.at(-2) ?? '');
+const constructorOf = ({ path }: Unknown): string => (path.at(-1) === 'new' ? (path.at(-2) ?? '') : '');
