@@ -9,7 +9,7 @@ import { Script } from '../interpreter/script.js';
 import { HOLE, parseLua } from '../parse.js';
 import { callsIn, runChunk } from '../run.js';
 import { ScriptPath, type Mutation } from './path.js';
-import { ARGV, KEYS, originOfKey, type KeyOrigin } from './values.js';
+import { ARGV, isPassedBesideKeys, KEYS, originOfKey, prefixOf, type KeyOrigin } from './values.js';
 
 export interface ScriptEffect {
   /** In upper case. */
@@ -19,6 +19,10 @@ export interface ScriptEffect {
   readonly range: Range;
   /** What the script calls the key: its variable, and comments such as `-- KEYS[1]: the lock`. */
   readonly words: string;
+  /** The literal start of a key that the script builds. */
+  readonly prefix: string;
+  /** True if the caller passes the key in ARGV or interpolates it. */
+  readonly isPassedBesideKeys: boolean;
 }
 
 export interface ScriptAnalysis {
@@ -79,6 +83,8 @@ export const analyzeScript = memoizeByName((text): ScriptAnalysis => {
       key,
       range,
       words,
+      prefix: prefixOf(first.key),
+      isPassedBesideKeys: isPassedBesideKeys(first.key),
       guard: isGuarded ? 'compared' : isExposed ? 'unguarded' : 'unknown',
     });
   }

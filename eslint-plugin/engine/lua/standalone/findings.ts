@@ -2,7 +2,6 @@
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import type { Range } from '../ast.js';
-import { HOLE } from '../parse.js';
 import { analyzeScript, type ScriptEffect } from './analyze.js';
 
 interface ScriptContext {
@@ -37,13 +36,13 @@ export function findUnguardedLockEffects(
 const isNamedAsLock = (effect: ScriptEffect): boolean => hasLockWord(`${effect.words} ${builtText(effect)}`);
 
 /** `'lock:' .. id` is a lock, whereas `job .. ':lock'` may be removed on purpose together with its record. */
-const hasLockPrefix = (effect: ScriptEffect): boolean => hasLockWord(/^'[^']*'/.exec(builtText(effect))?.[0]);
+const hasLockPrefix = ({ prefix }: ScriptEffect): boolean => hasLockWord(prefix);
 
 /** In a script that does not name its keys: the first key, each key of a loop, or one that the caller interpolates. */
-function isMainKey({ key, words }: ScriptEffect): boolean {
+function isMainKey({ key, words, isPassedBesideKeys }: ScriptEffect): boolean {
   if (!/^_?(?:k|key|name|resource)?\s*$/i.test(words)) return false;
   if (key.kind === 'KEYS') return key.index === null || key.index === 1;
-  return key.kind === 'built' && (/^ARGV\[\d+\]$/.test(key.text) || HOLE.test(key.text));
+  return isPassedBesideKeys;
 }
 
 const builtText = ({ key }: ScriptEffect): string => (key.kind === 'built' ? key.text : '');

@@ -43,6 +43,24 @@ export function originOfKey(key: Value): KeyOrigin {
   return text === '?' ? { kind: 'unknown' } : { kind: 'built', text };
 }
 
+const isHole = (value: Value): boolean => value.kind === 'unknown' && HOLE.test(value.name);
+
+/** The string that a key starts with, up to the first part that the script computes. */
+export function prefixOf(key: Value): string {
+  let prefix = '';
+  for (const part of key.kind === 'template' ? key.parts : [key]) {
+    if (part.kind === 'constant') prefix += String(part.value);
+    else if (part.kind === 'unknown' && isHole(part)) prefix += part.name;
+    else break;
+  }
+  return prefix;
+}
+
+/** True for a certain item of ARGV, and for a key with a part that JavaScript interpolates. */
+export const isPassedBesideKeys = (key: Value): boolean =>
+  (key.kind === 'unknown' && key.from[0] === ARGV && Number(key.name) > 0) ||
+  somePart(key, isHole, operandsOf);
+
 /** Prints a value roughly as the script writes it. */
 function printValue(value: Value, depth: number): string {
   const print = (part: Value): string => (depth > 0 ? printValue(part, depth - 1) : '?');
@@ -54,7 +72,7 @@ function printValue(value: Value, depth: number): string {
     origin,
     from: [base],
   } = value;
-  if (!base) return HOLE.test(name) ? `'${name}'` : origin === 'parameter' ? name : '?';
+  if (!base) return isHole(value) ? `'${name}'` : origin === 'parameter' ? name : '?';
   if (base === KEYS || base === ARGV) return `${print(base)}[${Number(name) || 'i'}]`;
   return origin === 'member' ? print(base) : `${name}(${print(base)})`;
 }
