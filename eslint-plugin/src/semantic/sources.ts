@@ -1,7 +1,7 @@
 /** Every node of a parsed file leads back to that file and its project, so queries across files take nodes alone. */
 import type { ParsedFile } from '../frontends/parse/index.js';
 import type { Location } from '../frontends/parse/lines.js';
-import { once } from '../support/once.js';
+import { lazy, once } from '../support/once.js';
 import type { Node, Program, SourceCode, Span } from '../support/types.js';
 import { walk } from '../support/walk.js';
 import type { Inputs } from '../workspace/cache.js';
@@ -113,6 +113,23 @@ export class SearchTooLarge extends Error {
     super('The search is too large');
     this.at = at;
   }
+}
+
+/** Runs a search on first use. One that is too large is not tried again, since it is the costliest of all. */
+export function lazySearch<Result>(search: () => Result): () => Result {
+  const outcome = lazy(() => {
+    try {
+      return search();
+    } catch (error) {
+      if (error instanceof SearchTooLarge) return error;
+      throw error;
+    }
+  });
+  return () => {
+    const found = outcome();
+    if (found instanceof SearchTooLarge) throw found;
+    return found;
+  };
 }
 
 const MAX_PARSED_FILES = 400;

@@ -12,6 +12,7 @@ import {
 import { IMPORTS } from '../../semantic/reach.js';
 import {
   fileOf,
+  lazySearch,
   limitSearch,
   nodesIn,
   openProgram,
@@ -23,7 +24,7 @@ import {
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
 import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js';
 import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
-import { lazy, once } from '../../support/once.js';
+import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
 import { isWrapper, listKeys } from './keys.js';
@@ -38,15 +39,22 @@ export interface KeySink extends Flow {
   readonly isDistinctive: boolean;
 }
 
-export interface KeyFlow {
+export interface KeyEnds {
   /** The places that consume the key. */
   readonly sinks: readonly KeySink[];
-  /** Those that consume a wider key or glob, such as `${kind}:${id}:state` beside `sync:${id}:state`. */
-  readonly wider: readonly Flow[];
-  /** The readers in files that data flow does not cover. */
-  readonly textReaders: readonly Span[];
   /** The places that may use the key, and that data flow cannot follow. */
   readonly gaps: readonly Span[];
+}
+
+/** The searches in the order of their cost. A fix that an earlier one rules out does not ask for the later ones. */
+export interface KeyFlow {
+  /** Incomplete: without the flows from bare words such as `'state'`, which may lead through the whole project. */
+  readonly evident: KeyEnds;
+  readonly complete: () => KeyEnds;
+  /** The places that consume a wider key or glob, such as `${kind}:${id}:state` beside `sync:${id}:state`. */
+  readonly wider: () => readonly Flow[];
+  /** The readers in files that data flow does not cover. */
+  readonly textReaders: () => readonly Span[];
 }
 
 export function followKey(file: SourceFile, lock: Lock): KeyFlow {
@@ -59,21 +67,23 @@ export function followKey(file: SourceFile, lock: Lock): KeyFlow {
     distinctive.map((own) => (own.startsWith(prefix) ? own.slice(prefix.length) : prefix + own)),
   );
   const patterns = [...written, ...aliases.filter(isDistinctive)];
-  const pieces = patterns.map((own) => findPieces(from, own));
-  const starts = [...keys, ...spellings.flatMap(sourcesOf), ...pieces.flatMap(({ nodes }) => nodes)];
-  const { sinks, gaps } = traceKey(starts, patterns);
-  // A fix that the sinks already rule out does not ask for readers.
-  const wider = lazy(() => distinctive.flatMap((own) => traceWiderKeys(from, own)));
-  const textReaders = lazy(() => written.flatMap((own) => findTextReaders(file, own)));
+  const sources = [...keys, ...spellings.flatMap(sourcesOf)];
+  const findAllPieces = (withBareWords: boolean): Pieces => {
+    const pieces = patterns.map((own) => findPieces(from, own, withBareWords));
+    return { nodes: pieces.flatMap(({ nodes }) => nodes), gaps: pieces.flatMap(({ gaps }) => gaps) };
+  };
+  const distinctivePieces = findAllPieces(false).nodes;
+  const evident = traceKey([...sources, ...distinctivePieces], patterns);
   return {
-    sinks,
-    get wider() {
-      return wider();
-    },
-    get textReaders() {
-      return textReaders();
-    },
-    gaps: [...pieces.flatMap((found) => found.gaps), ...gaps],
+    evident,
+    complete: lazySearch(() => {
+      const { nodes, gaps } = findAllPieces(true);
+      const ends =
+        nodes.length > distinctivePieces.length ? traceKey([...sources, ...nodes], patterns) : evident;
+      return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps] };
+    }),
+    wider: () => distinctive.flatMap((own) => traceWiderKeys(from, own)),
+    textReaders: () => written.flatMap((own) => findTextReaders(file, own)),
   };
 }
 
@@ -87,7 +97,7 @@ function sourcesOf(parts: readonly Part[]): Node[] {
   });
 }
 
-function traceKey(starts: readonly Node[], patterns: readonly string[]): Pick<KeyFlow, 'gaps' | 'sinks'> {
+function traceKey(starts: readonly Node[], patterns: readonly string[]): KeyEnds {
   const findSuffix = (pattern: string): string | undefined =>
     patterns.find((own) => own !== '*' && pattern.endsWith(own));
   // A function that serves any key may put a prefix in front of it.
@@ -139,17 +149,22 @@ const searchMentions = (
     ),
   );
 
+interface Pieces {
+  readonly nodes: Node[];
+  readonly gaps: Span[];
+}
+
 /** Every spelling of a key has a literal with each of its words, so those with the rarest word lead to all spellings. */
-function findPieces(from: Node, own: string): { nodes: Node[]; gaps: Span[] } {
+function findPieces(from: Node, own: string, withBareWords: boolean): Pieces {
   const project = projectOf(from);
   const words = wordsOf(own);
   const [word] = words.toSorted(
     (a, b) => project.codeContaining(a).length - project.codeContaining(b).length,
   );
-  const found = { nodes: new Array<Node>(), gaps: new Array<Span>() };
+  const found: Pieces = { nodes: [], gaps: [] };
   if (!word) return found;
   const isPiece = (string: string, text: string): boolean =>
-    isPieceOf(own, string) && (isDistinctive(string) || mayJoinWord(text, word, words));
+    isPieceOf(own, string) && (isDistinctive(string) || (withBareWords && mayJoinWord(text, word, words)));
   const hasPiece = ({ pattern }: Mention, path: string): boolean =>
     isPieceOf(own, pattern) && isPiece(pattern, project.textOf(path) ?? '');
   for (const path of searchMentions(from, word, hasPiece)) {

@@ -6,7 +6,8 @@
  * 3. A fix has to rule out any other reader, so for it the search follows the key's strings through the project (`flow.ts`).
  */
 import type { Lock } from '../../locks/index.js';
-import { lazy, once } from '../../support/once.js';
+import { lazySearch } from '../../semantic/sources.js';
+import { once } from '../../support/once.js';
 import { mergeFragments } from '../fragments.js';
 import type { ProjectModel } from '../model.js';
 import type { OpenFile } from '../open-file.js';
@@ -28,7 +29,7 @@ export function recordOf(file: OpenFile, lock: Lock): LockRecord {
   const records = recordsOf(file.project.generation());
   const record = records.get(lock) ?? {
     ...file.recordOf(lock),
-    flow: lazy(() => followKey(file, lock)),
+    flow: lazySearch(() => followKey(file, lock)),
   };
   records.set(lock, record);
   return record;

@@ -10,7 +10,7 @@ import { decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import { findOwnUses, findUses } from './uses.js';
+import { findEvidentUses, findOwnUses, findUses, type Use } from './uses.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =
@@ -36,13 +36,18 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
 
 /** The refusals that the uses of the key show. They spare the search for its requests. */
 export function refuseByUses(file: OpenFile, lock: Lock, reported: Node): null {
+  refuseOverwrite(findEvidentUses(file, lock));
   const { uses } = findUses(file, lock);
-  const overwrite = uses.find(({ role }) => role === 'overwrite');
-  if (overwrite) decline('valueOverwritten', overwrite.call);
+  refuseOverwrite(uses);
   const own = uses.find(({ call, role, isAtomic }) => call === reported && role === 'release' && !isAtomic);
   if (own?.wrappers.length === 0)
     identifyClient({ ...own.command, queued: false, callback: null, keys: [own.key] }, true);
   return null;
+}
+
+function refuseOverwrite(uses: readonly Use[]): void {
+  const overwrite = uses.find(({ role }) => role === 'overwrite');
+  if (overwrite) decline('valueOverwritten', overwrite.call);
 }
 
 /** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */

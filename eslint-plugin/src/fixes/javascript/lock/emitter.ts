@@ -1,4 +1,5 @@
 /** The JavaScript and TypeScript side of the lock planner. */
+import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { attempt, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -32,7 +33,6 @@ import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './tok
 import type { Use } from './uses.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
-  readonly uses: readonly (LockUse | Use)[];
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
   readonly all: readonly Site[];
@@ -45,8 +45,13 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   /** The other commands that read the value. */
   private readonly readers: readonly Use[];
   private readonly reports: readonly Use[];
+  private readonly listUses: () => readonly (LockUse | Use)[];
 
-  constructor({ uses, readers, gaps, all, search, value }: LockFacts, reported: Node, alwaysThrows = false) {
+  constructor(
+    { uses, findReaders, gaps, all, search, value }: LockFacts,
+    reported: Node,
+    alwaysThrows = false,
+  ) {
     const { sites, leader } = selectSites(all, reported);
     this.all = all;
     this.sites = sites;
@@ -61,11 +66,13 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
       hasTextValue(sites.map(({ use }) => use));
     const others = uses.filter((use) => !sites.some((site) => site.use === use));
     this.readers = others.filter((use) => roleOutsideFix(use, all, sites) === 'readValue');
-    const areAllKnown =
-      readers.length + gaps.length === 0 &&
+    const keepsValue =
+      gaps.length === 0 &&
       !uses.some(({ command }) => command.options.get) &&
-      others.every((use) => roleOutsideFix(use, all, sites) !== 'unknown');
-    this.needs = { isUnique, keepsValue: areAllKnown && mayKeepValue(this.readers, sites, all) };
+      others.every((use) => roleOutsideFix(use, all, sites) !== 'unknown') &&
+      mayKeepValue(this.readers, sites, all) &&
+      findReaders().length === 0;
+    this.needs = { isUnique, keepsValue };
     // A refused request that names the holder gets another text, but takes no other path.
     this.reports = others.filter(
       (use) =>
@@ -78,17 +85,22 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
             outcomeAt(use.call, site.call) === false,
         ),
     );
-    this.uses = [
+    this.listUses = lazy(() => [
       ...sites.map(({ use }) => use),
       ...others
         .filter((use) => !this.reports.includes(use))
         .map((use) => ({ ...use, role: roleOutsideFix(use, all, sites) })),
-      ...[...uses.filter(({ command }) => command.options.get), ...readers].map((use) => ({
+      ...[...uses.filter(({ command }) => command.options.get), ...findReaders()].map((use) => ({
         ...use,
         role: 'readValue' as const,
       })),
       ...gaps.map((gap) => ({ ...gap, role: 'unknown' as const })),
-    ];
+    ]);
+  }
+
+  /** With the readers, which are searched for only once a route carries the token. */
+  get uses(): readonly (LockUse | Use)[] {
+    return this.listUses();
   }
 
   carry(carrier: Carrier): TokenPlan | null {

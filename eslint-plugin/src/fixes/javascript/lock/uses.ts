@@ -4,14 +4,13 @@ import type { LockCall, Lock } from '../../../locks/index.js';
 import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
-import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { fileOf, lazySearch, nodesIn, spanOf } from '../../../semantic/sources.js';
 import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import type { KeySink } from '../../../project/key-search/flow.js';
@@ -47,8 +46,8 @@ export interface Use extends LockUse {
 
 export interface KeyUses {
   readonly uses: readonly Use[];
-  /** Other code that may read the value. It blocks only a fix that changes the value. */
-  readonly readers: readonly Span[];
+  /** Other code that may read the value. It blocks only a fix that changes the value, and takes a further search. */
+  readonly findReaders: () => readonly Span[];
   readonly gaps: readonly Span[];
 }
 
@@ -60,6 +59,13 @@ export function findUses(file: OpenFile, lock: Lock): KeyUses {
 }
 
 const described = new WeakMap<LockRecord, KeyUses>();
+
+/** The uses that the cheap part of the search finds. They can rule a fix out, but not allow one. */
+export function findEvidentUses(file: OpenFile, lock: Lock): Use[] {
+  const { sinks } = recordOf(file, lock).flow().evident;
+  const uses = listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock))));
+  return uses.map((use) => refineRole(use, uses));
+}
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
 export function findOwnUses(lock: Lock): Use[] {
@@ -78,41 +84,45 @@ const listActs = ({ acquire, releases, renewals }: Lock): LockCall[] => [
 
 const byPlace = (a: Use, b: Use): number => a.path.localeCompare(b.path) || a.range[0] - b.range[0];
 
+/** One for each call. A wrapper may choose between several commands; the conditional one makes it an acquire. */
+function listDistinctUses(found: readonly (Use | Unexplained | null)[]): Use[] {
+  const byCall = new Map<Node, Use>();
+  for (const use of found.filter(isUse))
+    if (!byCall.has(use.call) || use.command.options.nx) byCall.set(use.call, use);
+  return [...byCall.values()].sort(byPlace);
+}
+
 function describeRecord(record: LockRecord, lock: Lock): KeyUses {
   const acts = listActs(lock);
   const flow = record.flow();
-  const found = flow.sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
+  const { sinks, gaps } = flow.complete();
+  const found = sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
   const spansOf = (kind: Unexplained): Span[] =>
     found.flatMap(({ node, use }) => (use === kind ? spanOf(node) : []));
-  const byCall = new Map<Node, Use>();
-  for (const { use } of found)
-    // A wrapper may choose between several commands; the conditional one makes it an acquire.
-    if (isUse(use) && (!byCall.has(use.call) || use.command.options.nx)) byCall.set(use.call, use);
-  const uses = [...byCall.values()].sort(byPlace);
+  const uses = listDistinctUses(found.map(({ use }) => use));
   const isExplained = ({ path, range }: Span): boolean =>
     uses.some((use) =>
       [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),
     );
   // The record also has what execution saw and data flow did not, such as a command in another language.
   const recorded = record.uses.filter(({ callStack }) => !callStack.some(isExplained));
-  // A fix that the uses already rule out does not search for readers.
-  const readers = lazy(() => {
+  const findReaders = lazySearch(() => {
     const byValue = uses.flatMap(({ role, key, value }) =>
       role === 'acquire' && value ? findValueReaders(key, value) : [],
     );
     return [
       ...spansOf('reader'),
       ...recorded.filter(({ role }) => role === 'readValue' || role === 'compareOwner'),
-      ...flow.textReaders,
-      ...[...byValue.map(spanOf), ...findReadersAmong(flow.wider, lock)].filter((read) => !isExplained(read)),
+      ...flow.textReaders(),
+      ...[...byValue.map(spanOf), ...findReadersAmong(flow.wider(), lock)].filter(
+        (read) => !isExplained(read),
+      ),
     ];
   });
   return {
     uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
-    get readers() {
-      return readers();
-    },
-    gaps: [...flow.gaps, ...spansOf('gap'), ...recorded.filter(({ role }) => role === 'overwrite')],
+    findReaders,
+    gaps: [...gaps, ...spansOf('gap'), ...recorded.filter(({ role }) => role === 'overwrite')],
   };
 }
 

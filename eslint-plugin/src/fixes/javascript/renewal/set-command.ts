@@ -50,7 +50,7 @@ export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command:
 /** The lease stores another value, so no other code may depend on the old one. */
 export function assertNoOtherReader(
   lock: Lock,
-  { uses, readers, gaps }: KeyUses,
+  { uses, findReaders, gaps }: KeyUses,
   { call, value }: Pick<RedisCommand, 'call' | 'value'>,
   releases: readonly Use[],
 ): void {
@@ -84,6 +84,6 @@ export function assertNoOtherReader(
       (use.role !== 'release' || use.isAtomic),
   );
   if (reader) decline('ownerRead', reader.call);
-  if (readers[0]) throw new Obstacle('ownerRead', readers[0]);
+  if (findReaders()[0]) throw new Obstacle('ownerRead', findReaders()[0]);
   if (gaps[0]) throw new Obstacle('unknownUse', gaps[0]);
 }
