@@ -3,7 +3,7 @@ import { TOKEN_DEFECTS, type Finding } from 'lockproof-engine';
 import type { LockCall, Lock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
-import { attempt, Obstacle, type Candidate } from '../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import {
@@ -124,7 +124,7 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
     for (const reachesCallers of [true, false])
       yield keepComments(
         request,
-        attempt(() => addRenewal(request, reachesCallers)),
+        catchObstacle(() => addRenewal(request, reachesCallers)),
       );
   if (lock && OWNERSHIP.has(messageId)) {
     const script =
@@ -140,7 +140,9 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
   }
   yield keepComments(
     request,
-    attempt(() => FROM_SYNTAX[messageId]?.(request) ?? (located && FROM_TRACE[messageId]?.(located)) ?? null),
+    catchObstacle(
+      () => FROM_SYNTAX[messageId]?.(request) ?? (located && FROM_TRACE[messageId]?.(located)) ?? null,
+    ),
   );
 }
 
@@ -151,7 +153,7 @@ export function listAlternatives(request: FixRequest): Candidate[] {
     ? [
         keepComments(
           request,
-          attempt(() => swapInRuntime(file, lock, 'useWithLock')),
+          catchObstacle(() => swapInRuntime(file, lock, 'useWithLock')),
         ),
       ]
     : [];

@@ -35,7 +35,7 @@ export interface Draft {
   readonly importsRuntime?: readonly string[];
 }
 
-/** Why a draft cannot be written. Emitters throw it from any depth; `attempt` turns it into a value. */
+/** Why a draft cannot be written. Emitters throw it from any depth; `catchObstacle` turns it into a value. */
 export class Obstacle extends Error {
   readonly reason: Reason;
   readonly at: Span | null;
@@ -54,7 +54,7 @@ export function decline(reason: Reason, node: Node): never {
 /** Null stands for a strategy that does not apply. */
 export type Candidate = Draft | Obstacle | null;
 
-export function attempt<Result>(write: () => Result): Result | Obstacle {
+export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
   try {
     return write();
   } catch (error) {

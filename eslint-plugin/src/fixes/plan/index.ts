@@ -4,7 +4,7 @@ import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
 import { REASONS, type Reason } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
-import { attempt, Obstacle, type Candidate, type Draft } from './draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
 
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */
@@ -86,5 +86,5 @@ function assess(
       path: foreign.path,
       range: foreign.range,
     });
-  return attempt(() => assessDraft(request, candidate, verify));
+  return catchObstacle(() => assessDraft(request, candidate, verify));
 }

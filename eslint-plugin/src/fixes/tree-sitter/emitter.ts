@@ -1,7 +1,7 @@
 /** The planner's emitter for languages that are parsed by tree-sitter. A `Dialect` supplies the syntax. */
 import type { Defect } from 'lockproof-engine';
 import { callAt } from '../../frontends/syntax.js';
-import { attempt, Obstacle, type Candidate } from '../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
 import { planLock, type Carrier, type LockEmitter } from '../plan/lock.js';
 import type { Edit } from '../result.js';
 import type { Title } from '../texts.js';
@@ -14,7 +14,7 @@ import { mergeOwnerCheck } from './merge-check.js';
 import { isPure } from './nodes.js';
 import { carryInParameter } from './parameter-carrier.js';
 import { listTestCaveats } from './tests.js';
-import { readLock, type Acquire, type LockSyntax, type OwnerAction, type Use } from './uses.js';
+import { readLock, type Acquire, type LockSyntax, type OwnerAction, type TreeSitterUse } from './uses.js';
 import { findScriptToken, isAnonymous, isSameValue, storedValue } from './values.js';
 
 interface Token extends TokenPlan {
@@ -45,9 +45,9 @@ export function listCandidates(dialect: Dialect): Candidate[] {
   const { root, text, finding } = dialect.source;
   const call = callAt(root, finding.site);
   const title = TITLES[finding.defect];
-  const rewrites = title ? attempt(() => [...planLock(createEmitter(dialect, title))]) : [];
+  const rewrites = title ? catchObstacle(() => [...planLock(createEmitter(dialect, title))]) : [];
   const newline = /\r?\n/.exec(text)?.[0] ?? '\n';
-  return [rewrites, call && attempt(() => dialect.fixCall(call))].flat().map((candidate) =>
+  return [rewrites, call && catchObstacle(() => dialect.fixCall(call))].flat().map((candidate) =>
     !candidate || candidate instanceof Obstacle
       ? candidate
       : {
@@ -63,7 +63,7 @@ const hasDefect = ({ file, lock }: Source, ...defects: readonly Defect[]): boole
     .findingsOf(...defects)
     .some((each) => each.lock === lock);
 
-function createEmitter(dialect: Dialect, title: Title): LockEmitter<Use, Token> {
+function createEmitter(dialect: Dialect, title: Title): LockEmitter<TreeSitterUse, Token> {
   const { source } = dialect;
   // Without NX, requests overwrite each other's tokens.
   if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');

@@ -27,7 +27,7 @@ export interface OwnerAction {
   readonly check: OwnerCheck | null;
 }
 
-export interface Use extends LockUse {
+export interface TreeSitterUse extends LockUse {
   readonly acquire?: Acquire;
   readonly action?: OwnerAction;
 }
@@ -35,7 +35,7 @@ export interface Use extends LockUse {
 export interface LockSyntax {
   readonly acquires: readonly Acquire[];
   readonly actions: readonly OwnerAction[];
-  readonly uses: readonly Use[];
+  readonly uses: readonly TreeSitterUse[];
 }
 
 const actionsOf = ({ releases, renewals }: Lock): LockCall[] => [...releases, ...renewals];
@@ -67,23 +67,31 @@ export function readLock(dialect: Dialect): LockSyntax {
     ...collect(({ releases }) => releases).map((act) => readAction(act, 'release', checks, dialect)),
     ...collect(({ renewals }) => renewals).map((act) => readAction(act, 'renew', checks, dialect)),
   ];
-  const uses: Use[] = [
-    ...acquires.map((acquire): Use => ({ ...spanOf(source, acquire.call), role: 'acquire', acquire })),
-    ...actions.map((action): Use => ({ ...spanOf(source, action.call), role: action.role, action })),
-    ...reads.map((call, index): Use => ({
+  const uses: TreeSitterUse[] = [
+    ...acquires.map((acquire): TreeSitterUse => ({
+      ...spanOf(source, acquire.call),
+      role: 'acquire',
+      acquire,
+    })),
+    ...actions.map((action): TreeSitterUse => ({
+      ...spanOf(source, action.call),
+      role: action.role,
+      action,
+    })),
+    ...reads.map((call, index): TreeSitterUse => ({
       ...spanOf(source, call),
       role: actions.some(({ check }) => check && check === checks[index]) ? 'compareOwner' : 'readValue',
     })),
   ];
   for (const action of actions) assertSameKey(action, acquires, source);
   const unexplained = nearby
-    .map((call): Use => ({ ...spanOf(source, call), role: 'unknown' }))
+    .map((call): TreeSitterUse => ({ ...spanOf(source, call), role: 'unknown' }))
     .filter((use) => !uses.some((each) => overlaps(each, use)));
   const known = [...uses, ...locks.flatMap((lock) => listOtherUses(lock, uses, source)), ...unexplained];
   const untraced = traced
     .flatMap((acquire) => findReaders(acquire, source))
     .filter((span) => !known.some((use) => overlaps(use, span)) && !isRecorded(span, source))
-    .map((span): Use => ({ ...span, role: 'readValue' }));
+    .map((span): TreeSitterUse => ({ ...span, role: 'readValue' }));
   return { acquires, actions, uses: [...known, ...untraced] };
 }
 

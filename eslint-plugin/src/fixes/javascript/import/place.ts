@@ -5,7 +5,7 @@ import { startWithOwnComments } from './header.js';
 import { importEqualsSource, isDirective, programOf, requiredSource, type Syntax } from './syntax.js';
 import { endOfLine, indentAt, newlineOf } from './text.js';
 
-export interface Place {
+export interface ImportPlace {
   at: number;
   /** The white space before and after the new statement. */
   before: string;
@@ -15,7 +15,7 @@ export interface Place {
 }
 
 /** Below the last import or leading require, else below the directives, else above the first statement. */
-export function placeFor(sourceCode: SourceCode, syntax: Syntax, usedAt: readonly Node[]): Place {
+export function placeFor(sourceCode: SourceCode, syntax: Syntax, usedAt: readonly Node[]): ImportPlace {
   const program = programOf(sourceCode);
   const newline = newlineOf(sourceCode);
   const neighbour =

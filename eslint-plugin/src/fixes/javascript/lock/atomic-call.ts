@@ -8,9 +8,9 @@ import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { fileOf, isTypeScript, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
 import { formatCall, operandText, quote } from '../text/edits.js';
-import { clientText, identifyClient, type Client } from './client.js';
+import { clientText, identifyClient, type IdentifiedClient } from './client.js';
 import { type TokenPlan, type TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
 
 export interface AtomicCall {
@@ -43,7 +43,7 @@ const ifOwner = (command: string, mayBeMissing = false): string[] => [
 
 export function writeAtomicCall(
   plan: TokenPlan,
-  use: Use,
+  use: JavaScriptUse,
   token: TokenRef,
   { throws, keepsTtl, element }: CallOptions,
 ): AtomicCall {
@@ -111,9 +111,9 @@ interface ScriptOperands {
 /** The method and the arguments with which a client runs the script itself. Without a TTL, it is that of a release. */
 export function writeScriptCall(
   plan: TokenPlan,
-  { call, key: keyNode }: Use,
+  { call, key: keyNode }: JavaScriptUse,
   token: TokenRef,
-  library: NonNullable<Client['library']>,
+  library: NonNullable<IdentifiedClient['library']>,
   { ttl, newValue, key = textOf(keyNode) }: ScriptOperands = {},
 ): readonly [method: string, ...args: (string | readonly string[])[]] {
   const script = newValue
@@ -156,8 +156,8 @@ export function writeScriptCall(
 
 /** The value of a plain SET with a TTL. The runtime has no such command, so the client has to be known. */
 function readNewValue(
-  { call, command: { value, options }, wrappers }: Use,
-  library: Client['library'],
+  { call, command: { value, options }, wrappers }: JavaScriptUse,
+  library: IdentifiedClient['library'],
 ): string {
   if (!library) decline('otherClient', call);
   if (!value || wrappers.length > 0 || options.get || options.hidden) decline('otherCommand', call);
@@ -181,7 +181,7 @@ interface Ttl {
 export function ttlOf({
   command: { op, options, args, call },
   wrappers,
-}: Pick<Use, 'command' | 'wrappers'>): Ttl | null {
+}: Pick<JavaScriptUse, 'command' | 'wrappers'>): Ttl | null {
   const method = /^(p?)(?:setex|expire)$/i.exec(calleeName(call) ?? '');
   const unit = op === 'set' ? options.ttl?.unit : method && (method[1] ? 'ms' : 's');
   const node = liftOperand(op === 'set' ? options.ttl?.node : call.arguments[1], wrappers);

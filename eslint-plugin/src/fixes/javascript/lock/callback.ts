@@ -8,9 +8,9 @@ import type { Names } from '../text/names.js';
 import { writeScriptCall } from './atomic-call.js';
 import { identifyClient } from './client.js';
 import type { TokenPlan, TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
-export function releaseWithCallback(plan: TokenPlan, use: Use, token: TokenRef): DraftEdit {
+export function releaseWithCallback(plan: TokenPlan, use: JavaScriptUse, token: TokenRef): DraftEdit {
   const { call, command, key, role, wrappers, guard } = use;
   const callee = unwrap(call.callee);
   const { library, certainty } = identifyClient({ ...command, callback: null });

@@ -8,7 +8,7 @@ import type { Mock } from './mocks.js';
 import { needsToken, pairedSitesOf, type Site } from './route/sites.js';
 import { isKeptPerProcess } from './shared-state.js';
 import type { TokenPlan } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { constantValueOf } from './value-readers.js';
 
 /** Declines a plan that would silence the findings and keep a race. */
@@ -39,7 +39,7 @@ const describeMock = ({ path, hasEval }: Mock): Caveat => ({
   at: { path, range: [0, 0] },
 });
 
-const isBlindRelease = ({ role, guard, isAtomic }: Use): boolean =>
+const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
   role === 'release' && !guard?.owner && !isAtomic;
 
 const listBypasses = (release: Site): Caveat[] =>
@@ -48,10 +48,10 @@ const listBypasses = (release: Site): Caveat[] =>
     .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));
 
 /** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
-const overwritesHolder = ({ role, command: { op, options } }: Use): boolean =>
+const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): boolean =>
   role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
 
-function listTestsOfValue({ role, call, key, value }: Use): Caveat[] {
+function listTestsOfValue({ role, call, key, value }: JavaScriptUse): Caveat[] {
   const text = role === 'acquire' && value && constantValueOf(value);
   const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(key)), text) : [];
   return tests.map((at) => ({ change: 'testExpectsValue', at }));

@@ -25,7 +25,7 @@ import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
 import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
@@ -35,7 +35,7 @@ import { libraryOfFramework } from '../../../semantic/framework-clients.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
 import { mayImportRuntime } from '../../manifest.js';
 
-export interface Client {
+export interface IdentifiedClient {
   readonly library: ClientLibrary | null;
   /** `traced` to its package; `inferred` from the project's dependencies, with a framework or the spelling of SET; or `guessed` from the spelling alone. */
   readonly certainty: 'guessed' | 'inferred' | 'traced';
@@ -48,7 +48,7 @@ export interface Client {
 export function identifyClient(
   { call, receiver, queued, callback, keys, op, options }: RedisCommand,
   isBypassed = false,
-): Client {
+): IdentifiedClient {
   if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   if (callback) decline('answersCallback', call);
   const isTaken = !!receiver && !calledOn(call);
@@ -151,7 +151,7 @@ function isUnresolvedImport(receiver: Node): boolean {
 }
 
 /** An expression for the client at the place of a use; null behind a wrapper that cannot be bypassed. */
-export function findClientText({ call, command, wrappers }: Use): string | null {
+export function findClientText({ call, command, wrappers }: JavaScriptUse): string | null {
   const { receiver } = command;
   if (receiver && wrappers.length === 0) return operandText(receiver);
   const fn = functionOf(command.call);
@@ -192,7 +192,8 @@ function findAccessor(method: FunctionNode, client: Node): string | null {
   return accessor ? textOf(accessor.key) + (accessor.kind === 'get' ? '' : '()') : null;
 }
 
-export const clientText = (use: Use): string => findClientText(use) ?? decline('sentElsewhere', use.call);
+export const clientText = (use: JavaScriptUse): string =>
+  findClientText(use) ?? decline('sentElsewhere', use.call);
 
 /** True if bypassing the wrapper loses nothing: it has no branch, no other call, and swallows no error. */
 export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>

@@ -19,7 +19,7 @@ import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../.
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { attempt, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { isPure, withoutDeadCode } from '../text/dead-code.js';
 import { insertBefore, replaceRange, statementOf, statementsIn, withParentheses } from '../text/edits.js';
 import { listCaveats } from './caveats.js';
@@ -30,7 +30,7 @@ import { findMocks } from './mocks.js';
 import { isKeptPerProcess } from './shared-state.js';
 import { assertValueFits, hasTextValue } from './stored-value.js';
 import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
-import { findOwnUses, findUses, type Use } from './uses.js';
+import { findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 import { isValueShared } from './facts.js';
 import { isParsedAsJson } from './roles.js';
 
@@ -53,7 +53,7 @@ export function planCheckFix(
     .some((one) => one.lock === lock);
   // All holders store the same value. An atomic comparison would remove the finding but not the race.
   if (lock.acquire && lock.token.followsFromKey && !isValueReported) return null;
-  const found = attempt(() => findUses(file, lock));
+  const found = catchObstacle(() => findUses(file, lock));
   // Other uses matter only in that they may store bytes, which JSON is not.
   const uses = !(found instanceof Obstacle)
     ? found.uses
@@ -68,7 +68,7 @@ export function planCheckFix(
   return {
     isPreferred: read.role === 'readValue' && !use.guard?.owner,
     write: () =>
-      attempt(() => {
+      catchObstacle(() => {
         if (
           !isValueReported &&
           !isOverlapUndecided(file, lock) &&
@@ -92,7 +92,10 @@ const isOverlapUndecided = (file: OpenFile, { releases: [release] }: Lock): bool
     );
 
 /** A finding names the first GET of a request, and a release may have its own. */
-const findLastRead = ({ call, key }: Use, uses: readonly Use[]): Use | undefined =>
+const findLastRead = (
+  { call, key }: JavaScriptUse,
+  uses: readonly JavaScriptUse[],
+): JavaScriptUse | undefined =>
   uses.findLast(
     (read) =>
       read.command.op === 'get' &&
@@ -102,7 +105,7 @@ const findLastRead = ({ call, key }: Use, uses: readonly Use[]): Use | undefined
       textOf(read.key) === textOf(key),
   );
 
-function writeCheckFix(use: Use, read: Use, uses: readonly Use[]): Draft {
+function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly JavaScriptUse[]): Draft {
   const plan = new TokenPlan();
   const acquires = uses.filter(({ role }) => role === 'acquire');
   // If the check only compares the value with its owner, Redis can do that, and the GET goes.
@@ -132,7 +135,7 @@ function writeCheckFix(use: Use, read: Use, uses: readonly Use[]): Draft {
 }
 
 /** The reply of the GET at the command. One that is used in place gets a variable first. */
-function nameValueRead(plan: TokenPlan, { call }: Use, read: Use): TokenRef {
+function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScriptUse): TokenRef {
   // Upstash and some wrappers return what they have parsed.
   if (!returnsRawValue(read) || identifyClient(read.command).library === 'upstash')
     decline('valueType', read.call);
@@ -190,7 +193,7 @@ const mayMoveAhead = (expression: Node, statement: Node): boolean =>
   nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
 
 /** The `return` or `throw` with which the code gives up after a failed check. A failed command then does the same. */
-function findRefusal({ call, role }: Use, read: Use): string | null {
+function findRefusal({ call, role }: JavaScriptUse, read: JavaScriptUse): string | null {
   const statement = statementOf(call);
   const siblings = statementsIn(statement?.parent) ?? [];
   // After a release, only a result could claim a success that it did not have.

@@ -10,7 +10,7 @@ import { decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import { findEvidentUses, findOwnUses, findUses, type Use } from './uses.js';
+import { findEvidentUses, findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 
 export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
   const isConstant =
@@ -45,7 +45,7 @@ export function refuseByUses(file: OpenFile, lock: Lock, reported: Node): null {
   return null;
 }
 
-function refuseOverwrite(uses: readonly Use[]): void {
+function refuseOverwrite(uses: readonly JavaScriptUse[]): void {
   const overwrite = uses.find(({ role }) => role === 'overwrite');
   if (overwrite) decline('valueOverwritten', overwrite.call);
 }

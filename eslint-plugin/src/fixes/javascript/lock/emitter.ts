@@ -2,7 +2,7 @@
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { attempt, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
 import type { Carrier, LockEmitter, LockUse } from '../../plan/lock.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { functionOf } from '../../../semantic/ast.js';
@@ -30,9 +30,9 @@ import { mayBeShutdownHook } from './route/shutdown.js';
 import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
-export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>, LockContext {
+export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, TokenPlan>, LockContext {
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
   readonly all: readonly Site[];
@@ -43,9 +43,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   private readonly leader: Node | null;
   private readonly needs: ValueNeeds;
   /** The other commands that read the value. */
-  private readonly readers: readonly Use[];
-  private readonly reports: readonly Use[];
-  private readonly listUses: () => readonly (LockUse | Use)[];
+  private readonly readers: readonly JavaScriptUse[];
+  private readonly reports: readonly JavaScriptUse[];
+  private readonly listUses: () => readonly (LockUse | JavaScriptUse)[];
 
   constructor(
     { uses, findReaders, gaps, all, search, value }: LockFacts,
@@ -99,7 +99,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   }
 
   /** With the readers, which are searched for only once a route carries the token. */
-  get uses(): readonly (LockUse | Use)[] {
+  get uses(): readonly (LockUse | JavaScriptUse)[] {
     return this.listUses();
   }
 
@@ -137,12 +137,12 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
   private carryThroughHelpers(): TokenPlan | null {
     const { sites, search } = this;
     const needs = { ...this.needs, isUnique: this.needs.isUnique || this.value.isMisplaced };
-    const returned = attempt(() => new ReturningRoute(sites, search, needs).carry());
+    const returned = catchObstacle(() => new ReturningRoute(sites, search, needs).carry());
     const first = returned instanceof Obstacle ? null : returned;
     // A token from the caller would replace the fields of a record.
     if (first?.caveats.length === 0 || sites.some(({ use }) => use.value && isRecord(use.value)))
       return first;
-    const passed = attempt(() => new Route(sites, search, needs).carry());
+    const passed = catchObstacle(() => new Route(sites, search, needs).carry());
     if (first && (passed instanceof Obstacle || passed.caveats.length > 0)) return first;
     if (passed instanceof Obstacle) throw passed;
     return passed;
@@ -176,7 +176,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | Use, TokenPlan>,
     return plan.changesValue && !isUnnoticed && !hasKeptValue(plan);
   }
 
-  rewrite(use: LockUse | Use, plan: TokenPlan): DraftEdit[] {
+  rewrite(use: LockUse | JavaScriptUse, plan: TokenPlan): DraftEdit[] {
     const ref = 'call' in use && plan.refs.get(use);
     if (!ref) return [];
     const token =

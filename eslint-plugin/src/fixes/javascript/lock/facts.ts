@@ -11,7 +11,7 @@ import { RouteRecord } from './route/record.js';
 import { findRequests } from './route/requests.js';
 import { isPaired, type Site } from './route/sites.js';
 import { outlivesRequest } from './shared-state.js';
-import { findUses, type KeyUses, type Use } from './uses.js';
+import { findUses, type KeyUses, type JavaScriptUse } from './uses.js';
 
 /** What is known about a lock before any finding is looked at. */
 export interface LockFacts extends KeyUses {
@@ -50,7 +50,7 @@ export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
 const RESTS_ON_NO_OVERLAP: readonly BasisName[] = ['objectPerRequest', 'overlapNotFollowed'];
 const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
 /** The `isShared` of the facts, for a fix that needs no others. */
-export const isValueShared = (file: OpenFile, lock: Lock, uses: readonly Use[]): boolean =>
+export const isValueShared = (file: OpenFile, lock: Lock, uses: readonly JavaScriptUse[]): boolean =>
   lock.bases.some(({ name }) => RESTS_ON_NO_OVERLAP.includes(name) || ASSUMES_OWN_TOKEN.includes(name)) &&
   describeValue(file, lock, findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })).isShared;
 

@@ -8,7 +8,7 @@ import { isEmptyValue } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf, type Invocation } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
 import type { CallStack } from '../../../semantic/strings.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
 
 /** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
@@ -24,7 +24,7 @@ function argumentFor(parameter: Node, { arguments: args }: Invocation): Node | n
 }
 
 /** A wrapper that parses the value compares something else than Redis would. */
-export function returnsRawValue({ wrappers, command }: Use): boolean {
+export function returnsRawValue({ wrappers, command }: JavaScriptUse): boolean {
   const fn = functionOf(command.call);
   return (
     wrappers.length === 0 ||
@@ -35,7 +35,7 @@ export function returnsRawValue({ wrappers, command }: Use): boolean {
 }
 
 /** A GET behind a wrapper that parses it may throw on a token, even if its caller only tests for presence. */
-export const parsesValue = (use: Use): boolean =>
+export const parsesValue = (use: JavaScriptUse): boolean =>
   use.command.op === 'get' &&
   !returnsRawValue(use) &&
   [use.command.call, ...use.wrappers.slice(0, -1)]
@@ -53,7 +53,7 @@ const PASSES_ON = new Set([
 export function serialisedOperandOf({
   command: { value },
   wrappers,
-}: Pick<Use, 'command' | 'wrappers'>): Node | null {
+}: Pick<JavaScriptUse, 'command' | 'wrappers'>): Node | null {
   const node = value && wrappers.length > 0 ? resolve(value) : null;
   const isJson = node?.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify';
   return isJson && node.arguments.length === 1 ? (node.arguments[0] ?? null) : null;

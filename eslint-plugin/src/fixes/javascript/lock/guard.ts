@@ -17,11 +17,11 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import { findPlainCheck } from './rewrite.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { isPure } from '../text/dead-code.js';
 
 export interface Guard {
-  readonly read: Use;
+  readonly read: JavaScriptUse;
   /** What the value is compared with; null if the check is only for existence. */
   readonly owner: Node | null;
   readonly test: Test;
@@ -31,7 +31,7 @@ export interface Guard {
   readonly removable: readonly Node[] | null;
 }
 
-export function findGuard(read: Use, command: CallExpression): Guard | null {
+export function findGuard(read: JavaScriptUse, command: CallExpression): Guard | null {
   if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
   const reads = readsOfReply(read.call);
   const isExistence = read.role === 'testExists';

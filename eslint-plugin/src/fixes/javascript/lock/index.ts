@@ -6,7 +6,7 @@ import type { RedisCommand } from '../../../semantic/commands.js';
 import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { attempt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { planLock, rewriteLock } from '../../plan/lock.js';
 import { identifyClient } from './client.js';
 import { refuseByUses, refuseEarly } from './early-refusal.js';
@@ -17,14 +17,18 @@ import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lea
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {
-  const refusal = attempt(() => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported));
+  const refusal = catchObstacle(
+    () => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported),
+  );
   if (refusal) {
     yield refusal;
     return;
   }
   const drafts: Draft[] = [];
   function* plan(reach: Reach, alwaysThrows: boolean): Generator<Candidate> {
-    const emitter = attempt(() => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows));
+    const emitter = catchObstacle(
+      () => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows),
+    );
     for (const candidate of emitter instanceof Obstacle ? [emitter] : planLock(emitter)) {
       if (candidate && !(candidate instanceof Obstacle)) drafts.push(candidate);
       yield candidate;

@@ -12,21 +12,21 @@ import { outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../../semantic/strings.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { attempt, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { append, quote, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
 import { serialisedOperandOf } from './generic-wrappers.js';
 import { chainOf, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { isRecord, type TokenPlan } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 const PASSES_PROMISE = new Set(['ArrowFunctionExpression', 'AwaitExpression', 'ReturnStatement']);
 
 /** True for an awaited or returned GET whose reply is the stored text. Upstash parses it. */
-export function readsRawText({ call, command, wrappers, role }: Use): boolean {
+export function readsRawText({ call, command, wrappers, role }: JavaScriptUse): boolean {
   if (command.op !== 'get' || wrappers.length > 0 || role === 'testExists') return false;
-  const client = attempt(() => identifyClient(command));
+  const client = catchObstacle(() => identifyClient(command));
   return (
     PASSES_PROMISE.has(call.parent.type) && !(client instanceof Obstacle) && client.library !== 'upstash'
   );
@@ -34,7 +34,7 @@ export function readsRawText({ call, command, wrappers, role }: Use): boolean {
 
 /** @param changed the sites that get the token */
 export function mayKeepValue(
-  readers: readonly Use[],
+  readers: readonly JavaScriptUse[],
   changed: readonly Site[],
   all: readonly Site[],
 ): boolean {
@@ -54,7 +54,7 @@ export function mayKeepValue(
 }
 
 /** A function that reads any key would also shorten other values. */
-function namesSameKeys(acquire: Use, reader: Use): boolean {
+function namesSameKeys(acquire: JavaScriptUse, reader: JavaScriptUse): boolean {
   const [stored, read] = [evaluateString(acquire.key), evaluateString(reader.key)];
   const pattern = keyPatternOf(stored);
   return isDistinctive(pattern) ? pattern === keyPatternOf(read) : identityOf(stored) === identityOf(read);
@@ -101,7 +101,7 @@ export const restoreOldValues = ({ oldValues }: TokenPlan, edits: readonly Draft
     ),
   }));
 
-export function removeTokenFromReply(names: Names, { call }: Use): DraftEdit {
+export function removeTokenFromReply(names: Names, { call }: JavaScriptUse): DraftEdit {
   const parameter = isTypeScript(call) ? 'value: string | null' : 'value';
   const strip = `(${parameter}) => value && value.replace(/:[\\da-f-]{32,36}$/, ${quote(call, '')})`;
   const name = names.constant(

@@ -27,12 +27,12 @@ import type { Site } from './route/sites.js';
 import { bindResult } from './result-binding.js';
 import { findOwnDelete } from './roles.js';
 import { stringRef, TokenPlan } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { checkBeforeWrites } from '../renewal/checks.js';
 
 export interface Section {
-  readonly acquire: Use;
-  readonly release: Use;
+  readonly acquire: JavaScriptUse;
+  readonly release: JavaScriptUse;
   readonly ttlMs: string;
   /** The statement with the acquire, and the `if` that tests it; they may be the same. */
   readonly statement: Node;

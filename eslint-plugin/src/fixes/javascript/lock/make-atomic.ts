@@ -36,7 +36,7 @@ import {
   type Rewriting,
 } from './rewrite.js';
 import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
 import { queueRelease, separateOtherKeys } from './shared-delete.js';
 import { callAtomicTwin } from './wrapper.js';
@@ -55,7 +55,12 @@ export interface LockContext {
   readonly onLoss?: string | null;
 }
 
-export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: LockContext): DraftEdit[] {
+export function makeAtomic(
+  plan: TokenPlan,
+  use: JavaScriptUse,
+  token: TokenRef,
+  context: LockContext,
+): DraftEdit[] {
   const { call, guard, command } = use;
   if (findForceTest(call)) decline('forcedByHolder', call);
   if (use.tokenCheck)
@@ -142,7 +147,11 @@ export function makeAtomic(plan: TokenPlan, use: Use, token: TokenRef, context: 
 }
 
 /** Puts the token where a command stores or expects the old value. */
-export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable }: TokenRef): DraftEdit[] {
+export function replaceValue(
+  plan: TokenPlan,
+  { value }: JavaScriptUse,
+  { text, isNullable }: TokenRef,
+): DraftEdit[] {
   if (!value || textOf(value) === text) return [];
   plan.replaced.push(value);
   return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
@@ -151,7 +160,7 @@ export function replaceValue(plan: TokenPlan, { value }: Use, { text, isNullable
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
 export function checkScriptReply(
   { names }: TokenPlan,
-  { call, command, key }: Use,
+  { call, command, key }: JavaScriptUse,
   token: TokenRef,
 ): DraftEdit[] {
   const reply = replyNode(call);
@@ -232,7 +241,7 @@ function skipRefusedCallers(plan: TokenPlan, site: Site): void {
   }
 }
 
-function repliesOf({ call, command }: Use): Rewriting['replies'] {
+function repliesOf({ call, command }: JavaScriptUse): Rewriting['replies'] {
   if (command.value) return [quote(call, 'OK'), 'null'];
   return command.op === 'expire' && repliesWithBooleans(command) ? ['true', 'false'] : ['1', '0'];
 }

@@ -14,7 +14,7 @@ import { readsOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { removeStatement, replaceRange, statementsIn, unindentRange } from '../text/edits.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 export interface TokenCheck {
   readonly check: TSESTree.IfStatement;
@@ -25,7 +25,7 @@ export interface TokenCheck {
 }
 
 /** Gives both releases of such a helper its parameter as their value. */
-export function attachTokenChecks(uses: readonly Use[]): Use[] {
+export function attachTokenChecks(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
   const pairs = uses.flatMap((atomic) => {
     const tokenCheck = atomic.role === 'release' && atomic.isAtomic ? findTokenCheck(atomic) : null;
     const blind = tokenCheck && uses.find((use) => isWholeFallback(use, atomic, tokenCheck));
@@ -37,7 +37,7 @@ export function attachTokenChecks(uses: readonly Use[]): Use[] {
   });
 }
 
-function findTokenCheck({ value, call }: Use): TokenCheck | null {
+function findTokenCheck({ value, call }: JavaScriptUse): TokenCheck | null {
   const parameter = value && asParameter(value);
   const [read, another] = parameter ? readsOf(parameter.variable).filter((one) => !contains(call, one)) : [];
   if (!read || another || !testsPresence(read) || parameter?.fn !== functionOf(call)) return null;
@@ -55,7 +55,7 @@ function findTokenCheck({ value, call }: Use): TokenCheck | null {
 }
 
 /** True if the code for a missing token only deletes the same key, and perhaps logs. */
-function isWholeFallback(use: Use, atomic: Use, { fallback }: TokenCheck): boolean {
+function isWholeFallback(use: JavaScriptUse, atomic: JavaScriptUse, { fallback }: TokenCheck): boolean {
   const calls = fallback.flatMap(nodesIn).filter(isInvocation);
   return (
     use.role === 'release' &&

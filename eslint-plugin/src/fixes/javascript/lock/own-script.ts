@@ -13,10 +13,10 @@ import { mayBeList } from './atomic-call.js';
 import { identifyClient } from './client.js';
 import { scriptTextOf } from './roles.js';
 import type { TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 export function guardOwnScript(
-  use: Use,
+  use: JavaScriptUse,
   token: TokenRef,
   { range, lastArgument, writeGuarded }: BlindDelete,
 ): DraftEdit[] {

@@ -17,7 +17,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { findBlindDelete, holeName, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
@@ -26,7 +26,7 @@ import { resolve } from '../../../semantic/values.js';
 import { readsOf } from '../../../semantic/variables.js';
 
 interface Description {
-  readonly role: Use['role'];
+  readonly role: JavaScriptUse['role'];
   readonly value?: Node | null | undefined;
   readonly isAtomic?: boolean;
 }
@@ -82,7 +82,7 @@ function findMessageCall({ parent: message }: Node): Node | null {
 }
 
 /** True for a GET whose reply is only parsed and asked for named fields. A further field makes no difference to it. */
-export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
+export function readsOnlyFields({ call, command, wrappers }: JavaScriptUse): boolean {
   if (command.op !== 'get' || wrappers.length > 0 || command.callback || command.queued) return false;
   return readsOfReply(call).every((read) => {
     if (testsPresence(read)) return true;
@@ -99,7 +99,7 @@ export function readsOnlyFields({ call, command, wrappers }: Use): boolean {
 }
 
 /** True for a GET whose reply only becomes a part of a message or of a result, such as "locked by …". No code of its function decides by it. */
-export function onlyShowsValue({ call, command, wrappers }: Use): boolean {
+export function onlyShowsValue({ call, command, wrappers }: JavaScriptUse): boolean {
   if (command.op !== 'get' || wrappers.length > 0 || command.callback || command.queued) return false;
   return readsOfReply(call).every((read) => {
     const { parent } = withDefault(read);
@@ -217,7 +217,7 @@ export function scriptTextOf({
 }
 
 /** Roles that depend on the acquire. */
-export function refineRole(use: Use, all: readonly Use[]): Use {
+export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): JavaScriptUse {
   const acquires = all.filter(({ role }) => role === 'acquire');
   const { role, value, command, call } = use;
   if (
@@ -247,8 +247,8 @@ export function refineRole(use: Use, all: readonly Use[]): Use {
 }
 
 /** A function that acquires and releases on one client, and also deletes on another, may talk to two servers. */
-function isOnSecondClient(release: Use, all: readonly Use[]): boolean {
-  const clientOf = ({ call }: Use): string => {
+function isOnSecondClient(release: JavaScriptUse, all: readonly JavaScriptUse[]): boolean {
+  const clientOf = ({ call }: JavaScriptUse): string => {
     const sender = batchOf(calledOn(call)) ?? call;
     return textOf(calledOn(sender) ?? sender.callee);
   };

@@ -10,10 +10,10 @@ import { formatCall, prepend, lines, replaceRange, statementsIn, textBefore } fr
 import { writeScriptCall } from './atomic-call.js';
 import { identifyClient } from './client.js';
 import type { TokenPlan, TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 /** Queues the script in the place of the DEL. Both reply 1 or 0, so the results of the batch stay as they are. */
-export function queueRelease(plan: TokenPlan, use: Use, token: TokenRef): DraftEdit {
+export function queueRelease(plan: TokenPlan, use: JavaScriptUse, token: TokenRef): DraftEdit {
   const { call, command, role, wrappers } = use;
   const callee = unwrap(call.callee);
   if (command.keys.length > 1) decline('inPipeline', call);
@@ -41,7 +41,7 @@ export function queueRelease(plan: TokenPlan, use: Use, token: TokenRef): DraftE
  *     await redis.del(lock, cache);        await redis.del(cache);
  *                                          await releaseLease(redis, lock, token);
  */
-export function separateOtherKeys(use: Use): [DraftEdit, Use] {
+export function separateOtherKeys(use: JavaScriptUse): [DraftEdit, JavaScriptUse] {
   const { call, command, key, guard, wrappers } = use;
   const statement = replyNode(call).parent;
   const [first] = call.arguments;

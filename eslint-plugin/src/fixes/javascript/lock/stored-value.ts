@@ -12,10 +12,10 @@ import { bindingOf } from '../../../semantic/variables.js';
 import { decline } from '../../plan/draft.js';
 import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
-export function hasTextValue(uses: readonly Use[]): boolean {
+export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {
   const values = uses.flatMap(({ value }) => value ?? []);
   if (uses.some(serialisedOperandOf) || values.some((value) => mayHaveType(value, 'bytes', 'object')))
     return false;
@@ -30,7 +30,10 @@ export function hasTextValue(uses: readonly Use[]): boolean {
 const isStrictlyCompared = ({ parent }: Node): boolean => isEquality(parent) && parent.operator.length === 3;
 
 /** Declines if the kept value cannot be compared, or a new token would not compile in its place. */
-export function assertValueFits({ changesValue, comparesReply }: TokenPlan, uses: readonly Use[]): void {
+export function assertValueFits(
+  { changesValue, comparesReply }: TokenPlan,
+  uses: readonly JavaScriptUse[],
+): void {
   const [first] = uses;
   if (changesValue) uses.forEach(assertTakesToken);
   else if (first && !hasTextValue(uses) && (!comparesReply || uses.some(storesBytes)))
@@ -38,19 +41,19 @@ export function assertValueFits({ changesValue, comparesReply }: TokenPlan, uses
 }
 
 /** The token as Redis holds it: in quotes, if the acquire's wrapper stores JSON. */
-export function asStored(token: TokenRef, uses: readonly Use[]): TokenRef {
+export function asStored(token: TokenRef, uses: readonly JavaScriptUse[]): TokenRef {
   const json = uses.find(serialisedOperandOf);
   if (!json) return token;
-  const isPlain = (use: Use): boolean =>
+  const isPlain = (use: JavaScriptUse): boolean =>
     use.role === 'acquire' ? !!serialisedOperandOf(use) : !use.value && !use.isAtomic;
   if (token.isNullable || !uses.every(isPlain)) decline('convertedValue', json.call);
   return stringRef(`JSON.stringify(${token.text})`);
 }
 
 /** GET decodes its reply, which then differs from the bytes. */
-const storesBytes = ({ value }: Use): boolean => !!value && mayHaveType(value, 'bytes');
+const storesBytes = ({ value }: JavaScriptUse): boolean => !!value && mayHaveType(value, 'bytes');
 
-function assertTakesToken(use: Use): void {
+function assertTakesToken(use: JavaScriptUse): void {
   const { call, command, wrappers, guard } = use;
   for (const { typeArguments } of [call, guard?.read.call ?? call]) {
     const [type] = typeArguments?.params ?? [];

@@ -15,7 +15,7 @@ import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 
 /** How one place names the token. */
 export interface TokenRef {
@@ -35,7 +35,7 @@ export interface ValueNeeds {
 
 export class TokenPlan {
   readonly names = new Names();
-  readonly refs = new Map<Use, TokenRef>();
+  readonly refs = new Map<JavaScriptUse, TokenRef>();
   readonly edits: DraftEdit[] = [];
   readonly caveats: Caveat[] = [];
   /** Expressions that the edits drop, whose declarations may become dead code. */
@@ -102,7 +102,7 @@ const splitCondition = ([node, isTrue]: [Node, boolean]): [Node, boolean][] =>
     : [[node, isTrue]];
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
-export function followsFromKey({ key, value }: Pick<Use, 'key' | 'value'>): boolean {
+export function followsFromKey({ key, value }: Pick<JavaScriptUse, 'key' | 'value'>): boolean {
   const inKey = identityOf(evaluateString(key));
   return !!value && evaluateString(value).every((part) => 'text' in part || inKey.includes(`‹${part.hole}›`));
 }

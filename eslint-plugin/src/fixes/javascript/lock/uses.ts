@@ -25,7 +25,7 @@ import { isCollection } from '../../../semantic/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
 import { callsMissingExport } from '../../../semantic/missing-exports.js';
 
-export interface Use extends LockUse {
+export interface JavaScriptUse extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
   readonly call: CallExpression;
   readonly command: RedisCommand;
@@ -45,7 +45,7 @@ export interface Use extends LockUse {
 }
 
 export interface KeyUses {
-  readonly uses: readonly Use[];
+  readonly uses: readonly JavaScriptUse[];
   /** Other code that may read the value. It blocks only a fix that changes the value, and takes a further search. */
   readonly findReaders: () => readonly Span[];
   readonly gaps: readonly Span[];
@@ -61,14 +61,14 @@ export function findUses(file: OpenFile, lock: Lock): KeyUses {
 const described = new WeakMap<LockRecord, KeyUses>();
 
 /** The uses that the cheap part of the search finds. They can rule a fix out, but not allow one. */
-export function findEvidentUses(file: OpenFile, lock: Lock): Use[] {
+export function findEvidentUses(file: OpenFile, lock: Lock): JavaScriptUse[] {
   const { sinks } = recordOf(file, lock).flow().evident;
   const uses = listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock))));
   return uses.map((use) => refineRole(use, uses));
 }
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
-export function findOwnUses(lock: Lock): Use[] {
+export function findOwnUses(lock: Lock): JavaScriptUse[] {
   const uses = listKeys(lock)
     .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
     .filter(isUse)
@@ -82,11 +82,12 @@ const listActs = ({ acquire, releases, renewals }: Lock): LockCall[] => [
   ...renewals,
 ];
 
-const byPlace = (a: Use, b: Use): number => a.path.localeCompare(b.path) || a.range[0] - b.range[0];
+const byPlace = (a: JavaScriptUse, b: JavaScriptUse): number =>
+  a.path.localeCompare(b.path) || a.range[0] - b.range[0];
 
 /** One for each call. A wrapper may choose between several commands; the conditional one makes it an acquire. */
-function listDistinctUses(found: readonly (Use | Unexplained | null)[]): Use[] {
-  const byCall = new Map<Node, Use>();
+function listDistinctUses(found: readonly (JavaScriptUse | Unexplained | null)[]): JavaScriptUse[] {
+  const byCall = new Map<Node, JavaScriptUse>();
   for (const use of found.filter(isUse))
     if (!byCall.has(use.call) || use.command.options.nx) byCall.set(use.call, use);
   return [...byCall.values()].sort(byPlace);
@@ -129,13 +130,14 @@ function describeRecord(record: LockRecord, lock: Lock): KeyUses {
 /** A place that receives the key, and is no command on the lock. A `reader` cannot change the key; a `gap` may. */
 type Unexplained = 'gap' | 'reader';
 
-const isUse = (found: Use | Unexplained | null): found is Use => typeof found === 'object' && found !== null;
+const isUse = (found: JavaScriptUse | Unexplained | null): found is JavaScriptUse =>
+  typeof found === 'object' && found !== null;
 
 /** Of the commands on keys that may be the lock's, those that read the value for more than the check of their own lock. */
 function findReadersAmong(flows: readonly Flow[], lock: Lock): Span[] {
   const found = flows.map((flow) => ({ ...flow, use: readSink({ ...flow, isDistinctive: true }, lock, []) }));
   const uses = found.flatMap(({ use }) => (isUse(use) ? use : []));
-  const isOtherLock = ({ path }: Use): boolean =>
+  const isOtherLock = ({ path }: JavaScriptUse): boolean =>
     uses.some((use) => use.role === 'acquire' && use.path === path);
   const readers = uses.filter(
     (use) => refineRole(use, []).role === 'readValue' || (use.role === 'compareOwner' && !isOtherLock(use)),
@@ -156,7 +158,7 @@ function readSink(
   { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
   lock: Lock,
   acts: readonly LockCall[],
-): Use | Unexplained | null {
+): JavaScriptUse | Unexplained | null {
   const sender = node.parent;
   if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
   // A key that is stored as a map's value can be fetched again.
@@ -273,9 +275,9 @@ const isKeyOfCommand = (node: Node, call: CallExpression): boolean =>
   !!commandSpec(calleeName(call)?.toLowerCase() ?? '');
 
 /** Merges each client-side check into the release or renewal that it guards. */
-function attachGuards(uses: readonly Use[]): Use[] {
+function attachGuards(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
   const reads = uses.filter(({ command }) => command.op === 'get' || command.op === 'exists');
-  const guarded = uses.map((use): Use => {
+  const guarded = uses.map((use): JavaScriptUse => {
     if ((use.role !== 'release' && use.role !== 'renew') || use.isAtomic) return use;
     const sameKey = reads.filter(
       (read) => identityOf(evaluateString(read.key)) === identityOf(evaluateString(use.key)),

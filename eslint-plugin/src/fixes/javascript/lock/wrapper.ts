@@ -15,16 +15,16 @@ import {
 } from '../text/edits.js';
 import type { AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
-import type { Use } from './uses.js';
+import type { JavaScriptUse } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
 import { findHome, mayBeRemoved } from './wrapper-home.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
 export function callAtomicTwin(
   plan: TokenPlan,
-  use: Use,
+  use: JavaScriptUse,
   token: TokenRef,
-  rewrite: (inner: Use, token: TokenRef) => DraftEdit[],
+  rewrite: (inner: JavaScriptUse, token: TokenRef) => DraftEdit[],
 ): AtomicCall {
   const { call, command, wrappers } = use;
   const fn = functionOf(command.call);

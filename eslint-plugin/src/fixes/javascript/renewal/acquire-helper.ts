@@ -21,10 +21,10 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import type { TokenPlan } from '../lock/token.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { insertAfter, replace, replaceRange, statementOf, statementsIn, textBefore } from '../text/edits.js';
 import { reviseSignature } from './helper-signature.js';
-import { acquireOf, findBypass, isAcquiredAt, listExits, type Acquire } from './outcome.js';
+import { acquireOf, findDetour, isAcquiredAt, listExits, type Acquire } from './outcome.js';
 import { bindLease, type WriteCall } from './replies.js';
 import type { LeaseSource } from './source.js';
 
@@ -38,7 +38,7 @@ interface Body {
 /** @param callee for callers that are to call a copy of the helper */
 export function returnLease(
   plan: TokenPlan,
-  { call, value }: Pick<Use, 'call' | 'value'>,
+  { call, value }: Pick<JavaScriptUse, 'call' | 'value'>,
   fn: FunctionNode,
   write: WriteCall,
   callee?: string,
@@ -177,7 +177,7 @@ function findSuccessfulEnd(fn: FunctionNode, set: Acquire): Node {
 }
 
 export function assertReached(set: Acquire, result: Node): void {
-  const obstacle = findBypass(set, result);
+  const obstacle = findDetour(set, result);
   if (obstacle) decline('releaseNotInFinally', obstacle);
 }
 

@@ -11,7 +11,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { RouteRecord } from '../lock/route/record.js';
 import type { TokenPlan } from '../lock/token.js';
-import { findUses, type Use } from '../lock/uses.js';
+import { findUses, type JavaScriptUse } from '../lock/uses.js';
 import { returnLease } from './acquire-helper.js';
 import { assertNoNestedWait } from './deadlock.js';
 import { keepHandle, returnsHandle } from './handles.js';
@@ -20,13 +20,13 @@ import { acquireOf, isAcquiredAt } from './outcome.js';
 import { chooseRoute, writeReleases } from './release-routes.js';
 import { bindLease, type WriteCall } from './replies.js';
 import { listRequests } from './requests.js';
-import { closeSection, type Section } from './section.js';
+import { closeSection, type RenewedSection } from './section.js';
 import { assertNoOtherReader, writeAcquire } from './set-command.js';
 import type { LeaseSource } from './source.js';
 import { copyWrapper } from './wrapper-copy.js';
 
 export interface Swap {
-  readonly sections: readonly Section[];
+  readonly sections: readonly RenewedSection[];
   /** The further edits that bring the lease to the requests in which new code names it. */
   readonly deliver: (edits: readonly DraftEdit[]) => DraftEdit[];
 }
@@ -42,8 +42,10 @@ export function swapInLeases(file: OpenFile, plan: TokenPlan, lock: Lock, report
   const releases = requests.flatMap((request) => request.releases.map(({ use }) => use));
   assertNoOtherReader(lock, found, set, releases);
   // Other code can name a value such as a user's id by itself, but not the token of a lease.
-  const [stranger] = requests.flatMap((request) => request.releases.flatMap((path) => path.stranger ?? []));
-  if (stranger && !lock.token.isUnique) decline('releasedByOthers', stranger);
+  const [unpairedCaller] = requests.flatMap((request) =>
+    request.releases.flatMap((path) => path.unpairedCaller ?? []),
+  );
+  if (unpairedCaller && !lock.token.isUnique) decline('releasedByOthers', unpairedCaller);
   if (helper) assertChangeable(plan, search, helper);
   const source = !helper
     ? (set.wrappers.length > 0 ? copyWrapper : acquireInPlace)(plan, set, write)
@@ -74,7 +76,7 @@ function declineUnreleased({ releases }: Lock, acquire: CallExpression): never {
   return seen ? decline('notPlainRelease', seen.call) : decline('releaseNotInFinally', acquire);
 }
 
-const acquireInPlace = (plan: TokenPlan, { value }: Use, write: WriteCall): LeaseSource => ({
+const acquireInPlace = (plan: TokenPlan, { value }: JavaScriptUse, write: WriteCall): LeaseSource => ({
   listDropped: () => (value ? [value] : []),
   bind(call, rewritten, places) {
     const acquire = acquireOf(call);

@@ -16,7 +16,7 @@ import type { CallExpression, FunctionNode, Node, Variable } from '../../../supp
 import { decline, type DraftEdit } from '../../plan/draft.js';
 
 import type { TokenPlan } from '../lock/token.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { removeWithComments } from '../text/comments.js';
 import { isPure } from '../text/dead-code.js';
 import { append, insertAfter, insertIntoList, replace, statementOf } from '../text/edits.js';
@@ -41,10 +41,10 @@ export const returnsHandle = (fn: FunctionNode): boolean => resultsOf(fn).flatMa
 
 export function keepHandle(
   plan: TokenPlan,
-  { call, value }: Use,
+  { call, value }: JavaScriptUse,
   fn: FunctionNode,
   write: WriteCall,
-  releases: readonly Use[],
+  releases: readonly JavaScriptUse[],
 ): LeaseSource {
   const set = acquireOf(call);
   const shape = readShape(fn, set);

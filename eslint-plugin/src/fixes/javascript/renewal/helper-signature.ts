@@ -12,7 +12,7 @@ import { docCommentOf } from '../text/comments.js';
 import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
 import { formatCall, replaceRange } from '../text/edits.js';
 
-export interface Signature {
+export interface HelperSignature {
   /** `lease` is the argument for the new parameter, and `callee` replaces the call's own. */
   readonly writeCall: (
     call: CallExpression,
@@ -39,7 +39,7 @@ export function reviseSignature(
   replaced: readonly Node[],
   lease: { readonly name: string; readonly type: string } | null,
   keepsResult = false,
-): Signature {
+): HelperSignature {
   const parameters = parametersOf(fn);
   if (parameters.length < fn.params.length || parameters.some(({ type }) => type === 'RestElement'))
     decline('fixedSignature', fn);

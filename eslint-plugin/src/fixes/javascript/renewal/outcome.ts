@@ -49,7 +49,7 @@ const conditionsWithin = (container: Node, place: Node): [condition: Node, isTru
     .flatMap(conditionsOf);
 
 /** The code that may keep a request from getting to `target` after it has acquired the lock. */
-export function findBypass(acquire: Acquire, target: Node): Node | undefined {
+export function findDetour(acquire: Acquire, target: Node): Node | undefined {
   const { call, tests } = acquire;
   const isDecidedByTest = (node: Node): boolean =>
     node.parent?.type === 'IfStatement' &&
@@ -170,7 +170,7 @@ function isSetOnceAcquired(flag: Node, acquire: Acquire): boolean {
     assignment.right.type === 'Literal' &&
     assignment.right.value === true &&
     assignment.range[0] > acquire.call.range[1] &&
-    !findBypass(acquire, assignment.parent)
+    !findDetour(acquire, assignment.parent)
   );
 }
 

@@ -21,7 +21,7 @@ import { suitsRuntime } from '../lock/atomic-call.js';
 import { describeCommand } from '../lock/roles.js';
 import { listCalls, type Search } from '../lock/route/callers.js';
 import type { TokenPlan } from '../lock/token.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { replace } from '../text/edits.js';
 import { assertChangeable, reviseSignature } from './helper-signature.js';
 import { findEarlyExit } from './outcome.js';
@@ -29,7 +29,7 @@ import { isBypassed, readRelease } from './release.js';
 import type { ReleasePath } from './requests.js';
 import type { Holder, SectionEnd } from './section.js';
 
-export interface Route extends ReleasePath, SectionEnd {
+export interface ReleaseRoute extends ReleasePath, SectionEnd {
   /**
    * - `inline`: the request sends the command.
    * - `token`: a helper sends it, with the token in `replaced`, or with one that the acquire helper has handed out.
@@ -41,7 +41,7 @@ export interface Route extends ReleasePath, SectionEnd {
 }
 
 /** @param hasLeaseToken true if the token that the request passes on will be the lease's without an edit */
-export function chooseRoute(path: ReleasePath, hasLeaseToken: boolean): Route {
+export function chooseRoute(path: ReleasePath, hasLeaseToken: boolean): ReleaseRoute {
   const { use, calls } = path;
   const [call, inner] = calls;
   const { anchor, replaced, keptRead } = readRelease(use);
@@ -85,7 +85,7 @@ function traceToken({ use, calls }: ReleasePath): Node[] {
   return tokens;
 }
 
-const tokenOf = ({ command, wrappers, value }: Use): Node | null =>
+const tokenOf = ({ command, wrappers, value }: JavaScriptUse): Node | null =>
   wrappers.length > 0 ? (describeCommand(command, command.call, undefined).value ?? null) : value;
 
 function listPresenceTests(token: Node): Test[] {
@@ -93,7 +93,7 @@ function listPresenceTests(token: Node): Test[] {
   return (variable ? readsOf(variable) : []).filter(testsPresence).map((read) => widenTest(read));
 }
 
-interface HeldRoute extends Route {
+interface HeldRoute extends ReleaseRoute {
   readonly holder: Holder;
 }
 
@@ -135,7 +135,7 @@ export function writeReleases(
 /** `lease?.token` may be undefined, which only JavaScript takes for any parameter. */
 const mayLackToken = (argument: Node): boolean => !isTypeScript(argument);
 
-function isReplyUnread({ command: { call } }: Use, routes: readonly Route[]): boolean {
+function isReplyUnread({ command: { call } }: JavaScriptUse, routes: readonly ReleaseRoute[]): boolean {
   const fn = functionOf(call);
   return (
     !!fn &&
@@ -146,7 +146,7 @@ function isReplyUnread({ command: { call } }: Use, routes: readonly Route[]): bo
 }
 
 /** The helper releases the lease that it is given. Its own handlers and log lines stay. */
-function passLease(plan: TokenPlan, search: Search, use: Use, routes: readonly HeldRoute[]): void {
+function passLease(plan: TokenPlan, search: Search, use: JavaScriptUse, routes: readonly HeldRoute[]): void {
   const fn = findLeaseTaker(plan, search, use, routes);
   const release = readRelease(use, isReplyUnread(use, routes));
   if (release.keptRead) decline('ownerRead', release.keptRead);
@@ -178,7 +178,12 @@ function passLease(plan: TokenPlan, search: Search, use: Use, routes: readonly H
 }
 
 /** The function that sends the command, if the requests call it directly and no other code does. */
-function findLeaseTaker(plan: TokenPlan, search: Search, use: Use, routes: readonly Route[]): FunctionNode {
+function findLeaseTaker(
+  plan: TokenPlan,
+  search: Search,
+  use: JavaScriptUse,
+  routes: readonly ReleaseRoute[],
+): FunctionNode {
   const fn = functionOf(use.call);
   const calls: CallExpression[] = routes.map(({ calls: [call] }) => call);
   const deep = routes.find((route) => route.calls.length > 2 || targetOf(route.calls[0].callee) !== fn);

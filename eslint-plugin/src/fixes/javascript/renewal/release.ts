@@ -6,11 +6,11 @@ import { holderOf, isCondition, isDropped, widenTest } from '../../../semantic/r
 import { textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
-import { attempt, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient, onlyForwards } from '../lock/client.js';
 import { onlyDeletes } from '../lock/index.js';
 import { findPlainCheck, replaceKeepingComments } from '../lock/rewrite.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { removeWithComments } from '../text/comments.js';
 import { formatCall, replace, replaceOperand, replaceRange, textBefore } from '../text/edits.js';
 import type { Names } from '../text/names.js';
@@ -33,7 +33,7 @@ export interface Release {
  * Declines a release that does more than remove this one key.
  * @param isUnread true if no code reads the reply, although it is returned
  */
-export function readRelease(use: Use, isUnread = false): Release {
+export function readRelease(use: JavaScriptUse, isUnread = false): Release {
   const { command, guard, wrappers } = use;
   const { call } = isBypassed(use) ? use : command;
   if (guard && wrappers.length > 0 && call !== use.call) decline('sentElsewhere', guard.read.call);
@@ -83,7 +83,7 @@ export function readRelease(use: Use, isUnread = false): Release {
 }
 
 /** True for a generic `cache.del(key)` whose call can be replaced, because it does nothing but send the DEL. */
-export function isBypassed({ call, command, wrappers }: Use): boolean {
+export function isBypassed({ call, command, wrappers }: JavaScriptUse): boolean {
   const fn = functionOf(command.call);
   return (
     command.op === 'del' && wrappers.length === 1 && !!fn && onlyForwards(fn, command) && isDropped(call)
@@ -98,7 +98,9 @@ function hasCatch(call: CallExpression): boolean {
 /** The code that read the 1 or 0 of the command reads `released`. Where it needs the number, it still gets one. */
 function readOutcome(call: CallExpression, write: (before: string) => string): DraftEdit[] {
   const reply = replyNode(call);
-  const edits = attempt(() => (reply === call ? readInCallback(call, write) : readAwaited(reply, write)));
+  const edits = catchObstacle(() =>
+    reply === call ? readInCallback(call, write) : readAwaited(reply, write),
+  );
   if (edits && !(edits instanceof Obstacle)) return edits;
   const release = write(textBefore(call));
   return reply.type === 'AwaitExpression'

@@ -7,7 +7,7 @@ import { holderOf, isCondition, widenTest, type Test } from '../../../semantic/r
 import { sourceOf } from '../../../semantic/sources.js';
 import { readsOf, writesOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree, Variable } from '../../../support/types.js';
-import { attempt, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { isPure } from '../text/dead-code.js';
 import {
   firstCommonStatement,
@@ -95,7 +95,7 @@ export function bindLease(names: Names, acquire: Acquire, write: WriteCall, read
   const variable = holderOf(test.node);
   const inVariable =
     variable &&
-    attempt((): Binding => {
+    catchObstacle((): Binding => {
       const declarator = findDeclarator(variable, test);
       const edits = retest(variable, name, readers.rewritten, false, acquire.tests);
       if (declarator.init === test.node)

@@ -8,15 +8,15 @@ import { decline } from '../../plan/draft.js';
 import { listCalls, type Search } from '../lock/route/callers.js';
 import { findRequests } from '../lock/route/requests.js';
 import { chainOf, isPaired, type Site } from '../lock/route/sites.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { isBypassed } from './release.js';
 
 export interface ReleasePath {
-  readonly use: Use;
+  readonly use: JavaScriptUse;
   /** From the call in the request down to the command. */
   readonly calls: readonly [CallExpression, ...CallExpression[]];
   /** A call of one of its helpers by code that has not acquired the lock. */
-  readonly stranger: Node | null;
+  readonly unpairedCaller: Node | null;
 }
 
 interface Request {
@@ -25,14 +25,18 @@ interface Request {
 }
 
 export interface Requests {
-  readonly set: Use;
+  readonly set: JavaScriptUse;
   /** The function that sends the SET for all of the requests; null if the only request sends it itself, or through a generic wrapper. */
   readonly helper: FunctionNode | null;
   readonly requests: readonly Request[];
 }
 
 /** @param reported the SET, or a call of the function that sends it */
-export function listRequests(uses: readonly Use[], search: Search, reported: CallExpression): Requests {
+export function listRequests(
+  uses: readonly JavaScriptUse[],
+  search: Search,
+  reported: CallExpression,
+): Requests {
   const sites = findRequests(uses, search).filter(({ use }) => use.role === 'acquire');
   const own = sites.find(({ call }) => call === reported);
   if (own) return { set: own.use, helper: null, requests: [requestAt(own)] };
@@ -62,14 +66,14 @@ function pathOf(site: Site): ReleasePath {
   const { use, call } = site;
   const wrapped = isBypassed(use) ? [] : [use.command.call, ...use.wrappers].slice(0, -1).reverse();
   const inner = [...chainOf(site).map((one) => one.call), ...wrapped].slice(1);
-  const stranger = chainOf(site)
+  const unpairedCaller = chainOf(site)
     .slice(1)
     .flatMap(({ helper }) => helper?.callers ?? [])
     .find((one) => !isPaired(one));
   return {
     use,
     calls: [call, ...inner.filter((one) => one.type === 'CallExpression')],
-    stranger: stranger?.call ?? null,
+    unpairedCaller: unpairedCaller?.call ?? null,
   };
 }
 

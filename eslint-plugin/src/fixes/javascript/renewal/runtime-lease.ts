@@ -9,10 +9,10 @@ import type { Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { append, lines, statementsIn } from '../text/edits.js';
 import { acquireOf, isAcquiredAt } from './outcome.js';
-import { closeSection, type Section } from './section.js';
+import { closeSection, type RenewedSection } from './section.js';
 import type { TokenPlan } from '../lock/token.js';
 
-export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): Section {
+export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): RenewedSection {
   const reply = replyNode(call);
   const variable = holderOf(reply) ?? decline('outOfScope', call);
   const declaration = reply.parent?.parent;

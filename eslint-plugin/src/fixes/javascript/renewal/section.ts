@@ -25,7 +25,7 @@ import {
   statementsIn,
 } from '../text/edits.js';
 import { layoutOf } from '../text/layout.js';
-import { findBypass, findRepetition, findSkip, isAcquiredAt, mayLeave, type Acquire } from './outcome.js';
+import { findDetour, findRepetition, findSkip, isAcquiredAt, mayLeave, type Acquire } from './outcome.js';
 
 /** A lock after its acquire has been rewritten to a renewing lease. */
 export interface RenewingLease {
@@ -58,12 +58,12 @@ export interface SectionEnd {
   readonly isByToken: boolean;
 }
 
-export interface Section extends RenewingLease {
+export interface RenewedSection extends RenewingLease {
   /** The statements that move into a new `try`. */
   readonly wrapped: readonly Node[];
 }
 
-export function closeSection(plan: TokenPlan, holder: Holder, ends: readonly SectionEnd[]): Section {
+export function closeSection(plan: TokenPlan, holder: Holder, ends: readonly SectionEnd[]): RenewedSection {
   const { call } = holder.acquire;
   const fn = functionOf(call);
   const releases = ends.map(({ anchor }) => anchor);
@@ -103,7 +103,7 @@ function closeFinally(
   const { acquire } = holder;
   const obstacle = contains(statement.block, acquire.call)
     ? findRepetition(acquire, statement)
-    : findBypass(acquire, statement);
+    : findDetour(acquire, statement);
   const outside = ends.find(({ anchor }) => !contains(statement, anchor));
   if (obstacle ?? outside) decline('releaseNotInFinally', obstacle ?? outside?.anchor ?? statement);
   const finalizer = statement.finalizer ?? statement;
@@ -121,7 +121,7 @@ function addFinally(
   plan: TokenPlan,
   holder: Holder,
   ends: readonly SectionEnd[],
-): Pick<Section, 'work' | 'wrapped'> {
+): Pick<RenewedSection, 'work' | 'wrapped'> {
   const statements = findHeldStatements(holder.acquire, ends);
   const [first = holder.acquire.call] = statements;
   const release = findTrailingRelease(holder.acquire, statements, ends);
@@ -174,7 +174,7 @@ function findHeldStatements(acquire: Acquire, ends: readonly SectionEnd[]): read
   const start = body.findIndex(isStart);
   const first = body[start];
   if (!first || start > body.findIndex(hasRelease)) decline('releaseNotInFinally', anchor);
-  const obstacle = findBypass(acquire, first);
+  const obstacle = findDetour(acquire, first);
   if (obstacle) decline('releaseNotInFinally', obstacle);
   const held = body.slice(start, body.findLastIndex(hasRelease) + 1);
   for (const next of body.slice(start + held.length))
@@ -229,7 +229,7 @@ function assertOwnLines(statements: readonly Node[]): void {
 }
 
 /** Indents the wrapped statements, and the new code within them. The edits that wrap them lie at their very ends. */
-export function indentWrapped(edits: readonly DraftEdit[], { wrapped }: Section): DraftEdit[] {
+export function indentWrapped(edits: readonly DraftEdit[], { wrapped }: RenewedSection): DraftEdit[] {
   const [first, last] = [wrapped[0], wrapped.at(-1)];
   if (!first?.parent || !last) return [...edits];
   const source = sourceOf(first);

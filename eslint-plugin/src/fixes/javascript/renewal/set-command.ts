@@ -14,7 +14,7 @@ import { Obstacle, decline } from '../../plan/draft.js';
 import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
 import { labelToken, type TokenPlan } from '../lock/token.js';
-import type { KeyUses, Use } from '../lock/uses.js';
+import type { KeyUses, JavaScriptUse } from '../lock/uses.js';
 import { isPure } from '../text/dead-code.js';
 import { formatCall, statementOf } from '../text/edits.js';
 import type { WriteCall } from './replies.js';
@@ -52,7 +52,7 @@ export function assertNoOtherReader(
   lock: Lock,
   { uses, findReaders, gaps }: KeyUses,
   { call, value }: Pick<RedisCommand, 'call' | 'value'>,
-  releases: readonly Use[],
+  releases: readonly JavaScriptUse[],
 ): void {
   const source = value && resolve(value);
   // To other code, one random token is as good as another.
@@ -63,7 +63,7 @@ export function assertNoOtherReader(
     calleeName(source) !== 'stringify'
   )
     return;
-  const isOfOtherRequest = ({ call: other, value: expected }: Use): boolean =>
+  const isOfOtherRequest = ({ call: other, value: expected }: JavaScriptUse): boolean =>
     uses.some(
       (own) =>
         own.role === 'acquire' &&
@@ -84,6 +84,7 @@ export function assertNoOtherReader(
       (use.role !== 'release' || use.isAtomic),
   );
   if (reader) decline('ownerRead', reader.call);
-  if (findReaders()[0]) throw new Obstacle('ownerRead', findReaders()[0]);
+  const [elsewhere] = findReaders();
+  if (elsewhere) throw new Obstacle('ownerRead', elsewhere);
   if (gaps[0]) throw new Obstacle('unknownUse', gaps[0]);
 }

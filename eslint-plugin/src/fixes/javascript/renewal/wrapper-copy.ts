@@ -4,7 +4,7 @@ import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline } from '../../plan/draft.js';
 import { TokenPlan } from '../lock/token.js';
-import type { Use } from '../lock/uses.js';
+import type { JavaScriptUse } from '../lock/uses.js';
 import { findHome, mayBeRemoved } from '../lock/wrapper-home.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { append, insertAfter, insertIntoList, lines, replaceRange } from '../text/edits.js';
@@ -16,7 +16,7 @@ const SUFFIX = 'AsLease';
 
 export function copyWrapper(
   plan: TokenPlan,
-  { call, command, wrappers }: Use,
+  { call, command, wrappers }: JavaScriptUse,
   write: WriteCall,
 ): LeaseSource {
   const fn = functionOf(command.call);

@@ -17,7 +17,7 @@ import { replace } from '../../text/edits.js';
 import { isAcquire, type Site } from './sites.js';
 import { isSharedState, sharesValue } from '../shared-state.js';
 import { existingRef, TokenPlan, writeToken, type TokenRef, type ValueNeeds } from '../token.js';
-import type { Use } from '../uses.js';
+import type { JavaScriptUse } from '../uses.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
@@ -51,7 +51,7 @@ export function carryExisting(
 }
 
 /** The expression that is evaluated anew for each acquisition and then stored under a name. */
-function findOrigin(value: Node, acquire: Use, owner: Node | null): Node | null {
+function findOrigin(value: Node, acquire: JavaScriptUse, owner: Node | null): Node | null {
   const origin = soleValueOf(value);
   if (!origin || isParameterProperty(origin) || (!owner && isSharedState(value))) return null;
   const isOwn = activationOf(origin) === activationOf(acquire.call) || (owner && contains(owner, origin));
@@ -61,7 +61,7 @@ function findOrigin(value: Node, acquire: Use, owner: Node | null): Node | null 
 /** A variable, parameter, handle property or own field that holds the stored value at a blind release. */
 function findTokenInScope(
   plan: TokenPlan,
-  { call }: Use,
+  { call }: JavaScriptUse,
   stored: Node | null,
   origin: Node | null,
   owner: Node | null,
@@ -143,7 +143,7 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
   const sinks = traceValue([origin], () => true)
     .map(({ node }) => node)
     .filter((node) => !testsPresence(node));
-  const isOperand = (node: Node, { value, command }: Use): boolean =>
+  const isOperand = (node: Node, { value, command }: JavaScriptUse): boolean =>
     !!value && (contains(node, value) || node === command.value);
   return (
     sinks.every((node) => sites.some(({ use }) => isOperand(node, use)) || isUncalledResult(node, origin)) &&

@@ -14,12 +14,12 @@ import { isAcquire, isPaired, type Site } from './sites.js';
 /** The expression at a site that becomes the stored or expected value. */
 export function operandAt(site: Site): Node | null {
   if (!site.inner) return site.use.value;
-  const input = slotOf(site.inner) && inputOf(site.inner);
+  const input = findTokenParameter(site.inner) && inputOf(site.inner);
   return input ? argumentFor(input, site.call) : null;
 }
 
 /** The operand of a site, if it is a parameter of the helper, or one of its options, and serves no other purpose. */
-export function slotOf(site: Site): Node | null {
+export function findTokenParameter(site: Site): Node | null {
   const { helper } = site;
   const input = inputOf(site);
   // Without a caller, nothing shows that the acquire is given a token.

@@ -17,7 +17,7 @@ import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import type { Use } from '../uses.js';
+import type { JavaScriptUse } from '../uses.js';
 import { listCalls, type Search } from './callers.js';
 import { expectsStoredValue, hasSameKey, isKeyOfBatch } from './same-key.js';
 import { isSharedState } from '../shared-state.js';
@@ -30,7 +30,7 @@ const MAX_SITES = 400;
 const MAX_SPARE_LEVELS = 3;
 
 /** Returns one site per use. */
-export function findRequests(uses: readonly Use[], search: Search): Site[] {
+export function findRequests(uses: readonly JavaScriptUse[], search: Search): Site[] {
   const roots = uses
     .filter((use) => use.role === 'acquire' || needsToken(use))
     .map((use): Site => ({ use, call: use.call, inner: null, partners: [], helper: null }));

@@ -33,7 +33,7 @@ import {
 } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
-import { slotOf } from './operands.js';
+import { findTokenParameter } from './operands.js';
 import { leadsBack } from './requests.js';
 import { findNestedAcquire, Route, TOKEN_NAMES } from './route.js';
 import { hasSameKey } from './same-key.js';
@@ -94,7 +94,12 @@ export class ReturningRoute extends Route {
   /** Makes the helper around an acquire return the token for success, and null otherwise. */
   private returnToken(site: Site): void {
     const { helper, call, inner } = site;
-    if (!helper?.fn.async || functionOf(call) !== helper.fn || this.returning.has(helper.fn) || slotOf(site))
+    if (
+      !helper?.fn.async ||
+      functionOf(call) !== helper.fn ||
+      this.returning.has(helper.fn) ||
+      findTokenParameter(site)
+    )
       decline('callersToken', call);
     const { fn, callers } = helper;
     if (reportsRefusal(fn)) decline('callersToken', call);

@@ -29,7 +29,13 @@ import {
 import { removeTokenCheck } from '../optional-token.js';
 import { listCalls, type Search } from './callers.js';
 import { keepForcedRelease } from './forced-release.js';
-import { findOptionalSlot, findOwnerParameter, operandAt, passForDefault, slotOf } from './operands.js';
+import {
+  findOptionalSlot,
+  findOwnerParameter,
+  operandAt,
+  passForDefault,
+  findTokenParameter,
+} from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
 import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
 import { trackHeldToken } from './held-token.js';
@@ -170,7 +176,7 @@ export class Route {
 
   private receiveFromCallers(site: Site): TokenRef {
     const { fn, callers: all } = site.helper ?? decline('noRequest', site.call);
-    const slot = slotOf(site);
+    const slot = findTokenParameter(site);
     if (slot) return this.fillSlot(site, slot);
     if (!site.inner && site.use.tokenCheck) decline('optionalToken', site.call);
     const unfilled = isAcquire(site) ? null : findOwnerParameter(site);

@@ -8,7 +8,7 @@ import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { LockUse } from '../../../plan/lock.js';
 import { readsClockOrChance } from '../token.js';
-import type { Use } from '../uses.js';
+import type { JavaScriptUse } from '../uses.js';
 import { findHoldingInstance } from './instance.js';
 import { expectsStoredValue } from './same-key.js';
 import { mayBeShutdownHook } from './shutdown.js';
@@ -91,7 +91,11 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
 }
 
 /** What a command means for this fix if the fix leaves it as it is. */
-export function roleOutsideFix(use: Use, all: readonly Site[], changed: readonly Site[]): LockUse['role'] {
+export function roleOutsideFix(
+  use: JavaScriptUse,
+  all: readonly Site[],
+  changed: readonly Site[],
+): LockUse['role'] {
   const site = all.find((one) => one.use === use);
   if (!site) return use.role;
   const isServed = (one: Site): boolean =>
@@ -114,7 +118,7 @@ const confirmsOtherAcquire = (site: Site, all: readonly Site[], changed: readonl
   changed.filter(isAcquire).every(({ use }) => use.value && nodesIn(use.value).some(readsClockOrChance));
 
 /** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
-const mayAdoptLock = ({ role, call }: Use, all: readonly Site[]): boolean =>
+const mayAdoptLock = ({ role, call }: JavaScriptUse, all: readonly Site[]): boolean =>
   role === 'renew' &&
   all.some(
     (acquire) =>

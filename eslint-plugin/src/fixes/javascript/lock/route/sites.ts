@@ -2,11 +2,11 @@
 import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
 import { asParameter } from '../../../../semantic/functions.js';
 import { evaluateString, type Part } from '../../../../semantic/strings.js';
-import type { Use } from '../uses.js';
+import type { JavaScriptUse } from '../uses.js';
 
 /** A use, or a call that leads to it. */
 export interface Site {
-  readonly use: Use;
+  readonly use: JavaScriptUse;
   readonly call: CallExpression;
   /** The site inside the function that `call` invokes. */
   readonly inner: Site | null;
@@ -24,7 +24,7 @@ interface Helper {
 }
 
 export const isAcquire = ({ use }: Site): boolean => use.role === 'acquire';
-export const needsToken = ({ role }: Use): boolean =>
+export const needsToken = ({ role }: JavaScriptUse): boolean =>
   role === 'release' || role === 'renew' || role === 'compareOwner';
 
 /** The site and the sites below it, outermost first. */

@@ -12,7 +12,7 @@ import type { Node } from '../../../../support/types.js';
 import { isPure } from '../../text/dead-code.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
-import type { Use } from '../uses.js';
+import type { JavaScriptUse } from '../uses.js';
 
 interface Slot {
   /** Null if other files may use the slot. */
@@ -40,7 +40,7 @@ export function replaceSlots(plan: TokenPlan): void {
 }
 
 /** The field or outer variable to which the acquire's function assigns the stored value, itself or as an entry. */
-function findSlot({ value, call }: Use): Slot | null {
+function findSlot({ value, call }: JavaScriptUse): Slot | null {
   const variable = value && bindingOf(unwrap(value));
   const targets = (variable ? readsOf(variable) : []).flatMap((read): Node | [] => {
     const { parent } = read;
@@ -133,7 +133,7 @@ function asWrite(access: Node): Node | null {
 }
 
 /** The operands of the lock's commands are left to the rewrite of those. */
-function replaceRead(plan: TokenPlan, read: Node, token: string, uses: readonly Use[]): void {
+function replaceRead(plan: TokenPlan, read: Node, token: string, uses: readonly JavaScriptUse[]): void {
   const isRewritten = (node: Node): boolean =>
     uses.some(({ value, guard }) => [value, guard?.test.node].some((part) => part && contains(part, node)));
   const whole = wrapped(read);
