@@ -18,8 +18,8 @@ export const FIELD_COMMANDS: ReadonlyMap<string, string> = new Map(
   ['setnx', 'set', 'get', 'exists', 'del', 'expire', 'pexpire'].map((name) => [`h${name}`, name]),
 );
 
-/** Methods that take any command: `call('SET', …)`, `sendCommand(['SET', …])`. */
-const RAW = new Set([
+/** The methods of clients that take any command: `call('SET', …)`, `sendCommand(['SET', …])`. */
+const RAW_OF_CLIENTS = [
   'call',
   'callbuffer',
   'sendcommand',
@@ -27,9 +27,13 @@ const RAW = new Set([
   'customcommand',
   'command',
   'send',
-  'docommand',
-  'executecommand',
-]);
+];
+
+/** With the wrappers that execution accepts. */
+const RAW = new Set([...RAW_OF_CLIENTS, 'docommand', 'executecommand']);
+
+/** With those that the static reader of commands accepts, and so fixes may rewrite. */
+const WRITTEN_RAW = new Set([...RAW_OF_CLIENTS, 'redis', 'rediscommand', 'upstash', 'cmd']);
 
 /** `setNxWithTtl(…)`, `setIfAbsent(…)`, `setCachedDataIfNotExists(…)` */
 const IF_MISSING = /^_?set_?(?:nx|with\w*nx|\w*if_?(?:not_?exists?|absent|missing))(?!_?or_?get)/i;
@@ -54,6 +58,8 @@ const LOCK_COMMANDS = new Set(
 );
 
 export const isRawMethod = memoizeByName((method) => RAW.has(method.toLowerCase()));
+
+export const isWrittenAsRaw = (method: string): boolean => WRITTEN_RAW.has(method.toLowerCase());
 
 /**
  * Recognises a custom raw-command function by an upper-case command or by its own name: `send('SET', …)`, `redis('set',

@@ -1,4 +1,5 @@
 /** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
+import { isWrittenAsRaw } from 'lockproof-engine';
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { calleeName, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
@@ -72,10 +73,6 @@ function opOf(method: string): Op | null {
   }
 }
 
-/** Methods that take a whole command: `call('SET', …)`, `sendCommand(['SET', …])`. */
-const RAW =
-  /^(?:call|callbuffer|sendcommand|send_command|customcommand|command|send|redis|rediscommand|upstash|cmd)$/i;
-
 /** `setAsync`, `SET`, `getBuffer` -> the command's own name in lower case. */
 export const commandName = (method: string): string => method.replace(/(?:Async|Buffer)$/, '').toLowerCase();
 
@@ -86,7 +83,7 @@ const COMMAND_METHOD = new RegExp(
 );
 
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
-  COMMAND_METHOD.test(method) || RAW.test(method) || scripts.has(method);
+  COMMAND_METHOD.test(method) || isWrittenAsRaw(method) || scripts.has(method);
 
 /** The settings that name clients and helpers. */
 export interface CommandSettings {
@@ -118,7 +115,7 @@ function readCommand(
   clients: readonly string[],
 ): RedisCommand | null {
   const { args, callback } = splitCallback(call.arguments);
-  const raw = RAW.test(called.method) ? rawCommand(args) : null;
+  const raw = isWrittenAsRaw(called.method) ? rawCommand(args) : null;
   const method = raw ? raw.name : called.method;
   const rest = raw ? raw.args : args;
   const custom = customScript(scripts, called.method);
@@ -275,7 +272,7 @@ interface Method {
 function calledMethod(call: CallExpression): Method | null {
   const callee = unwrap(call.callee);
   if (callee.type === 'MemberExpression') return methodAndReceiver(callee);
-  return callee.type === 'Identifier' && RAW.test(callee.name)
+  return callee.type === 'Identifier' && isWrittenAsRaw(callee.name)
     ? { method: callee.name, receiver: null }
     : null;
 }
