@@ -226,6 +226,9 @@ export function protectedBlockOf(handler: Node): Node | null {
   return isHandler ? call.callee : null;
 }
 
+export const isPromiseMethod = (name: string | null): boolean =>
+  name === 'then' || name === 'catch' || name === 'finally';
+
 /** `work.catch(handler)`, `work.then(next, handler)` */
 export function rejectionHandlerOf(call: TSESTree.CallExpression): Node | undefined {
   return call.arguments[['catch', 'then'].indexOf(calledName(call))];

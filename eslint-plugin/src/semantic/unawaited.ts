@@ -3,7 +3,7 @@ import type { CallExpression, Node, SourceCode, TSESTree } from '../support/type
 import { annotationOf } from './type-annotations.js';
 import { functionOf, parentOf, unwrap } from './ast.js';
 import { walk } from '../support/walk.js';
-import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { targetOf } from './definitions.js';
 import { FILE } from './reach.js';
 
@@ -34,7 +34,7 @@ function isAsync({ callee, arguments: args }: CallExpression): boolean {
   return (
     args.some((arg) => isFunction(arg) && arg.async) ||
     called?.async === true ||
-    /^(?:then|catch|finally)$/.test(propertyName(callee) ?? '') ||
+    isPromiseMethod(propertyName(callee)) ||
     (type?.type === 'TSFunctionType' && isPromise(type.returnType?.typeAnnotation))
   );
 }

@@ -1,6 +1,6 @@
 /** Finds values that overlapping acquisitions would share. Such a value cannot be their token. */
 import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
-import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
 import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
 import { storedIn } from '../../../semantic/members.js';
@@ -55,8 +55,6 @@ function followConstants(expression: Node): Node {
   return init && init.range[1] <= node.range[0] ? followConstants(init) : node;
 }
 
-const RUNS_CALLBACK_ONCE = /^(?:then|catch|finally)$/;
-
 /** True if `expression` is a variable that outlives an iteration, and the next iteration can acquire before this one releases. */
 export function isSharedByIterations(expression: Node, site: Site): boolean {
   const declared = bindingOf(unwrap(expression))?.identifiers[0];
@@ -101,7 +99,6 @@ function mayOverlap(region: Node, release: Node): boolean {
   if (!isFunction(region)) return false;
   const { parent } = region;
   return (
-    parent.type !== 'CallExpression' ||
-    (parent.callee !== region && !RUNS_CALLBACK_ONCE.test(calleeName(parent) ?? ''))
+    parent.type !== 'CallExpression' || (parent.callee !== region && !isPromiseMethod(calleeName(parent)))
   );
 }

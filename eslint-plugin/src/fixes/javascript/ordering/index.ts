@@ -1,6 +1,6 @@
 /** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
 import { functionOf, unwrap } from '../../../semantic/ast.js';
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type Candidate } from '../../plan/draft.js';
@@ -31,7 +31,7 @@ export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => C
 function mayDropCallback(node: Node): boolean {
   if (node.type !== 'CallExpression') return false;
   const method = propertyName(node.callee) ?? '';
-  if (/^(?:then|catch|finally|\$?transaction)$/.test(method)) return false;
+  if (isPromiseMethod(method) || /^\$?transaction$/.test(method)) return false;
   return /^(?:forEach|map)$/.test(method) || node.arguments.some((argument) => isFunction(resolve(argument)));
 }
 
