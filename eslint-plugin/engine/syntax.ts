@@ -285,8 +285,10 @@ export function propertyName(node: Node): string | null {
   }
 }
 
-export const isInFinally = (site: Node): boolean =>
-  ancestorsOf(site).some((node) => node.parent?.type === 'TryStatement' && node.parent.finalizer === node);
+export const isFinallyBlock = (node: Node): boolean =>
+  node.parent?.type === 'TryStatement' && node.parent.finalizer === node;
+
+export const isInFinally = (site: Node): boolean => ancestorsOf(site).some(isFinallyBlock);
 
 const sortedCopies = new WeakMap<object, readonly Node[]>();
 

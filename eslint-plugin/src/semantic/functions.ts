@@ -1,6 +1,6 @@
 /** Parameters, returns and error handlers of functions. */
 import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFinallyBlock, isFunction } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type {
   CallExpression,
@@ -134,10 +134,7 @@ export function isErrorHandled(call: Node): boolean {
 }
 
 export const isInCleanup = (node: Node): boolean =>
-  ancestorsOf(node).some(
-    (one) =>
-      one.type === 'CatchClause' || (one.parent?.type === 'TryStatement' && one.parent.finalizer === one),
-  );
+  ancestorsOf(node).some((one) => one.type === 'CatchClause' || isFinallyBlock(one));
 
 export const isLoop = ({ type }: Node): boolean => /^(?:For|While|DoWhile)/.test(type);
 

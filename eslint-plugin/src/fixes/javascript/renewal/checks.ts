@@ -1,6 +1,6 @@
 /** Checks a lease before each write that follows an `await`: only there can it have been lost in between. */
 import { mayWrite } from 'lockproof-engine';
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFinallyBlock, isFunction } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, functionOf, rootOf, stringValue, unwrap } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { asParameter, isLoop, resultsOf } from '../../../semantic/functions.js';
@@ -127,8 +127,7 @@ function isPartOfWork(node: Node, { acquire, work, reachesCallbacks }: RenewingL
     .filter((one) => !(acquire && contains(one, acquire)) && work.some((part) => contains(part, one)))
     .every((one) => {
       const { parent } = one;
-      if (one.type === 'CatchClause' || (parent?.type === 'TryStatement' && parent.finalizer === one))
-        return false;
+      if (one.type === 'CatchClause' || isFinallyBlock(one)) return false;
       return !isFunction(one) || (reachesCallbacks && isAwaitedCallback(one));
     });
 }

@@ -2,7 +2,7 @@
  * A release helper may also serve code that never holds the lock, such as an admin route. That code has no token, and means to clear
  * the key regardless of its holder, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`.
  */
-import { ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, functionName, isFinallyBlock, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
 import { libraryOf } from '../../../../semantic/clients.js';
 import { targetOf } from '../../../../semantic/definitions.js';
@@ -59,9 +59,10 @@ function isAlwaysReleased({ partners, helper, call: acquire }: Site): boolean {
 const findFinally = (call: Node): Node | undefined =>
   ancestorsOf(call).find((node) => {
     const { parent } = node;
-    return parent?.type === 'TryStatement'
-      ? parent.finalizer === node
-      : parent?.type === 'CallExpression' && calleeName(parent) === 'finally' && parent.callee !== node;
+    return (
+      isFinallyBlock(node) ||
+      (parent?.type === 'CallExpression' && calleeName(parent) === 'finally' && parent.callee !== node)
+    );
   });
 
 /** A release after awaited work, or in a clean-up, looks like that of a holder. */
