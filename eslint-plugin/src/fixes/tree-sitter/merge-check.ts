@@ -9,7 +9,7 @@ import type { OwnerCheck } from './owner-check.js';
 
 /** What a function returns when it deleted nothing, which is also the result of the atomic call then. */
 const RETURNS_NOTHING = /^return (?:[fF]alse|0L?|nil);?$/;
-/** With `@` for the command. */
+/** Matches a statement that returns the command's reply, once the call's text is replaced by `@`. */
 const RETURNS_REPLY =
   /^return (?:(?:await )?@(?: > 0| == 1L?)?|(?:bool|Boolean\.TRUE\.equals)\((?:await )?@\)|@\.Err\(\));?$/;
 

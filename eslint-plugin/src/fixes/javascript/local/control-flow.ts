@@ -14,7 +14,7 @@ import {
   indentOf,
   lines,
   prepend,
-  quote,
+  stringLiteral,
   replace,
   replaceRange,
   replaceStatement,
@@ -38,7 +38,7 @@ export function throwWhenBusy({ call, command }: LockCall): Draft | null {
   const code = ifStatement(
     reply,
     `!(${textOf(reply)})`,
-    `throw new Error(${quote(call, 'the lock is busy')});`,
+    `throw new Error(${stringLiteral(call, 'the lock is busy')});`,
   );
   return {
     title: 'throwWhenBusy',

@@ -24,7 +24,7 @@ import {
   formatCall,
   operandText,
   prepend,
-  quote,
+  stringLiteral,
   removeStatement,
   replace,
   replaceOperand,
@@ -165,6 +165,6 @@ function adaptTest(read: Node): DraftEdit[] | null {
   if (other?.type !== 'Literal' || !/^(?:[01]|true|false)$/.test(other.raw)) return null;
   const { parent } = read;
   if (other.value || !isEquality(parent) || parent.left !== read || !parent.operator.startsWith('='))
-    return [replace(other, other.value ? quote(read, 'OK') : 'null')];
+    return [replace(other, other.value ? stringLiteral(read, 'OK') : 'null')];
   return [prepend(parent, '!'), replaceRange(read, [withParentheses(read)[1], parent.range[1]], '')];
 }

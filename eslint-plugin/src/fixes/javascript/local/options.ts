@@ -6,7 +6,7 @@ import type { ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { textOf } from '../../../semantic/sources.js';
-import { append, quote, replace, replaceRange } from '../text/edits.js';
+import { append, stringLiteral, replace, replaceRange } from '../text/edits.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
@@ -22,7 +22,7 @@ export const SPELLINGS: Readonly<Partial<Record<ClientLibrary, Spelling>>> = {
 };
 
 export function writeLockOptions(at: Node, spelling: Spelling, unit: 'EX' | 'PX', ttl: string): string {
-  if (spelling === 'positional') return `${quote(at, unit)}, ${ttl}, ${quote(at, 'NX')}`;
+  if (spelling === 'positional') return `${stringLiteral(at, unit)}, ${ttl}, ${stringLiteral(at, 'NX')}`;
   return spelling === 'upper'
     ? `{ NX: true, ${unit}: ${ttl} }`
     : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`;
@@ -86,7 +86,7 @@ export function addNx({ command, call }: LockCall): Draft | null {
   const option = spelling === 'upper' ? 'NX: true' : 'nx: true';
   const property = last.type === 'ObjectExpression' ? last.properties.at(-1) : undefined;
   if (spelling !== 'positional' && !property && call.arguments.length > 2) return null;
-  const code = spelling === 'positional' ? quote(call, 'NX') : property ? option : `{ ${option} }`;
+  const code = spelling === 'positional' ? stringLiteral(call, 'NX') : property ? option : `{ ${option} }`;
   return {
     title: 'addNx',
     edits: [append(property ?? last, `, ${code}`)],

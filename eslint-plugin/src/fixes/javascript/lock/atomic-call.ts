@@ -7,7 +7,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { fileOf, isTypeScript, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
-import { formatCall, operandText, quote } from '../text/edits.js';
+import { formatCall, operandText, stringLiteral } from '../text/edits.js';
 import { clientText, identifyClient, type IdentifiedClient } from './client.js';
 import { type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
@@ -129,26 +129,26 @@ export function writeScriptCall(
   const converts = library === 'upstash' || library === 'ioredis';
   const values = [
     token.isString || library === 'upstash' || (converts && !isTypeScript(call))
-      ? token.text + (newValue && token.isNullable ? ` ?? ${quote(call, '')}` : '')
+      ? token.text + (newValue && token.isNullable ? ` ?? ${stringLiteral(call, '')}` : '')
       : `String(${token.text})`,
     ...(ttl
       ? [
           converts
             ? ttl.text
             : Number.isInteger(Number(ttl.text))
-              ? quote(call, ttl.text)
+              ? stringLiteral(call, ttl.text)
               : `String(${ttl.text})`,
         ]
       : []),
     ...(newValue ? [newValue] : []),
   ];
-  const raw = [script, quote(call, '1'), key, ...values].join(', ');
+  const raw = [script, stringLiteral(call, '1'), key, ...values].join(', ');
   const forms = {
     ioredis: ['eval', script, '1', key, ...values],
     'node-redis': ['eval', script, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
     upstash: ['eval', script, `[${key}]`, `[${values.join(', ')}]`],
-    glide: ['customCommand', `[${quote(call, 'EVAL')}, ${raw}]`],
-    bun: ['send', quote(call, 'EVAL'), `[${raw}]`],
+    glide: ['customCommand', `[${stringLiteral(call, 'EVAL')}, ${raw}]`],
+    bun: ['send', stringLiteral(call, 'EVAL'), `[${raw}]`],
   } as const;
   if (library === 'lockproof' || library === 'redis-mock') decline('otherClient', call);
   return forms[library];

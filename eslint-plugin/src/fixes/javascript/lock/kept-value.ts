@@ -13,7 +13,7 @@ import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../../semantic/strings.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { append, quote, replaceRange, withParentheses } from '../text/edits.js';
+import { append, stringLiteral, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
 import { serialisedOperandOf } from './generic-wrappers.js';
@@ -103,7 +103,7 @@ export const restoreOldValues = ({ oldValues }: TokenPlan, edits: readonly Draft
 
 export function removeTokenFromReply(names: Names, { call }: JavaScriptUse): DraftEdit {
   const parameter = isTypeScript(call) ? 'value: string | null' : 'value';
-  const strip = `(${parameter}) => value && value.replace(/:[\\da-f-]{32,36}$/, ${quote(call, '')})`;
+  const strip = `(${parameter}) => value && value.replace(/:[\\da-f-]{32,36}$/, ${stringLiteral(call, '')})`;
   const name = names.constant(
     call,
     'withoutToken',

@@ -17,7 +17,7 @@ import {
   insertAfter,
   insertBefore,
   lines,
-  quote,
+  stringLiteral,
   replaceRange,
 } from '../text/edits.js';
 import { isLogCall } from '../../../semantic/logging.js';
@@ -35,7 +35,7 @@ export function writeLossWarning(
     at,
     name
       ? `\`${name.startsWith('lock') ? '' : 'Lock '}${name} expired before ${action}\``
-      : quote(at, `Lock expired before ${action}`),
+      : stringLiteral(at, `Lock expired before ${action}`),
   );
 }
 
@@ -83,7 +83,8 @@ export function checkReply(
     : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
 }
 
-export const writeLossError = (at: Node): string => `throw new Error(${quote(at, 'the lock was lost')});`;
+export const writeLossError = (at: Node): string =>
+  `throw new Error(${stringLiteral(at, 'the lock was lost')});`;
 
 export interface LossHandler {
   /** The statement to run when a renewal fails. */

@@ -11,7 +11,7 @@ import {
   ifStatement,
   insertAfter,
   prepend,
-  quote,
+  stringLiteral,
   replace,
   replaceOperand,
   statementsIn,
@@ -154,7 +154,9 @@ export function replaceValue(
 ): DraftEdit[] {
   if (!value || textOf(value) === text) return [];
   plan.replaced.push(value);
-  return [isNullable ? replaceOperand(value, `${text} ?? ${quote(value, '')}`) : replace(value, text)];
+  return [
+    isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
+  ];
 }
 
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
@@ -242,6 +244,6 @@ function skipRefusedCallers(plan: TokenPlan, site: Site): void {
 }
 
 function repliesOf({ call, command }: JavaScriptUse): Rewriting['replies'] {
-  if (command.value) return [quote(call, 'OK'), 'null'];
+  if (command.value) return [stringLiteral(call, 'OK'), 'null'];
   return command.op === 'expire' && repliesWithBooleans(command) ? ['true', 'false'] : ['1', '0'];
 }

@@ -35,7 +35,7 @@ function render(at: Node, code: string): string {
   return styled.join(newlineOf(source));
 }
 
-export const quote = (at: Node, text: string): string =>
+export const stringLiteral = (at: Node, text: string): string =>
   styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
 
 const fitsLine = (at: Node, code: string): boolean =>

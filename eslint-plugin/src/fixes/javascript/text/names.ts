@@ -8,7 +8,7 @@ import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
-import { insertBefore, lines, quote } from './edits.js';
+import { insertBefore, lines, stringLiteral } from './edits.js';
 import { listImportSources } from '../import/declaration.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { outlineScript } from 'lockproof-engine/lua';
@@ -83,7 +83,7 @@ export class Names {
     if (known && (isCalled || !isOld)) return `${known}()`;
     const usesGlobal = nodesIn(source.ast).some(needsGlobalCrypto) || targetsEdge(fileOf(at).path);
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
-    if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${quote(at, 'hex')})`;
+    if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${stringLiteral(at, 'hex')})`;
     if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
     return `${this.import(at, 'randomUUID', listImportSources(source).includes('crypto') ? 'crypto' : 'node:crypto')}()`;
   }
