@@ -16,7 +16,7 @@ const ALONE = [
 const LONG = [
   'test/**/*.long.test.ts',
   'test/examples/{demo,order-inventory,playground,readme}.test.ts',
-  'test/extension/{bad-input,complaints,cross-file-fix,scan,typescript-bundle}.test.ts',
+  'test/extension/{bad-input,cross-file-fix,scan,server-robustness,typescript-bundle}.test.ts',
   'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,silence,fixes/import,lua/robustness}.test.ts',
   'test/engine/{checkers/shapes,classify/names}.test.ts',
   'test/**/generated.test.ts',

@@ -17,7 +17,7 @@ import type { Redis } from 'ioredis';
 import { InMemoryRedis } from 'lockproof/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { clientKinds, nameOf, type ClientKind, type Connected } from '../support/clients.js';
-import { somebodyOn, type Somebody } from '../support/somebody.js';
+import { somebodyOn, type Somebody } from '../support/other-client.js';
 import {
   servers,
   startTopology,

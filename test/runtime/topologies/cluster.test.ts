@@ -8,7 +8,7 @@ import { watch } from '../../../runtime/src/cli/watch/stream.js';
 import { connectEvery, type EveryClient } from '../../support/every-client.js';
 import { replicate, stopReplication } from '../../support/fail-over.js';
 import { hear } from '../../support/hear.js';
-import { somebodyOn, type Somebody } from '../../support/somebody.js';
+import { somebodyOn, type Somebody } from '../../support/other-client.js';
 import { startTopology } from '../../support/topologies.js';
 import { until } from '../../support/until.js';
 
