@@ -14,11 +14,11 @@ import {
   indentOf,
   lines,
   prepend,
-  stringLiteral,
   replace,
   replaceRange,
   replaceStatement,
   statementsIn,
+  stringLiteral,
 } from '../text/edits.js';
 
 export function removeDelete({ call, command }: LockCall): Draft | null {

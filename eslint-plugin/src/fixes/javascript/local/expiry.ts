@@ -24,12 +24,12 @@ import {
   formatCall,
   operandText,
   prepend,
-  stringLiteral,
   removeStatement,
   replace,
   replaceOperand,
   replaceRange,
   statementsIn,
+  stringLiteral,
   textBefore,
   withParentheses,
 } from '../text/edits.js';

@@ -6,7 +6,7 @@ import type { ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { textOf } from '../../../semantic/sources.js';
-import { append, stringLiteral, replace, replaceRange } from '../text/edits.js';
+import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';

@@ -13,7 +13,7 @@ import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../../semantic/strings.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { append, stringLiteral, replaceRange, withParentheses } from '../text/edits.js';
+import { append, replaceRange, stringLiteral, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
 import { serialisedOperandOf } from './generic-wrappers.js';

@@ -11,14 +11,14 @@ import {
   block,
   firstCommonStatement,
   ifStatement,
-  prepend,
-  replaceStatement,
-  statementsIn,
   insertAfter,
   insertBefore,
   lines,
-  stringLiteral,
+  prepend,
   replaceRange,
+  replaceStatement,
+  statementsIn,
+  stringLiteral,
 } from '../text/edits.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { writeWarning } from '../text/logger.js';

@@ -11,10 +11,10 @@ import {
   ifStatement,
   insertAfter,
   prepend,
-  stringLiteral,
   replace,
   replaceOperand,
   statementsIn,
+  stringLiteral,
 } from '../text/edits.js';
 import { guardOwnScript } from './own-script.js';
 import { handleRenewalLoss } from './renewal-loss.js';

@@ -126,7 +126,6 @@ function isPartOfWork(node: Node, { acquire, work, reachesCallbacks }: RenewingL
   return [node, ...ancestorsOf(node)]
     .filter((one) => !(acquire && contains(one, acquire)) && work.some((part) => contains(part, one)))
     .every((one) => {
-      const { parent } = one;
       if (one.type === 'CatchClause' || isFinallyBlock(one)) return false;
       return !isFunction(one) || (reachesCallbacks && isAwaitedCallback(one));
     });
