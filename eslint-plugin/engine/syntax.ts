@@ -153,6 +153,15 @@ export function childrenOf(node: Node): Node[] {
   return children;
 }
 
+/** The expressions that a function returns. */
+export function listResults({ body }: FunctionNode): Node[] {
+  const returnedIn = (node: Node): Node[] => {
+    if (node.type === 'ReturnStatement') return childrenOf(node);
+    return isFunction(node) ? [] : childrenOf(node).flatMap(returnedIn);
+  };
+  return body.type === 'BlockStatement' ? returnedIn(body) : [body];
+}
+
 export function boundNames(pattern: Node | null): string[] {
   switch (pattern?.type) {
     case 'Identifier':

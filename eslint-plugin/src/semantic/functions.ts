@@ -1,17 +1,10 @@
 /** Parameters, returns and error handlers of functions. */
 import { calledOn, calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
-import { ancestorsOf, contains, isFinallyBlock, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFinallyBlock, isFunction, listResults } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
-import type {
-  CallExpression,
-  FunctionNode,
-  NewExpression,
-  Node,
-  TSESTree,
-  Variable,
-} from '../support/types.js';
+import { once } from '../support/once.js';
+import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../support/types.js';
 import { targetOf, valuesOf } from './definitions.js';
-import { nodesIn } from './sources.js';
 import { memoize } from './memoize.js';
 import { bindingOf, isReassigned, readsOf } from './variables.js';
 
@@ -47,13 +40,10 @@ export function asParameter(
   return index < 0 ? null : { fn, index, variable };
 }
 
-const returnsOf = (fn: FunctionNode): TSESTree.ReturnStatement[] =>
-  nodesIn(fn.body)
-    .filter((node) => node.type === 'ReturnStatement')
-    .filter((node) => functionOf(node) === fn);
-
-export const resultsOf = (fn: FunctionNode): Node[] =>
-  fn.body.type === 'BlockStatement' ? returnsOf(fn).flatMap(({ argument }) => argument ?? []) : [fn.body];
+/** In source order, which the order of a node's properties is not under every parser. */
+export const resultsOf: (fn: FunctionNode) => readonly Node[] = once((fn: FunctionNode) =>
+  listResults(fn).sort((a, b) => a.range[0] - b.range[0]),
+);
 
 /** The call whose callee is this expression. */
 export function invocationOf(callee: Node): Invocation | null {

@@ -11,6 +11,7 @@ import {
   contains,
   isFunction,
   isInFinally,
+  listResults,
   type Node,
   type TSESTree,
 } from '../../syntax.js';
@@ -24,7 +25,6 @@ import {
 } from './call-graph.js';
 import { findClosedSections } from './closed-sections.js';
 import { findIndirectAcquires } from './indirect-acquires.js';
-import { resultsOf } from './results.js';
 import { isVisibleAcquire, type CallRole, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
@@ -111,7 +111,7 @@ function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly Sc
   );
   return (
     isAcquireName(name) ||
-    resultsOf(fn).some((result) => operands.some((each) => identifiersIn(result).has(each)))
+    listResults(fn).some((result) => operands.some((each) => identifiersIn(result).has(each)))
   );
 }
 

@@ -5,12 +5,19 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isLibrary } from '../../knowledge/libraries.js';
-import { calledName, childrenOf, contains, isFunction, unwrapExpression, type Node } from '../../syntax.js';
+import {
+  calledName,
+  childrenOf,
+  contains,
+  isFunction,
+  listResults,
+  unwrapExpression,
+  type Node,
+} from '../../syntax.js';
 import type { Host } from '../trace.js';
 import { constructedIn } from './constructed.js';
 import { prescanWith, type Prescan } from './index.js';
 import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
-import { resultsOf } from './results.js';
 import { rolesOf, type CallRole } from './roles.js';
 import { typeNameIn } from './type-names.js';
 
@@ -118,10 +125,10 @@ function givesAccess(value: Node, helper: Helper): boolean {
   if (isFunction(node) && typeNameIn(node.returnType) === holder) return true;
   if (!identifiersIn(node).has(holder)) return false;
   if (isFunction(node) && constructedIn(node).has(holder) && !identifiersIn(node).has(name))
-    return resultsOf(node).length > 0;
+    return listResults(node).length > 0;
   if (node.type === 'CallExpression' && (name === holder || calledName(node) === name)) return false;
   const parts = isFunction(node)
-    ? resultsOf(node)
+    ? listResults(node)
     : node.type === 'CallExpression'
       ? // The result of `service.find(id)` is no service, but that of `Service.instance()` may be.
         node.callee.type === 'MemberExpression' && node.arguments.length > 0
