@@ -2,6 +2,7 @@
 import {
   boundNames,
   contains,
+  isPromiseMethod,
   propertyName,
   receiverName,
   routeOf,
@@ -124,7 +125,7 @@ function wrappedCallback({ site, args }: ExternalCall): Value | undefined {
 }
 
 const isChained = ({ parent }: Node): boolean =>
-  parent?.type === 'MemberExpression' && /^(?:then|catch|finally)$/.test(propertyName(parent) ?? '');
+  parent?.type === 'MemberExpression' && isPromiseMethod(propertyName(parent));
 
 /** `withTimeout(promise)`, `promiseAll([first, second])` */
 function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {

@@ -5,7 +5,7 @@ import { usesOf } from '../../explore/key-context.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { methodOf } from '../../models/databases/queries.js';
-import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, functionName, isFinallyBlock, isFunction, lastName, type Node } from '../../syntax.js';
 import { isMethodOfReply } from '../opaque-guards.js';
 import { promiseUseOf } from './promise-use.js';
 import { acquireSite, callsBelow, isUnderLock, locate, openSection, type Section } from './section.js';
@@ -88,9 +88,7 @@ function namesOfAcquire({ keyState }: Section): string[] {
 /** True inside a `catch` or `finally`. */
 export function isInErrorHandler(site: Node): boolean {
   for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
-    const { parent }: { parent?: Node } = node;
-    if (parent?.type === 'CatchClause') return true;
-    if (parent?.type === 'TryStatement' && parent.finalizer === node) return true;
+    if (node.parent?.type === 'CatchClause' || isFinallyBlock(node)) return true;
   }
   return false;
 }

@@ -1,5 +1,11 @@
 /** What the code around a call does with its result. */
-import { calledName, rejectionHandlerOf, unwrapExpression, type Node } from '../../syntax.js';
+import {
+  calledName,
+  isPromiseMethod,
+  rejectionHandlerOf,
+  unwrapExpression,
+  type Node,
+} from '../../syntax.js';
 
 /** `voided` is a deliberate `dropped`. `kept` stands for any use that cannot be followed. */
 export type PromiseUse = 'awaited' | 'returned' | 'caught' | 'dropped' | 'voided' | 'kept';
@@ -22,7 +28,7 @@ export function promiseUseOf(node: Node): PromiseUse {
       return promiseUseOf(parent);
     case 'MemberExpression': {
       const call = parent.parent;
-      if (call.type !== 'CallExpression' || !/^(?:then|catch|finally)$/.test(calledName(call))) return 'kept';
+      if (call.type !== 'CallExpression' || !isPromiseMethod(calledName(call))) return 'kept';
       return rejectionHandlerOf(call) ? 'caught' : promiseUseOf(call);
     }
     default:
