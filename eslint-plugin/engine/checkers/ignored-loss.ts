@@ -18,6 +18,7 @@ import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { leavesOf } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
+import { outlineScript } from '../lua/standalone/outline.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { backsOut, isBestEffort, isReleasedWithoutWork } from './inconsequential-loss.js';
@@ -89,7 +90,7 @@ function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolea
 const isCountedRelease = ({ name, site, written: [script] }: Command, traces: readonly Trace[]): boolean =>
   name === 'eval' &&
   script?.kind === 'constant' &&
-  /hincrby/i.test(String(script.value)) &&
+  !!outlineScript(String(script.value))?.strings.some((text) => text.toLowerCase() === 'hincrby') &&
   traces.some(({ commands }) =>
     commands.some((other) => other.site === site && other.effects.some(({ kind }) => kind === 'delete')),
   );
