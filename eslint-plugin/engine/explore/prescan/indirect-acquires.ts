@@ -1,6 +1,7 @@
 /** Finds the acquires whose NX is not written in the call. They decide only which callers are executed, never a verdict. */
 import { identifiersIn } from '../../interpreter/facts.js';
-import { ancestorsOf, childrenOf, isFunction, propertyName, type Node } from '../../syntax.js';
+import { memoizeByNode } from '../../memoize.js';
+import { ancestorsOf, childrenOf, isFunction, propertyName, type Node, type TSESTree } from '../../syntax.js';
 import type { CallGraph } from './call-graph.js';
 import { mentionsNx } from './roles.js';
 
@@ -17,26 +18,34 @@ export const findIndirectAcquires = ({ calls, scripts }: CallGraph): Node[] =>
 /** An operand, and the initialisers of the variables and fields that it names. */
 function withInitialisers(operand: Node): Node[] {
   if (isFunction(operand)) return [];
-  const names = identifiersIn(operand);
-  const statements = ancestorsOf(operand).flatMap((scope): Node[] =>
-    scope.type === 'BlockStatement' || scope.type === 'Program' || scope.type === 'ClassBody'
-      ? scope.body
-      : [],
-  );
-  return [operand, ...statements.flatMap((statement) => initialisersIn(statement, names))];
+  const names = [...identifiersIn(operand)];
+  const scopes = ancestorsOf(operand).filter(isScope).map(initialisersOf);
+  return [operand, ...scopes.flatMap((scope) => names.flatMap((name) => scope.get(name) ?? []))];
 }
 
-function initialisersIn(node: Node, names: ReadonlySet<string>): Node[] {
-  if (node.type === 'ExportNamedDeclaration' || node.type === 'VariableDeclaration')
-    return childrenOf(node).flatMap((child) => initialisersIn(child, names));
-  const [id, value] =
-    node.type === 'VariableDeclarator'
-      ? [node.id, node.init]
-      : node.type === 'PropertyDefinition'
-        ? [node.key, node.value]
-        : [];
-  return id && value && names.has(propertyName(id) ?? '') ? [value] : [];
-}
+type Scope = TSESTree.BlockStatement | TSESTree.ClassBody | TSESTree.Program;
+
+const isScope = (node: Node): node is Scope =>
+  node.type === 'BlockStatement' || node.type === 'Program' || node.type === 'ClassBody';
+
+/** By name, so that a file with many acquires is not walked for each. */
+const initialisersOf = memoizeByNode(({ body }: Scope): ReadonlyMap<string, readonly Node[]> => {
+  const found = new Map<string, Node[]>();
+  const visit = (node: Node): void => {
+    if (node.type === 'ExportNamedDeclaration' || node.type === 'VariableDeclaration')
+      childrenOf(node).forEach(visit);
+    const [id, value] =
+      node.type === 'VariableDeclarator'
+        ? [node.id, node.init]
+        : node.type === 'PropertyDefinition'
+          ? [node.key, node.value]
+          : [];
+    const name = id && propertyName(id);
+    if (name && value) found.set(name, [...(found.get(name) ?? []), value]);
+  };
+  for (const statement of body) visit(statement);
+  return found;
+});
 
 function hasSetNxText(node: Node): boolean {
   const text =
