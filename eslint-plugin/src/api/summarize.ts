@@ -12,7 +12,7 @@ import { groupBy } from '../support/groups.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
-import { keyPatternOf } from '../rules/messages.js';
+import { soleKeyPatternOf } from '../rules/messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import { resolveRule, RULE_PREFIX } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
@@ -182,7 +182,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
   return {
     ...finding,
     within,
-    keyPattern: keyPatternOf(lock),
+    keyPattern: soleKeyPatternOf(lock),
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
     race,

@@ -52,8 +52,8 @@ export function partsOfKey(sourceCode: object, pattern: string, filename: string
   if (!file) return null;
   const { unpaired, locks } = file.locks();
   const kept = locks.flatMap(({ acquire, releases }) => (acquire && releases.length === 0 ? [acquire] : []));
-  const acquire = [...unpaired.acquires.map(({ act }) => act), ...kept].find(
-    (act) => act.pattern === pattern,
+  const acquire = [...unpaired.acquires.map(({ lockCall }) => lockCall), ...kept].find(
+    (lockCall) => lockCall.pattern === pattern,
   );
   return acquire ? describeParts({ ...file, path: filename }, acquire, []) : null;
 }

@@ -11,17 +11,21 @@ export function groupCommands(
 ): CommandGroup[] {
   const describe = (
     role: GroupedCommand['role'],
-    act: LockCall,
+    lockCall: LockCall,
     ttlMs: number | null = null,
   ): GroupedCommand => {
-    const { call, key, compares, names, words } = act;
+    const { call, key, compares, names, words } = lockCall;
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
     return { role, range: call.range, key, ttlMs, isUnsafe, compares, names, words };
   };
-  const describeUnpaired = (role: GroupedCommand['role'], act: LockCall, ttlMs?: number): CommandGroup => ({
+  const describeUnpaired = (
+    role: GroupedCommand['role'],
+    lockCall: LockCall,
+    ttlMs?: number,
+  ): CommandGroup => ({
     isLock: false,
-    pattern: act.pattern,
-    acts: [describe(role, act, ttlMs)],
+    pattern: lockCall.pattern,
+    acts: [describe(role, lockCall, ttlMs)],
   });
   return [
     ...locks.map(({ acquire, releases, renewals, ttl }) => ({
@@ -33,9 +37,9 @@ export function groupCommands(
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
-    ...unpaired.acquires.map(({ act, ttl }) => describeUnpaired('acquire', act, ttl?.ms)),
+    ...unpaired.acquires.map(({ lockCall, ttl }) => describeUnpaired('acquire', lockCall, ttl?.ms)),
     ...unpaired.deletes
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
-      .map(({ act }) => describeUnpaired('release', act)),
+      .map(({ lockCall }) => describeUnpaired('release', lockCall)),
   ];
 }

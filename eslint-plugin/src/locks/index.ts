@@ -74,8 +74,8 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly undecided: readonly Lock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
   readonly unpaired: {
-    readonly acquires: readonly { readonly act: LockCall; readonly ttl: TimeToLive | null }[];
-    readonly deletes: readonly (TracedCommand & { readonly act: LockCall })[];
+    readonly acquires: readonly { readonly lockCall: LockCall; readonly ttl: TimeToLive | null }[];
+    readonly deletes: readonly (TracedCommand & { readonly lockCall: LockCall })[];
   };
   /** Every traced command, on any key. */
   readonly commands: readonly TracedCommand[];
@@ -123,12 +123,12 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     undecided: groupPaths(analysis.undecided).map(merge),
     unpaired: {
       acquires: analysis.summary.acquiredOnly.map(({ keyState: { acquire, key }, ttl }) => ({
-        act: calls.describeCommand(acquire, blameSite(acquire, key)),
+        lockCall: calls.describeCommand(acquire, blameSite(acquire, key)),
         ttl,
       })),
       deletes: analysis.summary.deletedOnly
         .flatMap((command) => byCommand.get(command)?.[0] ?? [])
-        .map((traced) => ({ ...traced, act: calls.describeCommand(traced.command) })),
+        .map((traced) => ({ ...traced, lockCall: calls.describeCommand(traced.command) })),
     },
     commands,
     isTraced: (call) => byCall.has(call),

@@ -49,9 +49,9 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
       return first && needsCaller ? { site: first.command.site, calls } : [];
     }),
     // The DEL of a function that is not named as a release is reported at its caller.
-    ...unpaired.deletes.flatMap(({ command, act }) =>
-      act.pattern === null && (act.compares || isReleaseName(act.names[0]))
-        ? { site: command.site, calls: [act] }
+    ...unpaired.deletes.flatMap(({ command, lockCall }) =>
+      lockCall.pattern === null && (lockCall.compares || isReleaseName(lockCall.names[0]))
+        ? { site: command.site, calls: [lockCall] }
         : [],
     ),
   ];

@@ -19,7 +19,7 @@ export function quote(text: string): string {
 }
 
 /** Such as `order:lock:*`; null if the key has no literal part, or a helper serves several keys. */
-export function keyPatternOf(lock: Lock): string | null {
+export function soleKeyPatternOf(lock: Lock): string | null {
   const [only = null, ...others] = listKeyPatterns(lock);
   return others.length === 0 ? only : null;
 }
@@ -67,8 +67,8 @@ export function describeSite(node: Node, reported: SourceCode): Text {
 }
 
 /** Where a lock is released or acquired. */
-const describePlace = (act: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
-  if (act) return { en: `on line ${lineOf(act.call)}`, zh: `第 ${lineOf(act.call)} 行` };
+const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
+  if (lockCall) return { en: `on line ${lineOf(lockCall.call)}`, zh: `第 ${lineOf(lockCall.call)} 行` };
   const name = elsewhere === null ? undefined : basenameOf(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };

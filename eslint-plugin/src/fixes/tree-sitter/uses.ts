@@ -46,12 +46,14 @@ export function readLock(dialect: Dialect): LockSyntax {
   const own = actionsOf(source.lock);
   const locks = source.file
     .locks()
-    .locks.filter((lock) => lock === source.lock || actionsOf(lock).some((act) => own.includes(act)));
+    .locks.filter(
+      (lock) => lock === source.lock || actionsOf(lock).some((lockCall) => own.includes(lockCall)),
+    );
   const collect = (select: (lock: Lock) => readonly LockCall[]): LockCall[] => [
     ...new Set(locks.flatMap(select)),
   ];
-  const traced = collect(({ acquire }) => (acquire ? [acquire] : [])).map((act) =>
-    readAcquire(findCall(act, source), dialect),
+  const traced = collect(({ acquire }) => (acquire ? [acquire] : [])).map((lockCall) =>
+    readAcquire(findCall(lockCall, source), dialect),
   );
   const nearby = findNearbyCommands(traced, dialect);
   // A retry repeats the acquire on a path that only a refused request takes.
@@ -64,8 +66,10 @@ export function readLock(dialect: Dialect): LockSyntax {
   );
   const checks = reads.map(findOwnerCheck);
   const actions = [
-    ...collect(({ releases }) => releases).map((act) => readAction(act, 'release', checks, dialect)),
-    ...collect(({ renewals }) => renewals).map((act) => readAction(act, 'renew', checks, dialect)),
+    ...collect(({ releases }) => releases).map((lockCall) =>
+      readAction(lockCall, 'release', checks, dialect),
+    ),
+    ...collect(({ renewals }) => renewals).map((lockCall) => readAction(lockCall, 'renew', checks, dialect)),
   ];
   const uses: TreeSitterUse[] = [
     ...acquires.map((acquire): TreeSitterUse => ({
@@ -125,13 +129,13 @@ function readAcquire(call: Syntax, { source, commandOf }: Dialect): Acquire {
 }
 
 function readAction(
-  act: LockCall,
+  lockCall: LockCall,
   role: OwnerAction['role'],
   checks: readonly (OwnerCheck | null)[],
   { source, commandOf }: Dialect,
 ): OwnerAction {
-  const call = findCall(act, source);
-  if (act.compares) return { role, call, command: null, check: null };
+  const call = findCall(lockCall, source);
+  if (lockCall.compares) return { role, call, command: null, check: null };
   const command = commandOf(call);
   if (command?.name !== (role === 'release' ? 'del' : 'expire'))
     throw obstacleAt(source, 'otherCommand', call);

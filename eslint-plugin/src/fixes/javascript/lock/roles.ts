@@ -34,7 +34,7 @@ interface Description {
 export function describeCommand(
   command: RedisCommand,
   call: CallExpression,
-  executed: { act: LockCall; lock: Lock } | undefined,
+  executed: { lockCall: LockCall; lock: Lock } | undefined,
 ): Description {
   const role = roleOfCommand(command);
   switch (command.op) {
@@ -155,11 +155,11 @@ function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
 
 function describeScript(
   command: RedisCommand,
-  executed: { act: LockCall; lock: Lock } | undefined,
+  executed: { lockCall: LockCall; lock: Lock } | undefined,
 ): Description {
   const { args, call } = command;
   const outline = outlineScript(scriptTextOf(command));
-  if (outline && executed && executed.act === executed.lock.acquire) {
+  if (outline && executed && executed.lockCall === executed.lock.acquire) {
     const position = findStoredArgument(executed.lock, call, args.length);
     const isOnlyStored = outline.argumentReads.filter((read) => read === position).length === 1;
     return isOnlyStored && !outline.inspectsValue
@@ -167,10 +167,17 @@ function describeScript(
       : { role: 'unknown' };
   }
   if (outline?.onlyDeletes) return { role: 'release' };
-  if (executed?.lock.releases.includes(executed.act) && findOwnDelete(command, executed.act.keyNode))
+  if (
+    executed?.lock.releases.includes(executed.lockCall) &&
+    findOwnDelete(command, executed.lockCall.keyNode)
+  )
     return { role: 'release' };
   if (outline?.inspectsValue) return { role: 'readValue' };
-  if (!outline || outline.commands.some((kind) => kind === 'write') || (executed && !executed.act.compares))
+  if (
+    !outline ||
+    outline.commands.some((kind) => kind === 'write') ||
+    (executed && !executed.lockCall.compares)
+  )
     return { role: 'unknown' };
   // A script that is out of sight shows no commands, and a single one may be a conditional DEL.
   const readsValue = outline.commands.includes('read') || outline.commands.length <= 1;
@@ -182,7 +189,7 @@ function describeScript(
   if (!value || outline.argumentReads.filter((read) => read === position).length > 1)
     return { role: 'unknown' };
   const releases = executed
-    ? executed.lock.releases.includes(executed.act)
+    ? executed.lock.releases.includes(executed.lockCall)
     : outline.commands.includes('delete');
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
 }

@@ -190,14 +190,14 @@ function readSink(
     wrappers.push((call = outer));
     key = liftOperand(key, [outer]) ?? outer.arguments[0] ?? key;
   }
-  const act = acts.find((one) => one.call === call);
+  const lockCall = acts.find((one) => one.call === call);
   const {
     role,
     value = null,
     isAtomic = false,
-  } = act && act === lock.acquire && command.op !== 'script'
+  } = lockCall && lockCall === lock.acquire && command.op !== 'script'
     ? { role: 'acquire' as const, value: command.value }
-    : describeCommand(command, call, act && { act, lock });
+    : describeCommand(command, call, lockCall && { lockCall, lock });
   return {
     ...spanOf(call),
     role,
