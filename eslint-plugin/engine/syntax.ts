@@ -34,6 +34,16 @@ export const isFunction = (node: Node): node is FunctionNode =>
   node.type === 'FunctionExpression' ||
   node.type === 'ArrowFunctionExpression';
 
+const LOOPS: ReadonlySet<string> = new Set([
+  'DoWhileStatement',
+  'ForInStatement',
+  'ForOfStatement',
+  'ForStatement',
+  'WhileStatement',
+]);
+
+export const isLoop = ({ type }: Node): boolean => LOOPS.has(type);
+
 const JUMPS: ReadonlySet<string> = new Set([
   'BreakStatement',
   'ContinueStatement',

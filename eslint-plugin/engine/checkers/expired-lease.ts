@@ -2,6 +2,7 @@
  * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
  * overwrites B's lock.
  */
+import { isLoop } from '../syntax.js';
 import { hasCall } from '../classify/behaviour.js';
 import { isDeliberateRelease } from '../classify/deliberate-release.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
@@ -118,8 +119,7 @@ const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): 
   use.command.eventIndex === acquire.eventIndex + 1 &&
   !isInLoop(use.command.site);
 
-const isInLoop = ({ parent }: Node): boolean =>
-  !!parent && (/^(?:For|While|Do)/.test(parent.type) || isInLoop(parent));
+const isInLoop = ({ parent }: Node): boolean => !!parent && (isLoop(parent) || isInLoop(parent));
 
 /** In `if (ttl < 0) await redis.expire(key, 8)`, the lock has no TTL, so it cannot expire in between. */
 const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>

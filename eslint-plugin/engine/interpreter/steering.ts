@@ -9,6 +9,7 @@ import {
   endsWithThrow,
   exitsBlock,
   isFunction,
+  isLoop,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -84,9 +85,7 @@ function returnsResult(node: TSESTree.IfStatement): boolean {
 /** Matches `if (fits(desk)) { found = desk; break; }` in a loop. Searches are assumed to succeed. */
 function isFound({ consequent }: TSESTree.IfStatement): boolean {
   if (consequent.type !== 'BlockStatement' || consequent.body.at(-1)?.type !== 'BreakStatement') return false;
-  const loop = ancestorsOf(consequent).find(
-    (node) => isFunction(node) || /^(?:For|While|Do)/.test(node.type),
-  );
+  const loop = ancestorsOf(consequent).find((node) => isFunction(node) || isLoop(node));
   const items = loop?.type === 'ForOfStatement' ? declaredBy(loop.left) : [];
   return consequent.body.some(
     (statement) =>

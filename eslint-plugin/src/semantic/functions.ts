@@ -126,8 +126,6 @@ export function isErrorHandled(call: Node): boolean {
 export const isInCleanup = (node: Node): boolean =>
   ancestorsOf(node).some((one) => one.type === 'CatchClause' || isFinallyBlock(one));
 
-export const isLoop = ({ type }: Node): boolean => /^(?:For|While|DoWhile)/.test(type);
-
 /** For the `value` of `promise.then((value) => …)`, the promise. */
 export function promiseInto(parameter: Node): Node | null {
   const fn = parameter.parent;

@@ -11,7 +11,7 @@ import { withoutConversions } from '../../interpreter/operators.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { concat, isUndefined, truth } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, isLoop, type Node } from '../../syntax.js';
 import { takesRefusedSide } from '../opaque-guards.js';
 import { makerOf } from '../token-sources.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
@@ -130,8 +130,7 @@ const storesResult = ({ commands }: Trace, held: KeyState): boolean =>
           : effects.some(({ kind }) => kind === 'write')),
     );
 
-const loopAround = (node: Node): Node | undefined =>
-  ancestorsOf(node).find(({ type }) => /^(?:For|While|Do)/.test(type));
+const loopAround = (node: Node): Node | undefined => ancestorsOf(node).find(isLoop);
 
 /** The same call in another run. */
 const matchingCall = (call: Activation, inside: Command): Activation | undefined =>

@@ -1,11 +1,10 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { isLoop } from '../../../semantic/functions.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { checkReplyInCallback } from '../lock/callback.js';

@@ -1,10 +1,10 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
 import { functionOf, unwrap } from '../../../semantic/ast.js';
-import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { isLoop, resultsOf } from '../../../semantic/functions.js';
+import { resultsOf } from '../../../semantic/functions.js';
 import {
   conditionsOf,
   holderOf,

@@ -8,13 +8,13 @@
  * of the key are no obstacle.
  */
 import { TOKEN_DEFECTS } from 'lockproof-engine';
-import { alwaysExits, ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { Lock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
-import { chainedCall, isErrorHandled, isInCleanup, isLoop } from '../../../semantic/functions.js';
+import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';

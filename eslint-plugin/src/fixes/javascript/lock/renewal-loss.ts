@@ -1,8 +1,8 @@
 /** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
-import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { activationOf, isErrorHandled, isInCleanup, isLoop, resultsOf } from '../../../semantic/functions.js';
+import { activationOf, isErrorHandled, isInCleanup, resultsOf } from '../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf } from '../../../semantic/references.js';
 import { isDropped, widenTest } from '../../../semantic/reply-uses.js';

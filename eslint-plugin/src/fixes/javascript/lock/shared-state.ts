@@ -1,8 +1,15 @@
 /** Finds values that overlapping acquisitions would share. Such a value cannot be their token. */
 import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
-import { ancestorsOf, contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
+import {
+  ancestorsOf,
+  contains,
+  isFunction,
+  isLoop,
+  isPromiseMethod,
+  propertyName,
+} from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
-import { activationOf, asParameter, isLoop } from '../../../semantic/functions.js';
+import { activationOf, asParameter } from '../../../semantic/functions.js';
 import { storedIn } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';

@@ -1,9 +1,9 @@
 /** Checks a lease before each write that follows an `await`: only there can it have been lost in between. */
 import { mayWrite } from 'lockproof-engine';
-import { ancestorsOf, contains, isFinallyBlock, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFinallyBlock, isFunction, isLoop } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, functionOf, rootOf, stringValue, unwrap } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { asParameter, isLoop, resultsOf } from '../../../semantic/functions.js';
+import { asParameter, resultsOf } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';

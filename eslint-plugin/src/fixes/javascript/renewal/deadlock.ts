@@ -1,8 +1,7 @@
 /** Work that waits without a limit for a lock that it holds goes on once the TTL has passed. With a renewing lease it never would. */
-import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, isFunction, isLoop } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isLoop } from '../../../semantic/functions.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';

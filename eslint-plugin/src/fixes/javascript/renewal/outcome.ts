@@ -1,8 +1,8 @@
 /** Where an acquire is known to have succeeded, and what may keep a request from going on after that. */
-import { ancestorsOf, contains, isJump } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import { functionOf, rootOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { isInvocation, isLoop, type Invocation } from '../../../semantic/functions.js';
+import { isInvocation, type Invocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';

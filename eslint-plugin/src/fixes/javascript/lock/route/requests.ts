@@ -3,16 +3,10 @@
  * from each command to its callers, one level at a time, until every release has met an acquire. Two sites meet if a trace has sent
  * both on one acquisition or, where no trace leads, if they spell the same key in one function.
  */
-import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
-import {
-  activationOf,
-  chainedCall,
-  isInCleanup,
-  isInvocation,
-  isLoop,
-} from '../../../../semantic/functions.js';
+import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../../semantic/functions.js';
 import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { readsOf, variableNamed } from '../../../../semantic/variables.js';

@@ -1,7 +1,8 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
+import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
 import { isEmptyValue, valuesOf } from '../../../../semantic/definitions.js';
-import { activationOf, asParameter, isInCleanup, isLoop } from '../../../../semantic/functions.js';
+import { activationOf, asParameter, isInCleanup } from '../../../../semantic/functions.js';
 import { readsOfReply } from '../../../../semantic/reply-uses.js';
 import { textOf } from '../../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../../semantic/strings.js';
