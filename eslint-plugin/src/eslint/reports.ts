@@ -3,7 +3,7 @@ import type { Linter } from 'eslint';
 import type { Report } from '../rules/define-rule.js';
 import { describeParts, partsOf } from '../fixes/apart.js';
 import { groupCommands } from '../locks/groups.js';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { once } from '../support/once.js';
@@ -25,7 +25,10 @@ export function rememberReport(ruleId: string, file: OpenFile, report: Report): 
   reportsOf(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
 }
 
-function findReport(sourceCode: object, message: Message): (Report & { file: OpenFile; lock: Lock }) | null {
+function findReport(
+  sourceCode: object,
+  message: Message,
+): (Report & { file: OpenFile; lock: FileLock }) | null {
   const report = reportsOf(sourceCode).get(idOf(message));
   const lock = report && (report.lock ?? report.file.locks().at(report.node));
   return lock ? { ...report, lock } : null;
@@ -70,7 +73,7 @@ export function locksIn(sourceCode: object, messages: readonly Linter.LintMessag
 }
 
 /** A helper's acquire or release that only its callers make a lock. The map shows that lock at the callers, which name the key. */
-function isHalfOfCaller(file: OpenFile, { acquire, releases }: Lock): boolean {
+function isHalfOfCaller(file: OpenFile, { acquire, releases }: FileLock): boolean {
   const half = acquire ?? releases[0];
   return !(acquire && releases.length > 0) && half?.pattern === null && !file.localLocks().at(half.call);
 }

@@ -1,5 +1,5 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
-import type { LockCall, Lock } from '../locks/index.js';
+import type { LockCall, FileLock } from '../locks/index.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { LockParts } from '../locks/outline-steps.js';
 import { attempt } from '../workspace/errors.js';
@@ -15,7 +15,7 @@ import { RUNTIME } from './manifest.js';
 /** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */
 export function partsOf(
   file: OpenFile,
-  { acquire, releases, renewals, reads, elsewhere }: Lock,
+  { acquire, releases, renewals, reads, elsewhere }: FileLock,
 ): LockParts | null {
   const [release] = releases;
   const isSplit = releases.every(

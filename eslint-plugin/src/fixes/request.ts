@@ -1,5 +1,5 @@
 import type { Finding } from 'lockproof-engine';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { Node } from '../support/types.js';
 import type { Language } from '../frontends/traits.js';
@@ -10,14 +10,14 @@ export interface FixRequest {
   readonly file: OpenFile;
   readonly messageId: string;
   readonly node: Node;
-  readonly lock?: Lock | undefined;
+  readonly lock?: FileLock | undefined;
   /** Absent for reports that come from syntax alone. */
   readonly finding?: Finding | undefined;
 }
 
 export interface FixContext {
   readonly file: OpenFile;
-  readonly lock: Lock;
+  readonly lock: FileLock;
   readonly finding: Finding;
 }
 

@@ -35,7 +35,7 @@ export interface TracedCommand {
   readonly trace: Trace;
 }
 
-export interface Lock {
+export interface FileLock {
   readonly confidence: Confidence;
   readonly evidence: readonly Evidence[];
   /** Null if another file acquires it. */
@@ -59,7 +59,7 @@ interface LocatedFinding<D extends Defect = Defect> {
   readonly defect: D;
   /** The reported call. */
   readonly reportedCall: LockCall;
-  readonly lock: Lock;
+  readonly lock: FileLock;
   /** The related command, such as the GET before a DEL. */
   readonly relatedCall: LockCall | null;
   /** The related command, or the call of a helper that only forwards it. */
@@ -70,8 +70,8 @@ interface LocatedFinding<D extends Defect = Defect> {
 export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly analysis: AnalysisResult;
   /** Confirmed and likely locks. */
-  readonly locks: readonly Lock[];
-  readonly undecided: readonly Lock[];
+  readonly locks: readonly FileLock[];
+  readonly undecided: readonly FileLock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
   readonly unpaired: {
     readonly acquires: readonly { readonly lockCall: LockCall; readonly ttl: TimeToLive | null }[];
@@ -84,7 +84,7 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   /** The findings of some defects, in source order. */
   readonly findingsOf: <D extends Defect>(...defects: readonly D[]) => readonly LocatedFinding<D>[];
   /** The lock that a node is part of. */
-  readonly at: (node: Node) => Lock | null;
+  readonly at: (node: Node) => FileLock | null;
 }
 
 export function findLocks(file: FileFacts, host: Host): Locks {
@@ -95,7 +95,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   const calls = new CallDescriber(file, (call) => byCall.get(call) ?? []);
   const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
   const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
-  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): Lock =>
+  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock =>
     mergePaths(
       paths,
       paths.flatMap(({ keyState }) => findingsByKey.get(keyState) ?? []),
@@ -174,7 +174,7 @@ function mergePaths(
   bases: readonly Basis[],
   calls: CallDescriber,
   { crossFile }: Host,
-): Lock {
+): FileLock {
   const [{ keyState, ttl }] = paths;
   const { confidence, evidence } = paths.find((path) => path.confidence === 'confirmed') ?? paths[0];
   const acquire = isAcquiredElsewhere(keyState) ? null : calls.describeCommand(keyState.acquire);
@@ -220,7 +220,7 @@ const findReleaseAfterFailure = ({ defect, site, baselineTrace, faultTrace }: Fi
     .filter(({ command, effect }) => localSite(command) === site && isRelease(effect))
     .slice(0, 1);
 
-function locateFinding(finding: Finding, lock: Lock, calls: CallDescriber): LocatedFinding {
+function locateFinding(finding: Finding, lock: FileLock, calls: CallDescriber): LocatedFinding {
   const { defect, site, keyState, related } = finding;
   return {
     defect,
@@ -232,7 +232,7 @@ function locateFinding(finding: Finding, lock: Lock, calls: CallDescriber): Loca
   };
 }
 
-function isPartOf({ acquire, releases, renewals }: Lock, node: Node): boolean {
+function isPartOf({ acquire, releases, renewals }: FileLock, node: Node): boolean {
   const overlaps = ({ call }: LockCall): boolean => contains(call, node) || contains(node, call);
   return (!!acquire && overlaps(acquire)) || releases.some(overlaps) || renewals.some(overlaps);
 }

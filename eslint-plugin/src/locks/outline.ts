@@ -2,9 +2,9 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { LockOutline, LockStep } from './outline-steps.js';
 import type { Node } from '../support/types.js';
-import type { LockCall, Lock } from './index.js';
+import type { LockCall, FileLock } from './index.js';
 
-export function outlineOf(lock: Lock): LockOutline {
+export function outlineOf(lock: FileLock): LockOutline {
   const { acquire, releases, renewals, reads, ttl } = lock;
   const steps = [
     ...(acquire ? stepsOf('acquire', acquire) : []),

@@ -11,7 +11,7 @@ import { findFile } from '../semantic/sources.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 
 import type { Node } from '../support/types.js';
-import type { Lock } from './index.js';
+import type { FileLock } from './index.js';
 import { outlineOf } from './outline.js';
 import { hasScenario, scenarioRace } from './race-scenarios.js';
 import {
@@ -45,7 +45,7 @@ const HARM: Partial<Record<Defect, RaceDeed>> = {
 };
 
 /** Null where nothing can be drawn. */
-export function raceOf(finding: Finding, lock: Lock): LockRace | null {
+export function raceOf(finding: Finding, lock: FileLock): LockRace | null {
   const { defect, keyState, site, details } = finding;
   const { key, ttlMs } = outlineOf(lock);
   const name = defect === 'wrongUnit' ? (details?.msPerUnit === 1 ? 'tooShort' : 'tooLong') : defect;
@@ -69,7 +69,7 @@ export function raceOf(finding: Finding, lock: Lock): LockRace | null {
 }
 
 /** Through a wrapper, the caller's key says more than the name of the wrapper's parameter. */
-export function keyOf({ details, keyState }: Finding, lock: Lock): string {
+export function keyOf({ details, keyState }: Finding, lock: FileLock): string {
   if (details && !lock.acquire) return keyState.pattern;
   const isWrapped = details && (details.acquire !== lock.acquire?.call || lock.acquire.isSentElsewhere);
   return (isWrapped ? keyNamesOf(keyState.acquire).pattern : null) ?? outlineOf(lock).key;

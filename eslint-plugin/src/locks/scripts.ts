@@ -9,7 +9,7 @@ import { placeOf } from '../semantic/place.js';
 import type { ScriptSource } from '../semantic/scripts.js';
 import { resolve } from '../semantic/values.js';
 import type { Node, SourceCode } from '../support/types.js';
-import type { Lock, Locks } from './index.js';
+import type { FileLock, Locks } from './index.js';
 
 interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {
   readonly script: Pick<ScriptSource, 'node' | 'text'>;
@@ -22,7 +22,7 @@ export interface ScriptFinding {
   effect: ScriptEffect;
   command: ScriptUse;
   /** The lock that the script acts on, if this file acquires it. */
-  lock: Lock | null;
+  lock: FileLock | null;
   /** True if this is the script's only effect. */
   isAlone: boolean;
 }

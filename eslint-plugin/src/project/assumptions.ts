@@ -2,7 +2,7 @@
 import { BASES, isStartedSideBySide, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
 import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
 import { listCallerFiles } from './caller-files.js';
-import type { Lock, TracedCommand } from '../locks/index.js';
+import type { FileLock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import { basename } from '../workspace/files.js';
 import { namesIn } from '../workspace/prefilter.js';
@@ -21,13 +21,13 @@ const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['
   !(command.site.type === 'CallExpression' && namesIn(settings).includes(calleeName(command.site) ?? ''));
 
 /** `// lockproof: lock` on the acquire accepts the assumptions. */
-export function listAssumptions(file: OpenFile, lock: Lock): Gap[] {
+export function listAssumptions(file: OpenFile, lock: FileLock): Gap[] {
   if (lock.acquire && findAnnotation(lock.acquire.call) === 'lock') return [];
   return [...listUnreadCode(file, lock), ...listUnfollowedCaller(file, lock), ...listPools(file, lock)];
 }
 
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
-function listUnfollowedCaller(file: OpenFile, lock: Lock): Gap[] {
+function listUnfollowedCaller(file: OpenFile, lock: FileLock): Gap[] {
   const acquire = lock.acquire?.call;
   const location = acquire && locate(acquire);
   const isUpToCallers = lock.bases.some(({ name }) => name === 'callerToken' || name === 'objectPerRequest');
@@ -39,7 +39,7 @@ function listUnfollowedCaller(file: OpenFile, lock: Lock): Gap[] {
 }
 
 /** A worker's loop is assumed to run once in a process. Another file may start it several times. */
-function listPools(file: OpenFile, lock: Lock): Gap[] {
+function listPools(file: OpenFile, lock: FileLock): Gap[] {
   const { acquire, bases } = lock;
   const isAssumed = bases.some(({ name }) => name === 'singleHolder') && !acquire?.pattern?.includes('*');
   const loop =
@@ -55,7 +55,7 @@ function listPools(file: OpenFile, lock: Lock): Gap[] {
   return [{ ...location, kind: 'overlapNotFollowed', message }];
 }
 
-function listUnreadCode({ settings }: OpenFile, { commands }: Lock): Gap[] {
+function listUnreadCode({ settings }: OpenFile, { commands }: FileLock): Gap[] {
   return commands.flatMap((traced) => {
     const { command } = traced;
     const isHelper = command.library === OPAQUE_WRAPPER;

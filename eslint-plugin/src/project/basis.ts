@@ -1,24 +1,24 @@
 /** What a lock's verdict rests on, as plain data. */
 import { BASES, type BasisName } from 'lockproof-engine';
 import { distinct } from '../support/groups.js';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import type { Text } from '../support/text.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { locate } from '../semantic/sources.js';
 import type { Basis, Gap, Location, Use } from './records.js';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */
-const isGap = ({ acquire }: Lock, name: BasisName): boolean =>
+const isGap = ({ acquire }: FileLock, name: BasisName): boolean =>
   BASES[name].kind === 'gap' && !(acquire && findAnnotation(acquire.call) === 'lock');
 
-export const describeBases = (lock: Lock, language: keyof Text): Basis[] =>
+export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
   lock.bases.flatMap(({ name, site }) => {
     const location = !isGap(lock, name) && locate(site);
     const { kind, [language]: message } = BASES[name];
     return location ? { ...location, kind: name, isAssumption: kind !== 'run', message } : [];
   });
 
-export const listUnfollowed = (lock: Lock, language: keyof Text): Gap[] =>
+export const listUnfollowed = (lock: FileLock, language: keyof Text): Gap[] =>
   lock.bases.flatMap(({ name, site }) => {
     const location = isGap(lock, name) && locate(site);
     return location ? { ...location, kind: name, message: BASES[name][language] } : [];

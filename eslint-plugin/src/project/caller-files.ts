@@ -3,7 +3,7 @@ import type { OpenFile } from './open-file.js';
 import { classOf } from '../semantic/ast.js';
 import { placeOf } from '../semantic/place.js';
 import { calledName } from 'lockproof-engine/syntax';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import type { Node } from '../support/types.js';
 
 /** The other files that mention every name of a helper, and whose imports lead to its file or that name the class around its command. */
@@ -25,7 +25,7 @@ export function listUserFiles(
 }
 
 /** The application files among them that call the function around the acquire by its name. */
-export function listCallerFiles(file: OpenFile, { acquire }: Lock): string[] {
+export function listCallerFiles(file: OpenFile, { acquire }: FileLock): string[] {
   const { project } = file;
   const name = acquire && placeOf(acquire.call).names.at(-1);
   if (!acquire || !name) return [];

@@ -1,6 +1,6 @@
 /** Finds references to a lock's key and value that no traced command explains. */
 import { argumentsOf } from 'lockproof-engine';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import { calleeName, stringValue, unwrap, wrapped } from '../semantic/ast.js';
 import { bindingOf } from '../semantic/variables.js';
@@ -25,7 +25,7 @@ export const isHarmlessCall = (call: Node): boolean =>
 
 const isMessage = (argument: Node): boolean => isConcatenation(argument) || stringValue(argument) !== null;
 
-export function findEscapes(file: OpenFile, { acquire, commands: [first] }: Lock): Gap[] {
+export function findEscapes(file: OpenFile, { acquire, commands: [first] }: FileLock): Gap[] {
   if (!acquire || !first) return [];
   const { key, value } = argumentsOf(first.command, acquire.call);
   const { commandOf } = file.facts();

@@ -10,7 +10,7 @@ import {
   roleOf,
 } from 'lockproof-engine';
 import { distinct } from '../support/groups.js';
-import type { Lock, TracedCommand } from '../locks/index.js';
+import type { FileLock, TracedCommand } from '../locks/index.js';
 import { once } from '../support/once.js';
 import type { OpenFile } from './open-file.js';
 import { placeOf } from '../semantic/place.js';
@@ -73,16 +73,16 @@ export function listAnnotationGaps(file: OpenFile): Gap[] {
   );
 }
 
-const firstCall = ({ acquire, releases, renewals, reads }: Lock) =>
+const firstCall = ({ acquire, releases, renewals, reads }: FileLock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];
 
 /** A key without a literal part is identified by its release, which several acquires may share. */
-export function idOfLock({ path, root }: OpenFile, lock: Lock): string {
+export function idOfLock({ path, root }: OpenFile, lock: FileLock): string {
   const { line = 0, column = 0 } = (lock.releases[0] ?? firstCall(lock))?.call.loc.start ?? {};
   return firstCall(lock)?.pattern ?? `${relative(root, path).replaceAll(sep, '/')}:${line}:${column + 1}`;
 }
 
-export const describeLock = (file: OpenFile, lock: Lock): LockFragment =>
+export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
   mergeFragments({
     id: idOfLock(file, lock),
     keyPattern: firstCall(lock)?.pattern ?? null,

@@ -1,7 +1,7 @@
 /** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
 import type { Language } from '../frontends/traits.js';
-import { findLocks, type Lock, type Locks } from '../locks/index.js';
+import { findLocks, type FileLock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { findConfirmedByCallers } from './callers.js';
@@ -30,7 +30,7 @@ export interface OpenFile extends SourceFile {
   readonly locks: () => Locks;
   readonly host: () => Host;
   /** The lock with its uses and gaps in the whole repository. */
-  readonly recordOf: (lock: Lock) => LockFragment;
+  readonly recordOf: (lock: FileLock) => LockFragment;
   /** Parses an edited version of the file; null on a syntax error. */
   readonly parse: (text: string) => Program | null;
 }

@@ -1,17 +1,17 @@
 /** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
 import type { BasisName } from 'lockproof-engine';
-import type { Lock } from '../locks/index.js';
+import type { FileLock } from '../locks/index.js';
 import { locate } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
 import { listCallerFiles } from './caller-files.js';
 import type { OpenFile } from './open-file.js';
 
 /** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
-export function locksThrough(acquire: Node, file: OpenFile, path: string): Lock[] | null {
+export function locksThrough(acquire: Node, file: OpenFile, path: string): FileLock[] | null {
   const location = locate(acquire);
   const isAcquire = (call: Node): boolean =>
     call.range[0] === location?.range[0] && locate(call)?.path === location.path;
-  const reaches = ({ commands }: Pick<Lock, 'commands'>): boolean =>
+  const reaches = ({ commands }: Pick<FileLock, 'commands'>): boolean =>
     commands.some(({ command }) => command.callStack.some(isAcquire));
   const analysis = file.project.isChecked(path) ? file.open(path)?.localLocks() : null;
   return analysis && reaches(analysis) ? analysis.locks.filter(reaches) : null;

@@ -1,6 +1,6 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Finding } from 'lockproof-engine';
-import type { Lock, Locks } from '../locks/index.js';
+import type { FileLock, Locks } from '../locks/index.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { LockRace } from '../locks/race-diagram.js';
@@ -49,7 +49,7 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   node: Node;
   /** The reported text, where it is not exactly the node. */
   range?: Range;
-  lock?: Lock | undefined;
+  lock?: FileLock | undefined;
   /** The engine's finding, against which fixes are verified. */
   finding?: Finding;
   /** For a report without a finding of the engine. */

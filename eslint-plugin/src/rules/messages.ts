@@ -1,6 +1,6 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
-import type { LockCall, Lock } from '../locks/index.js';
+import type { LockCall, FileLock } from '../locks/index.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
 import type { Text, TextData } from '../support/text.js';
@@ -19,13 +19,13 @@ export function quote(text: string): string {
 }
 
 /** Such as `order:lock:*`; null if the key has no literal part, or a helper serves several keys. */
-export function soleKeyPatternOf(lock: Lock): string | null {
+export function soleKeyPatternOf(lock: FileLock): string | null {
   const [only = null, ...others] = listKeyPatterns(lock);
   return others.length === 0 ? only : null;
 }
 
 /** Names the key of some locks by its patterns; null for none or too many. An ordering defect belongs to one caller and its key. */
-export function describeKey(locks: readonly Lock[], finding: Finding | undefined): Text | null {
+export function describeKey(locks: readonly FileLock[], finding: Finding | undefined): Text | null {
   const own = finding?.details && keyNamesOf(finding.keyState.acquire).pattern;
   const patterns = (own ? [own] : [...new Set(locks.flatMap(listKeyPatterns))].sort()).map(quote);
   return patterns.length > 0 && patterns.length <= MAX_NAMED_PATTERNS
@@ -39,7 +39,7 @@ export const describeUnnamedKey = (template: string): Text => ({
   zh: 'Redis key',
 });
 
-function listKeyPatterns({ commands }: Lock): string[] {
+function listKeyPatterns({ commands }: FileLock): string[] {
   // The release may delete other keys along with the lock's.
   const acquired = listPatterns(
     commands.filter(({ command, effect }) => effect.keyState?.acquire === command),
@@ -47,7 +47,7 @@ function listKeyPatterns({ commands }: Lock): string[] {
   return acquired.length > 0 ? acquired : listPatterns(commands);
 }
 
-const listPatterns = (commands: Lock['commands']): string[] => [
+const listPatterns = (commands: FileLock['commands']): string[] => [
   ...new Set(
     commands.flatMap(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern ?? []),
   ),
@@ -67,14 +67,18 @@ export function describeSite(node: Node, reported: SourceCode): Text {
 }
 
 /** Where a lock is released or acquired. */
-const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: Lock): Text | null => {
+const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: FileLock): Text | null => {
   if (lockCall) return { en: `on line ${lineOf(lockCall.call)}`, zh: `第 ${lineOf(lockCall.call)} 行` };
   const name = elsewhere === null ? undefined : basenameOf(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };
 
 /** @param release the one that the message names, if there are several */
-export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lock.releases[0]): TextData {
+export function describeAcquire(
+  sourceCode: SourceCode,
+  lock: FileLock,
+  release = lock.releases[0],
+): TextData {
   const { acquire } = lock;
   const value = acquire?.command?.value;
   return {
@@ -83,7 +87,7 @@ export function describeAcquire(sourceCode: SourceCode, lock: Lock, release = lo
   };
 }
 
-export const describeRelease = (lock: Lock): TextData => {
+export const describeRelease = (lock: FileLock): TextData => {
   const { acquire } = lock;
   const place = describePlace(acquire, lock);
   return {

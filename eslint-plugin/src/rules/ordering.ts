@@ -1,13 +1,13 @@
 /** Shared by the rules that report ordering defects, whose message ids are the defects' names. */
 import type { Defect, Finding } from 'lockproof-engine';
-import type { Lock, Locks } from '../locks/index.js';
+import type { FileLock, Locks } from '../locks/index.js';
 import { lineOf } from './messages.js';
 import type { Node } from '../support/types.js';
 
 interface OrderingProblem<D extends Defect> {
   readonly node: Node;
   readonly messageId: D;
-  readonly lock: Lock;
+  readonly lock: FileLock;
   readonly finding: Finding;
   /** Line numbers; `line` is that of the release. */
   readonly data: Record<'acquire' | 'line' | 'counterpart', string>;

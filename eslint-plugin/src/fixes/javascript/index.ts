@@ -1,6 +1,6 @@
 /** Which fixes JavaScript and TypeScript have for each message. */
 import { TOKEN_DEFECTS, type Finding } from 'lockproof-engine';
-import type { LockCall, Lock } from '../../locks/index.js';
+import type { LockCall, FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
@@ -47,7 +47,7 @@ interface Located {
   readonly file: OpenFile;
   readonly reportedCall: LockCall;
   readonly relatedCall: LockCall | null;
-  readonly lock: Lock;
+  readonly lock: FileLock;
   readonly finding: Finding;
 }
 
@@ -58,7 +58,7 @@ const askAboutTtl = (): Obstacle => new Obstacle('unknownDuration');
 const moveAcquire = ({ lock, reportedCall }: Located): Candidate =>
   (lock.acquire && acquireBeforeTry(lock.acquire, reportedCall)) ?? new Obstacle('takenUnknown');
 
-const isEverReleased = (file: OpenFile, lock: Lock): boolean =>
+const isEverReleased = (file: OpenFile, lock: FileLock): boolean =>
   recordOf(file, lock).uses.some(({ role }) => role === 'release');
 
 const fixExpiry = ({ reportedCall, relatedCall }: Located): Candidate =>

@@ -1,6 +1,6 @@
 /** The uses in a lock's record that lie outside the commands being fixed. */
 import { callAt, contains } from '../../frontends/syntax.js';
-import type { Lock } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.js';
 import type { Span } from '../../support/types.js';
 import type { LockUse } from '../plan/lock.js';
 import type { Source } from './dialect.js';
@@ -11,7 +11,7 @@ export const overlaps = (a: Span, b: Span): boolean =>
   a.path === b.path && a.range[0] < b.range[1] && b.range[0] < a.range[1];
 
 /** The uses and gaps that the fix does not rewrite. */
-export function listOtherUses(lock: Lock, known: readonly LockUse[], source: Source): LockUse[] {
+export function listOtherUses(lock: FileLock, known: readonly LockUse[], source: Source): LockUse[] {
   const { uses, gaps } = source.file.recordOf(lock);
   const others = uses.filter((use) => !known.some((each) => overlaps(each, use.callStack[0] ?? use)));
   // Another critical section on the same key releases its own acquisition, whatever this one stores.

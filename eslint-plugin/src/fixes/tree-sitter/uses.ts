@@ -3,7 +3,7 @@ import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains, field } from '../../frontends/syntax.js';
 import { distinct } from '../../support/groups.js';
-import type { LockCall, Lock } from '../../locks/index.js';
+import type { LockCall, FileLock } from '../../locks/index.js';
 import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.js';
 import { Obstacle } from '../plan/draft.js';
 import type { Span } from '../../support/types.js';
@@ -38,7 +38,7 @@ export interface LockSyntax {
   readonly uses: readonly TreeSitterUse[];
 }
 
-const actionsOf = ({ releases, renewals }: Lock): LockCall[] => [...releases, ...renewals];
+const actionsOf = ({ releases, renewals }: FileLock): LockCall[] => [...releases, ...renewals];
 
 /** Throws an `Obstacle` if a command cannot be rewritten. Acquires that share a release form one lock. */
 export function readLock(dialect: Dialect): LockSyntax {
@@ -49,7 +49,7 @@ export function readLock(dialect: Dialect): LockSyntax {
     .locks.filter(
       (lock) => lock === source.lock || actionsOf(lock).some((lockCall) => own.includes(lockCall)),
     );
-  const collect = (select: (lock: Lock) => readonly LockCall[]): LockCall[] => [
+  const collect = (select: (lock: FileLock) => readonly LockCall[]): LockCall[] => [
     ...new Set(locks.flatMap(select)),
   ];
   const traced = collect(({ acquire }) => (acquire ? [acquire] : [])).map((lockCall) =>

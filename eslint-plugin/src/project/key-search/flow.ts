@@ -1,5 +1,5 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
-import type { Lock } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.js';
 import { functionOf, stringValue } from '../../semantic/ast.js';
 import {
   isDistinctive,
@@ -57,7 +57,7 @@ export interface KeyFlow {
   readonly textReaders: () => readonly Span[];
 }
 
-export function followKey(file: SourceFile, lock: Lock): KeyFlow {
+export function followKey(file: SourceFile, lock: FileLock): KeyFlow {
   const from = file.sourceCode.ast;
   const keys = listKeys(lock);
   const spellings = keys.flatMap((key) => listSpellings(key));

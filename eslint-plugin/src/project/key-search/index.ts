@@ -5,7 +5,7 @@
  * 2. In each, every call that receives the key is a use or a gap (`references.ts`). A verdict needs no more, and this is cached per file.
  * 3. A fix has to rule out any other reader, so for it the search follows the key's strings through the project (`flow.ts`).
  */
-import type { Lock } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.js';
 import { lazySearch } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';
 import { mergeFragments } from '../fragments.js';
@@ -22,10 +22,10 @@ export interface LockRecord extends LockFragment {
   readonly flow: () => KeyFlow;
 }
 
-const recordsOf = once(() => new WeakMap<Lock, LockRecord>());
+const recordsOf = once(() => new WeakMap<FileLock, LockRecord>());
 
 /** The lock with its uses in the whole repository. All findings and fixes of a lock share one record until a file changes. */
-export function recordOf(file: OpenFile, lock: Lock): LockRecord {
+export function recordOf(file: OpenFile, lock: FileLock): LockRecord {
   const records = recordsOf(file.project.generation());
   const record = records.get(lock) ?? {
     ...file.recordOf(lock),

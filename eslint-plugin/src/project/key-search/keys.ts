@@ -1,7 +1,7 @@
 /** The expressions from which the search for a lock's key starts. */
 import { contains, functionName, isFunction } from 'lockproof-engine/syntax';
 import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
-import type { Lock } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.js';
 import { classOf, functionOf } from '../../semantic/ast.js';
 import { targetOf } from '../../semantic/definitions.js';
 import { activationOf, asParameter, parametersOf } from '../../semantic/functions.js';
@@ -12,7 +12,7 @@ import type { CallExpression, FunctionNode, Node } from '../../support/types.js'
 import { bindingOf } from '../../semantic/variables.js';
 
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
-export function listKeys({ acquire, releases, renewals, reads }: Lock): Node[] {
+export function listKeys({ acquire, releases, renewals, reads }: FileLock): Node[] {
   const calls = [...(acquire ? [acquire] : []), ...releases, ...renewals, ...reads];
   const keys = calls.flatMap(({ keyNode, call, command }, index) => {
     const key = keyNode ?? command?.keys[0];

@@ -9,7 +9,7 @@
  */
 import { TOKEN_DEFECTS } from 'lockproof-engine';
 import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -43,7 +43,7 @@ export interface CheckFix {
 /** Null if the fix does not apply. */
 export function planCheckFix(
   file: OpenFile,
-  lock: Lock,
+  lock: FileLock,
   command: Node,
   get: CallExpression,
 ): CheckFix | null {
@@ -83,7 +83,7 @@ export function planCheckFix(
 }
 
 /** Such a lock stays undecided after the fix, so a shared token does not pass unnoticed. */
-const isOverlapUndecided = (file: OpenFile, { releases: [release] }: Lock): boolean =>
+const isOverlapUndecided = (file: OpenFile, { releases: [release] }: FileLock): boolean =>
   file
     .locks()
     .locks.some(

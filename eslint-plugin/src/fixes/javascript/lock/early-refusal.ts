@@ -1,5 +1,5 @@
 /** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
-import type { Lock, TracedCommand } from '../../../locks/index.js';
+import type { FileLock, TracedCommand } from '../../../locks/index.js';
 import { isWrapper } from '../../../project/key-search/keys.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
@@ -12,7 +12,7 @@ import { readsRawText } from './kept-value.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import { findEvidentUses, findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 
-export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacle | null {
+export function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
   const isConstant =
     !!lock.acquire &&
     (lock.token.followsFromKey ||
@@ -35,7 +35,7 @@ export function refuseEarly(file: OpenFile, lock: Lock, reported: Node): Obstacl
 }
 
 /** The refusals that the uses of the key show. They spare the search for its requests. */
-export function refuseByUses(file: OpenFile, lock: Lock, reported: Node): null {
+export function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
   refuseOverwrite(findEvidentUses(file, lock));
   const { uses } = findUses(file, lock);
   refuseOverwrite(uses);

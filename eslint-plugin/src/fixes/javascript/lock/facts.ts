@@ -1,6 +1,6 @@
 /** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { PROJECT, type Reach } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
@@ -35,7 +35,7 @@ export interface LockFacts extends KeyUses {
 /** The findings of one lock share its uses, and so the search for its requests. */
 const factsByUses = once<KeyUses, Map<Reach, LockFacts>>(() => new Map());
 
-export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
+export function factsOf(file: OpenFile, lock: FileLock, reach: Reach): LockFacts {
   const found = findUses(file, lock);
   const known = factsByUses(found).get(reach);
   if (known) return known;
@@ -50,13 +50,13 @@ export function factsOf(file: OpenFile, lock: Lock, reach: Reach): LockFacts {
 const RESTS_ON_NO_OVERLAP: readonly BasisName[] = ['objectPerRequest', 'overlapNotFollowed'];
 const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
 /** The `isShared` of the facts, for a fix that needs no others. */
-export const isValueShared = (file: OpenFile, lock: Lock, uses: readonly JavaScriptUse[]): boolean =>
+export const isValueShared = (file: OpenFile, lock: FileLock, uses: readonly JavaScriptUse[]): boolean =>
   lock.bases.some(({ name }) => RESTS_ON_NO_OVERLAP.includes(name) || ASSUMES_OWN_TOKEN.includes(name)) &&
   describeValue(file, lock, findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })).isShared;
 
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 
-function describeValue(file: OpenFile, lock: Lock, sites: readonly Site[]): LockFacts['value'] {
+function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): LockFacts['value'] {
   const { acquire, token, bases } = lock;
   const defectsAmong = (...defects: readonly Defect[]): Defect[] =>
     file

@@ -1,6 +1,6 @@
 /** The fixes that rewrite a whole lock. */
 import { outlineScript } from 'lockproof-engine/lua';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
@@ -16,7 +16,7 @@ import { scriptTextOf } from './roles.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
-export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Generator<Candidate> {
+export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
   const refusal = catchObstacle(
     () => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported),
   );
@@ -43,7 +43,11 @@ export function* fixOwnership(file: OpenFile, lock: Lock, reported: Node): Gener
 }
 
 /** Replaces a lock by the runtime's own: a lease, or `withLock`. */
-export function swapInRuntime(file: OpenFile, lock: Lock, form: 'useLease' | 'useWithLock'): Draft | null {
+export function swapInRuntime(
+  file: OpenFile,
+  lock: FileLock,
+  form: 'useLease' | 'useWithLock',
+): Draft | null {
   if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
   const emitter = lock.acquire && new JavaScriptEmitter(factsOf(file, lock, PROJECT), lock.acquire.call);
   const section = emitter && findSection(emitter.sites);

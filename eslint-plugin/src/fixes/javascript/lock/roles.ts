@@ -1,5 +1,5 @@
 /** Decides what a command on the lock's key does to the lock. */
-import type { LockCall, Lock } from '../../../locks/index.js';
+import type { LockCall, FileLock } from '../../../locks/index.js';
 import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { batchOf, type RedisCommand } from '../../../semantic/commands.js';
@@ -34,7 +34,7 @@ interface Description {
 export function describeCommand(
   command: RedisCommand,
   call: CallExpression,
-  executed: { lockCall: LockCall; lock: Lock } | undefined,
+  executed: { lockCall: LockCall; lock: FileLock } | undefined,
 ): Description {
   const role = roleOfCommand(command);
   switch (command.op) {
@@ -155,7 +155,7 @@ function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
 
 function describeScript(
   command: RedisCommand,
-  executed: { lockCall: LockCall; lock: Lock } | undefined,
+  executed: { lockCall: LockCall; lock: FileLock } | undefined,
 ): Description {
   const { args, call } = command;
   const outline = outlineScript(scriptTextOf(command));
@@ -202,7 +202,7 @@ export function findOwnDelete(command: RedisCommand, key: Node | null): BlindDel
 }
 
 /** The position in ARGV of the value that a script has stored when it acquired the lock; 0 if it stores none of them as it is. */
-function findStoredArgument({ commands }: Lock, call: Node, count: number): number {
+function findStoredArgument({ commands }: FileLock, call: Node, count: number): number {
   const { command, effect } =
     commands.find((one) => one.command.site === call && one.effect.kind === 'acquire') ?? {};
   const stored = command?.args.slice(-count).filter(({ id }) => id === effect?.keyState?.value.id) ?? [];

@@ -1,6 +1,6 @@
 /** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
-import type { LockCall, Lock } from '../../../locks/index.js';
+import type { LockCall, FileLock } from '../../../locks/index.js';
 import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { RedisCommand } from '../../../semantic/commands.js';
@@ -51,7 +51,7 @@ export interface KeyUses {
   readonly gaps: readonly Span[];
 }
 
-export function findUses(file: OpenFile, lock: Lock): KeyUses {
+export function findUses(file: OpenFile, lock: FileLock): KeyUses {
   const record = recordOf(file, lock);
   const found = described.get(record) ?? describeRecord(record, lock);
   described.set(record, found);
@@ -61,14 +61,14 @@ export function findUses(file: OpenFile, lock: Lock): KeyUses {
 const described = new WeakMap<LockRecord, KeyUses>();
 
 /** The uses that the cheap part of the search finds. They can rule a fix out, but not allow one. */
-export function findEvidentUses(file: OpenFile, lock: Lock): JavaScriptUse[] {
+export function findEvidentUses(file: OpenFile, lock: FileLock): JavaScriptUse[] {
   const { sinks } = recordOf(file, lock).flow().evident;
   const uses = listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock))));
   return uses.map((use) => refineRole(use, uses));
 }
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
-export function findOwnUses(lock: Lock): JavaScriptUse[] {
+export function findOwnUses(lock: FileLock): JavaScriptUse[] {
   const uses = listKeys(lock)
     .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
     .filter(isUse)
@@ -76,7 +76,7 @@ export function findOwnUses(lock: Lock): JavaScriptUse[] {
   return attachGuards(uses.map((use) => refineRole(use, uses)));
 }
 
-const listActs = ({ acquire, releases, renewals }: Lock): LockCall[] => [
+const listActs = ({ acquire, releases, renewals }: FileLock): LockCall[] => [
   ...(acquire ? [acquire] : []),
   ...releases,
   ...renewals,
@@ -93,7 +93,7 @@ function listDistinctUses(found: readonly (JavaScriptUse | Unexplained | null)[]
   return [...byCall.values()].sort(byPlace);
 }
 
-function describeRecord(record: LockRecord, lock: Lock): KeyUses {
+function describeRecord(record: LockRecord, lock: FileLock): KeyUses {
   const acts = listActs(lock);
   const flow = record.flow();
   const { sinks, gaps } = flow.complete();
@@ -134,7 +134,7 @@ const isUse = (found: JavaScriptUse | Unexplained | null): found is JavaScriptUs
   typeof found === 'object' && found !== null;
 
 /** Of the commands on keys that may be the lock's, those that read the value for more than the check of their own lock. */
-function findReadersAmong(flows: readonly Flow[], lock: Lock): Span[] {
+function findReadersAmong(flows: readonly Flow[], lock: FileLock): Span[] {
   const found = flows.map((flow) => ({ ...flow, use: readSink({ ...flow, isDistinctive: true }, lock, []) }));
   const uses = found.flatMap(({ use }) => (isUse(use) ? use : []));
   const isOtherLock = ({ path }: JavaScriptUse): boolean =>
@@ -156,7 +156,7 @@ const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 function readSink(
   { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
-  lock: Lock,
+  lock: FileLock,
   acts: readonly LockCall[],
 ): JavaScriptUse | Unexplained | null {
   const sender = node.parent;
@@ -244,7 +244,7 @@ function ignoresValue({ node: { parent } }: Flow): boolean {
 }
 
 /** A function that also releases the lock is its request, even if it has a name such as `purge`. */
-function acquiresInWrapper({ acquire, releases }: Lock): boolean {
+function acquiresInWrapper({ acquire, releases }: FileLock): boolean {
   const fn = acquire && functionOf(acquire.call);
   return (
     !!fn &&

@@ -1,6 +1,6 @@
 /** Swaps a hand-written lock for a renewing lease, in every request that shares its SET. */
 import { contains } from 'lockproof-engine/syntax';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { asParameter } from '../../../semantic/functions.js';
@@ -32,7 +32,12 @@ export interface Swap {
 }
 
 /** @param reported the SET, or a call of the function that sends it */
-export function swapInLeases(file: OpenFile, plan: TokenPlan, lock: Lock, reported: CallExpression): Swap {
+export function swapInLeases(
+  file: OpenFile,
+  plan: TokenPlan,
+  lock: FileLock,
+  reported: CallExpression,
+): Swap {
   const search = { reach: PROJECT, record: new RouteRecord(file) };
   const found = findUses(file, lock);
   const { set, helper, requests } = listRequests(found.uses, search, reported);
@@ -71,7 +76,7 @@ export function swapInLeases(file: OpenFile, plan: TokenPlan, lock: Lock, report
 }
 
 /** A release that a trace has seen is missing from a request if it is no plain DEL or comparison of the token. */
-function declineUnreleased({ releases }: Lock, acquire: CallExpression): never {
+function declineUnreleased({ releases }: FileLock, acquire: CallExpression): never {
   const seen = releases.find(({ call }) => contains(functionOf(acquire) ?? acquire, call));
   return seen ? decline('notPlainRelease', seen.call) : decline('releaseNotInFinally', acquire);
 }

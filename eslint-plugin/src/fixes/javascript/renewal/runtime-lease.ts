@@ -1,6 +1,6 @@
 /** Turns on the renewal of a lease that the runtime already acquires. */
 import { contains } from 'lockproof-engine/syntax';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import { calleeName, functionOf, objectProperty } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
@@ -12,7 +12,7 @@ import { acquireOf, isAcquiredAt } from './outcome.js';
 import { closeSection, type RenewedSection } from './section.js';
 import type { TokenPlan } from '../lock/token.js';
 
-export function turnOnRenewal(plan: TokenPlan, lock: Lock, { call, keys }: RedisCommand): RenewedSection {
+export function turnOnRenewal(plan: TokenPlan, lock: FileLock, { call, keys }: RedisCommand): RenewedSection {
   const reply = replyNode(call);
   const variable = holderOf(reply) ?? decline('outOfScope', call);
   const declaration = reply.parent?.parent;

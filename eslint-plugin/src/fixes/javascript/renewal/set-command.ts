@@ -1,7 +1,7 @@
 /** Replaces a SET NX by the acquire of a renewing lease, which brings its own token. */
 import { SHORTEST_TTL_MS } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Lock } from '../../../locks/index.js';
+import type { FileLock } from '../../../locks/index.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { calleeName, functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
@@ -19,7 +19,11 @@ import { isPure } from '../text/dead-code.js';
 import { formatCall, statementOf } from '../text/edits.js';
 import type { WriteCall } from './replies.js';
 
-export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command: RedisCommand): WriteCall {
+export function writeAcquire(
+  { names, caveats }: TokenPlan,
+  lock: FileLock,
+  command: RedisCommand,
+): WriteCall {
   const { call, op, options, receiver, keys, value } = command;
   if (op !== 'set' || options.get || options.hidden || !value) decline('notPlainAcquire', call);
   if (!isPure(value)) decline('sideEffect', value);
@@ -49,7 +53,7 @@ export function writeAcquire({ names, caveats }: TokenPlan, lock: Lock, command:
 
 /** The lease stores another value, so no other code may depend on the old one. */
 export function assertNoOtherReader(
-  lock: Lock,
+  lock: FileLock,
   { uses, findReaders, gaps }: KeyUses,
   { call, value }: Pick<RedisCommand, 'call' | 'value'>,
   releases: readonly JavaScriptUse[],
