@@ -29,6 +29,7 @@ import {
   isTestedExternally,
   isWokenExternally,
   mayBeStopped,
+  mayThrowPastRelease,
   passesReplyOn,
 } from './opaque-guards.js';
 import { findBrokenReplyTest } from './reply-tests.js';
@@ -66,7 +67,7 @@ export function checkContendedAcquire(lock: LockContext): void {
   if (
     isTestedExternally(lock) ||
     (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
-    ((isWorking || throwingRelease) && passesReplyOn(contended))
+    (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))
   ) {
     restOn('refusalHandled');
     return;

@@ -6,7 +6,7 @@ import type { Branch, TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isAcquireName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
-import { contains, functionName, type Node } from '../syntax.js';
+import { ancestorsOf, contains, functionName, type Node } from '../syntax.js';
 
 /** Calls that wait, count, log or respond, and so return normally. */
 const NON_THROWING =
@@ -24,8 +24,18 @@ const isBooleanLike = (value: Value): boolean =>
   value.kind === 'reply' || (value.kind === 'constant' && typeof value.value === 'boolean');
 
 /** True if an external call receives the reply, as in `ensure(acquired, 'busy')`. */
-export const passesReplyOn = (contended: ContendedRun): boolean =>
-  refusalOnlyCalls(contended).some(({ site, values }) => {
+export const passesReplyOn = (contended: ContendedRun): boolean => listReplyReceivers(contended).length > 0;
+
+/** True if such a call stands outside of any `try`, so that no release follows its throw. */
+export const mayThrowPastRelease = (contended: ContendedRun): boolean =>
+  listReplyReceivers(contended).some(({ site, scope }) =>
+    [site, ...callStack(scope).flatMap((call) => call.site ?? [])]
+      .flatMap(ancestorsOf)
+      .every(({ type }) => type !== 'TryStatement'),
+  );
+
+const listReplyReceivers = (contended: ContendedRun): TraceEvent[] =>
+  refusalOnlyCalls(contended).filter(({ site, values }) => {
     const usual = contended.eventsIfAcquired.find((each) => each.kind === 'call' && each.site === site);
     return (
       usual && values.some((value, place) => isBooleanLike(value) && value.id !== usual.values[place]?.id)

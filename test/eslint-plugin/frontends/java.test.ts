@@ -47,6 +47,7 @@ test('a fixed value, and a release that deletes whatever is there', () => {
 
 describe('an answer', () => {
   const ask = 'Boolean ok = redis.opsForValue().setIfAbsent(key, token, Duration.ofSeconds(8));\n    ';
+  const set = 'String reply = pool.getResource().set(key, token, SetParams.setParams().nx().px(8000));\n    ';
   test.each([
     ['a Boolean that may be null', `${ask}if (ok == null || !ok) return;`],
     ['Boolean.FALSE', `${ask}if (Boolean.FALSE.equals(ok)) throw new IllegalStateException("busy");`],
@@ -60,6 +61,15 @@ describe('an answer', () => {
       'an Optional that throws',
       'Optional.ofNullable(pool.getResource().set(key, token, SetParams.setParams().nx().px(8000))).orElseThrow();',
     ],
+    ['asserted to be there', `${set}Objects.requireNonNull(reply, "busy");`],
+    ['asserted by a static import', `${set}checkNotNull(reply);`],
+    [
+      'asserted in place',
+      'String reply = Objects.requireNonNull(pool.getResource().set(key, token, SetParams.setParams().nx().px(8000)));',
+    ],
+    ['a test of its type', `${set}if (!(reply instanceof String)) return;`],
+    ['a status as text', `${set}if (String.valueOf(reply).equals("null")) return;`],
+    ['a Boolean as text', `${ask}if (!ok.toString().equals("true")) return;`],
     ['a helper for it', `${ask}if (!BooleanUtil.isTrue(ok)) return;`],
     [
       'asked again and again',
@@ -79,6 +89,10 @@ describe('an answer', () => {
     ['within a lock of the process', `synchronized (this) { ${TAKEN} }`],
   ])('%s', (_name, acquire) => {
     expect(found(lockedBy(acquire))).toEqual(['redis.delete: no-blind-release']);
+  });
+
+  test.each(['Objects.requireNonNull(ok);', 'Assert.notNull(ok, "busy");'])('%s lets false pass', (check) => {
+    expect(found(lockedBy(ask + check))).toContain('redis.setIfAbsent: no-unchecked-acquire');
   });
 
   test('that nobody looks at', () => {

@@ -73,6 +73,30 @@ describe('a lock is taken', () => {
     expect(found(lockedBy(take))).toEqual(['r.delete: no-blind-release']);
   });
 
+  const ask = 'ok = r.set(key, token, nx=True, ex=8)\n';
+  test.each([
+    'if not isinstance(ok, bool): return',
+    'if not (ok if isinstance(ok, bool) else str(ok).upper() == "OK"): return',
+    'if isinstance(ok, type(None)): return',
+    'if not isinstance(ok, Granted): return',
+    'if str(ok) != "True": return',
+    'if ok not in GRANTED: return',
+  ])('and its answer is tested by `%s`', (check) => {
+    expect(found(lockedBy(ask + check))).toEqual(['r.delete: no-blind-release']);
+  });
+
+  test('and a refusal, which is None, passes a test for False', () => {
+    const check = 'if isinstance(ok, bool) and not ok: return';
+    expect(found(lockedBy(ask + check))).toContain('r.set: no-unchecked-acquire');
+  });
+
+  test('and unknown code may raise for a refusal, which only a `finally` around it would release', () => {
+    const isReleased = (code: string): boolean =>
+      found(code).includes('r.delete: no-release-without-acquire');
+    expect(isReleased(lockedBy(`${ask}ensure(ok)`))).toBe(false);
+    expect(isReleased(lockedBy(ask).replace('charge(', 'ensure(ok); charge('))).toBe(true);
+  });
+
   test('and nobody looks at the answer', () => {
     expect(found(lockedBy('r.set(key, token, nx=True, ex=8)'))).toContain('r.set: no-unchecked-acquire');
   });

@@ -111,10 +111,13 @@ function lowerIdentifier(node: Syntax, { tree, locals, owner, classes }: JavaFil
   return tree.member(node, on, nameOfField(text, holder));
 }
 
-/** `reply instanceof Long count` binds the name; the test is assumed to pass for any non-null value. */
+/**
+ * `reply instanceof Long count` binds the name; the test is assumed to pass for any non-null value. Without a name, the type is an
+ * unknown set of values, so the unknown result still derives from the operand.
+ */
 function lowerInstanceOf(node: Syntax, right: Node, { tree }: JavaFile): Node {
   const name = field(node, 'name');
-  if (!name) return tree.unknown(node);
+  if (!name) return tree.binary(node, right, 'in', tree.unknown(node));
   const given = tree.make(node, 'AssignmentExpression', {
     operator: '=',
     left: tree.name(name, name.text),

@@ -1,6 +1,7 @@
 /** Models of Java's standard library and of common utilities. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
+import { isBoolean, lowerAssertedReply } from './assertions.js';
 import { lowerContainerCall } from './containers.js';
 import { lowerExpression } from './expressions.js';
 import { type JavaFile } from './file.js';
@@ -88,6 +89,8 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (first) {
     const factor = /^(?:Duration|TimeUnit\.\w+)$/.test(on?.text ?? '') ? unitOf(path) : null;
     if (factor !== null) return toMilliseconds(first, factor, file);
+    const asserted = lowerAssertedReply(at, path, file);
+    if (asserted) return asserted;
     if (CONVERSION.test(path)) return lowerExpression(first, file);
     if (NEGATION.test(path)) return tree.not(at, lowerExpression(first, file));
     if (NULL_TEST.test(path))
@@ -146,12 +149,23 @@ function lowerThreadLocal(
 const unitOf = (path: string): number | null =>
   unitIn(/^TimeUnit\.\w+(?=\.toMillis$)|^Duration\.of\w+$/.exec(path)?.[0].replace('Duration.', '') ?? '');
 
+/** The operand of `String.valueOf(reply)` or `reply.toString()`. The model of a reply prints as neither `true` nor `null`. */
+function findPrinted(call: Syntax): Syntax | null | undefined {
+  if (call.text.startsWith('String.valueOf(')) return argumentsOf(call)[0];
+  return field(call, 'name')?.text === 'toString' ? field(call, 'object') : null;
+}
+
 /** Numbers compare loosely, because an integer reply may be compared with a string. */
 function lowerEquality(at: Syntax, left: Syntax, right: Syntax, file: JavaFile): Node {
-  const booleanSide = [left, right].find(({ text }) => /^(?:true|false|Boolean\.(?:TRUE|FALSE))$/.test(text));
-  if (booleanSide) {
-    const value = lowerExpression(booleanSide === left ? right : left, file);
-    return /true$/i.test(booleanSide.text) ? value : file.tree.not(at, value);
+  const printed = [left, right].map(findPrinted).find((operand) => operand);
+  const constant = [left, right].find(
+    ({ text }) =>
+      /^(?:true|false|Boolean\.(?:TRUE|FALSE))$/.test(text) ||
+      (printed && (isBoolean(printed, file) ? /^"(?:true|false)"$/ : /^"null"$/).test(text)),
+  );
+  if (constant) {
+    const value = lowerExpression(constant === left ? right : left, file);
+    return /true/i.test(constant.text) ? value : file.tree.not(at, value);
   }
   // Conversions of case are dropped, so a literal is written as Redis spells its status reply.
   const ignoresCase = /equalsIgnoreCase\(|\.toLowerCase\(/.test(at.text);

@@ -1,7 +1,7 @@
 /** Lowers Python expressions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
+import { argumentsOf, field, childrenOf } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';
 import { lowerComprehension } from './comprehensions.js';
@@ -219,6 +219,12 @@ function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: Pytho
   const isSame = sign === '==' || sign === 'is';
   if (right.type === 'false' && isSetReply(left))
     return tree.binary(at, lowerExpression(left, file), isSame ? '===' : '!==', lowerExpression(right, file));
+  const [printed] = /^(?:str|repr)$/.test(field(left, 'function')?.text ?? '') ? argumentsOf(left) : [];
+  // The model of a SET reply does not print as Python's `True` and `None` do.
+  if (printed && isSetReply(printed) && /^["'](?:True|None)["']$/.test(right.text)) {
+    const value = lowerExpression(printed, file);
+    return isSame === right.text.includes('True') ? value : tree.not(at, value);
+  }
   // Comparing with a boolean tests truthiness: the Redis model replies "OK" or 1 for true.
   const booleanSide = [left, right].find(({ type }) => type === 'true' || type === 'false');
   if (booleanSide) {
@@ -241,7 +247,10 @@ function lowerMembership(at: Syntax, item: Syntax, all: Syntax, file: PythonFile
   if (file.fromClients.has(all.text))
     return tree.send(at, lowerExpression(all, file), 'exists', [lowerExpression(item, file)]);
   const choices = /^(?:tuple|list|set)$/.test(all.type) ? childrenOf(all) : [];
-  if (choices.length === 0) return tree.name(at, `${at.type}@${tree.idOf(at)}`);
+  const unknown = tree.name(at, `${at.type}@${tree.idOf(at)}`);
+  // The unknown result derives from a variable, so that a test of a reply counts as one.
+  if (choices.length === 0)
+    return item.type === 'identifier' ? tree.binary(at, lowerExpression(item, file), 'in', unknown) : unknown;
   // A call is evaluated once and compared with each choice.
   const isOneOf = (operand: () => Node): Node =>
     choices

@@ -6,6 +6,7 @@ import { isQuery } from './database.js';
 import { lowerExpression } from './expressions.js';
 import { isClient, lastValueOf, type PythonFile } from './file.js';
 import { holdsLock, toMilliseconds } from './locks.js';
+import { isSetReply } from './replies.js';
 
 /** Conversions and awaiting wrappers, lowered to their argument. */
 const CONVERSION =
@@ -116,13 +117,22 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
 }
 
-/** `str` and `bytes` are not distinguished. Other type tests are unknown, except that `None` fails them. */
+/**
+ * `str` and `bytes` are not distinguished, and SET replies `True`. Any other type is an unknown set of values without `None`, so the
+ * unknown result still derives from the value.
+ */
 function instanceTest(at: Syntax, value: Syntax, type: string, file: PythonFile): Node {
   const { tree } = file;
-  const isThere = tree.binary(at, lowerExpression(value, file), '!=', tree.literal(at, null));
-  return /\b(?:str|bytes)\b/.test(type)
-    ? isThere
-    : tree.binary(at, isThere, '&&', tree.name(at, `${value.text} is ${type}`));
+  const compare = (operator: string, other = tree.literal(at, null)): Node =>
+    tree.binary(at, lowerExpression(value, file), operator, other);
+  if (/^(?:type\(None\)|(?:types\.)?NoneType)$/.test(type)) return compare('==');
+  if (/\b(?:str|bytes)\b/.test(type) || (/\b(?:bool|int)\b/.test(type) && isSetReply(value)))
+    return compare('!=');
+  const isMember = compare('in', tree.name(at, `instances of ${type}`));
+  // Any other operand is evaluated only once.
+  return /^(?:identifier|attribute)$/.test(value.type)
+    ? tree.binary(at, compare('!='), '&&', isMember)
+    : isMember;
 }
 
 /** `dict(owner=token)`; null for a copy of another one. */
