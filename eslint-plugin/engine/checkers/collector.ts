@@ -18,7 +18,7 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   setWithoutNx: ['blindRenew', 'checkThenSet'],
 };
 
-const NO_DETAILS = { part: null, range: null, related: null, compared: null };
+const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
 
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
@@ -61,12 +61,9 @@ export class FindingCollector {
     const confidence = verdict === 'confirmed' && !isAdvice ? 'confirmed' : 'likely';
     // A defect in another file is reported when that file is analysed.
     if (this.has(report, confidence) || !contains(this.program, report.site)) return;
-    const faultTrace =
-      (typeof report.faultTrace === 'function' ? report.faultTrace() : report.faultTrace) ?? null;
     this.reported.set(idOf(report), {
       ...NO_DETAILS,
       ...report,
-      faultTrace,
       confidence,
       keyState,
       baselineTrace,

@@ -1,6 +1,7 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
 import { isSameRequest } from '../classify/behaviour.js';
 import { isDeliberateTakeover } from '../classify/deliberate-release.js';
+import { keyOnPath } from '../classify/key-on-path.js';
 import { isRead } from '../classify/stored-value.js';
 import {
   comparesToken,
@@ -29,11 +30,15 @@ import { isProcessProperty, tokenOf, tokenSourcesOf, valueDefectOf } from './tok
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
   if (!defect || defect === 'sharedToken' || findTokenExemption(lock)) return;
-  reportToken(lock, { defect, faultTrace: () => replayWithEqualValue(lock) });
+  reportToken(lock, { defect });
 }
 
-/** The lock expires before A's next command on it, and B stores the same value. */
-export function replayWithEqualValue({ keyState, uses, replay }: KeyContext): Trace | null {
+/**
+ * The lock expires before A's next command on it, and B stores the same value. The run only illustrates a finding, so it is made
+ * for the one that is shown, not for each caller of a helper.
+ */
+export function replayWithEqualValue(baselineTrace: Trace, keyState: KeyState): Trace | null {
+  const { uses, replay } = keyOnPath(baselineTrace, keyState, []);
   const next = uses.find((use) => !isPartOfAcquire(use, keyState) && !hasEffect(use, 'extend', 'refused'));
   return next
     ? replay({ interleaving: { at: next.command.number, when: 'expiredAndTaken', isAlike: true } })

@@ -53,8 +53,7 @@ export interface Report {
   readonly related?: Command | null;
   readonly compared?: ReplyComparison | null;
   readonly details?: DefectDetails;
-  /** A function is called only if the finding is new. */
-  readonly faultTrace?: Trace | null | (() => Trace | null);
+  readonly faultTrace?: Trace | null;
 }
 
 export const usesOf = (trace: Trace, keyState: KeyState): KeyUse[] =>

@@ -3,6 +3,7 @@ import {
   isTokenDefect,
   keyNamesOf,
   localSite,
+  replayWithEqualValue,
   type Command,
   type Defect,
   type Finding,
@@ -96,9 +97,10 @@ function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
 }
 
 /** Null unless the trace shows the harm. */
-function tokenSteps({ defect, faultTrace, keyState, origin, site }: Finding): RaceStep[] | null {
+function tokenSteps({ defect, baselineTrace, faultTrace, keyState, origin, site }: Finding): RaceStep[] | null {
   const isAlike = defect !== 'sharedSlot' && defect !== 'lostRelease';
-  const steps = (faultTrace && stepsOfTrace(faultTrace, keyState, isAlike)) ?? [];
+  const trace = faultTrace ?? replayWithEqualValue(baselineTrace, keyState);
+  const steps = (trace && stepsOfTrace(trace, keyState, isAlike)) ?? [];
   if (defect !== 'lostRelease') return steps.some(({ isHarm }) => isHarm) ? steps : null;
   // B has ended, and its key is still there.
   const place = origin && findFile(origin) === findFile(site) ? origin : null;

@@ -14,7 +14,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
-import { checkUniqueToken, findTokenExemption, replayWithEqualValue, reportToken } from '../unique-token.js';
+import { checkUniqueToken, findTokenExemption, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
 import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
@@ -66,8 +66,7 @@ export function judge(lock: KeyContext): boolean {
   if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
   // A token generated once but stored under keys from callers is shared by all requests, even without a run.
   const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
-  if (isShared)
-    reportToken(lock, { defect, origin: findOrigin(lock), faultTrace: replayWithEqualValue(lock) });
+  if (isShared) reportToken(lock, { defect, origin: findOrigin(lock) });
   else restOn(hasThreads || !release ? WITHOUT_RUN[makerOf(keyState)] : basisWithoutRun(lock, release));
   return !!isShared;
 }
