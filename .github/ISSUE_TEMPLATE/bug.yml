@@ -1,5 +1,5 @@
 name: Something else does not work
-description: The runtime, a command, the editor extension, a repair
+description: The runtime, a command, the editor extension, a fix
 labels: [bug]
 body:
   - type: textarea
