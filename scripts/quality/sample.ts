@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 export const SAMPLE_SIZES = { javascript: 60, go: 20, java: 20, python: 20 } as const;
 
-/** The sample and the repositories that follow it in the same order. Only those that follow may be tuned on. */
+/** The sample and the repositories that follow it in the same order. */
 export const WIDER_SET_SIZES = { javascript: 200, go: 30, java: 30, python: 30 } as const;
 
 export type Language = keyof typeof SAMPLE_SIZES;
@@ -40,7 +40,7 @@ export function parseLabels(text: string): Repository[] {
 export const readLabels = (list: Language | 'reports'): Repository[] =>
   parseLabels(readFileSync(join(import.meta.dirname, `places/${list}.txt`), 'utf8'));
 
-/** The repositories whose names have the lowest SHA-256, each at its first listed commit. Never tune on them. */
+/** The repositories whose names have the lowest SHA-256, each at its first listed commit. */
 export function selectSample(repositories: readonly Repository[], size: number): Repository[] {
   const hashOf = ({ name }: Repository): string => createHash('sha256').update(name).digest('hex');
   const byHash = new Map(repositories.toReversed().map((each) => [hashOf(each), each]));
