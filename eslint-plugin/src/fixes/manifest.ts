@@ -38,7 +38,7 @@ const VERSION_FILES = {
 };
 
 /** The oldest major version of Node.js that the package allows or pins; `Infinity` if it names none. */
-export function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
+function oldestNodeMajor({ path, project: { files } }: SourceFile): number {
   const manifests = manifestsAbove(path);
   const range = manifests
     .map(({ json }) => (json.engines as { node?: unknown } | null | undefined)?.node)
@@ -53,6 +53,24 @@ export function oldestNodeMajor({ path, project: { files } }: SourceFile): numbe
     }),
   );
   return Math.min(...[...allowed, ...pinned].flatMap((major) => (major === undefined ? [] : Number(major))));
+}
+
+/** Every release from this major version on has `randomUUID` and the `node:` prefix. */
+const NODE_WITH_RANDOM_UUID = 16;
+
+/** True if the package names an older Node.js, compiles against its types, or was installed by its npm, which writes lockfile version 1. */
+export function mayLackRandomUuid(file: SourceFile): boolean {
+  const { files } = file.project;
+  const isOld = ({ path, json }: JsonFile): boolean => {
+    const declared = { ...(json.dependencies as object), ...(json.devDependencies as object) };
+    const types = '@types/node' in declared ? String(declared['@types/node']) : '';
+    const lockfile = join(path, '../package-lock.json');
+    return (
+      Number(/\d+/.exec(types)?.[0]) < NODE_WITH_RANDOM_UUID ||
+      (files.exists(lockfile) && /"lockfileVersion":\s*1\b/.test(files.readText(lockfile) ?? ''))
+    );
+  };
+  return oldestNodeMajor(file) < NODE_WITH_RANDOM_UUID || manifestsAbove(file.path).some(isOld);
 }
 
 /** Heuristic: other projects may import this package. `main` does not count, because `npm init` writes it. */

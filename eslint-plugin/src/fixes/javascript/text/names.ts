@@ -3,7 +3,7 @@ import { once } from '../../../support/once.js';
 import { stringValue } from '../../../semantic/ast.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
-import { mayImportRuntime, oldestNodeMajor, RUNTIME, targetsEdge } from '../../manifest.js';
+import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
@@ -18,9 +18,6 @@ const UUID_FUNCTIONS = [
   ['crypto', 'randomUUID'],
   ['uuid', 'v4'],
 ] as const;
-
-/** Every release from this major version on has `randomUUID` and the `node:` prefix. */
-const NODE_WITH_RANDOM_UUID = 16;
 
 interface Import {
   readonly at: [Node, ...Node[]];
@@ -75,7 +72,7 @@ export class Names {
   randomToken(at: Node): string {
     const source = sourceOf(at);
     const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
-    const isOld = oldestNodeMajor(fileOf(at)) < NODE_WITH_RANDOM_UUID;
+    const isOld = mayLackRandomUuid(fileOf(at));
     // The name of a whole module does not show that its version has the function.
     const isCalled = nodesIn(source.ast).some(
       (node) => node.type === 'CallExpression' && textOf(node.callee) === known,
