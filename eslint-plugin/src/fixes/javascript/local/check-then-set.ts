@@ -84,7 +84,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
   const args = [
     ...keys.map(textOf),
     textOf(command.value),
-    writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
+    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
   ];
   const code = lines(
     ...moved.map(textOf),

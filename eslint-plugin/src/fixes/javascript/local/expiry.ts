@@ -131,14 +131,14 @@ function setWithTtl(
   const [, , only, another] = call.arguments;
   if (op === 'set')
     return options.spelling === spelling && options.nx && !options.get && !options.hidden && only && !another
-      ? { ...draft, edits: [replace(only, written)] }
+      ? { ...draft, edits: [replace(only, written.join(', '))] }
       : null;
   const reply = replyNode(call);
   if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
   const set = formatCall(call, textBefore(call), `${operandText(receiver)}.set`, [
     textOf(key),
     textOf(value),
-    written,
+    ...written,
   ]);
   const variable = holderOf(reply);
   const tests =

@@ -21,11 +21,12 @@ export const SPELLINGS: Readonly<Partial<Record<ClientLibrary, Spelling>>> = {
   upstash: 'lower',
 };
 
-export function writeLockOptions(at: Node, spelling: Spelling, unit: 'EX' | 'PX', ttl: string): string {
-  if (spelling === 'positional') return `${stringLiteral(at, unit)}, ${ttl}, ${stringLiteral(at, 'NX')}`;
-  return spelling === 'upper'
-    ? `{ NX: true, ${unit}: ${ttl} }`
-    : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`;
+/** The arguments of SET after the key and the value. */
+export function writeLockOptions(at: Node, spelling: Spelling, unit: 'EX' | 'PX', ttl: string): string[] {
+  if (spelling === 'positional') return [stringLiteral(at, unit), ttl, stringLiteral(at, 'NX')];
+  return [
+    spelling === 'upper' ? `{ NX: true, ${unit}: ${ttl} }` : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`,
+  ];
 }
 
 function replaceArguments(call: CallExpression, from: number, code: string): DraftEdit {
@@ -59,7 +60,7 @@ export function respellOptions(
       replaceArguments(
         call,
         2,
-        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
+        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)).join(', '),
       ),
     ],
   };

@@ -1,4 +1,5 @@
 /** How a file is laid out: by its formatter's settings where it has them, else by its own code. */
+import { isFunction } from 'lockproof-engine/syntax';
 import { fileOf, nodesIn, sourceOf, type SourceFile } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -33,10 +34,20 @@ const describeLayout = once((program: Node): Layout => {
       branches.every(({ consequent }) => consequent.type === 'BlockStatement'),
     commaInCalls:
       endInComma(nodes.map((node) => (node.type === 'CallExpression' ? node.arguments : []))) ??
+      // Formatters treat parameters as they do arguments.
+      endInComma(nodes.map(listBrokenParameters)) ??
       commaInObjects,
     commaInObjects,
   };
 });
+
+/** The parameters of a function whose closing parenthesis starts a line. A rest parameter allows no comma. */
+function listBrokenParameters(node: Node): readonly Node[] {
+  const last = isFunction(node) ? node.params.at(-1) : undefined;
+  if (!last || last.type === 'RestElement') return [];
+  const close = sourceOf(last).getTokenAfter(last, ({ value }) => value !== ',');
+  return close?.value === ')' && close.loc.start.line > last.loc.end.line ? [last] : [];
+}
 
 /** Null if no list closes on a line of its own. */
 function endInComma(lists: readonly (readonly Node[])[]): boolean | null {
