@@ -41,7 +41,7 @@ import { returnsRawValue } from './generic-wrappers.js';
 import { queueRelease, separateOtherKeys } from './shared-delete.js';
 import { callAtomicTwin } from './wrapper.js';
 import { outlineScript } from 'lockproof-engine/lua';
-import { removeNotesOfRace } from '../text/comments.js';
+import { removeNotesOfRace, requoteValue } from '../text/comments.js';
 import { findCallers } from '../../../semantic/references.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import type { CallExpression } from '../../../support/types.js';
@@ -156,6 +156,7 @@ export function replaceValue(
   plan.replaced.push(value);
   return [
     isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
+    ...requoteValue(value, text),
   ];
 }
 

@@ -1,10 +1,11 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
+import { stringValue } from '../../../semantic/ast.js';
 import { sourceOf } from '../../../semantic/sources.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
-import { removeLines, statementOf, statementsIn } from './edits.js';
+import { removeLines, replaceRange, statementOf, statementsIn } from './edits.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 
 const deliberate = new WeakSet<DraftEdit>();
@@ -58,6 +59,44 @@ export function docCommentOf(fn: Node): TSESTree.Comment | undefined {
   return sourceOf(fn)
     .getCommentsBefore(declaration ?? fn)
     .at(-1);
+}
+
+/** Where a comment quotes a string, in any quotes. */
+function findQuotations(comment: TSESTree.Comment, value: Node): Range[] {
+  const text = stringValue(value);
+  return [...comment.value.matchAll(/(['"`])([^'"`\n]+)\1/g)]
+    .filter((match) => match[2] === text)
+    .map(({ 0: whole, index }) => [
+      comment.range[0] + 2 + index,
+      comment.range[0] + 2 + index + whole.length,
+    ]);
+}
+
+/** Names the token where a comment above the command spells it out with its old value, as in `// SET key "1" NX`. */
+export function requoteValue(value: Node, token: string): DraftEdit[] {
+  const statement = statementOf(value);
+  return (statement ? commentsAbove(statement) : []).flatMap((comment) =>
+    findQuotations(comment, value)
+      .filter(([start]) => /\bSET(?:NX)? \S+ $/.test(sourceOf(value).text.slice(comment.range[0], start)))
+      .map((range) => replaceRange(value, range, token)),
+  );
+}
+
+/** Removes an aside such as `(default: 'locked')` from the `@param` tag of a parameter that loses this default. */
+export function removeDocumentedDefault(fn: Node, name: string, fallback: Node): DraftEdit[] {
+  const comment = docCommentOf(fn);
+  if (!comment) return [];
+  const quotations = findQuotations(comment, fallback);
+  return [
+    ...comment.value.matchAll(
+      /(@param (?:\{.*?\} )?(\S+) [^(（\n]*?) ?[(（][^'"`()（）\n]*(['"`])[^'"`\n]+\3[)）]/g,
+    ),
+  ].flatMap(({ 0: whole, 1: kept = '', 2: tagged, index }) => {
+    const start = comment.range[0] + 2 + index;
+    const range: Range = [start + kept.length, start + whole.length];
+    const isStale = tagged === name && quotations.some(([from, to]) => range[0] < from && to < range[1]);
+    return isStale ? replaceRange(fn, range, '') : [];
+  });
 }
 
 /** Heuristic: a note that the command is not atomic yet. */

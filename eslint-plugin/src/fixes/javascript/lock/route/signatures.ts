@@ -8,7 +8,7 @@ import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js'
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { isPure } from '../../text/dead-code.js';
-import { docCommentOf } from '../../text/comments.js';
+import { docCommentOf, removeDocumentedDefault } from '../../text/comments.js';
 import {
   append,
   insertArgument,
@@ -90,7 +90,9 @@ export class SignatureChanges {
     const type = name.typeAnnotation ? textOf(name.typeAnnotation) : isTypeScript(fn) ? ': string' : '';
     this.changed.push({ fn, position });
     this.plan.edits.push(replaceRange(parameter, [name.range[0], parameter.range[1]], name.name + type));
-    if (fallback) this.plan.replaced.push(fallback);
+    if (!fallback) return;
+    this.plan.replaced.push(fallback);
+    this.plan.edits.push(...removeDocumentedDefault(fn, name.name, fallback));
   }
 
   /** Updates the declared and the documented result of a helper that returned a boolean. */
