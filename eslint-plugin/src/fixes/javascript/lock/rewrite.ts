@@ -242,8 +242,13 @@ export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | nu
   const statement = statementStartingWith(test.node);
   if (!statement || branch.type === 'WhileStatement') return null;
   const { name, code } = declareOutcome(rewriting, statement);
+  const takesElse =
+    branch.type === 'IfStatement' &&
+    !branch.alternate &&
+    branch.consequent.type === 'BlockStatement' &&
+    !alwaysExits(branch.consequent);
   const inBranch =
-    rewriting.onLoss && !test.isPositive && !rewriting.atomic.precondition
+    rewriting.onLoss && (!test.isPositive || takesElse) && !rewriting.atomic.precondition
       ? recordLossInGuard(guard, rewriting.onLoss)
       : [];
   const loss =
