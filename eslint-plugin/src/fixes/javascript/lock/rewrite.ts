@@ -20,7 +20,9 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import {
   append,
   block,
+  fitsLine,
   ifStatement,
+  indent,
   insertAfter,
   insertBefore,
   lines,
@@ -202,13 +204,26 @@ function rewritePromise({ call, atomic, onLoss, flag, replies, isReplyUnread }: 
   const result = isReplyUnread || isDropped(call) ? null : `${flag} ? ${replies.join(' : ')}`;
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
   const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
+  const head = onLoss ? `${parameter} {` : result && `${parameter} (${result}));`;
+  const written = atomic.write(call, textBefore(call));
+  // A call that is itself broken ends in a short line.
+  const breaksChain =
+    !!head &&
+    fitsLine(call, textBefore(call) + written) &&
+    !fitsLine(call, `${textBefore(call)}${written}.then(${head}`);
   const callback = onLoss
-    ? block(parameter, ifStatement(call, `!${flag}`, onLoss), ...(result ? [`return ${result};`] : []))
+    ? block(
+        parameter,
+        ifStatement(call, `!${flag}`, onLoss, breaksChain ? 2 : 1),
+        ...(result ? [`return ${result};`] : []),
+      )
     : result && `${parameter} (${result})`;
-  const code = atomic.write(call, textBefore(call)) + (callback ? `.then(${callback})` : '');
-  // A chain that was broken over lines continues directly after the new call.
-  const dot = sourceOf(call).getTokenAfter(call, { includeComments: true });
-  const edit = replaceRange(call, [call.range[0], dot?.value === '.' ? dot.range[0] : call.range[1]], code);
+  const then = callback ? `.then(${callback})` : '';
+  // A chain that was broken over lines continues after the new call, as that is laid out.
+  const next = sourceOf(call).getTokenAfter(call, { includeComments: true });
+  const dot = next?.value === '.' ? next : null;
+  const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
+  const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? call.range[1]], code);
   if (!atomic.precondition) return [edit];
   const statement = statementOf(call);
   if (statement?.type !== 'ExpressionStatement' || !startsWith(statement.expression, call))

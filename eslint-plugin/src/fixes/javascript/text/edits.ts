@@ -38,12 +38,15 @@ function render(at: Node, code: string): string {
 export const stringLiteral = (at: Node, text: string): string =>
   styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
 
-const fitsLine = (at: Node, code: string): boolean =>
+export const fitsLine = (at: Node, code: string): boolean =>
   !code.includes(BREAK) && indentOf(at).length + code.length <= layoutOf(at).width;
 
-export function ifStatement(at: Node, test: string, then: string): string {
+/** @param depth the levels by which the new statement is indented beyond `at` */
+export function ifStatement(at: Node, test: string, then: string, depth = 0): string {
   const line = `if (${test}) ${then}`;
-  return fitsLine(at, line) && !layoutOf(at).needsBraces ? line : block(`if (${test})`, then);
+  return fitsLine(at, layoutOf(at).indent.repeat(depth) + line) && !layoutOf(at).needsBraces
+    ? line
+    : block(`if (${test})`, then);
 }
 
 const separate = (items: readonly string[], hasTrailingComma: boolean): string[] =>

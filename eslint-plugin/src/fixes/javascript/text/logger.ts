@@ -18,6 +18,7 @@ import { isOptional, parametersOf, patternOf } from '../../../semantic/functions
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
+import { layoutOf } from './layout.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isLogCall, isSentence } from '../../../semantic/logging.js';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
@@ -33,27 +34,38 @@ const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/
 
 /** @param message an expression */
 export const writeWarning = (at: Node, message: string): string =>
-  `${writeOwnWarning(at, message) ?? formatCall(at, '', 'console.warn', [message])};`;
+  `${writeOwnWarning(at, message) ?? formatWarning(at, 'console.warn', [message])};`;
 
 /** Null if no logger of the file is known to take a message. */
 export function writeOwnWarning(at: Node, message: string): string | null {
   const program = sourceOf(at).ast;
   const own = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
   const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
-  const calls =
+  const all =
     [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(([first]) =>
       isAlwaysSet(calledOn(first) ?? first),
     ) ?? [];
+  // A call of `info` may show the way to `warn` where one of `error`, with other parameters, does not.
+  const calls = [
+    ...all.filter(
+      (call) => targetOf(call.callee) && findMethod(call) === 'warn' && listArguments(call, message),
+    ),
+    ...all,
+  ];
   // One call may show that the logger has the method, and another what the method takes.
   const args = calls.map((model) => listArguments(model, message)).find((list) => list !== null);
   const logger = calls[0] && calledOn(calls[0]);
   const method = calls
     .flatMap((call) => findMethod(call) ?? [])
     .find((name) => logger && args && !requiresMore(logger, name, args.length));
-  if (logger && method && args) return formatCall(at, '', `${textOf(logger)}.${method}`, args);
+  if (logger && method && args) return formatWarning(at, `${textOf(logger)}.${method}`, args);
   const callee = findLogFunction(at) ?? findUnusedLogger(at);
-  return callee && formatCall(at, '', callee, [message]);
+  return callee && formatWarning(at, callee, [message]);
 }
+
+/** A warning stands in a branch, one level deeper than the code that it is about. */
+const formatWarning = (at: Node, callee: string, args: readonly string[]): string =>
+  formatCall(at, layoutOf(at).indent, callee, args);
 
 /** True if a declaration of the logger's method has more required parameters. */
 function requiresMore(logger: Node, method: string, count: number): boolean {
