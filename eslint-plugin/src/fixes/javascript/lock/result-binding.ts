@@ -68,8 +68,18 @@ function awaitedReply(call: CallExpression): Node {
 }
 
 /** The same truth value as `test` had, as a boolean unless only its truthiness matters. */
-const writeTest = ({ node, isPositive }: Test, name: string): string =>
-  !isPositive ? `!${name}` : isCondition(node) ? name : `Boolean(${name})`;
+export function writeTest({ node, isPositive }: Test, name: string): string {
+  if (!isPositive) return `!${name}`;
+  const chain = widenToLogical(node);
+  if (isCondition(node) || chain.parent?.type === 'ExpressionStatement') return name;
+  // TypeScript narrows the later operands by `!!name`, but not by `Boolean(name)`.
+  return chain === node ? `Boolean(${name})` : `!!${name}`;
+}
+
+const widenToLogical = (node: Node): Node =>
+  node.parent?.type === 'LogicalExpression' && node.parent.operator !== '??'
+    ? widenToLogical(node.parent)
+    : node;
 
 /** The call's own text stays in place, so that other edits may change its arguments. */
 function hoist(reply: Node, statement: Node, name: string, target: string): DraftEdit[] {

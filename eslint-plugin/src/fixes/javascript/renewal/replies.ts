@@ -8,6 +8,7 @@ import { sourceOf } from '../../../semantic/sources.js';
 import { readsOf, writesOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree, Variable } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { writeTest } from '../lock/result-binding.js';
 import { isPure } from '../text/dead-code.js';
 import {
   firstCommonStatement,
@@ -37,9 +38,6 @@ export const asTest = ({ isPositive }: Test, operand: string): string =>
 const replaceTest = (test: Test, name: string): DraftEdit =>
   replaceRange(test.node, withParentheses(test.node), asTest(test, name));
 
-const asBoolean = ({ isPositive }: Test, lease: string): string =>
-  isPositive ? `Boolean(${lease})` : `!${lease}`;
-
 /** Replaces the only parameter of a callback by a pattern. */
 export const replaceParameter = (parameter: Node, pattern: string): DraftEdit =>
   replace(parameter, sourceOf(parameter).getTokenAfter(parameter)?.value === '=>' ? `(${pattern})` : pattern);
@@ -61,7 +59,7 @@ export const retest = (
       const test = known.findLast(({ node }) => contains(node, read)) ?? widenTest(read);
       if (isCondition(test.node)) return replace(test.node, asTest(test, name));
       if (unwrap(test.node) === read) decline('replyPassedOn', read);
-      return isBoolean ? replace(test.node, asTest(test, name)) : replace(test.node, asBoolean(test, name));
+      return isBoolean ? replace(test.node, asTest(test, name)) : replace(test.node, writeTest(test, name));
     });
 
 interface Readers {
@@ -113,7 +111,7 @@ export function bindLease(names: Names, acquire: Acquire, write: WriteCall, read
     decline(test.node.parent === statement ? 'whenBusy' : 'replyPassedOn', call);
   const isLeading = statementStartingWith(test.node) === statement || isAssignedBy(statement, test.node);
   if (isLeading && (isConstant || !isCondition(test.node))) {
-    const read = isCondition(test.node) ? replaceTest(test, name) : replace(test.node, asBoolean(test, name));
+    const read = isCondition(test.node) ? replaceTest(test, name) : replace(test.node, writeTest(test, name));
     return declared(insertBefore(statement, `${awaited(target)};`), read);
   }
   if (!isCondition(test.node)) decline('replyPassedOn', call);
