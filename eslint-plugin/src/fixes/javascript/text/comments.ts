@@ -35,7 +35,8 @@ const commentsAbove = (statement: Node): TSESTree.Comment[] => {
 export function removeWithComments(statement: Node, mayDropAbove = true): DraftEdit {
   const source = sourceOf(statement);
   const above = commentsAbove(statement);
-  const siblings = statementsIn(statement.parent) ?? [];
+  const { parent } = statement;
+  const siblings: readonly Node[] = parent?.type === 'ClassBody' ? parent.body : (statementsIn(parent) ?? []);
   const next = siblings[siblings.indexOf(statement) + 1];
   const standsAlone = !!next && next.loc.start.line > statement.loc.end.line + 1;
   const isOwn =
