@@ -19,6 +19,8 @@ export class Files {
   private readonly exports = new Map<string, Value>();
   /** For each specifier that led to no file, the files that import it. */
   private readonly importers = new Map<string, string[]>();
+  /** The files that imports have led to. */
+  readonly imported = new Map<string, SourceFile>();
   private readonly stars = new Map<string, readonly string[]>();
   private loading = false;
   private readonly resolve: Resolve;
@@ -37,7 +39,8 @@ export class Files {
     let file = this.found.get(id);
     if (file !== undefined) return file;
     this.found.set(id, (file = this.resolve(from, source)));
-    if (!file) this.importers.set(source, [...this.importersOf(source), from]);
+    if (file) this.imported.set(file.path, file);
+    else this.importers.set(source, [...this.importersOf(source), from]);
     return file;
   }
 

@@ -5,7 +5,7 @@ import { define } from './definitions.js';
 import { exportOf, hasOnlyDefault } from './exports.js';
 import { evaluate } from './expressions.js';
 import { factoriesIn, mayHaveChanged, writtenIn } from './facts.js';
-import type { Files } from './files.js';
+import type { Files, SourceFile } from './files.js';
 import type { Flow } from './flow.js';
 import { propertyOf } from './members.js';
 import { bind } from './patterns.js';
@@ -125,9 +125,12 @@ export class Module {
 
   /** The file behind an import, loaded in this run; null for packages. */
   open(source: string): Module | null {
-    const { run, files } = this;
-    const file = files.find(this.path, source);
-    return file && (run.modules.get(file.path) ?? new Module(run, file.path, file.program, files));
+    const file = this.files.find(this.path, source);
+    return file && this.openFile(file);
+  }
+
+  openFile({ path, program }: SourceFile): Module {
+    return this.run.modules.get(path) ?? new Module(this.run, path, program, this.files);
   }
 
   private load(name: string): void {

@@ -189,7 +189,7 @@ export class Clients {
     if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);
     // Untraced initialisation sends nothing, so that all runs number their commands alike.
     if (call.scope.run.hidden) return undefined;
-    const script = this.scripts.named(method, call.scope);
+    const script = this.scripts.named(method, self, call.scope);
     if (script) {
       const [first = UNDEFINED, ...rest] = args;
       const keys =

@@ -4,8 +4,10 @@ import { constant, unknown, type Value } from '../../interpreter/values.js';
 import { runScript } from '../../lua/run.js';
 import type { Node, Program } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
+import { packageOf } from './begin.js';
 import { executeCommand } from './commands.js';
 import { executeHashLockCommand } from './hash-lock.js';
+import { importsClient } from './packages.js';
 import type { Command, Server } from './server.js';
 
 export interface NamedScript {
@@ -33,8 +35,11 @@ export class Scripts {
   }
 
   /** The script behind `client.release(key, token)`. */
-  named(method: string, scope: Scope): NamedScript | null {
-    const definition = this.defined.get(method) ?? this.findDefinition(method, scope.activation);
+  named(method: string, client: Value | null, { activation }: Scope): NamedScript | null {
+    const definition =
+      this.defined.get(method) ??
+      this.findDefinition(method, activation) ??
+      (packageOf(client) ? this.findBesideClient(method, activation) : undefined);
     if (!definition) return null;
     const read = (...names: string[]): Value | undefined =>
       definition.kind === 'object'
@@ -53,6 +58,15 @@ export class Scripts {
     let outer = caller;
     while (outer?.module === module) outer = outer.caller;
     return outer ? this.findDefinition(method, outer) : undefined;
+  }
+
+  /** Looks in the imported files that use a client package. If several define the command, it stays unknown. */
+  private findBesideClient(method: string, { module }: Activation): Value | undefined {
+    const [file, another] = [...module.files.imported.values()].filter(
+      ({ program }) => importsClient(program) && this.definitionsIn(program).has(method),
+    );
+    const node = file && !another ? this.definitionsIn(file.program).get(method) : undefined;
+    return file && node && module.run.untraced(() => module.openFile(file).evaluate(node));
   }
 
   /** Implements SCRIPT LOAD, returning a symbolic hash. */
