@@ -51,10 +51,10 @@ test("before, the late release of A deletes B's lock", async () => {
 });
 
 describe('a lock that a timer renews', () => {
-  /** How often somebody has asked Redis for a renewal. */
+  /** Counts the commands of renewals that ran. An EVALSHA may only get NOSCRIPT, and be sent again later. */
   async function renewals(): Promise<number> {
     const stats = await redis.info('commandstats');
-    const calls = stats.matchAll(/^cmdstat_(?:pexpire|eval|evalsha):calls=(\d+)/gm);
+    const calls = stats.matchAll(/^cmdstat_(?:pexpire|get):calls=(\d+)/gm);
     return [...calls].reduce((sum, [, count]) => sum + Number(count), 0);
   }
 
