@@ -11,20 +11,22 @@ import {
   isCondition,
   isEquality,
   otherOperand,
+  outcomeAt,
   readsOfReply,
   testsOf,
 } from '../../../semantic/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
+import { removeExpiryStatement } from '../text/comments.js';
 import { isPure } from '../text/dead-code.js';
 import {
   formatCall,
   operandText,
   prepend,
-  removeStatement,
   replace,
   replaceOperand,
   replaceRange,
@@ -65,14 +67,53 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   if (nodesIn(ttl).some(isSetLater)) decline('outOfScope', ttl);
   // An EXPIRE under another condition than success may be skipped on purpose.
   const tests = testsOf(acquire.call).map(({ node }) => node);
-  if (
-    [statement, ...ancestorsOf(statement)]
-      .flatMap(conditionsOf)
-      .some(([condition]) => condition.range[1] >= acquire.call.range[1] && !tests.includes(condition))
-  )
-    return null;
+  const others = [statement, ...ancestorsOf(statement)]
+    .flatMap(conditionsOf)
+    .filter(([condition]) => condition.range[1] >= acquire.call.range[1])
+    .flatMap(splitCondition)
+    .filter(([condition]) => !tests.includes(condition));
+  // Without a test of the reply, the EXPIRE also renews the lock when its holder enters again.
+  const hasSucceeded = outcomeAt(statement, acquire.call) === true;
+  if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;
   const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', textOf(ttl));
   return draft && { ...draft, edits: [...draft.edits, removeExpire(statement, acquire.call)] };
+}
+
+type Condition = [condition: Node, isTrue: boolean];
+
+/** The parts that all hold if the whole does. */
+const splitCondition = ([condition, isTrue]: Condition): Condition[] =>
+  condition.type === 'LogicalExpression' && condition.operator === (isTrue ? '&&' : '||')
+    ? [condition.left, condition.right].flatMap((part) => splitCondition([part, isTrue]))
+    : [[condition, isTrue]];
+
+/** True if the condition only says that the key still holds what the acquire stored. */
+function confirmsValue([condition, isTrue]: Condition, acquire: LockCall): boolean {
+  if (!isEquality(condition) || condition.operator.startsWith('=') !== isTrue) return false;
+  return [condition.left, condition.right].some(
+    (operand) =>
+      readsBack(operand, acquire) && isSameConstant(otherOperand(condition, operand), acquire.command?.value),
+  );
+}
+
+/** True for the reply of a later GET of the acquire's key, on the same client. */
+function readsBack(operand: Node, { call, command }: LockCall): boolean {
+  const read = fileOf(call)
+    .facts()
+    .commandOf.get(unwrap(resolve(operand)));
+  return (
+    read?.op === 'get' &&
+    read.call.range[0] > call.range[1] &&
+    !!read.receiver &&
+    !!command?.receiver &&
+    textOf(read.receiver) === textOf(command.receiver) &&
+    isSameConstant(read.keys[0], command.keys[0])
+  );
+}
+
+function isSameConstant(one: Node | undefined, other: Node | null | undefined): boolean {
+  const variable = one && bindingOf(one);
+  return !!variable && !!other && variable === bindingOf(other) && !isReassigned(variable);
 }
 
 /** Also removes the `if`, `else`, `try` or `finally` that held nothing else. */
@@ -92,8 +133,8 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
     !contains(owner, acquire) &&
     statementsIn(owner.parent)
   )
-    return removeStatement(owner);
-  return siblings ? removeStatement(statement) : decline('expiryApart', statement);
+    return removeExpiryStatement(owner);
+  return siblings ? removeExpiryStatement(statement) : decline('expiryApart', statement);
 }
 
 const DEFAULT_TTL_SECONDS = 600;

@@ -50,6 +50,15 @@ export function removeWithComments(statement: Node, mayDropAbove = true): DraftE
   return mark(removeLines(statement, start, end ?? undefined));
 }
 
+const NAMES_EXPIRY = /expir|\bTTL\b|过期/i;
+
+/** Removes a statement that only sets a TTL, with the comments in it, and with one above it that speaks of the TTL. */
+export function removeExpiryStatement(statement: Node): DraftEdit {
+  const [note, another] = commentsAbove(statement);
+  const isOwn = note && !another && !isDirective(note) && NAMES_EXPIRY.test(note.value);
+  return mark(removeLines(statement, (isOwn ? note : statement).range[0]));
+}
+
 /** The comment above the declaration, method or member that holds a function or signature. */
 export function docCommentOf(fn: Node): TSESTree.Comment | undefined {
   const declaration = [fn, ...ancestorsOf(fn)].find(
