@@ -118,6 +118,13 @@ export class FixVerifier {
     return bases.length > 0 && bases.every(({ name }) => name === 'twoRequests');
   }
 
+  /** True if the fixed lock still gets a finding for its token. */
+  reportsToken(finding: Finding): boolean {
+    return this.recheck(finding).findings.some(
+      ({ defect, keyState }) => isTokenDefect(defect) && keyState.pattern === finding.keyState.pattern,
+    );
+  }
+
   /** How many defects of a token the locks of the changed code have, before and after the fix. */
   countTokenDefects(): { readonly before: number; readonly after: number } {
     const count = (findings: readonly Finding[]): number =>

@@ -86,7 +86,12 @@ export function verifiersFor(
 }
 
 /** After a fix, two requests must have their own tokens, or a finding that says otherwise must remain where it is shown. */
-function verifyCallers({ file, lock }: FixRequest, verifiers: Verifiers, files: readonly FileChange[]): void {
+function verifyCallers(
+  { file, lock }: FixRequest,
+  verifiers: Verifiers,
+  files: readonly FileChange[],
+  isStillReported: boolean,
+): void {
   const [{ project }, acquire] = [file, lock?.acquire];
   const addsDefect = verifiers.changed.some((verifier) => {
     const { before, after } = verifier.countTokenDefects();
@@ -97,7 +102,7 @@ function verifyCallers({ file, lock }: FixRequest, verifiers: Verifiers, files: 
     const caller = files.some((change) => change.path === path) ? null : file.open(path);
     if (!caller || caller.locks().locks.length === 0) continue;
     const { before, after } = verifiers.forCaller(caller).countTokenDefects();
-    if (after > (project.isChecked(path) ? before : 0))
+    if (after > (isStillReported || project.isChecked(path) ? before : 0))
       throw new Obstacle('callersToken', { path, range: [0, 0] });
   }
 }
@@ -109,7 +114,7 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const [own] = verifiers.changed;
   const remaining = own ? own.findRemainingDefect(finding) : request.node;
   if (!own || remaining) throw new Obstacle('defectRemains', spanBeforeFix(remaining));
-  if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files);
+  if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files, own.reportsToken(finding));
   if (draft.isCorrection) return [];
   const [shared] =
     draft.title === 'ownToken' || draft.title === 'releaseByToken'
