@@ -73,7 +73,9 @@ export class Activation {
     this.visits ??= new Map();
     const visit = (this.visits.get(node) ?? 0) + 1;
     this.visits.set(node, visit);
-    return visit === 1 ? String(node.range[0]) : `${node.range[0]}.${visit}`;
+    // Where a program starts depends on what a fix puts in front of its first statement.
+    const start = node.type === 'Program' ? 0 : node.range[0];
+    return visit === 1 ? String(start) : `${start}.${visit}`;
   }
 
   /** Identifies this evaluation of a node within the run. */
