@@ -55,10 +55,15 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
       ? siblings.slice(siblings.indexOf(branch) + 1)
       : []
     : (statementsIn(branch.consequent) ?? []);
-  const moved = free.slice(0, free.indexOf(statement));
+  // The SET may open a `try`: if Redis is down, the check has already thrown in front of that.
+  const opened = statement.parent.parent;
+  const isFirstInTry =
+    opened?.type === 'TryStatement' && opened.block.body[0] === statement && opened.block.body.length > 1;
+  const position = free.indexOf(isFirstInTry ? opened : statement);
+  const moved = free.slice(0, position);
   if (
     !isAdjacent ||
-    !free.includes(statement) ||
+    position < 0 ||
     !moved.every((node) => isBusy && node.type === 'VariableDeclaration' && isPure(node))
   )
     return null;
