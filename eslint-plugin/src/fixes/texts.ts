@@ -99,6 +99,10 @@ export const REASONS = {
     en: 'the release and the commit cannot swap places: move the release after the end of the transaction',
     zh: '释放锁和提交无法直接对调：请把释放锁移到事务结束之后',
   },
+  computedClient: {
+    en: 'the optional client would be looked up twice: store it in a constant first',
+    zh: '可能为空的客户端会被获取两次：请先把它存入一个常量',
+  },
   convertedValue: {
     en: 'a wrapper builds or parses the stored value: store and read the lock through the client itself',
     zh: '封装函数会构造或解析存入的值：请直接用客户端写入和读取这把锁',

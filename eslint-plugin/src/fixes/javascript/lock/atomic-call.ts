@@ -1,13 +1,20 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
-import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { fileOf, isTypeScript, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
 import { decline } from '../../plan/draft.js';
-import { formatCall, operandText, stringLiteral } from '../text/edits.js';
+import {
+  formatCall,
+  insertBefore,
+  operandText,
+  statementStartingWith,
+  stringLiteral,
+} from '../text/edits.js';
 import { clientText, identifyClient, type IdentifiedClient } from './client.js';
 import { type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
@@ -51,7 +58,8 @@ export function writeAtomicCall(
   const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || !!element);
   if (certainty === 'guessed') plan.caveats.push({ change: 'unknownClient', at: use });
   if (!element && mayBeList(use.key)) decline('severalKeys', call);
-  const [client, key] = [clientText(use), element ?? textOf(use.key)];
+  const client = isOptionalChain(call) ? nameOptionalClient(plan, use) : clientText(use);
+  const key = element ?? textOf(use.key);
   const newValue = use.role === 'overwrite' ? readNewValue(use, library) : null;
   const ttl = use.role !== 'release' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const conditions = isOptionalChain(call) ? [client] : [];
@@ -93,6 +101,21 @@ export function writeAtomicCall(
     precondition:
       [...conditions, ...(token.isNullable && !newValue ? [token.text] : [])].join(' && ') || null,
   };
+}
+
+/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
+function nameOptionalClient(plan: TokenPlan, use: JavaScriptUse): string {
+  const { call, command, guard } = use;
+  const isComputed = (node: Node): boolean =>
+    node.type === 'CallExpression' ||
+    node.type === 'AwaitExpression' ||
+    (node.type === 'MemberExpression' && node.computed);
+  if (!command.receiver || !nodesIn(command.receiver).some(isComputed)) return clientText(use);
+  const [statement, fn] = [statementStartingWith(replyNode(call)), functionOf(call)];
+  if (!statement?.parent || guard || (fn && plan.twins.has(fn))) decline('computedClient', call);
+  const name = plan.names.declare(statement.parent, 'client', 'lockClient');
+  plan.edits.push(insertBefore(statement, `const ${name} = ${textOf(command.receiver)};`));
+  return name;
 }
 
 export const mayBeList = (key: Node): boolean =>

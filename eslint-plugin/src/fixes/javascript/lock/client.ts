@@ -7,6 +7,7 @@ import {
   calleeName,
   classOf,
   functionOf,
+  isOptionalChain,
   objectProperty,
   rootOf,
   stringValue,
@@ -159,6 +160,7 @@ export function findClientText({ call, command, wrappers }: JavaScriptUse): stri
     !receiver ||
     !fn ||
     wrappers.length > 1 ||
+    isOptionalChain(call) ||
     !liftOperand(command.keys[0], wrappers) ||
     !onlyForwards(fn, command) ||
     !isDropped(call)
