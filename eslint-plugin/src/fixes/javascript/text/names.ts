@@ -124,9 +124,10 @@ export class Names {
     const importEdits = imports.flatMap((request) =>
       resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),
     );
+    // Only imports above a file's first statement end in a line break. A blank line follows the last of them.
     const separate = (edit: DraftEdit): DraftEdit =>
-      constants.some(({ path, range }) => path === edit.path && range[0] === edit.range[0])
-        ? { ...edit, text: edit.text.replace(/(\r?\n)+$/, '$1$1') }
+      importEdits.findLast(({ path }) => path === edit.path) === edit
+        ? { ...edit, text: edit.text.replace(/(\r?\n)$/, '$1$1') }
         : edit;
     return {
       edits: [...importEdits.map(separate), ...constants],
