@@ -69,6 +69,7 @@ describe('examples', () => {
 /** Today's contract covers every topology. A released one runs on one server, with one client of each library. */
 function narrow(source: string): string {
   const edits: [string, string][] = [
+    ['/somebody.js', '/other-client.js'],
     ["'../support/", `'${join(root, 'test/support/')}`],
     ['Object.keys(startTopology)', "['one server']"],
     [
