@@ -4,6 +4,8 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { bindingOf } from '../../../semantic/variables.js';
 import {
   append,
   formatCall,
@@ -45,6 +47,9 @@ export function callAtomicTwin(
     call.arguments.length !== fn.params.length
   )
     decline('sentElsewhere', call);
+  // The copy changes one key, where the original may take a list of them.
+  const listType = mayHaveType(key, 'object') ? bindingOf(key)?.identifiers[0]?.typeAnnotation : undefined;
+  if (listType && !hasType(use.key, 'string')) decline('severalKeys', call);
   const home = findHome(fn, call) ?? decline('sentElsewhere', call);
   const name = home.name.name + OWNER_SUFFIX;
   const exists = nodesIn(home.whole.parent ?? home.whole).some(
@@ -59,6 +64,7 @@ export function callAtomicTwin(
     const edits = [
       replaceRange(fn, [home.name.range[0], home.name.range[0] + home.name.name.length], name),
       isBare ? replace(last, `(${last.name}${added})`) : append(last, added),
+      ...(listType ? [replace(listType.typeAnnotation, 'string')] : []),
       ...rewrite(inner, stringRef(parameter)),
     ];
     const [start] = home.whole.range;
