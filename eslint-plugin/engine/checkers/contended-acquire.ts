@@ -31,6 +31,7 @@ import {
   mayBeStopped,
   mayThrowPastRelease,
   passesReplyOn,
+  testsWrappedOutcome,
 } from './opaque-guards.js';
 import { findBrokenReplyTest } from './reply-tests.js';
 
@@ -66,6 +67,7 @@ export function checkContendedAcquire(lock: LockContext): void {
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
   if (
     isTestedExternally(lock) ||
+    testsWrappedOutcome(lock) ||
     (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
     (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))
   ) {

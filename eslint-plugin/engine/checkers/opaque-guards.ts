@@ -1,6 +1,6 @@
 /** Heuristics for unreadable code that may be what stops a refused request. */
-import type { ContendedRun } from '../explore/contended-run.js';
-import { callStack, type LockContext } from '../explore/key-context.js';
+import { runContended, type ContendedRun } from '../explore/contended-run.js';
+import { callStack, type KeyContext, type LockContext } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { Branch, TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
@@ -87,11 +87,38 @@ const listOpaqueTests = ({ reply, eventIndex }: Command, { run }: Trace): Branch
     ? run.branches.filter((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply))
     : [];
 
-/** True if a path takes the other side of such a test than the holder's path does. That is the side of a refused request. */
-export const takesRefusedSide = (acquire: Command, path: Trace, holder: Trace): boolean =>
-  listOpaqueTests(acquire, path).some(({ id, value }) =>
-    holder.run.branches.some((usual) => usual.id === id && usual.value !== value),
+/** The branches of a refused request on a value that external code made for it alone, as in `(reply ? ok() : err()).isErr()`. */
+function listTestsOfWrappedOutcome({ trace, eventsIfAcquired, eventsIfRefused }: ContendedRun): Branch[] {
+  const calls = eventsIfRefused.filter(({ kind }) => kind === 'call');
+  const outcomes = calls.flatMap(({ site, result }) =>
+    result && !eventsIfAcquired.some((usual) => usual.site === site) ? [result] : [],
   );
+  const answers = calls.flatMap(({ self, result }) =>
+    result && outcomes.some(({ id }) => id === self?.id) ? [result] : [],
+  );
+  return trace.server.acquired.length > 0
+    ? []
+    : trace.run.branches.filter(({ condition }) =>
+        [...outcomes, ...answers].some((outcome) => derivesFrom(condition, outcome)),
+      );
+}
+
+/** True if the holder passes such a test too, so that it may be what parts the two. */
+export const testsWrappedOutcome = ({ baselineTrace, contended }: LockContext): boolean =>
+  listTestsOfWrappedOutcome(contended).some(
+    ({ site }) => site && baselineTrace.run.branches.some((usual) => usual.site === site),
+  );
+
+/** True if a path takes the other side of such a test than the holder's path does. That is the side of a refused request. */
+export function takesRefusedSide(acquire: Command, path: Trace, context: KeyContext): boolean {
+  const sites = listTestsOfWrappedOutcome(runContended(context)).flatMap(({ site }) => site ?? []);
+  return [
+    ...listOpaqueTests(acquire, path),
+    ...path.run.branches.filter(({ site }) => site && sites.includes(site)),
+  ].some(({ id, value }) =>
+    context.baselineTrace.run.branches.some((usual) => usual.id === id && usual.value !== value),
+  );
+}
 
 /** True for a method of the reply that has no model, as in `Optional.ofNullable(reply).orElseThrow()`. */
 export const isMethodOfReply = ({ kind, self }: TraceEvent, { reply }: Command): boolean =>

@@ -36,9 +36,10 @@ const DERIVED_ENTRIES = 100_000;
 const RELEVANT_IMPORT =
   /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
 
-/** A small module is also executed if it may build a key or a token. */
+/** A small module is also executed if it may build a key, a token or an outcome such as `{ ok: true }`. */
 const MAX_BUILDER_CHARS = 4_000;
 const BUILDS_STRING = /(?:\breturn|=>|(?<![=!])=)\s*['"`]|Date\.now|process\.pid|hostname|random|uuid/i;
+const BUILDS_OUTCOME = /(?:\breturn|=>)\s*\(?\{\s*\w+:\s*true\b/;
 
 interface ModelOptions {
   /** Null if this view cannot parse the language. */
@@ -116,7 +117,8 @@ export class ProjectModel {
     if (path === null) return null;
     const isRelevant = this.derive('relevant', path, () => {
       const code = this.readCode(path);
-      if (code.length <= MAX_BUILDER_CHARS && BUILDS_STRING.test(code)) return true;
+      if (code.length <= MAX_BUILDER_CHARS && (BUILDS_STRING.test(code) || BUILDS_OUTCOME.test(code)))
+        return true;
       return RELEVANT_IMPORT.test(code) || this.helpers.exportedBy(path).length > 0;
     });
     return isRelevant ? this.parseModule(path) : null;

@@ -346,3 +346,21 @@ describe('the callers of a helper are analysed', () => {
     expect(await rulesOf({ 'berths.ts': berths, 'main.ts': main })).toEqual(['require-release']);
   });
 });
+
+describe('an outcome that other code wraps', () => {
+  const main = (source: string, test: string): string => `${CLIENT}import { ok, err } from '${source}';
+    async function lock(id) { return (await redis.set('lock:' + id, '1', 'PX', 60000, 'NX')) ? ok() : err(); }
+    export async function run(id) {
+      const outcome = await lock(id);
+      if (${test}) return outcome;
+      try { await work(); } finally { await redis.del('lock:' + id); }
+    }`;
+  const result = 'export const ok = () => ({ ok: true }); export const err = () => ({ ok: false });';
+
+  test.each([
+    ['a module', { 'result.ts': result, 'main.ts': main('./result', '!outcome.ok') }],
+    ['a package', { 'main.ts': main('neverthrow', 'outcome.isErr()') }],
+  ])('is no leak on the refused side, in %s', async (_, files) => {
+    expect((await rulesOf(files)).toSorted()).toEqual(['no-blind-release', 'require-unique-token']);
+  });
+});

@@ -62,7 +62,7 @@ function checkEarlyExits(section: Section, owner: Activation, paths: readonly Tr
     const site = held && !assumesEmptyToken(faultTrace, held) && findOtherExit(faultTrace, held, owner);
     const isLeak =
       site &&
-      !takesRefusedSide(held.acquire, faultTrace, section.baselineTrace) &&
+      !takesRefusedSide(held.acquire, faultTrace, section) &&
       !isKeptOnSuccess(faultTrace, site, section) &&
       !storesResult(faultTrace, held) &&
       !isKeptByLeader(faultTrace, held) &&
