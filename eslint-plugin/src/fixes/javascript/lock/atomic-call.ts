@@ -37,7 +37,7 @@ export interface CallOptions {
   /** True if a renewal sets the TTL that the lock was acquired with. */
   readonly keepsTtl: boolean;
   /** The name for one key, if the command acts on a list of them. */
-  readonly element?: string;
+  readonly element?: string | undefined;
 }
 
 /** @param mayBeMissing lets an empty string stand for a missing key */

@@ -53,6 +53,8 @@ export interface LockContext {
   readonly alwaysThrows: boolean;
   /** The statement with which the code already reacts to a lost lock. */
   readonly onLoss?: string | null;
+  /** In the copy of a wrapper, the name of its one key. */
+  readonly element?: string | undefined;
 }
 
 export function makeAtomic(
@@ -108,15 +110,19 @@ export function makeAtomic(
     plan,
     site,
     hasTwin
-      ? callAtomicTwin(plan, use, token, (inner, ref) =>
-          makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true }),
+      ? callAtomicTwin(plan, use, token, (inner, ref, element) =>
+          makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true, element }),
         )
-      : writeAtomicCall(plan, use, token, { throws, keepsTtl: hasOneTtl(context.all) }),
+      : writeAtomicCall(plan, use, token, {
+          throws,
+          keepsTtl: hasOneTtl(context.all),
+          element: context.element,
+        }),
   );
   if (site && !token.isNullable) skipRefusedCallers(plan, site);
   const repeated = site && !isRenewal ? pairedSitesOf(site).find(isReleasedAgain) : undefined;
   if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
-  const warning = writeLossWarning(call, use.key, isRenewal ? 'renewal' : 'release');
+  const warning = writeLossWarning(call, context.element ?? use.key, isRenewal ? 'renewal' : 'release');
   const handler =
     site && isRenewal && isPlain && !hasTwin ? handleRenewalLoss(plan.names, site, atomic) : null;
   const rewriting: Rewriting = {

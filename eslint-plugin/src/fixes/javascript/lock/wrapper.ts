@@ -4,8 +4,11 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { asParameter } from '../../../semantic/functions.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import type { TSESTree } from '../../../support/types.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import {
   append,
   formatCall,
@@ -15,7 +18,7 @@ import {
   replace,
   replaceRange,
 } from '../text/edits.js';
-import type { AtomicCall } from './atomic-call.js';
+import { mayBeList, suitsRuntime, type AtomicCall } from './atomic-call.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
@@ -26,12 +29,14 @@ export function callAtomicTwin(
   plan: TokenPlan,
   use: JavaScriptUse,
   token: TokenRef,
-  rewrite: (inner: JavaScriptUse, token: TokenRef) => DraftEdit[],
+  rewrite: (inner: JavaScriptUse, token: TokenRef, element: string | undefined) => DraftEdit[],
 ): AtomicCall {
   const { call, command, wrappers } = use;
   const fn = functionOf(command.call);
   const [last, [key]] = [fn?.params.at(-1), command.keys];
-  if (!fn || !key || last?.type !== 'Identifier' || last.optional) decline('sentElsewhere', call);
+  if (!fn || !key || !last) decline('sentElsewhere', call);
+  const isRest = last.type === 'RestElement' && isOnlySpreadInto(command, last);
+  if (!isRest && (last.type !== 'Identifier' || last.optional)) decline('sentElsewhere', call);
   const sendsMore = fileOf(fn)
     .facts()
     .commands.some((other) => other !== command && contains(fn, other.call));
@@ -44,12 +49,18 @@ export function callAtomicTwin(
     command.value ||
     sendsMore ||
     hasFallback ||
-    call.arguments.length !== fn.params.length
+    call.arguments.length !== fn.params.length ||
+    call.arguments.some(({ type }) => type === 'SpreadElement')
   )
     decline('sentElsewhere', call);
   // The copy changes one key, where the original may take a list of them.
-  const listType = mayHaveType(key, 'object') ? bindingOf(key)?.identifiers[0]?.typeAnnotation : undefined;
-  if (listType && !hasType(use.key, 'string')) decline('severalKeys', call);
+  const listType =
+    asParameter(key) && !isRest && mayHaveType(key, 'object')
+      ? bindingOf(key)?.identifiers[0]?.typeAnnotation
+      : undefined;
+  const takesList = isRest || !!listType || (!isTypeScript(fn) && !!asParameter(key) && mayBeList(key));
+  if (takesList && !(isTypeScript(call) ? hasType(use.key, 'string') : suitsRuntime(use.key)))
+    decline('severalKeys', call);
   const home = findHome(fn, call) ?? decline('sentElsewhere', call);
   const name = home.name.name + OWNER_SUFFIX;
   const exists = nodesIn(home.whole.parent ?? home.whole).some(
@@ -59,13 +70,19 @@ export function callAtomicTwin(
     plan.twins.add(fn);
     const parameter = plan.names.declare(fn, 'token');
     const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
-    const added = `, ${parameter}${isTypeScript(fn) ? ': string' : ''}`;
+    const type = isTypeScript(fn) ? ': string' : '';
+    const keyName = isRest ? plan.names.declare(fn, 'key') : textOf(key);
+    const added = `, ${parameter}${type}`;
     const isBare = sourceOf(fn).getTokenAfter(last)?.value === '=>';
     const edits = [
       replaceRange(fn, [home.name.range[0], home.name.range[0] + home.name.name.length], name),
-      isBare ? replace(last, `(${last.name}${added})`) : append(last, added),
+      isRest
+        ? replace(last, keyName + type + added)
+        : isBare
+          ? replace(last, `(${textOf(last)}${added})`)
+          : append(last, added),
       ...(listType ? [replace(listType.typeAnnotation, 'string')] : []),
-      ...rewrite(inner, stringRef(parameter)),
+      ...rewrite(inner, stringRef(parameter), takesList ? keyName : undefined),
     ];
     const [start] = home.whole.range;
     const relative =
@@ -98,4 +115,12 @@ export function callAtomicTwin(
     recordsLoss: true,
     precondition: token.isNullable ? token.text : null,
   };
+}
+
+/** True for `(...keys) => client.del(...keys)`. */
+function isOnlySpreadInto({ call }: RedisCommand, rest: TSESTree.RestElement): boolean {
+  const variable = bindingOf(rest.argument);
+  const [read, another] = variable ? readsOf(variable) : [];
+  const [only, more] = call.arguments;
+  return !!read && !another && !more && (only?.type === 'SpreadElement' ? only.argument : only) === read;
 }
