@@ -114,8 +114,16 @@ export function outcomeAt(
   );
 }
 
+export type Condition = [condition: Node, isTrue: boolean];
+
+/** `a && b` being true is two conditions, and so is `a || b` being false. */
+export const splitCondition = ([node, isTrue]: Condition): Condition[] =>
+  node.type === 'LogicalExpression' && node.operator === (isTrue ? '&&' : '||')
+    ? [node.left, node.right].flatMap((side) => splitCondition([side, isTrue]))
+    : [[node, isTrue]];
+
 /** The conditions under which a parent runs this child, with their truth values, nearest first. */
-export function conditionsOf(child: Node): [condition: Node, isTrue: boolean][] {
+export function conditionsOf(child: Node): Condition[] {
   const parent = parentOf(child);
   switch (parent?.type) {
     case 'IfStatement':

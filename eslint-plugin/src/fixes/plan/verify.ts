@@ -108,6 +108,8 @@ function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
 /** Globals that fixes write. */
 const GLOBALS = [
   'Boolean',
+  // The type in `as const`.
+  'const',
   'Error',
   'JSON',
   'Math',

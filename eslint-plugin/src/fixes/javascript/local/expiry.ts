@@ -13,14 +13,18 @@ import {
   otherOperand,
   outcomeAt,
   readsOfReply,
+  splitCondition,
   testsOf,
+  type Condition,
 } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
+import { isPresenceAt } from '../lock/token.js';
 import { removeExpiryStatement } from '../text/comments.js';
 import { isPure } from '../text/dead-code.js';
 import {
@@ -65,6 +69,9 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
       (use) => use.isWrite() && use.identifier.range[0] > acquire.call.range[0] && functionOf(use.identifier),
     );
   if (nodesIn(ttl).some(isSetLater)) decline('outOfScope', ttl);
+  // Only a check between the two commands may have shown that there is a TTL.
+  if (isTypeScript(ttl) && mayHaveType(ttl, 'empty') && !isPresenceAt(acquire.call, textOf(ttl), true))
+    return null;
   // An EXPIRE under another condition than success may be skipped on purpose.
   const tests = testsOf(acquire.call).map(({ node }) => node);
   const others = [statement, ...ancestorsOf(statement)]
@@ -78,14 +85,6 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', textOf(ttl));
   return draft && { ...draft, edits: [...draft.edits, removeExpire(statement, acquire.call)] };
 }
-
-type Condition = [condition: Node, isTrue: boolean];
-
-/** The parts that all hold if the whole does. */
-const splitCondition = ([condition, isTrue]: Condition): Condition[] =>
-  condition.type === 'LogicalExpression' && condition.operator === (isTrue ? '&&' : '||')
-    ? [condition.left, condition.right].flatMap((part) => splitCondition([part, isTrue]))
-    : [[condition, isTrue]];
 
 /** True if the condition only says that the key still holds what the acquire stored. */
 function confirmsValue([condition, isTrue]: Condition, acquire: LockCall): boolean {

@@ -1,4 +1,5 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
+import { contains } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
@@ -83,14 +84,14 @@ export function writeAtomicCall(
               : client,
             key,
           ]),
-      token.text,
+      needsConversion(use, token, library) ? `String(${token.text})` : token.text,
       ...rest,
     ];
     return {
       write: (at, before) => formatCall(at, before, callee, args),
       outcome: ttl ? '' : '.released',
       recordsLoss: true,
-      precondition: conditions[0] ?? null,
+      precondition: [...conditions, ...(narrowsToken(use, token) ? [token.text] : [])].join(' && ') || null,
     };
   }
   const [method, ...args] = writeScriptCall(plan, use, token, library, { ttl, newValue, key });
@@ -102,6 +103,29 @@ export function writeAtomicCall(
       [...conditions, ...(token.isNullable && !newValue ? [token.text] : [])].join(' && ') || null,
   };
 }
+
+/** TypeScript lets a GET's reply be compared with a header or an `unknown`, but the runtime takes neither. */
+const needsConversion = (
+  { call, guard }: JavaScriptUse,
+  { isString, isLease }: TokenRef,
+  library: IdentifiedClient['library'],
+): boolean =>
+  isTypeScript(call) &&
+  !isString &&
+  !isLease &&
+  library !== 'upstash' &&
+  !!guard?.owner &&
+  calleeName(guard.read.command.call) === 'get' &&
+  !mayHaveType(guard.owner, 'bytes');
+
+/** True if other code behind the check relies on it to show that there is a token. */
+const narrowsToken = ({ call, guard }: JavaScriptUse, { isNullable, text }: TokenRef): boolean =>
+  isTypeScript(call) &&
+  isNullable &&
+  !!guard &&
+  nodesIn(functionOf(call) ?? call).some(
+    (node) => node.range[0] > guard.test.node.range[1] && !contains(call, node) && textOf(node) === text,
+  );
 
 /** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
 function nameOptionalClient(plan: TokenPlan, use: JavaScriptUse): string {

@@ -4,9 +4,9 @@ import type { CallExpression, Node, Variable } from '../../../support/types.js';
 import { decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { activationOf } from '../../../semantic/functions.js';
-import { holderOf, isCondition, widenTest, type Test } from '../../../semantic/reply-uses.js';
+import { holderOf, isCondition, outcomeAt, widenTest, type Test } from '../../../semantic/reply-uses.js';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import {
   append,
@@ -164,5 +164,14 @@ function rebindVariable(
   const reads = readsOf(variable)
     .map((read) => widenTest(read))
     .filter(({ node }) => !readers.includes(node));
-  return [...writes, ...reads.map((test) => replace(test.node, writeTest(test, name)))];
+  // As a literal, a known outcome keeps the type that TypeScript had narrowed the flag to.
+  const writeRead = (test: Test): string => {
+    const [call] = calls;
+    const isValue = !isCondition(test.node) && test.node.parent?.type !== 'LogicalExpression';
+    const outcome = call && isValue && !isReassigned(variable) ? outcomeAt(test.node, call) : null;
+    if (outcome === null) return writeTest(test, name);
+    const wouldWiden = isTypeScript(test.node) && test.node.parent?.type === 'Property';
+    return `${String(outcome === test.isPositive)}${wouldWiden ? ' as const' : ''}`;
+  };
+  return [...writes, ...reads.map((test) => replace(test.node, writeRead(test)))];
 }

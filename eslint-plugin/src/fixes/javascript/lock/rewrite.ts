@@ -337,14 +337,23 @@ function handlesLoss(branch: Node, isPositive: boolean): boolean {
     );
 }
 
+/** TypeScript would reject a later comparison of the literal with another reply. */
+const KEEPS_LITERAL_TYPE = new Set(['BinaryExpression', 'SwitchStatement', 'VariableDeclarator']);
+const TYPES: Readonly<Record<string, string>> = { 1: 'number', true: 'boolean' };
+
 /** Behind the merged check, the old command's reply is a constant. */
 function assumeSuccess(reply: Node, success: string): DraftEdit[] {
   const read = onlyReadOf(reply);
   const { node, isPositive } = widenTest(read ?? reply);
   const declaration = read && reply.parent?.parent;
+  const isValue = node === (read ?? reply);
+  const type =
+    isValue && isTypeScript(node) && KEEPS_LITERAL_TYPE.has(node.parent?.type ?? '') && TYPES[success];
   return [
     ...(declaration ? [removeStatement(declaration)] : []),
-    replace(node, node === (read ?? reply) ? success : String(isPositive)),
+    type
+      ? replaceOperand(node, `${success} as ${type}`)
+      : replace(node, isValue ? success : String(isPositive)),
   ];
 }
 

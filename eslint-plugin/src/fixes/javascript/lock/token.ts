@@ -1,18 +1,18 @@
 /** The state of one attempt to give a lock a token. */
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import { calledOn, calleeName, objectProperty, unwrap } from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionsAround, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
-import { conditionsOf, widenTest } from '../../../semantic/reply-uses.js';
+import { conditionsOf, splitCondition, widenTest } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
-import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
 import type { JavaScriptUse } from './uses.js';
@@ -74,16 +74,21 @@ export function existingRef(
   at: Node,
   text = node.type === 'Identifier' ? node.name : textOf(node),
 ): TokenRef {
+  // A check outside a function holds inside it only for a constant, and never in a hoisted declaration.
+  const variable = bindingOf(node);
+  const isConstant = !!variable && !isReassigned(variable);
+  const boundary = functionsAround(at).find(({ type }) => !isConstant || type === 'FunctionDeclaration');
   return {
     text,
-    isNullable: !isPresenceAt(at, text, true) && mayHaveType(node, 'empty'),
+    isNullable: !isPresenceAt(at, text, true, boundary) && mayHaveType(node, 'empty'),
     isString: hasType(node, 'string', 'empty'),
   };
 }
 
 /** True if the branches around a place show that an expression has a value or, without `isPresent`, that it has none. */
-export const isPresenceAt = (place: Node, text: string, isPresent: boolean): boolean =>
+export const isPresenceAt = (place: Node, text: string, isPresent: boolean, within?: Node): boolean =>
   [place, ...ancestorsOf(place)]
+    .filter((node) => !within || (node !== within && contains(within, node)))
     .flatMap(conditionsOf)
     .flatMap(splitCondition)
     .some(([condition, isTrue]) =>
@@ -94,12 +99,6 @@ export const isPresenceAt = (place: Node, text: string, isPresent: boolean): boo
           widenTest(one).isPositive === (isTrue === isPresent),
       ),
     );
-
-/** `a && b` being true is two conditions, and so is `a || b` being false. */
-const splitCondition = ([node, isTrue]: [Node, boolean]): [Node, boolean][] =>
-  node.type === 'LogicalExpression' && node.operator === (isTrue ? '&&' : '||')
-    ? [node.left, node.right].flatMap((side) => splitCondition([side, isTrue]))
-    : [[node, isTrue]];
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
 export function followsFromKey({ key, value }: Pick<JavaScriptUse, 'key' | 'value'>): boolean {

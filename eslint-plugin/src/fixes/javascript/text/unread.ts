@@ -7,7 +7,7 @@ import type { Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { removeWithComments } from './comments.js';
 import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from './dead-code.js';
-import { prepend, replaceRange } from './edits.js';
+import { prepend, replaceRange, statementsIn } from './edits.js';
 import { isPrivate, membersNamed, usesOfMember } from './private-members.js';
 
 /** Also marks a parameter as unused, which its callers still pass. Declines if a variable with side effects or a private member would be left over. */
@@ -55,6 +55,8 @@ const isEdited = (edits: readonly DraftEdit[], name: Node): boolean =>
       (range[0] === range[1] || name.range[1] <= range[1]),
   );
 
+const DECLARES_TYPE = /^TS(?:Enum|Interface|TypeAlias)Declaration$/;
+
 /** Null for a declaration that other code may use. */
 function retire(name: Node, edits: readonly DraftEdit[]): { edit: DraftEdit; dropped?: Node } | null {
   const target = name.parent?.type === 'AssignmentPattern' ? name.parent : name;
@@ -67,6 +69,10 @@ function retire(name: Node, edits: readonly DraftEdit[]): { edit: DraftEdit; dro
     const isLast = parent.parent.specifiers.every((one) => one === parent || isEdited(edits, one));
     return isLast ? { edit: removeWithComments(parent.parent) } : null;
   }
+  if (parent && DECLARES_TYPE.test(parent.type))
+    return statementsIn(parent.parent) && isPure(parent)
+      ? { edit: removeWithComments(parent), dropped: parent }
+      : null;
   const pattern = parent?.type === 'Property' ? parent.parent : null;
   const items: readonly Node[] = pattern?.properties ?? [];
   if (parent && items.length > 1 && isPure(parent) && items.every(({ type }) => type === 'Property')) {

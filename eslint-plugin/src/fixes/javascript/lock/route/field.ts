@@ -5,7 +5,7 @@ import { subtypesOf, supertypesOf } from '../../../../semantic/contracts.js';
 import { targetOf } from '../../../../semantic/definitions.js';
 import { activationOf, resultsOf } from '../../../../semantic/functions.js';
 import { storedIn } from '../../../../semantic/members.js';
-import { isTypeScript, nodesIn, sourceOf } from '../../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { ClassNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
@@ -97,6 +97,13 @@ function findField(sites: readonly Site[], owner: ClassNode, wanted: Names): Slo
     );
   const name = wanted.find((one) => !taken.includes(one));
   if (!place || !name || !sites.every(({ call }) => isInInstanceMethod(call))) return null;
+  // A private field would stop an object literal from standing in for the class.
+  const isImitated = (node: Node): boolean =>
+    node.type === 'VariableDeclarator' &&
+    node.init?.type === 'ObjectExpression' &&
+    !!node.id.typeAnnotation &&
+    textOf(node.id.typeAnnotation.typeAnnotation) === owner.id?.name;
+  if ([...users].flatMap(nodesIn).some(isImitated)) return null;
   const write = (value: string): string =>
     `${isTypeScript(place) ? 'private readonly ' : ''}${name} = ${value};`;
   return {

@@ -5,7 +5,7 @@
  *     const token = await lock(id);
  *     if (token) await unlock(id, token);
  */
-import { contains } from 'lockproof-engine/syntax';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf, functionsAround, unwrap } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isEmptyValue } from '../../../../semantic/definitions.js';
@@ -114,6 +114,7 @@ export class ReturningRoute extends Route {
     const successes = results.filter((result) => !isEmptyValue(result));
     const last = findSilentEnd(site);
     if (successes.length === 0 && !last) decline('callersToken', call);
+    if (!last && isTypeScript(fn) && mayReturnNothing(fn)) decline('callersToken', call);
     this.signatures.returnToken(fn, !last);
     if (last) {
       this.plan.edits.push(insertAfter(last, `return ${this.declareToken([site], [last]).text};`));
@@ -171,6 +172,16 @@ function findSilentEnd({ helper, inner, use }: Site): Node | undefined {
     ? body.body.at(-1)
     : undefined;
 }
+
+/** Such a helper would return `undefined`, which the type `string | null` of the token excludes. */
+const mayReturnNothing = (fn: FunctionNode): boolean =>
+  fn.returnType
+    ? nodesIn(fn.returnType).some(({ type }) => /^TS(?:Any|Undefined|Unknown|Void)Keyword$/.test(type))
+    : fn.body.type === 'BlockStatement' &&
+      (!alwaysExits(fn.body) ||
+        nodesIn(fn.body).some(
+          (node) => node.type === 'ReturnStatement' && !node.argument && functionOf(node) === fn,
+        ));
 
 /** TypeScript narrows a variable within a closure only if it is a constant, and never within a function declaration. */
 function seesNarrowedType(place: Node, acquire: CallExpression, readers: readonly Node[]): boolean {
