@@ -97,7 +97,14 @@ function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
 }
 
 /** Null unless the trace shows the harm. */
-function tokenSteps({ defect, baselineTrace, faultTrace, keyState, origin, site }: Finding): RaceStep[] | null {
+function tokenSteps({
+  defect,
+  baselineTrace,
+  faultTrace,
+  keyState,
+  origin,
+  site,
+}: Finding): RaceStep[] | null {
   const isAlike = defect !== 'sharedSlot' && defect !== 'lostRelease';
   const trace = faultTrace ?? replayWithEqualValue(baselineTrace, keyState);
   const steps = (trace && stepsOfTrace(trace, keyState, isAlike)) ?? [];
