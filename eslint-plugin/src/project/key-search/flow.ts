@@ -39,7 +39,7 @@ export interface KeySink extends Flow {
   readonly isDistinctive: boolean;
 }
 
-export interface KeyEnds {
+interface KeyEnds {
   /** The places that consume the key. */
   readonly sinks: readonly KeySink[];
   /** The places that may use the key, and that data flow cannot follow. */
