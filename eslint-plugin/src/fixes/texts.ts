@@ -154,6 +154,7 @@ export const REASONS = {
     zh: '`goto` 会跳过新令牌的声明：请在它之前声明令牌',
   },
   // No fix is declined with this reason any more. It stays because it is a released value.
+  largerEdit: { en: 'the code around it has to change as well', zh: '周围的代码也要一起改' },
   lockState: {
     en: 'a fix would change how long the lock is held: compare the token in the release, and leave the release where it is',
     zh: '自动修复会改变持锁时间：请在释放时比较令牌，并保持释放的位置不变',
