@@ -2,7 +2,6 @@
  * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
  * overwrites B's lock.
  */
-import { isLoop } from '../syntax.js';
 import { hasCall } from '../classify/behaviour.js';
 import { isDeliberateRelease } from '../classify/deliberate-release.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
@@ -29,10 +28,10 @@ import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../kn
 import { analyzeScript } from '../lua/standalone/analyze.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { checkNonHolder } from './non-holder.js';
 import { commonCall, siteIn } from './ordering/section.js';
+import { ancestorsOf, isLoop } from '../syntax.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
@@ -117,9 +116,7 @@ const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): 
   acquire.number >= 0 &&
   use.command.activation === acquire.activation &&
   use.command.eventIndex === acquire.eventIndex + 1 &&
-  !isInLoop(use.command.site);
-
-const isInLoop = ({ parent }: Node): boolean => !!parent && (isLoop(parent) || isInLoop(parent));
+  !ancestorsOf(use.command.site).some(isLoop);
 
 /** In `if (ttl < 0) await redis.expire(key, 8)`, the lock has no TTL, so it cannot expire in between. */
 const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>

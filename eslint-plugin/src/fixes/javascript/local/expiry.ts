@@ -97,9 +97,7 @@ function confirmsValue([condition, isTrue]: Condition, acquire: LockCall): boole
 
 /** True for the reply of a later GET of the acquire's key, on the same client. */
 function readsBack(operand: Node, { call, command }: LockCall): boolean {
-  const read = fileOf(call)
-    .facts()
-    .commandOf.get(unwrap(resolve(operand)));
+  const read = fileOf(call).facts().commandOf.get(resolve(operand));
   return (
     read?.op === 'get' &&
     read.call.range[0] > call.range[1] &&

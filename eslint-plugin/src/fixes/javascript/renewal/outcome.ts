@@ -4,7 +4,7 @@ import { functionOf, rootOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isInvocation, type Invocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
-import { conditionsOf, outcomeAt, testsOf, type Test } from '../../../semantic/reply-uses.js';
+import { conditionsOf, outcomeAt, testsOf, type Condition, type Test } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -43,7 +43,7 @@ export function isAcquiredAt(place: Node, { call, tests, throwsWhenBusy }: Acqui
   );
 }
 
-const conditionsWithin = (container: Node, place: Node): [condition: Node, isTrue: boolean][] =>
+const conditionsWithin = (container: Node, place: Node): Condition[] =>
   [place, ...ancestorsOf(place)]
     .filter((node) => node !== container && contains(container, node))
     .flatMap(conditionsOf);
