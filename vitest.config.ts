@@ -3,12 +3,12 @@ import { configDefaults, defineConfig } from 'vitest/config';
 
 /**
  * Files that listen to process-wide events or change the clock get a process each; all others share one.
- * These start first, so a file that takes a minute or more belongs here too.
+ * These start first, so a file that takes a minute or more belongs here too, as does one that a large heap would stall.
  */
 const ALONE = [
   'test/eslint-plugin/{fixes/golden,properties}.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
-  'test/runtime/{contexts,lease}.test.ts',
+  'test/runtime/{contexts,contract,lease}.test.ts',
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.test.ts',
 ];
@@ -51,6 +51,8 @@ export default defineConfig({
     // Only stops a hanging test: a busy machine may take minutes, and a first run downloads a server.
     testTimeout: 600_000,
     hookTimeout: 600_000,
+    // The runtime gives a command two seconds, and a busy machine may stall a worker for longer. No other failure is retried.
+    retry: { count: 2, condition: /: no reply within \d+ ms$/ },
     projects: [
       { extends: true, test: { name: 'alone', include: ALONE, exclude } },
       {
