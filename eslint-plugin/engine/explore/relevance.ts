@@ -1,6 +1,6 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
 import { writesOnlyLocals } from '../interpreter/call-budget.js';
-import { callMethod } from '../interpreter/calls.js';
+import { callValue } from '../interpreter/calls.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { propertyOf } from '../interpreter/members.js';
 import { Module } from '../interpreter/module.js';
@@ -61,19 +61,25 @@ export class GuidedEnvironment extends Environment implements Externals {
     return this.callResolvedReceiver(call) ?? this.callModel(call);
   }
 
-  /** Sends a lock operation on an unknown receiver to the class or library that stands behind it. */
+  /** Sends a lock operation on an unknown receiver, or an unknown method of an object, to the class or library that stands behind it. */
   private callResolvedReceiver(call: ExternalCall): Value | undefined {
     const { self, callee, name, args, site, scope } = call;
-    if (self?.kind !== 'unknown' || callee.kind !== 'unknown' || site.type !== 'CallExpression')
-      return undefined;
+    if (callee.kind !== 'unknown' || site.type !== 'CallExpression') return undefined;
+    if (self?.kind !== 'unknown' && self?.kind !== 'object') return undefined;
     const { run, activation } = scope;
     const { module } = activation;
     const method = unwrapExpression(site.callee);
     if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
     if (!prescan(module.program).relevantCalls.has(site)) return undefined;
-    const receiver = this.receivers.find(module, method.object, name, self.module !== null);
+    const receiver = this.receivers.find(
+      module,
+      method.object,
+      name,
+      self.kind === 'unknown' && self.module !== null,
+    );
     if (!receiver) return undefined;
     if ('library' in receiver) {
+      if (self.kind === 'object') return undefined;
       const typed = { module: receiver.library };
       return this.callModel({ ...call, self: { ...self, ...typed }, callee: { ...callee, ...typed } });
     }
@@ -87,9 +93,10 @@ export class GuidedEnvironment extends Environment implements Externals {
     });
     // A decorator that implements the interface of its own delegate would call itself.
     if (service?.kind !== 'object' || haveSameClass(service, activation.self)) return undefined;
-    return propertyOf(service, name, scope).kind === 'function'
-      ? callMethod(service, name, args, site, scope)
-      : undefined;
+    const found = propertyOf(service, name, scope);
+    if (found.kind !== 'function') return undefined;
+    // A method that was mixed into a known object runs on that object.
+    return callValue(found, self.kind === 'object' ? self : service, args, site, scope);
   }
 
   private callModel(call: ExternalCall): Value | undefined {
@@ -117,7 +124,7 @@ export class GuidedEnvironment extends Environment implements Externals {
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
   shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
-    const { tag, program } = fn.scope.activation.module;
+    const { tag, program, path, files } = fn.scope.activation.module;
     if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
     if (isCheckedInOwnFile(fn) && !this.server.keyStates.some(isLockCandidate)) return false;
     return (
@@ -127,7 +134,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       (functionName(fn.node) === 'get' && prescan(program).lockFunctions.size > 0) ||
       isShort(fn.node) ||
       buildsKeyOrToken(fn.node) ||
-      mayReturnToken(fn.node, program) ||
+      mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       prescan(program).holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn)
     );

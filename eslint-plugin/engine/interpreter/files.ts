@@ -22,6 +22,7 @@ export class Files {
   /** The files that imports have led to. */
   readonly imported = new Map<string, SourceFile>();
   private readonly stars = new Map<string, readonly string[]>();
+  private original: Files | null = null;
   private loading = false;
   private readonly resolve: Resolve;
   private readonly mayExport: (from: string, source: string, name: string) => boolean;
@@ -63,9 +64,15 @@ export class Files {
     return tag;
   }
 
-  /** Gives values the same ids as in another analysis of the project, whatever the order in which files load. */
-  shareTags(other: Files): void {
-    this.tags = other.tags;
+  /** Makes runs comparable with those before a fix: values get the same ids, whatever the order in which files load. */
+  compareWith(original: Files): void {
+    this.tags = original.tags;
+    this.original = original;
+  }
+
+  /** An imported file as it was before the fix; null outside a verification. */
+  originalOf(path: string): Program | null {
+    return this.original?.imported.get(path)?.program ?? null;
   }
 
   /** Loads an export once if it is immutable, and otherwise in every run. */

@@ -71,7 +71,7 @@ export class PathComparison {
       const isSpared =
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
-          : this.failsInNeedlessRelease(fault) && differsOnlyInFailure(was, is);
+          : this.failsInNeedlessRelease(fault) && this.endsAsHandled(was, is, fault);
       if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
     }
     const [first, second] = [before, after].map(runThreeRequests);
@@ -101,7 +101,17 @@ export class PathComparison {
     const { context, plan } = this.before;
     if (!fault?.outage) return false;
     const last = execute(context, { ...plan, ...fault }).commands.at(-1);
-    return !!last && last.number > fault.outage[0] && this.isChanged(last.site);
+    return !!last && last.number > fault.outage[0] && last.callStack.some(this.isChanged);
+  }
+
+  /** True if the request now ends as its error handler intended: as the old code does when only the acquire fails. */
+  private endsAsHandled(was: readonly Step[], is: readonly Step[], fault: Fault): boolean {
+    const [first] = fault?.outage ?? [];
+    return (
+      first !== undefined &&
+      was.at(-1)?.effect === OUTAGE_ERROR &&
+      haveSameEffects(this.observe(this.before, { ...fault, outage: [first, first + 1] }), is)
+    );
   }
 
   /** True inside a helper or wrapper whose call the fix adds or replaces. */
@@ -305,10 +315,6 @@ const haveSameEffects = (before: readonly Step[], after: readonly Step[]): boole
   before.length === after.length && before.every(({ effect }, index) => effect === after[index]?.effect);
 
 const OUTAGE_ERROR = 'throw throws ‹unreachable›';
-
-/** The request now ends as its own error handler intended. */
-const differsOnlyInFailure = (before: readonly Step[], after: readonly Step[]): boolean =>
-  before.at(-1)?.effect === OUTAGE_ERROR && haveSameEffects(before.slice(0, -1), after.slice(0, -1));
 
 /** A request that failed only because its release found no server may now complete: the lock expires by itself. */
 const isSparedRequest = (before: readonly Step[], after: readonly Step[], alone: readonly Step[]): boolean =>

@@ -73,7 +73,7 @@ export class FixVerifier {
     this.fixed = fixed;
     this.context = createContext(fixed.program, host);
     const [original] = [...analysis.traces, ...analysis.findings.map(({ baselineTrace }) => baselineTrace)];
-    if (original) this.context.files.shareTags(original.context.files);
+    if (original) this.context.files.compareWith(original.context.files);
     const touched = [...analysis.locks, ...analysis.findings]
       .filter(({ baselineTrace }) => this.isTouched(baselineTrace))
       .flatMap(({ baselineTrace }) => baselineTrace.plan.steps);

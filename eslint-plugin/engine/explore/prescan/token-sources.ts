@@ -31,9 +31,12 @@ const namesGenerator = memoizeByNode((node: Node) =>
 export const mayGenerateToken = (node: Node): boolean =>
   sizeOf(node) <= (node.type === 'Program' ? MAX_MODULE : MAX_PART) && namesGenerator(node);
 
-/** In a module that generates tokens, a synchronous function may return one that has been kept. */
-export const mayReturnToken = (fn: FunctionNode, program: Program): boolean =>
-  !fn.async && (mayGenerateToken(fn) || (mayGenerateToken(program) && mayReadState(fn, program)));
+/**
+ * In a module that generates tokens, a synchronous function may return one that has been kept.
+ * @param original the module before a fix. A generator that the fix imports must not change which other functions are executed.
+ */
+export const mayReturnToken = (fn: FunctionNode, program: Program, original: Program): boolean =>
+  !fn.async && (mayGenerateToken(fn) || (mayGenerateToken(original) && mayReadState(fn, program)));
 
 /** False for a plain function of the module that names nothing else which the module declares. */
 function mayReadState(fn: FunctionNode, program: Program): boolean {
