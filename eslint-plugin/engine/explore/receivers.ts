@@ -25,7 +25,7 @@ export interface ReceiverHost {
   readonly libraryOf: (receiver: Node, method: string) => string | null;
   /** What the receiver may be, by one source of evidence after another. */
   readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
-  /** For a receiver of no known class, the owners of the method in the files that import the receiver's. */
+  /** For a receiver of no known class, the owners of the method in the files that import the receiver's; for `this`, also mixins. */
   readonly providersOf: (receiver: Node, method: string) => readonly Owner[];
   /** True if the file uses the receiver as it would use a lock helper of the project, and nothing says that it is something else. */
   readonly resemblesHelper: (receiver: Node, method: string) => boolean;
@@ -76,7 +76,7 @@ export class Receivers {
     return null;
   }
 
-  /** The only class or object in the file's importers that has the method, and visibly acquires. */
+  /** The only provider of the method that visibly acquires. */
   private findProvided(file: SourceFile, expression: Node, method: string): Receiver | null {
     if (isModelledCommand(canonicalName(method))) return null;
     const [only, another] = (this.host?.providersOf(expression, method) ?? [])

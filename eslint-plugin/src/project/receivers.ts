@@ -35,9 +35,11 @@ export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
   },
   providersOf(receiver, method) {
     const values = declaredValuesOf(receiver);
-    if (values.every((value) => isConcrete(value) || value.kind === 'package')) return [];
-    const providers = listImportingProviders(model, fileOf(receiver).path, method);
-    return listOwners(providers, receiver, method).map((owner) => describeOwner(owner, receiver));
+    const isKnown = values.every((value) => isConcrete(value) || value.kind === 'package');
+    const providers = isKnown ? [] : listImportingProviders(model, fileOf(receiver).path, method);
+    return [...listMixins(receiver, method), ...listOwners(providers, receiver, method)].map((owner) =>
+      describeOwner(owner, receiver),
+    );
   },
   resemblesHelper(receiver, method) {
     const values = declaredValuesOf(receiver);
@@ -101,6 +103,12 @@ const listOwners = (paths: readonly string[], from: Node, method: string): Node[
             : [];
       return members.some((member) => propertyName(member) === method);
     });
+
+/** The file's object literals with a method that `this` lacks: other code may have mixed them in. */
+function listMixins(receiver: Node, method: string): Node[] {
+  const file = receiver.type === 'ThisExpression' ? findFile(receiver) : null;
+  return file ? listOwners([file.path], receiver, method).filter((owner) => !isClass(owner)) : [];
+}
 
 /** `app.gate`, after `declare module 'fastify' { interface FastifyInstance { gate: Gate } }`. */
 function augmentedValuesOf(receiver: Node): Definition[] {

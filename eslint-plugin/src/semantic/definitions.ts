@@ -4,6 +4,7 @@ import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree } from '../support/types.js';
 import { parametersOf, promiseInto, resultsOf } from './functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
+import { findMergedMethods } from './merged-methods.js';
 import { callersOf } from './references.js';
 import { contextualParametersOf, declaredResultsOf } from './signatures.js';
 import { findFile, nodesIn } from './sources.js';
@@ -183,7 +184,8 @@ function evaluateThis(node: Node, reach: Reach): readonly Definition[] {
       : [];
   if (declared.length > 0) return declared;
   const member = scope?.type === 'PropertyDefinition' ? scope : scope?.parent;
-  if (member?.type === 'Property') return [{ kind: 'value', node: member.parent }];
+  if (member?.type === 'Property')
+    return [findMergedMethods(node, member.parent, reach) ?? { kind: 'value', node: member.parent }];
   const holder =
     member?.type === 'AssignmentExpression' && member.left.type === 'MemberExpression' && member.left.object;
   if (holder && holder.type === 'MemberExpression' && propertyName(holder) === 'prototype')
