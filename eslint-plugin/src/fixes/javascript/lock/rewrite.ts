@@ -117,13 +117,10 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
   const statement = statementStartingWith(reply);
   const testAt = rewriting.isReplyCompared ? widenComparison : widenTest;
   const isBoolean = atomic.recordsLoss && !atomic.precondition;
-  // A script of the fix replies 1 or 0 itself, but TypeScript does not know that.
-  const isSameReply =
-    !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
   const substitute = (node: Node, outcome: string): DraftEdit => {
     const test = testAt(node);
     if (test.node === node && !isCondition(node))
-      return isSameReply
+      return hasSameReply(rewriting)
         ? replace(node, outcome)
         : replaceOperand(node, `${outcome} ? ${replies.join(' : ')}`);
     const truth = isBoolean || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
@@ -152,6 +149,10 @@ export function rewriteCommand(rewriting: Rewriting): DraftEdit[] {
     ? [replace(statement, declared), substitute(read, name)]
     : [prepend(statement, lines(declared, '')), substitute(reply, name)];
 }
+
+/** A script of the fix replies 1 or 0 itself, but TypeScript does not know that. */
+const hasSameReply = ({ atomic, replies, call }: Rewriting): boolean =>
+  !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
 
 /** Makes the helper that ends with the command return whether it succeeded. */
 export function returnOutcome({ call, atomic }: Rewriting): DraftEdit {
@@ -200,8 +201,10 @@ function onlyReadOf(reply: Node): Node | null {
 }
 
 /** For a command whose promise is passed on, chained or not awaited. */
-function rewritePromise({ call, atomic, onLoss, flag, replies, isReplyUnread }: Rewriting): DraftEdit[] {
-  const result = isReplyUnread || isDropped(call) ? null : `${flag} ? ${replies.join(' : ')}`;
+function rewritePromise(rewriting: Rewriting): DraftEdit[] {
+  const { call, atomic, onLoss, flag, replies, isReplyUnread } = rewriting;
+  const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
+  const result = isReplyUnread || isDropped(call) ? null : converted;
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
   const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
   const head = onLoss ? `${parameter} {` : result && `${parameter} (${result}));`;
