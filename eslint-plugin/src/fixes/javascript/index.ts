@@ -5,6 +5,7 @@ import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
+import { mergeBatchIntoSet } from './local/batch-acquire.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import {
   acquireBeforeTry,
@@ -94,6 +95,10 @@ const FROM_TRACE: Fixers<Located> = {
 
 const FROM_SYNTAX: Fixers<FixRequest> = {
   ...ORDERING_FIXERS,
+  blindRenew({ file, node }) {
+    const command = file.facts().commandOf.get(node);
+    return command?.queued ? mergeBatchIntoSet(command) : null;
+  },
   earlyRelease: ({ node }) => awaitWork(node),
   loggedToken: ({ node }) => hashLoggedToken(node),
   onlyFirstKey({ file, node }) {

@@ -197,7 +197,7 @@ function setWithTtl(
 }
 
 /** SET replies `'OK'` or null where SETNX replied 1 or 0. Null if the reply is more than tested. */
-function adaptTest(read: Node): DraftEdit[] | null {
+export function adaptTest(read: Node): DraftEdit[] | null {
   if (isCondition(read)) return [];
   const other = isEquality(read.parent) ? unwrap(otherOperand(read.parent, read)) : null;
   if (other?.type !== 'Literal' || !/^(?:[01]|true|false)$/.test(other.raw)) return null;

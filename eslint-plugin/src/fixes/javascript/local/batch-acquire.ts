@@ -1,0 +1,107 @@
+/** Turns `multi().setnx(key, value).expire(key, ttl).exec()` into one SET with NX, so that a refused request renews nothing. */
+import { calleeName, isOptionalChain, unwrap, wrapped } from '../../../semantic/ast.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { chainedCall } from '../../../semantic/functions.js';
+import { fileOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import type { Draft } from '../../plan/draft.js';
+import { identifyClient } from '../lock/client.js';
+import { isPure } from '../text/dead-code.js';
+import { formatCall, operandText, replace, textBefore } from '../text/edits.js';
+import { Names } from '../text/names.js';
+import { adaptTest } from './expiry.js';
+import { SPELLINGS, writeLockOptions } from './options.js';
+
+/** Where the first command's reply is in the result of `exec()`. ioredis pairs each reply with its error. */
+const FIRST_REPLY: Readonly<Record<string, readonly number[]>> = { ioredis: [0, 1], 'node-redis': [0] };
+
+export function mergeBatchIntoSet(expire: RedisCommand): Draft | null {
+  const batch = matchBatch(expire);
+  if (!batch) return null;
+  const { client, acquire, exec } = batch;
+  const { library, certainty } = identifyClient({ ...acquire, queued: false });
+  const [path, spelling] =
+    library && certainty === 'traced' ? [FIRST_REPLY[library], SPELLINGS[library]] : [];
+  const [[key], [ttl, mode]] = [acquire.keys, expire.args];
+  const unit = { expire: 'EX', pexpire: 'PX' } as const;
+  const method = calleeName(expire.call)?.toLowerCase();
+  if (!path || !spelling || !key || !acquire.value || !ttl || mode) return null;
+  if (method !== 'expire' && method !== 'pexpire') return null;
+  if (!isPure(key) || expire.keys.map(textOf).join() !== textOf(key)) return null;
+  const reply = replyNode(exec);
+  const declarator = reply.parent;
+  if (declarator?.type !== 'VariableDeclarator' || unwrap(reply) !== exec || !isAwaited(exec)) return null;
+  const first = findFirstReply(declarator.id, path);
+  const tests = first?.reads.map(adaptTest);
+  if (!first || !tests?.every((edits) => edits !== null)) return null;
+  const name = first.name ?? new Names().declare(declarator.parent.parent, 'acquired');
+  const head = `${name} = await `;
+  const set = formatCall(declarator, textBefore(declarator) + head, `${operandText(client)}.set`, [
+    textOf(key),
+    textOf(acquire.value),
+    ...writeLockOptions(exec, spelling, unit[method], textOf(ttl)),
+  ]);
+  return {
+    title: 'setWithExpiry',
+    edits: [
+      replace(declarator, head + set),
+      ...(first.name ? [] : first.reads.map((read) => replace(read, name))),
+      ...tests.flat(),
+    ],
+  };
+}
+
+const isAwaited = (call: CallExpression): boolean => wrapped(call).parent?.type === 'AwaitExpression';
+
+const objectOf = (call: Node | null): Node | null =>
+  call?.type === 'CallExpression' && call.callee.type === 'MemberExpression' ? call.callee.object : null;
+
+/** A transaction of these two commands alone. A pipeline does not qualify: in ioredis it resolves where a SET would reject. */
+function matchBatch({
+  call,
+}: RedisCommand): { client: Node; acquire: RedisCommand; exec: CallExpression } | null {
+  const previous = objectOf(call);
+  const acquire = previous && fileOf(call).facts().commandOf.get(previous);
+  const [multi, exec] = [objectOf(previous), chainedCall(call)];
+  const client = objectOf(multi);
+  const isBare = (node: Node | null, name: string): boolean =>
+    node?.type === 'CallExpression' && calleeName(node) === name && node.arguments.length === 0;
+  if (acquire?.op !== 'setnx' || !client || !exec || isOptionalChain(exec)) return null;
+  return isBare(multi, 'multi') && isBare(exec, 'exec') ? { client, acquire, exec } : null;
+}
+
+interface FirstReply {
+  /** The variable that a pattern binds it to; null if it is read by index. */
+  readonly name: string | null;
+  readonly reads: readonly Node[];
+}
+
+/** Null if the code also reads another part of the result. */
+function findFirstReply(target: Node, path: readonly number[]): FirstReply | null {
+  const [index, ...rest] = path;
+  if (target.type === 'ArrayPattern') {
+    const element = index === undefined ? null : target.elements[index];
+    return element && target.elements.every((one) => !one || one === element)
+      ? findFirstReply(element, rest)
+      : null;
+  }
+  const variable = target.type === 'Identifier' ? bindingOf(target) : null;
+  if (!variable || isReassigned(variable)) return null;
+  const reads = readsOf(variable).map((read) => followIndexes(read, path));
+  if (reads.length === 0 || !reads.every((read) => read !== null)) return null;
+  return { name: path.length === 0 ? variable.name : null, reads };
+}
+
+function followIndexes(read: Node, [index, ...rest]: readonly number[]): Node | null {
+  const outer = wrapped(read);
+  if (index === undefined) return outer;
+  const { parent } = outer;
+  const isElement =
+    parent?.type === 'MemberExpression' &&
+    parent.object === outer &&
+    parent.computed &&
+    parent.property.type === 'Literal' &&
+    parent.property.value === index;
+  return isElement ? followIndexes(parent, rest) : null;
+}
