@@ -1,8 +1,9 @@
 /** Writes compare-and-delete and compare-and-expire: as a call of the runtime, or as the client's own `eval`. */
 import { contains } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { replyNode } from '../../../semantic/commands.js';
-import type { Node } from '../../../support/types.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
@@ -144,10 +145,18 @@ function nameOptionalClient(plan: TokenPlan, use: JavaScriptUse): string {
 
 export const mayBeList = (key: Node): boolean =>
   valuesOf(key).some(
-    ({ node }) =>
-      node?.type === 'ArrayExpression' ||
-      (node?.type === 'CallExpression' && /^(?:map|keys|filter)$/.test(calleeName(node) ?? '')),
+    ({ node }) => node?.type === 'ArrayExpression' || (node?.type === 'CallExpression' && returnsList(node)),
   );
+
+function returnsList(call: CallExpression): boolean {
+  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
+  // Strings have these two methods too.
+  if (name === 'slice' || name === 'concat') return !!receiver && mayHaveType(receiver, 'object');
+  return (
+    /^(?:map|flatMap|flat|keys|values|filter|split|sort|toSorted)$/.test(name) ||
+    qualifiedNameOf(call.callee) === 'Array.from'
+  );
+}
 
 interface ScriptOperands {
   readonly key?: string;
