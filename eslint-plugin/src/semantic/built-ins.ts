@@ -27,6 +27,12 @@ const METHODS = tabulate({
   number: 'getTime',
 });
 
+/** The functions that only test their argument, with the type that passes. */
+export const TYPE_TESTS: ReadonlyMap<string, 'bytes' | 'list'> = new Map([
+  ['Array.isArray', 'list'],
+  ['Buffer.isBuffer', 'bytes'],
+]);
+
 /** Such as `crypto.randomUUID`, under whatever name the file imports it. Null for what the file itself declares. */
 export function qualifiedNameOf(expression: Node): string | null {
   const node = unwrap(expression);

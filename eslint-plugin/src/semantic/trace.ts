@@ -9,7 +9,7 @@ import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
 import { fileOf, nodesIn, SearchTooLarge, spanOf } from './sources.js';
 import { bindingOf, isAppendedTo, readsOf } from './variables.js';
-import { qualifiedNameOf } from './built-ins.js';
+import { qualifiedNameOf, TYPE_TESTS } from './built-ins.js';
 
 export interface Flow {
   readonly node: Node;
@@ -25,7 +25,7 @@ const MAX_CALL_DEPTH = 5;
 const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
 const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String']);
 const CONVERTS =
-  /^(?:toString|join|sort|toSorted|reverse|slice|filter|values|catch|finally|trim|toLowerCase)$/;
+  /^(?:toString|join|sort|toSorted|reverse|slice|filter|flat|values|catch|finally|trim|toLowerCase)$/;
 
 /**
  * Returns the places where the value is consumed or lost from sight. Logging does not count.
@@ -197,7 +197,13 @@ function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
       ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
       : null;
   }
-  if (KEEPS_VALUE.has(qualifiedNameOf(call.callee) ?? '')) return [{ ...flow, node: call }];
+  const builtIn = qualifiedNameOf(call.callee) ?? '';
+  if (TYPE_TESTS.has(builtIn)) return [];
+  const joinsArrays =
+    call.type === 'CallExpression' &&
+    calleeName(call) === 'concat' &&
+    calledOn(call)?.type === 'ArrayExpression';
+  if (KEEPS_VALUE.has(builtIn) || joinsArrays) return [{ ...flow, node: call }];
   const collection =
     call.type === 'CallExpression' && /^(?:push|add)$/.test(calleeName(call) ?? '') && flow.path.length === 0
       ? calledOn(call)

@@ -7,6 +7,7 @@ import { targetOf } from '../../semantic/definitions.js';
 import { activationOf, asParameter, parametersOf } from '../../semantic/functions.js';
 import { placeOf } from '../../semantic/place.js';
 import { fileOf, textOf } from '../../semantic/sources.js';
+import { findStringArgument } from '../../semantic/string-argument.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { bindingOf } from '../../semantic/variables.js';
@@ -37,9 +38,10 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
   return (
     isGeneric &&
     !hasLockWord(`${name} ${keyPatternOf(parts)}`) &&
-    parts.some(
+    (parts.some(
       ({ node }) => asParameter(node)?.fn === fn || (restIndexOf(node) !== null && functionOf(node) === fn),
-    )
+    ) ||
+      findStringArgument(key)?.fn === fn)
   );
 }
 

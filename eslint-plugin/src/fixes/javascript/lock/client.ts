@@ -19,7 +19,7 @@ import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { importOf, resolve } from '../../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { valuesOf, type Definition } from '../../../semantic/definitions.js';
-import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { asParameter, isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
@@ -27,7 +27,7 @@ import { decline } from '../../plan/draft.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { JavaScriptUse } from './uses.js';
-import { liftOperand } from './generic-wrappers.js';
+import { liftKey, liftOperand } from './generic-wrappers.js';
 import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { PROJECT } from '../../../semantic/reach.js';
@@ -155,13 +155,15 @@ function isUnresolvedImport(receiver: Node): boolean {
 export function findClientText({ call, command, wrappers }: JavaScriptUse): string | null {
   const { receiver } = command;
   if (receiver && wrappers.length === 0) return operandText(receiver);
-  const fn = functionOf(command.call);
+  const [fn, [key]] = [functionOf(command.call), command.keys];
   if (
     !receiver ||
     !fn ||
     wrappers.length > 1 ||
     isOptionalChain(call) ||
-    !liftOperand(command.keys[0], wrappers) ||
+    !key ||
+    !(asParameter(key) ?? restIndexOf(key) !== null) ||
+    !liftKey(key, wrappers) ||
     !onlyForwards(fn, command) ||
     !isDropped(call)
   )

@@ -1,5 +1,5 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
-import { functionOf } from '../../../semantic/ast.js';
+import { functionOf, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
@@ -7,21 +7,64 @@ import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { asParameter, resultsOf, type Invocation } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
+
+import { fileOf } from '../../../semantic/sources.js';
 import type { CallStack } from '../../../semantic/strings.js';
 import type { JavaScriptUse } from './uses.js';
-import { restIndexOf } from '../../../project/key-search/keys.js';
+import { findStringArgument, isSkipped, type StringArgument } from '../../../semantic/string-argument.js';
+import { hasType } from '../../../semantic/types.js';
+import { bindingOf } from '../../../semantic/variables.js';
+
+type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
 
 /** Translates an operand of a command to the argument that a wrapper's caller passes for it. */
-export function liftOperand(operand: Node | null | undefined, wrappers: CallStack): Node | null {
-  return wrappers.reduce<Node | null>((node, call) => node && argumentFor(node, call), operand ?? null);
+export function liftOperand(
+  operand: Node | null | undefined,
+  wrappers: CallStack,
+  parameterOf: (node: Node) => Parameter | null = asParameter,
+): Node | null {
+  return wrappers.reduce<Node | null>(
+    (node, call) => node && argumentFor(parameterOf(node), call),
+    operand ?? null,
+  );
 }
 
 /** A rest parameter stands for its argument only if that is the only one. */
-function argumentFor(parameter: Node, { arguments: args }: Invocation): Node | null {
-  const rest = restIndexOf(parameter);
-  const argument = args[rest === args.length - 1 ? rest : (asParameter(parameter)?.index ?? -1)];
+function argumentFor(parameter: Parameter | null, { arguments: args }: Invocation): Node | null {
+  const argument =
+    parameter?.isRest && parameter.index !== args.length - 1 ? null : args[parameter?.index ?? -1];
   return argument && argument.type !== 'SpreadElement' ? argument : null;
 }
+
+/** The parameter that a wrapper sends as its key, or as a list of one key. */
+export function keyParameterOf(key: Node): StringArgument | null {
+  const found = findStringArgument(key);
+  const isList = found?.form === 'list';
+  return isList || bindingOf(unwrap(key)) === found?.variable ? found : null;
+}
+
+/** True for a DEL that a string does not reach, beside another that it does. */
+export const isBranchForLists = (call: Node, parameter: StringArgument): boolean =>
+  isSkipped(call, parameter) &&
+  fileOf(call)
+    .facts()
+    .commands.some(
+      (other) =>
+        other.op === 'del' && functionOf(other.call) === parameter.fn && !isSkipped(other.call, parameter),
+    );
+
+export const liftKey = (key: Node | undefined, wrappers: CallStack): Node | null =>
+  liftOperand(key, wrappers, (node) => keyParameterOf(node) ?? asParameter(node));
+
+/** The parameter that a wrapper stores, if it leaves a string as it is. */
+export function valueParameterOf(value: Node): Parameter | null {
+  const found = findStringArgument(value);
+  return found?.form === 'string' ? found : asParameter(value);
+}
+
+/** True if a wrapper turns the value into text in its own way, as by `String(value)`, unless it is a string. */
+export const mayConvertValue = ({ command, value, wrappers }: JavaScriptUse): boolean =>
+  !!value && !!command.value && !hasType(value, 'string') && liftOperand(command.value, wrappers) !== value;
 
 /** A wrapper that parses the value compares something else than Redis would. */
 export function returnsRawValue({ wrappers, command }: JavaScriptUse): boolean {

@@ -16,7 +16,7 @@ import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { append, replaceRange, stringLiteral, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
-import { serialisedOperandOf } from './generic-wrappers.js';
+import { mayConvertValue, serialisedOperandOf } from './generic-wrappers.js';
 import { chainOf, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { isRecord, type TokenPlan } from './token.js';
 import type { JavaScriptUse } from './uses.js';
@@ -47,7 +47,9 @@ export function mayKeepValue(
     ) &&
     // A value that got no random part could end in something like one.
     acquires.every((site) => changed.includes(site)) &&
-    acquires.every(({ use }) => use.value && !isRecord(use.value) && !serialisedOperandOf(use)) &&
+    acquires.every(
+      ({ use }) => use.value && !isRecord(use.value) && !serialisedOperandOf(use) && !mayConvertValue(use),
+    ) &&
     readers.every((use) => readsRawText(use) && acquires.some((site) => namesSameKeys(site.use, use))) &&
     changed.every((site) => isAcquire(site) || followsOwnAcquire(site))
   );

@@ -110,7 +110,7 @@ export function makeAtomic(
     plan,
     site,
     hasTwin
-      ? callAtomicTwin(plan, use, token, (inner, ref, element) =>
+      ? callAtomicTwin(plan, use, site, token, (inner, ref, element) =>
           makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true, element }),
         )
       : writeAtomicCall(plan, use, token, {

@@ -4,13 +4,18 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
-import { asParameter } from '../../../semantic/functions.js';
 import { isEquality } from '../../../semantic/reply-uses.js';
 import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import { decline } from '../../plan/draft.js';
-import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
+import {
+  liftOperand,
+  mayConvertValue,
+  returnsRawValue,
+  serialisedOperandOf,
+  valueParameterOf,
+} from './generic-wrappers.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 
@@ -22,7 +27,8 @@ export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {
   const stored = uses.flatMap(({ role, value }) => (role === 'acquire' ? (value ?? []) : []));
   return (
     values.some(isStrictlyCompared) ||
-    (stored.length > 0 ? stored : values).every((value) => hasType(value, 'string', 'number', 'empty'))
+    (!uses.some(mayConvertValue) &&
+      (stored.length > 0 ? stored : values).every((value) => hasType(value, 'string', 'number', 'empty')))
   );
 }
 
@@ -55,6 +61,7 @@ const storesBytes = ({ value }: JavaScriptUse): boolean => !!value && mayHaveTyp
 
 function assertTakesToken(use: JavaScriptUse): void {
   const { call, command, wrappers, guard } = use;
+  if (use.role === 'compareOwner' && !returnsRawValue(use)) decline('convertedValue', call);
   for (const { typeArguments } of [call, guard?.read.call ?? call]) {
     const [type] = typeArguments?.params ?? [];
     if (type && !includesString(type)) decline('valueType', type);
@@ -66,8 +73,12 @@ function assertTakesToken(use: JavaScriptUse): void {
   if (cast?.type === 'TSTypeReference' && propertyName(cast.typeName) !== 'const' && !includesString(cast))
     decline('valueType', cast);
   for (const depth of wrappers.keys()) {
-    const operand = liftOperand(serialisedOperandOf(use) ?? command.value, wrappers.slice(0, depth));
-    const declared = operand && asParameter(operand)?.variable.identifiers[0];
+    const operand = liftOperand(
+      serialisedOperandOf(use) ?? command.value,
+      wrappers.slice(0, depth),
+      valueParameterOf,
+    );
+    const declared = operand && valueParameterOf(operand)?.variable.identifiers[0];
     if (declared && isTypeScript(declared) && !acceptsString(declared)) decline('valueType', declared);
   }
 }

@@ -9,9 +9,17 @@ import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
+import { mayHaveType } from '../../../semantic/types.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
 import { fileOf, lazySearch, nodesIn, spanOf } from '../../../semantic/sources.js';
-import { liftOperand, serialisedOperandOf } from './generic-wrappers.js';
+import {
+  isBranchForLists,
+  keyParameterOf,
+  liftKey,
+  liftOperand,
+  serialisedOperandOf,
+  valueParameterOf,
+} from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import type { KeySink } from '../../../project/key-search/flow.js';
 import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
@@ -187,8 +195,18 @@ function readSink(
     // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
     if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
     if (outer?.type !== 'CallExpression' || targetOf(outer.callee) !== functionOf(call)) return null;
+    const parameter = keyParameterOf(key);
+    const passed = liftKey(key, [outer]);
+    if (
+      command.op === 'del' &&
+      parameter &&
+      passed &&
+      !mayHaveType(passed, 'object') &&
+      isBranchForLists(call, parameter)
+    )
+      return null;
     wrappers.push((call = outer));
-    key = liftOperand(key, [outer]) ?? outer.arguments[0] ?? key;
+    key = passed ?? outer.arguments[0] ?? key;
   }
   const lockCall = acts.find((one) => one.call === call);
   const {
@@ -211,10 +229,9 @@ function readSink(
     value:
       command.op === 'get'
         ? value
-        : liftOperand(
-            (role === 'acquire' ? serialisedOperandOf({ command, wrappers }) : null) ?? value,
-            wrappers,
-          ),
+        : role === 'acquire'
+          ? liftOperand(serialisedOperandOf({ command, wrappers }) ?? value, wrappers, valueParameterOf)
+          : liftOperand(value, wrappers),
   };
 }
 

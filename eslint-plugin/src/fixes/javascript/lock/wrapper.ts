@@ -4,11 +4,8 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { asParameter } from '../../../semantic/functions.js';
+import { formOf, isSkipped } from '../../../semantic/string-argument.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import type { TSESTree } from '../../../support/types.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import {
   append,
   formatCall,
@@ -19,6 +16,10 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import { mayBeList, suitsRuntime, type AtomicCall } from './atomic-call.js';
+import { keyParameterOf } from './generic-wrappers.js';
+import { reduceToOneKey } from './one-key.js';
+import { hasSameKey } from './route/same-key.js';
+import { pairedSitesOf, type Site } from './route/sites.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
@@ -28,6 +29,7 @@ import { findHome, mayBeRemoved } from './wrapper-home.js';
 export function callAtomicTwin(
   plan: TokenPlan,
   use: JavaScriptUse,
+  site: Site | undefined,
   token: TokenRef,
   rewrite: (inner: JavaScriptUse, token: TokenRef, element: string | undefined) => DraftEdit[],
 ): AtomicCall {
@@ -35,11 +37,13 @@ export function callAtomicTwin(
   const fn = functionOf(command.call);
   const [last, [key]] = [fn?.params.at(-1), command.keys];
   if (!fn || !key || !last) decline('sentElsewhere', call);
-  const isRest = last.type === 'RestElement' && isOnlySpreadInto(command, last);
+  const given = keyParameterOf(key);
+  const isRest = !!given?.isRest;
   if (!isRest && (last.type !== 'Identifier' || last.optional)) decline('sentElsewhere', call);
-  const sendsMore = fileOf(fn)
+  const others = fileOf(fn)
     .facts()
-    .commands.some((other) => other !== command && contains(fn, other.call));
+    .commands.filter((other) => other !== command && contains(fn, other.call));
+  const sendsMore = others.some((other) => !given || !isSkipped(other.call, given));
   // A second store, such as an in-memory fallback, would still delete unconditionally.
   const hasFallback = nodesIn(fn).some(
     (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
@@ -54,13 +58,14 @@ export function callAtomicTwin(
   )
     decline('sentElsewhere', call);
   // The copy changes one key, where the original may take a list of them.
-  const listType =
-    asParameter(key) && !isRest && mayHaveType(key, 'object')
-      ? bindingOf(key)?.identifiers[0]?.typeAnnotation
-      : undefined;
-  const takesList = isRest || !!listType || (!isTypeScript(fn) && !!asParameter(key) && mayBeList(key));
-  if (takesList && !(isTypeScript(call) ? hasType(use.key, 'string') : suitsRuntime(use.key)))
-    decline('severalKeys', call);
+  const [declared] = given?.variable.identifiers ?? [];
+  const declaredType = isRest ? undefined : declared?.typeAnnotation;
+  const takesList =
+    !!given &&
+    (others.length > 0 ||
+      formOf(key, given) === 'list' ||
+      (isTypeScript(fn) ? !!declaredType && mayHaveType(key, 'object') : mayBeList(key)));
+  if (takesList && !passesOneKey(use, site)) decline('severalKeys', call);
   const home = findHome(fn, call) ?? decline('sentElsewhere', call);
   const name = home.name.name + OWNER_SUFFIX;
   const exists = nodesIn(home.whole.parent ?? home.whole).some(
@@ -71,9 +76,10 @@ export function callAtomicTwin(
     const parameter = plan.names.declare(fn, 'token');
     const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
     const type = isTypeScript(fn) ? ': string' : '';
-    const keyName = isRest ? plan.names.declare(fn, 'key') : textOf(key);
+    const keyName = isRest ? plan.names.declare(fn, 'key') : (declared?.name ?? '');
     const added = `, ${parameter}${type}`;
     const isBare = sourceOf(fn).getTokenAfter(last)?.value === '=>';
+    const rewritten = rewrite(inner, stringRef(parameter), takesList ? keyName : undefined);
     const edits = [
       replaceRange(fn, [home.name.range[0], home.name.range[0] + home.name.name.length], name),
       isRest
@@ -81,8 +87,8 @@ export function callAtomicTwin(
         : isBare
           ? replace(last, `(${textOf(last)}${added})`)
           : append(last, added),
-      ...(listType ? [replace(listType.typeAnnotation, 'string')] : []),
-      ...rewrite(inner, stringRef(parameter), takesList ? keyName : undefined),
+      ...(takesList && declaredType ? [replace(declaredType.typeAnnotation, 'string')] : []),
+      ...(takesList ? reduceToOneKey(given, keyName, command.call, rewritten) : rewritten),
     ];
     const [start] = home.whole.range;
     const relative =
@@ -117,10 +123,11 @@ export function callAtomicTwin(
   };
 }
 
-/** True for `(...keys) => client.del(...keys)`. */
-function isOnlySpreadInto({ call }: RedisCommand, rest: TSESTree.RestElement): boolean {
-  const variable = bindingOf(rest.argument);
-  const [read, another] = variable ? readsOf(variable) : [];
-  const [only, more] = call.arguments;
-  return !!read && !another && !more && (only?.type === 'SpreadElement' ? only.argument : only) === read;
-}
+/** JavaScript declares no types, so there it is enough that each request passes the key of its acquire. */
+const passesOneKey = ({ key }: JavaScriptUse, site: Site | undefined): boolean =>
+  hasType(key, 'string') ||
+  (!isTypeScript(key) &&
+    suitsRuntime(key) &&
+    (site ? pairedSitesOf(site) : []).every((one) =>
+      one.partners.some((acquire) => hasSameKey(acquire, one)),
+    ));
