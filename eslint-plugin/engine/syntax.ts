@@ -82,9 +82,19 @@ export function inferredName(node: Node, child: Node): string | null {
       return node.value === child ? propertyName(node) : null;
     case 'AssignmentExpression':
       return propertyName(node.left);
+    case 'CallExpression':
+      return node.arguments[1] === child ? memberDefinedBy(node) : null;
     default:
       return null;
   }
+}
+
+/** The name in Fastify's `decorate(name, fn)` and hapi's `method(name, fn)`, which store the function and do not call it. */
+export function memberDefinedBy(call: Node): string | null {
+  if (call.type !== 'CallExpression' || call.callee.type !== 'MemberExpression') return null;
+  const [name] = call.arguments;
+  const isNamed = name?.type === 'Literal' && typeof name.value === 'string';
+  return isNamed && /^(?:decorate(?:Request|Reply)?|method)$/.test(calledName(call)) ? name.value : null;
 }
 
 /** The route or event name in a call that registers a handler. */

@@ -4,6 +4,7 @@ import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
 import { raise } from '../interpreter/flow.js';
+import { setProperty } from '../interpreter/members.js';
 import { bind } from '../interpreter/patterns.js';
 import { finish } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
@@ -21,7 +22,7 @@ import {
   type Value,
 } from '../interpreter/values.js';
 import { memoizeByName } from '../memoize.js';
-import { contains, type Node } from '../syntax.js';
+import { contains, memberDefinedBy, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 import { derivesFromArguments, fillsArgument, uniquenessOf } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
@@ -136,6 +137,11 @@ export class Platform {
     );
     const [receive] = handlers;
     if (receive && watchesConnection(call, receive)) return self ?? UNDEFINED;
+    const member = memberDefinedBy(site);
+    if (self && member !== null && args[1]?.kind === 'function') {
+      setProperty(self, member, args[1], site, scope);
+      return self;
+    }
     // `new Worker('orders', async (job) => …)` runs it for each job.
     if (handlers.length > 0 && (isNew || EVENTS.test(name))) {
       for (const fn of handlers)
