@@ -7,6 +7,7 @@ import {
   contains,
   isFunction,
   nodesWithin,
+  unwrapExpression,
   type Node,
   type Program,
 } from '../syntax.js';
@@ -86,13 +87,13 @@ function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Tr
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
-/** The acquires that took no key, because their receiver was not resolved. */
+/** The acquires that took no key, because their receiver or callee was not resolved. */
 function findUnresolvedReceivers({ program, receivers }: AnalysisContext, traces: readonly Trace[]): Gap[] {
   const calls = prescan(program).acquireCalls.filter(
     (call) =>
       call.type === 'CallExpression' &&
-      receivers.unresolved.some((receiver) => contains(call.callee, receiver)) &&
-      !traces.some(({ server }) => server.acquired.some(({ acquire }) => acquire.callStack.includes(call))),
+      !traces.some(({ server }) => server.acquired.some(({ acquire }) => acquire.callStack.includes(call))) &&
+      receivers.mayHideHelper(unwrapExpression(call.callee)),
   );
   return calls.map((site) => ({ kind: 'unresolvedReceiver', site, pattern: null }));
 }

@@ -27,8 +27,8 @@ export interface ReceiverHost {
   readonly candidatesOf: (receiver: Node, method: string) => Iterable<readonly Lineage[]>;
   /** For a receiver of no known class, the owners of the method in the files that import the receiver's; for `this`, also mixins. */
   readonly providersOf: (receiver: Node, method: string) => readonly Owner[];
-  /** True if the file uses the receiver as it would use a lock helper of the project, and nothing says that it is something else. */
-  readonly resemblesHelper: (receiver: Node, method: string) => boolean;
+  /** True if the file uses a callee as it would use a lock helper of the project, and nothing says that it is something else. */
+  readonly resemblesHelper: (callee: Node) => boolean;
 }
 
 type ProjectReceiver =
@@ -37,8 +37,8 @@ type ProjectReceiver =
 export type Receiver = { readonly library: string } | ProjectReceiver;
 
 export class Receivers {
-  /** The receivers that may be a lock helper, but were not resolved. */
-  readonly unresolved: Node[] = [];
+  /** The callees that a run could not follow. */
+  readonly unresolved: Set<Node> = new Set();
   private readonly files: Files;
   private readonly host: ReceiverHost | undefined;
   private readonly known = new Map<Node, Receiver | null>();
@@ -54,10 +54,14 @@ export class Receivers {
     if (receiver === undefined) {
       receiver = this.resolve(file, expression, method);
       if (!receiver && !isImported) receiver = this.findProvided(file, expression, method);
-      if (!receiver && this.host?.resemblesHelper(expression, method)) this.unresolved.push(expression);
       this.known.set(expression, receiver);
     }
     return receiver;
+  }
+
+  /** True for a callee that a run could not follow, and that may be a lock helper. */
+  mayHideHelper(callee: Node): boolean {
+    return this.unresolved.has(callee) && !!this.host?.resemblesHelper(callee);
   }
 
   private resolve(file: SourceFile, expression: Node, method: string): Receiver | null {

@@ -58,28 +58,31 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   override call(call: ExternalCall): Value | undefined {
-    return this.callResolvedReceiver(call) ?? this.callModel(call);
+    const { callee, name, site, scope } = call;
+    const mayBeLockCall =
+      callee.kind === 'unknown' &&
+      site.type === 'CallExpression' &&
+      calledName(site) === name &&
+      prescan(scope.activation.module.program).relevantCalls.has(site);
+    if (!mayBeLockCall) return this.callModel(call);
+    const method = unwrapExpression(site.callee);
+    const result = this.callResolvedReceiver(call, method);
+    if (!result) this.receivers.unresolved.add(method);
+    return result ?? this.callModel(call);
   }
 
   /** Sends a lock operation on an unknown receiver, or an unknown method of an object, to the class or library that stands behind it. */
-  private callResolvedReceiver(call: ExternalCall): Value | undefined {
+  private callResolvedReceiver(call: ExternalCall, method: Node): Value | undefined {
     const { self, callee, name, args, site, scope } = call;
-    if (callee.kind !== 'unknown' || site.type !== 'CallExpression') return undefined;
-    if (self?.kind !== 'unknown' && self?.kind !== 'object') return undefined;
+    if (method.type !== 'MemberExpression' || (self?.kind !== 'unknown' && self?.kind !== 'object'))
+      return undefined;
     const { run, activation } = scope;
     const { module } = activation;
-    const method = unwrapExpression(site.callee);
-    if (method.type !== 'MemberExpression' || calledName(site) !== name) return undefined;
-    if (!prescan(module.program).relevantCalls.has(site)) return undefined;
-    const receiver = this.receivers.find(
-      module,
-      method.object,
-      name,
-      self.kind === 'unknown' && self.module !== null,
-    );
+    const isImported = self.kind === 'unknown' && self.module !== null;
+    const receiver = this.receivers.find(module, method.object, name, isImported);
     if (!receiver) return undefined;
     if ('library' in receiver) {
-      if (self.kind === 'object') return undefined;
+      if (self.kind !== 'unknown' || callee.kind !== 'unknown') return undefined;
       const typed = { module: receiver.library };
       return this.callModel({ ...call, self: { ...self, ...typed }, callee: { ...callee, ...typed } });
     }

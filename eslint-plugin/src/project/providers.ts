@@ -8,6 +8,7 @@ import { memoize } from '../semantic/memoize.js';
 import { fileOf, type SourceFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import { once } from '../support/once.js';
+import { escapeRegExp } from '../support/regexp.js';
 import type { Node } from '../support/types.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import type { ProjectModel } from './model.js';
@@ -72,15 +73,16 @@ function listReceivedHelpers(model: ProjectModel, { path, text, imports }: Calle
   return helpers.some(({ role }) => role === 'acquire') ? helpers : [];
 }
 
-/** The helpers of each exported class or object, anywhere in the project, that acquires through a method. */
+/** The helpers of each exported class, object or set of functions, anywhere in the project, that acquires through a name. */
 const listHelpersBeside = (model: ProjectModel, path: string, method: string): Helper[] =>
   listProviders(model, path, method).flatMap((provider) => {
-    const methods = model.helpers.exportedBy(provider).filter(({ name, holder }) => name !== holder);
-    const holders = methods.flatMap(({ name, role, holder }) =>
-      name === method && role === 'acquire' ? holder : [],
-    );
-    return methods.filter(({ holder }) => holders.includes(holder));
+    const helpers = model.helpers.exportedBy(provider);
+    const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);
+    return helpers.filter((helper) => owners.includes(ownerOf(helper)));
   });
+
+/** Null for a function that the module exports by itself. */
+const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? null : holder);
 
 /** Every file is searched, so these patterns start with a literal and look behind only after a match. */
 const LOCK_METHOD_CALL = /(?:ock|acquire)\((?<=\.(\w+)\()(?!\))/g;
@@ -88,18 +90,41 @@ const FINALLY_BLOCK = /finally\s*\{((?:[^{}]|\{[^{}]{0,200}\}){0,300})/g;
 const METHOD_CALL = /([\w$]+)[!?]?\s*\.\w+\((?!\))/g;
 const USED_RESULT = /await(?<=[=(!] ?await) [\w$.#!?]*?([\w$]+)[!?]?\s*\.(\w+)\((?!\))/g;
 
+const KEYED_CALL = /\(([\w$.]+|`[^`\n]{1,80}`)[,)]/g;
+const USED_KEYED_RESULT =
+  /await(?<=[=(!] ?await) (this\.|[\w$.]+\([^()\n]{0,80}\)\.)?([\w$]+)\(([\w$.]+|`[^`\n]{1,80}`)[,)]/g;
+
 const listLockMethods = (text: string): string[] =>
   Array.from(text.matchAll(LOCK_METHOD_CALL), ([, name = '']) => name).filter(
     (name) => isWrapperAcquireName(name) || isLockFunctionName(name),
   );
 
-/** Methods with a lock's name, and those whose result is used and whose receiver is called again in a `finally`. */
+/** Methods with a lock's name, and calls whose result is used and whose receiver or first argument appears again in a `finally`. */
 function listTakingMethods(text: string): string[] {
-  const cleanedUp = [...text.matchAll(FINALLY_BLOCK)].flatMap(([, block = '']) =>
-    Array.from(block.matchAll(METHOD_CALL), ([, receiver]) => receiver),
-  );
-  const paired = (cleanedUp.length > 0 ? [...text.matchAll(USED_RESULT)] : []).flatMap(
-    ([, receiver, method = '']) => (receiver !== 'this' && cleanedUp.includes(receiver) ? method : []),
-  );
+  const cleanUp = Array.from(text.matchAll(FINALLY_BLOCK), ([, block]) => block).join(';');
+  const paired = cleanUp ? [...listPairedByReceiver(text, cleanUp), ...listPairedByKey(text, cleanUp)] : [];
   return distinct([...listLockMethods(text), ...paired], (name) => name);
+}
+
+function listPairedByReceiver(text: string, cleanUp: string): string[] {
+  const receivers = Array.from(cleanUp.matchAll(METHOD_CALL), ([, receiver]) => receiver);
+  return (receivers.length > 0 ? [...text.matchAll(USED_RESULT)] : []).flatMap(([, receiver, method = '']) =>
+    receiver !== 'this' && receivers.includes(receiver) ? method : [],
+  );
+}
+
+/** For calls on `this`, on a call's result, or without a receiver. A name that the file declares or imports needs no search. */
+function listPairedByKey(text: string, cleanUp: string): string[] {
+  const keys = Array.from(cleanUp.matchAll(KEYED_CALL), ([, key]) => key);
+  return (keys.length > 0 ? [...text.matchAll(USED_KEYED_RESULT)] : []).flatMap(
+    ([, receiver, name = '', key]) => (keys.includes(key) && !declares(text, name, !!receiver) ? name : []),
+  );
+}
+
+function declares(text: string, name: string, isMethod: boolean): boolean {
+  const word = String.raw`(?<![\w$.])${escapeRegExp(name)}(?![\w$])`;
+  const pattern = isMethod
+    ? word
+    : String.raw`(?:function|const|let|var|import) ${word}|${word}[^{}]{0,2000}\} (?:from|= require)`;
+  return new RegExp(pattern).test(text);
 }

@@ -41,17 +41,25 @@ export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
       describeOwner(owner, receiver),
     );
   },
-  resemblesHelper(receiver, method) {
-    const values = declaredValuesOf(receiver);
-    const isOpen = values.length > 0 && !values.some(isConcrete) && !hasOwnLocks(receiver, reachOf(receiver));
-    const helpers = isOpen ? helpersReceivedBy(model, findFile(receiver)) : [];
-    const called = helpers.length > 0 ? methodsCalledOn(receiver) : [];
+  resemblesHelper(callee) {
+    const method = propertyName(callee);
+    const helpers = isOpen(callee) ? helpersReceivedBy(model, findFile(callee)) : [];
+    const called = helpers.length > 0 ? listCalledBeside(callee) : [];
     return (
       helpers.some(({ name, role }) => name === method && role === 'acquire') &&
       helpers.some(({ name, role }) => called.includes(name) && role === 'release')
     );
   },
 });
+
+/** True if a callee may be any function: a method that its object is not known to have, or a parameter or global. */
+function isOpen(callee: Node): boolean {
+  const values = declaredValuesOf(callee);
+  if (values.length === 0) return false;
+  if (callee.type !== 'MemberExpression') return values.every(({ kind }) => kind === 'unknown');
+  const isKnown = declaredValuesOf(callee.object).some(isConcrete) && values.some(isConcrete);
+  return !isKnown && !hasOwnLocks(callee.object, reachOf(callee));
+}
 
 /** A node that the engine synthesized has none. */
 const declaredValuesOf = (receiver: Node): Definition[] =>
@@ -127,13 +135,14 @@ function augmentedValuesOf(receiver: Node): Definition[] {
 
 const AUGMENTS = { id: 'augments', test: (text: string) => /declare (?:module|global)\b/.test(text) };
 
-/** The methods that a file calls on receivers with the same last name. */
-const methodsCalledOn = (receiver: Node): (string | null)[] =>
-  fileOf(receiver).calls.flatMap(({ callee }) =>
-    callee.type === 'MemberExpression' && propertyName(callee.object) === propertyName(receiver)
-      ? propertyName(callee)
-      : [],
+/** The names that a file calls on a receiver with the same last name as this callee's, or like it without one. */
+const listCalledBeside = (own: Node): (string | null)[] =>
+  fileOf(own).calls.flatMap(({ callee }) =>
+    receiverNameOf(callee) === receiverNameOf(own) ? propertyName(callee) : [],
   );
+
+const receiverNameOf = (callee: Node): string | null =>
+  callee.type === 'MemberExpression' ? propertyName(callee.object) : '';
 
 const lineageOf = (owner: Node, from: Node): Lineage =>
   (isClass(owner) ? [owner, ...supertypesOf(owner).filter(isClass)] : [owner]).map((each) =>

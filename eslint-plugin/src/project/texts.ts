@@ -69,8 +69,8 @@ const GAPS = {
     zh: '无法解析导入 `{{detail}}`',
   },
   unresolvedReceiver: {
-    en: 'This may be a lock helper of the project, but the object that it is called on could not be resolved',
-    zh: '这可能是项目中的加锁函数，但无法确定调用它的对象',
+    en: 'This may be a lock helper of the project, but the call could not be resolved',
+    zh: '这可能是项目中的加锁函数，但无法确定这次调用的目标',
   },
   valueEscapes: {
     en: 'The stored value is passed to code that was not analysed',

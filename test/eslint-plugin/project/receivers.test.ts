@@ -1,6 +1,6 @@
 /** A call on an object that a run knows nothing about is resolved by types and wiring, whatever words it contains. */
 import { describe, expect, test } from 'vitest';
-import { BERTHS, leak, rulesOf } from './berths.js';
+import { BERTHS, COMPARE, leak, rulesOf } from './berths.js';
 import { CLIENT, setUp } from './support.js';
 
 describe('an unknown receiver has its declared type', () => {
@@ -304,5 +304,70 @@ describe.each(['add', 'get'])('a helper whose method is named %s, like that of a
     const main = `export async function load(id, b) { ${body} }`;
     const { gaps } = await setUp({ 'berths.ts': berths, 'main.ts': main }).summarize('main.ts');
     expect(gaps.map(({ kind }) => kind)).toEqual(['unresolvedReceiver']);
+  });
+});
+
+describe('helpers that a framework hands out', () => {
+  const CLAIM = "(key) => redis.set(key, 1, 'EX', 20, 'NX')";
+  const FUNCTIONS = `${CLIENT}export const claim = ${CLAIM}; export const unclaim = (key) => redis.del(key);`;
+  const body = (on: string): string => `const key = 'bike:' + id;
+    if (!(await ${on}claim(key))) return;
+    try { await rent(id); } finally { await ${on}unclaim(key); }`;
+
+  test.each([
+    ['a member of a context', `export async function run(id, ctx) { ${body('ctx.helper.')} }`],
+    ['a global object', `export async function run(id) { ${body('Claims.')} }`],
+    ['global functions', `export async function run(id) { ${body('')} }`],
+    ['parameters', `export const make = ({ claim, unclaim }) => async (id) => { ${body('')} };`],
+    ['the result of a lookup', `export async function run(id) { ${body("app.service('claims').")} }`],
+    ['methods that a class lacks', `export class Bikes { async run(id) { ${body('this.')} } }`],
+    [
+      'an imported mixin',
+      `import * as claims from './claims'; export class Bikes { async run(id) { ${body('this.')} } } mix(Bikes, claims);`,
+    ],
+  ])('leave a gap as %s', async (_, main) => {
+    const { findings, gaps } = await setUp({ 'claims.ts': FUNCTIONS, 'main.ts': main }).summarize('main.ts');
+    expect(findings).toEqual([]);
+    expect(gaps.map(({ kind }) => kind)).toEqual(['unresolvedReceiver']);
+  });
+
+  test.each([
+    [
+      "a package's functions",
+      `import { claim, unclaim } from 'bikes'; export async function run(id) { ${body('')} }`,
+    ],
+    [
+      'its own methods',
+      `export class Bikes { claim() { return true; } unclaim() {} async run(id) { ${body('this.')} } }`,
+    ],
+  ])('are not confused with %s', async (_, main) => {
+    const { findings, gaps } = await setUp({ 'claims.ts': FUNCTIONS, 'main.ts': main }).summarize('main.ts');
+    expect([...findings, ...gaps]).toEqual([]);
+  });
+
+  test('are followed through a function that makes a subclass', async () => {
+    const findings = await rulesOf({
+      'claims.ts': `${CLIENT}export const withClaims = (Base) => class extends Base {
+        claim(key) { return redis.set(key, 1, 'EX', 20, 'NX'); }
+        unclaim(key) { return redis.del(key); }
+      };`,
+      'main.ts': `import { withClaims } from './claims';
+        export class Bikes extends withClaims(Object) { async run(id) { ${body('this.')} } }`,
+    });
+    expect(findings).toEqual(['require-unique-token', 'no-blind-release']);
+  });
+
+  test.each(['decorate', 'method'])('are not called by the %s() that defines them', async (define) => {
+    const plugin = (value: string, release: string): Record<string, string> => ({
+      'main.ts': `${CLIENT}export default async (app) => {
+        app.${define}('acquireLock', async (key, token) => (await redis.set(key, ${value}, 'EX', 20, 'NX')) === 'OK');
+        app.${define}('releaseLock', (key, token) => ${release});
+      };`,
+    });
+    expect(await rulesOf(plugin('token', `redis.eval(${COMPARE}, 1, key, token)`))).toEqual([]);
+    expect(await rulesOf(plugin('1', 'redis.del(key)'))).toEqual([
+      'require-unique-token',
+      'no-blind-release',
+    ]);
   });
 });

@@ -138,7 +138,7 @@ const receivesWork = (call: TSESTree.CallExpression): boolean => operandsOf(call
 const parametersOf = (fn: Node): string[] =>
   isFunction(fn) ? fn.params.flatMap(boundNames).filter((name) => name !== 'next') : [];
 
-/** True if a function calls one of its parameters, or returns the function that releases. */
+/** True if a function calls one of its parameters, or hands out the function or class that releases. */
 function lendsLock({ node: fn, calls }: Region): boolean {
   const parameters = parametersOf(fn);
   return calls.some(
@@ -147,7 +147,8 @@ function lendsLock({ node: fn, calls }: Region): boolean {
       (role &&
         enclosing.some(
           (inner) =>
-            inner.node !== fn && /^(?:ReturnStatement|Property)$/.test(inner.node.parent?.type ?? ''),
+            inner.node !== fn &&
+            /^(?:ReturnStatement|Property|MethodDefinition)$/.test(inner.node.parent?.type ?? ''),
         )),
   );
 }
