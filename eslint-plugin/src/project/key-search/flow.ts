@@ -27,7 +27,7 @@ import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
 import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
-import { isWrapper, listKeys } from './keys.js';
+import { isWrapper, listComposedKeys, listKeys } from './keys.js';
 import { findMentions, findTextReaders, pointAt, type Mention } from './mentions.js';
 import { listPatterns, listSpellings } from './spellings.js';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
@@ -60,7 +60,7 @@ export interface KeyFlow {
 export function followKey(file: SourceFile, lock: FileLock): KeyFlow {
   const from = file.sourceCode.ast;
   const keys = listKeys(lock);
-  const spellings = keys.flatMap((key) => listSpellings(key));
+  const spellings = [...keys.flatMap((key) => listSpellings(key)), ...listComposedKeys(lock)];
   const written = [...new Set(spellings.map(keyPatternOf))];
   const distinctive = written.filter(isDistinctive);
   const aliases = findClientPrefixes(from).flatMap((prefix) =>

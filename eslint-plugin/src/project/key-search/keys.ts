@@ -4,11 +4,11 @@ import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { classOf, functionOf } from '../../semantic/ast.js';
 import { targetOf } from '../../semantic/definitions.js';
-import { activationOf, asParameter, parametersOf } from '../../semantic/functions.js';
+import { activationOf, asParameter, isInvocation, parametersOf } from '../../semantic/functions.js';
 import { placeOf } from '../../semantic/place.js';
-import { fileOf, textOf } from '../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../semantic/sources.js';
 import { findStringArgument } from '../../semantic/string-argument.js';
-import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
+import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { bindingOf } from '../../semantic/variables.js';
 
@@ -43,6 +43,26 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
     ) ||
       findStringArgument(key)?.fn === fn)
   );
+}
+
+/** The positions of the parameters from which a wrapper builds its key, if they are several, as in `del(prefix, id)`. */
+export function listKeyParameters(key: Node): number[] {
+  const positions = evaluateString(key)
+    .flatMap((part) => ('hole' in part ? nodesIn(part.node) : []))
+    .flatMap((node) => asParameter(node) ?? [])
+    .flatMap(({ fn, index }) => (fn === functionOf(key) ? index : []));
+  return new Set(positions).size > 1 ? [...new Set(positions)] : [];
+}
+
+/** The keys that wrappers build from several arguments of the lock's calls. None of those spells the key alone. */
+export function listComposedKeys({ acquire, releases }: FileLock): Part[][] {
+  return [...(acquire ? [acquire] : []), ...releases].flatMap(({ call, isSentElsewhere }) => {
+    const fn = isSentElsewhere && isInvocation(call) ? targetOf(call.callee) : null;
+    return (fn ? fileOf(fn).facts().commands : [])
+      .flatMap(({ keys }) => keys)
+      .filter((key) => functionOf(key) === fn && isWrapper(fn, key) && listKeyParameters(key).length > 0)
+      .map((key) => evaluateString(key, [call]));
+  });
 }
 
 /** The position of the rest parameter that a node names. */

@@ -4,6 +4,7 @@ import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from './bypass.js';
+import { wholeKeyOf } from './generic-wrappers.js';
 import type { Mock } from './mocks.js';
 import { needsToken, pairedSitesOf, type Site } from './route/sites.js';
 import { isKeptPerProcess } from './shared-state.js';
@@ -51,8 +52,11 @@ const listBypasses = (release: Site): Caveat[] =>
 const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): boolean =>
   role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
 
-function listTestsOfValue({ role, call, key, value }: JavaScriptUse): Caveat[] {
+function listTestsOfValue(use: JavaScriptUse): Caveat[] {
+  const { role, call, value } = use;
   const text = role === 'acquire' && value && constantValueOf(value);
-  const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(key)), text) : [];
+  const tests = text
+    ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(...wholeKeyOf(use))), text)
+    : [];
   return tests.map((at) => ({ change: 'testExpectsValue', at }));
 }

@@ -24,7 +24,7 @@ import { isPure, withoutDeadCode } from '../text/dead-code.js';
 import { insertBefore, replaceRange, statementOf, statementsIn, withParentheses } from '../text/edits.js';
 import { listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
-import { returnsRawValue } from './generic-wrappers.js';
+import { namesSameKey, returnsRawValue } from './generic-wrappers.js';
 import { makeAtomic } from './make-atomic.js';
 import { findMocks } from './mocks.js';
 import { isKeptPerProcess } from './shared-state.js';
@@ -92,17 +92,15 @@ const isOverlapUndecided = (file: OpenFile, { releases: [release] }: FileLock): 
     );
 
 /** A finding names the first GET of a request, and a release may have its own. */
-const findLastRead = (
-  { call, key }: JavaScriptUse,
-  uses: readonly JavaScriptUse[],
-): JavaScriptUse | undefined =>
+const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaScriptUse | undefined =>
   uses.findLast(
     (read) =>
       read.command.op === 'get' &&
-      functionOf(read.call) === functionOf(call) &&
-      read.range[1] <= call.range[0] &&
-      contains(statementOf(read.call)?.parent ?? read.call, call) &&
-      textOf(read.key) === textOf(key),
+      functionOf(read.call) === functionOf(use.call) &&
+      read.range[1] <= use.range[0] &&
+      contains(statementOf(read.call)?.parent ?? read.call, use.call) &&
+      textOf(read.key) === textOf(use.key) &&
+      (use.wrappers.length === 0 || namesSameKey(read, use)),
   );
 
 function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly JavaScriptUse[]): Draft {

@@ -9,8 +9,9 @@ import { asParameter, resultsOf, type Invocation } from '../../../semantic/funct
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
 
 import { fileOf } from '../../../semantic/sources.js';
-import type { CallStack } from '../../../semantic/strings.js';
+import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
 import type { JavaScriptUse } from './uses.js';
+import { listKeyParameters } from '../../../project/key-search/keys.js';
 import { findStringArgument, isSkipped, type StringArgument } from '../../../semantic/string-argument.js';
 import { hasType } from '../../../semantic/types.js';
 import { bindingOf } from '../../../semantic/variables.js';
@@ -55,6 +56,28 @@ export const isBranchForLists = (call: Node, parameter: StringArgument): boolean
 
 export const liftKey = (key: Node | undefined, wrappers: CallStack): Node | null =>
   liftOperand(key, wrappers, (node) => keyParameterOf(node) ?? asParameter(node));
+
+/**
+ * The argument that tells the keys of one lock apart, where a wrapper builds the key: the `id` of `del('lock', id)`. Null if
+ * several vary.
+ */
+export function findVaryingArgument(key: Node, { arguments: args }: Invocation): Node | null {
+  const parts = listKeyParameters(key).flatMap((index) => args[index] ?? []);
+  if (parts.length === 0) return args[0] ?? key;
+  const [varying, another] = parts.filter((one) => evaluateString(one).some((part) => 'hole' in part));
+  return another || args.some(({ type }) => type === 'SpreadElement')
+    ? null
+    : (varying ?? parts.at(-1) ?? null);
+}
+
+/** An expression for the whole key of a use, with the calls that bind its parameters. */
+export function wholeKeyOf({ command, key, wrappers }: JavaScriptUse): [Node, CallStack] {
+  const [sent] = command.keys;
+  return sent && wrappers.length > 0 && listKeyParameters(sent).length > 0 ? [sent, wrappers] : [key, []];
+}
+
+export const namesSameKey = (one: JavaScriptUse, other: JavaScriptUse): boolean =>
+  identityOf(evaluateString(...wholeKeyOf(one))) === identityOf(evaluateString(...wholeKeyOf(other)));
 
 /** The parameter that a wrapper stores, if it leaves a string as it is. */
 export function valueParameterOf(value: Node): Parameter | null {

@@ -8,12 +8,15 @@ import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { evaluateString, identityOf, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
+import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
 import { fileOf, lazySearch, nodesIn, spanOf } from '../../../semantic/sources.js';
 import {
+  findVaryingArgument,
   isBranchForLists,
+  namesSameKey,
+  wholeKeyOf,
   keyParameterOf,
   liftKey,
   liftOperand,
@@ -116,8 +119,8 @@ function describeRecord(record: LockRecord, lock: FileLock): KeyUses {
   // The record also has what execution saw and data flow did not, such as a command in another language.
   const recorded = record.uses.filter(({ callStack }) => !callStack.some(isExplained));
   const findReaders = lazySearch(() => {
-    const byValue = uses.flatMap(({ role, key, value }) =>
-      role === 'acquire' && value ? findValueReaders(key, value) : [],
+    const byValue = uses.flatMap((use) =>
+      use.role === 'acquire' && use.value ? findValueReaders(wholeKeyOf(use)[0], use.value) : [],
     );
     return [
       ...spansOf('reader'),
@@ -206,7 +209,9 @@ function readSink(
     )
       return null;
     wrappers.push((call = outer));
-    key = passed ?? outer.arguments[0] ?? key;
+    const varying: Node | null = passed ?? findVaryingArgument(key, outer);
+    if (!varying) return 'gap';
+    key = varying;
   }
   const lockCall = acts.find((one) => one.call === call);
   const {
@@ -296,9 +301,7 @@ function attachGuards(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
   const reads = uses.filter(({ command }) => command.op === 'get' || command.op === 'exists');
   const guarded = uses.map((use): JavaScriptUse => {
     if ((use.role !== 'release' && use.role !== 'renew') || use.isAtomic) return use;
-    const sameKey = reads.filter(
-      (read) => identityOf(evaluateString(read.key)) === identityOf(evaluateString(use.key)),
-    );
+    const sameKey = reads.filter((read) => namesSameKey(read, use));
     const guard = sameKey.map((read) => findGuard(read, use.call)).findLast(Boolean) ?? null;
     return { ...use, guard, value: guard?.owner ?? use.value };
   });

@@ -8,9 +8,10 @@ import { textOf } from '../../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../../semantic/strings.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
+import { wholeKeyOf } from '../generic-wrappers.js';
 import { evaluateAt, type Site } from './sites.js';
 
-const keyAt = (site: Site): Part[] => evaluateAt(site, site.use.key);
+const keyAt = (site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use));
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
 export function hasSameKey(acquire: Site, other: Site): boolean {

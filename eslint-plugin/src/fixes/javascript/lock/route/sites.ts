@@ -1,7 +1,7 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
 import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
 import { asParameter } from '../../../../semantic/functions.js';
-import { evaluateString, type Part } from '../../../../semantic/strings.js';
+import { evaluateString, type CallStack, type Part } from '../../../../semantic/strings.js';
 import type { JavaScriptUse } from '../uses.js';
 
 /** A use, or a call that leads to it. */
@@ -53,13 +53,13 @@ export function connect(starts: readonly Site[], neighboursOf: (site: Site) => r
 export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
 
 /** An operand of the use, as this site's arguments make it. */
-export const evaluateAt = (site: Site, operand: Node): Part[] =>
-  evaluateThrough(operand, chainOf(site).slice(0, -1).reverse());
+export const evaluateAt = (site: Site, operand: Node, wrappers: CallStack = []): Part[] =>
+  evaluateThrough(operand, chainOf(site).slice(0, -1).reverse(), wrappers);
 
 /** `evaluateString` binds the parameters of a call's only target. The sites also know which override or implementation it runs. */
-function evaluateThrough(expression: Node, callers: readonly Site[]): Part[] {
+function evaluateThrough(expression: Node, callers: readonly Site[], wrappers: CallStack = []): Part[] {
   const stack = callers.map(({ call }) => call);
-  return evaluateString(expression, stack).flatMap((part) => {
+  return evaluateString(expression, [...wrappers, ...stack]).flatMap((part) => {
     const parameter = 'hole' in part ? asParameter(part.node) : null;
     const level = callers.findIndex(({ inner }) => parameter && inner?.helper?.fn === parameter.fn);
     const argument = parameter && stack[level]?.arguments[parameter.index];
