@@ -38,7 +38,7 @@ export type Receiver = { readonly library: string } | ProjectReceiver;
 
 export class Receivers {
   /** The callees that a run could not follow. */
-  readonly unresolved: Set<Node> = new Set();
+  readonly unresolved: Set<Node> = new Set<Node>();
   private readonly files: Files;
   private readonly host: ReceiverHost | undefined;
   private readonly known = new Map<Node, Receiver | null>();
