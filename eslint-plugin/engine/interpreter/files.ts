@@ -75,8 +75,15 @@ export class Files {
     return this.original?.imported.get(path)?.program ?? null;
   }
 
-  /** Loads an export once if it is immutable, and otherwise in every run. */
-  onceForAllRuns(name: string, load: () => Value | null): Value | null {
+  /**
+   * Loads an export once if it is immutable, and otherwise in every run.
+   * @param isExtended true for a value that its module has given properties, which only that run knows
+   */
+  onceForAllRuns(
+    name: string,
+    load: () => Value | null,
+    isExtended: (value: Value) => boolean,
+  ): Value | null {
     const known = this.exports.get(name);
     if (known) return known;
     // A nested load may see a half-initialised circular import, so it is not cached.
@@ -84,7 +91,7 @@ export class Files {
     this.loading = true;
     try {
       const value = load();
-      if (isWhole && value && IMMUTABLE.has(value.kind)) this.exports.set(name, value);
+      if (isWhole && value && IMMUTABLE.has(value.kind) && !isExtended(value)) this.exports.set(name, value);
       return value;
     } finally {
       if (isWhole) this.loading = false;

@@ -113,7 +113,9 @@ export class Module {
     const file = files.find(this.path, source);
     if (!file || !run.externals.shouldLoad(file.program, name)) return outside;
     const load = (): Value | null => this.open(source)?.exported(name) ?? null;
-    return files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load)) ?? outside;
+    const isExtended = ({ id }: Value): boolean =>
+      [...run.expandos.keys()].some((key) => key.startsWith(`${id}.`));
+    return files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load), isExtended) ?? outside;
   }
 
   /** The call's parent distinguishes `require(…)` from `require(…).default`. */
