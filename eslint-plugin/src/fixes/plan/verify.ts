@@ -1,9 +1,9 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
-import { FixVerifier, type Host } from 'lockproof-engine';
+import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
 import { childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { findFile } from '../../semantic/sources.js';
+import { findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
@@ -53,7 +53,7 @@ export function createVerifiers(
     return new FixVerifier(
       file.locks().analysis,
       { program, isChanged, isBesideEdit, hasNewSignature },
-      { ...host, resolve },
+      { ...host, resolve, ...(host.receivers && { receivers: withOriginals(host.receivers, files) }) },
     );
   };
   return {
@@ -62,6 +62,21 @@ export function createVerifiers(
       .filter(({ file, path }) => file === origin || !origin.project.isTest(path))
       .map(({ file, program }) => verifierOf(file, program)),
     forCaller: once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast)),
+  };
+}
+
+/** The project knows no callers of a function in a fixed file, so what they inject is also asked of the file before the fix. */
+function withOriginals(host: ReceiverHost, files: readonly OpenFile[]): ReceiverHost {
+  return {
+    ...host,
+    *candidatesOf(receiver, method) {
+      yield* host.candidatesOf(receiver, method);
+      const ast = files.find(({ path }) => path === findFile(receiver)?.path)?.facts().sourceCode.ast;
+      const original = (ast ? nodesIn(ast) : []).find(
+        ({ type, range }) => type === receiver.type && range.join() === receiver.range.join(),
+      );
+      if (original && original !== receiver) yield* host.candidatesOf(original, method);
+    },
   };
 }
 
