@@ -203,7 +203,7 @@ const isInMethod = (node: Node): boolean => holderOfThis(node)?.type === 'ClassB
 const isPlainLogger = ({ callee }: CallExpression): boolean =>
   valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
 
-/** `warn` if the logger is shown to have it, else the model's own level, unless that is usually turned off. */
+/** `warn` if the logger is shown to have it, else the model's own level, or `error` in place of `debug`, which is usually off. */
 function findMethod(model: CallExpression): string | null {
   const level = calleeName(model);
   const members = select(valuesOf(calledOn(model) ?? model), 'warn', PROJECT);
@@ -212,16 +212,20 @@ function findMethod(model: CallExpression): string | null {
     return !!own && !!node && 'params' in node && node.params.length === own.params.length;
   });
   if (level === 'warn' || isPlainLogger(model) || (members.length > 0 && hasTwin)) return 'warn';
-  return level === 'debug' ? null : level === 'info' && warnsElsewhere(model) ? 'warn' : level;
+  const logger = calledOn(model) ?? model;
+  const isOutOfSight = valuesOf(logger).every(({ kind }) => kind === 'package' || kind === 'unknown');
+  if (level !== 'debug') return level === 'info' && isOutOfSight && warnsElsewhere(logger) ? 'warn' : level;
+  // Every set of levels with `debug` has `error`, but the declared type of a parameter or field may leave it out.
+  const isWhole = !isTypeScript(model) || bindingOf(logger)?.defs[0]?.parent?.type === 'ImportDeclaration';
+  if (!isOutOfSight || !isWhole) return null;
+  return warnsElsewhere(logger) ? 'warn' : 'error';
 }
 
-/** True if the logger is out of sight, and the project calls `warn` on one of its name. */
-function warnsElsewhere(model: CallExpression): boolean {
-  const logger = calledOn(model) ?? model;
+/** True if the project calls `warn` on a logger of this name. */
+function warnsElsewhere(logger: Node): boolean {
   const call = `${propertyName(logger) ?? textOf(logger)}.warn(`;
   return (
-    valuesOf(logger).every(({ kind }) => kind === 'package' || kind === 'unknown') &&
-    projectOf(model).filesContaining('warn', { id: call, test: (text) => text.includes(call) }).length > 0
+    projectOf(logger).filesContaining('warn', { id: call, test: (text) => text.includes(call) }).length > 0
   );
 }
 
