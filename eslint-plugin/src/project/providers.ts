@@ -11,6 +11,7 @@ import { once } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node } from '../support/types.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { listFlagHelpers } from './flag-helpers.js';
 import type { ProjectModel } from './model.js';
 
 /** The application files that mention a method and may send an acquire. */
@@ -66,9 +67,11 @@ export const helpersReceivedBy = (model: ProjectModel, file: SourceFile | null):
 
 /** Empty unless one of them acquires. */
 function listReceivedHelpers(model: ProjectModel, { path, text, imports }: Caller): Helper[] {
+  const cleanUp = Array.from(text.matchAll(FINALLY_BLOCK), ([, block]) => block).join(';');
   const helpers = [
+    ...listFlagHelpers(model, text, cleanUp, imports),
     ...model.helpers.calledIn(text, imports),
-    ...listTakingMethods(text).flatMap((method) => listHelpersBeside(model, path, method)),
+    ...listTakingMethods(text, cleanUp).flatMap((method) => listHelpersBeside(model, path, method)),
   ];
   return helpers.some(({ role }) => role === 'acquire') ? helpers : [];
 }
@@ -100,8 +103,7 @@ const listLockMethods = (text: string): string[] =>
   );
 
 /** Methods with a lock's name, and calls whose result is used and whose receiver or first argument appears again in a `finally`. */
-function listTakingMethods(text: string): string[] {
-  const cleanUp = Array.from(text.matchAll(FINALLY_BLOCK), ([, block]) => block).join(';');
+function listTakingMethods(text: string, cleanUp: string): string[] {
   const paired = cleanUp ? [...listPairedByReceiver(text, cleanUp), ...listPairedByKey(text, cleanUp)] : [];
   return distinct([...listLockMethods(text), ...paired], (name) => name);
 }

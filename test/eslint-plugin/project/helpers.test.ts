@@ -1,5 +1,6 @@
 /** An imported helper is followed because of what it sends, whatever it is called. */
 import { describe, expect, test } from 'vitest';
+import { COMPARE } from './berths.js';
 import { CLIENT, setUp } from './support.js';
 
 const ACQUIRE = "(id) { return (await redis.set(`dock:${id}`, '1', 'EX', 9, 'NX')) === 'OK'; }";
@@ -93,4 +94,45 @@ test('an acquire through a helper is paired with a direct DEL, without any lock 
     }`,
   });
   expect(await findings('load.ts')).toEqual(['5 blindDelete']);
+});
+
+describe('a flag that three imported functions test, set and clear', () => {
+  const store = `${CLIENT}export const isTaken = (id) => redis.exists('chat:' + id);
+    export const take = (id) => redis.setex('chat:' + id, 60, '1');
+    export const drop = (id) => redis.del('chat:' + id);`;
+  const main = (onTaken: string): string => `import { drop, isTaken, take } from './store';
+    export async function answer(id) {
+      if (await isTaken(id)) ${onTaken};
+      await take(id);
+      try { await charge(id); } finally { await drop(id); }
+    }`;
+  const summarize = (onTaken: string) =>
+    setUp({ 'store.ts': store, 'main.ts': main(onTaken) }).summarize('main.ts');
+
+  test('is a wrong lock if it keeps other requests out', async () => {
+    const { locks, findings } = await summarize('return');
+    expect(locks.map(({ keyPattern }) => keyPattern)).toEqual(['chat:*']);
+    expect(findings.map(({ rule }) => rule)).toContain('lockproof/require-unique-token');
+  });
+
+  test('is no finding if every request goes on', async () => {
+    expect((await summarize("console.log('again')")).findings).toEqual([]);
+  });
+});
+
+test('helpers that a module attaches to its client are run on every path', async () => {
+  const { findings } = await setUp({
+    'redis.js': `const Redis = require('ioredis');
+      const redis = new Redis();
+      redis.lock = async (key, token) => (await redis.set(key, token, 'EX', 10, 'NX')) === 'OK';
+      redis.unlock = (key, token) => redis.eval(${COMPARE}, 1, key, token);
+      module.exports = redis;`,
+    'main.js': `const redis = require('./redis');
+      exports.join = async (id) => {
+        const token = crypto.randomUUID();
+        if (!(await redis.lock('group:' + id, token))) throw new Error('busy');
+        try { await book(id); } finally { if (!(await redis.unlock('group:' + id, token))) console.warn('lost'); }
+      };`,
+  }).summarize('main.js');
+  expect(findings).toEqual([]);
 });
