@@ -1,6 +1,7 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, isClass, unwrap } from '../../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import {
   listSignatures,
   nameOfType,
@@ -67,6 +68,7 @@ export function rivalsOf(fn: FunctionNode, calls: readonly CallExpression[]): Fu
     ...familyOf(fn).overridden,
     ...types.flatMap(subtypesOf).flatMap((type) => methodsNamed(type, name)),
     ...types.flatMap((type) => (name ? listLiteralMethods(type, name) : [])),
+    ...listMixedOverrides(fn, calls),
     ...calls.flatMap(({ callee }) =>
       valuesOf(callee).flatMap(({ node }) => (node && isFunction(node) ? node : [])),
     ),
@@ -77,13 +79,30 @@ export function rivalsOf(fn: FunctionNode, calls: readonly CallExpression[]): Fu
 /** An object literal has a type by its shape alone, so each one counts that has the method and stands in a file that names the type. */
 function listLiteralMethods(type: Node, name: string): FunctionNode[] {
   const typeName = nameOfType(type);
-  if (!typeName) return [];
-  return searchPrograms(type, typeName, { id: `names ${name}`, test: (text) => text.includes(name) })
+  return typeName ? findLiteralMethods(type, typeName, name) : [];
+}
+
+/** An object literal's method may be replaced on `this`: after a spread, by `Object.assign`, or in the `methods` of a schema. */
+export function listMixedOverrides(fn: FunctionNode, calls: readonly CallExpression[]): FunctionNode[] {
+  const name = fn.parent.type === 'Property' ? functionName(fn) : null;
+  if (!name || !calls.some((call) => calledOn(call)?.type === 'ThisExpression')) return [];
+  return findLiteralMethods(fn, name, name).filter(
+    (other) => other !== fn && other.parent.type === 'Property' && extendsAnother(other.parent.parent),
+  );
+}
+
+const extendsAnother = (literal: Node): boolean =>
+  (literal.type === 'ObjectExpression' && literal.properties.some(({ type }) => type === 'SpreadElement')) ||
+  (literal.parent?.type === 'Property' && propertyName(literal.parent) === 'methods') ||
+  (literal.parent?.type === 'CallExpression' && qualifiedNameOf(literal.parent.callee) === 'Object.assign');
+
+/** The methods of a name in the object literals of the files that contain a word. */
+const findLiteralMethods = (from: Node, word: string, name: string): FunctionNode[] =>
+  searchPrograms(from, word, { id: `names ${name}`, test: (text) => text.includes(name) })
     .flatMap(nodesIn)
     .flatMap((node) =>
       node.type === 'Property' && isFunction(node.value) && propertyName(node) === name ? node.value : [],
     );
-}
 
 interface Calls {
   readonly calls: readonly CallExpression[];

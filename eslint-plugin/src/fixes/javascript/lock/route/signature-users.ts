@@ -23,7 +23,7 @@ import { isPublished } from '../../../manifest.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { statementOf } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
-import { familyOf, listCalls, rivalsOf, type Search } from './callers.js';
+import { familyOf, listCalls, listMixedOverrides, rivalsOf, type Search } from './callers.js';
 
 interface Change {
   readonly fn: FunctionNode;
@@ -51,7 +51,9 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
     (call) => call.arguments.length > (change.position ?? -1) && mayReachUnknown(call, fn),
   );
   if (open) decline('unresolvedCall', open);
-  const rival = rivalsOf(fn, calls).find((other) => !toleratesChange(other, change));
+  // A mixed-in override may replace one half of the lock, which would then lack the token that the other half uses.
+  const rival =
+    listMixedOverrides(fn, calls)[0] ?? rivalsOf(fn, calls).find((other) => !toleratesChange(other, change));
   if (rival) decline('otherImplementation', rival);
   plan.signatures.push(spanOf(fn));
   const selected = findComputedCall(fn);
