@@ -20,6 +20,7 @@ import { keyParameterOf } from './generic-wrappers.js';
 import { reduceToOneKey } from './one-key.js';
 import { hasSameKey } from './route/same-key.js';
 import { pairedSitesOf, type Site } from './route/sites.js';
+import type { Node } from '../../../support/types.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
@@ -53,6 +54,7 @@ export function callAtomicTwin(
     command.value ||
     sendsMore ||
     hasFallback ||
+    nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments') ||
     call.arguments.length !== fn.params.length ||
     call.arguments.some(({ type }) => type === 'SpreadElement')
   )
@@ -65,7 +67,8 @@ export function callAtomicTwin(
     (others.length > 0 ||
       formOf(key, given) === 'list' ||
       (isTypeScript(fn) ? !!declaredType && mayHaveType(key, 'object') : mayBeList(key)));
-  if (takesList && !passesOneKey(use, site)) decline('severalKeys', call);
+  const dropsType = takesList && !!declaredType && !acceptsAnyString(declaredType.typeAnnotation);
+  if (takesList && (dropsType || !passesOneKey(use, site))) decline('severalKeys', call);
   const home = findHome(fn, call) ?? decline('sentElsewhere', call);
   const name = home.name.name + OWNER_SUFFIX;
   const exists = nodesIn(home.whole.parent ?? home.whole).some(
@@ -122,6 +125,10 @@ export function callAtomicTwin(
     precondition: token.isNullable ? token.text : null,
   };
 }
+
+/** The copy's key is a `string`. A narrower or generic type may be needed by the wrapper's other code. */
+const acceptsAnyString = (type: Node): boolean =>
+  type.type === 'TSUnionType' ? type.types.some(acceptsAnyString) : type.type === 'TSStringKeyword';
 
 /** JavaScript declares no types, so there it is enough that each request passes the key of its acquire. */
 const passesOneKey = ({ key }: JavaScriptUse, site: Site | undefined): boolean =>
