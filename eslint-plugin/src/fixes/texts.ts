@@ -403,6 +403,10 @@ export const CHANGES = {
     en: 'A refused request that reports the value of the lock now reports a token',
     zh: '被拒绝的请求在报告锁的值时，现在报告的是令牌',
   },
+  holderStopsRenewing: {
+    en: 'A holder that acquires again no longer renews the lock',
+    zh: '持有者再次加锁时不再续期',
+  },
   stopsRenewal: { en: 'The timer now stops at the release', zh: '释放锁时会停止定时器' },
   suggestOnly: {
     en: 'The `fixes` setting asks for a review of every fix',

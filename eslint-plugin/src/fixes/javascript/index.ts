@@ -95,9 +95,9 @@ const FROM_TRACE: Fixers<Located> = {
 
 const FROM_SYNTAX: Fixers<FixRequest> = {
   ...ORDERING_FIXERS,
-  blindRenew({ file, node }) {
+  blindRenew({ file, node, lock }) {
     const command = file.facts().commandOf.get(node);
-    return command?.queued ? mergeBatchIntoSet(command) : null;
+    return command?.queued && lock ? mergeBatchIntoSet(command, lock) : null;
   },
   earlyRelease: ({ node }) => awaitWork(node),
   loggedToken: ({ node }) => hashLoggedToken(node),

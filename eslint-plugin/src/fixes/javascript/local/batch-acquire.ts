@@ -1,14 +1,24 @@
 /** Turns `multi().setnx(key, value).expire(key, ttl).exec()` into one SET with NX, so that a refused request renews nothing. */
-import { calleeName, isOptionalChain, unwrap, wrapped } from '../../../semantic/ast.js';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import type { FileLock, LockCall } from '../../../locks/index.js';
+import { calleeName, functionOf, isOptionalChain, unwrap, wrapped } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { chainedCall } from '../../../semantic/functions.js';
+import { widenTest } from '../../../semantic/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../lock/client.js';
 import { isPure } from '../text/dead-code.js';
-import { formatCall, operandText, replace, textBefore } from '../text/edits.js';
+import {
+  formatCall,
+  operandText,
+  replace,
+  replaceRange,
+  textBefore,
+  withParentheses,
+} from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { adaptTest } from './expiry.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
@@ -16,7 +26,7 @@ import { SPELLINGS, writeLockOptions } from './options.js';
 /** Where the first command's reply is in the result of `exec()`. ioredis pairs each reply with its error. */
 const FIRST_REPLY: Readonly<Record<string, readonly number[]>> = { ioredis: [0, 1], 'node-redis': [0] };
 
-export function mergeBatchIntoSet(expire: RedisCommand): Draft | null {
+export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock): Draft | null {
   const batch = matchBatch(expire);
   if (!batch) return null;
   const { client, acquire, exec } = batch;
@@ -44,12 +54,25 @@ export function mergeBatchIntoSet(expire: RedisCommand): Draft | null {
   ]);
   return {
     title: 'setWithExpiry',
+    caveats: refusalEndsRequest(first.reads, releases) ? [] : [{ change: 'holderStopsRenewing' }],
     edits: [
       replace(declarator, head + set),
-      ...(first.name ? [] : first.reads.map((read) => replace(read, name))),
+      ...first.reads.map((read) => replaceRange(read, withParentheses(read), name)),
       ...tests.flat(),
     ],
   };
+}
+
+/** Otherwise a holder may come again in order to renew: a leader, a heartbeat, or a helper that is called twice. */
+function refusalEndsRequest([read, another]: readonly Node[], releases: FileLock['releases']): boolean {
+  if (!read || another) return false;
+  const { node, isPositive } = widenTest(read);
+  const branch = node.parent;
+  if (branch?.type !== 'IfStatement') return false;
+  const own = releases.filter(({ call }) => functionOf(call) === functionOf(read));
+  const isGuarded = ({ call }: LockCall): boolean =>
+    isPositive ? contains(branch.consequent, call) : call.range[0] > branch.range[1];
+  return (isPositive || alwaysExits(branch.consequent)) && own.length > 0 && own.every(isGuarded);
 }
 
 const isAwaited = (call: CallExpression): boolean => wrapped(call).parent?.type === 'AwaitExpression';
