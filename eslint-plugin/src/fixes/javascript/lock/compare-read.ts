@@ -12,7 +12,7 @@ import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproo
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
@@ -134,6 +134,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
 
 /** The reply of the GET at the command. One that is used in place gets a variable first. */
 function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScriptUse): TokenRef {
+  if (!repliesWithText(read.command)) decline('otherCommand', read.call);
   // Upstash and some wrappers return what they have parsed.
   if (!returnsRawValue(read) || identifyClient(read.command).library === 'upstash')
     decline('valueType', read.call);
@@ -163,6 +164,10 @@ function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScrip
   );
   return stringRef(name, isNullable);
 }
+
+/** False for the list of an MGET, the bytes of `getBuffer`, and a raw command, whose reply has no known type. */
+const repliesWithText = ({ op, call }: RedisCommand): boolean =>
+  op === 'get' && call.arguments.length === 1 && /^get(?:Async)?$/i.test(calleeName(call) ?? '');
 
 /** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
 function isNarrowedByChain(place: Node, get: CallExpression): boolean {
