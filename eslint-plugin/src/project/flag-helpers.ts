@@ -8,8 +8,8 @@
  * The caller's text only selects it for a run. Whether the key is a lock is decided from that run.
  */
 import type { Helper } from 'lockproof-engine';
+import { escapeRegExp } from '../support/regexp.js';
 import { maySetAndDelete } from '../workspace/prefilter.js';
-import { containsWords } from '../workspace/words.js';
 import type { ProjectModel } from './model.js';
 
 const ARGUMENT = String.raw`([\w$.]*|\x60[^\x60\n]{1,80}\x60)[,)]`;
@@ -36,15 +36,25 @@ export function listFlagHelpers(
     .filter((path) => index.passes(path, SETS_AND_DELETES))
     .map((path) => model.readCode(path));
   return pairs
-    .filter((names) => stores.some((store) => names.every((name) => containsWords(store, name))))
+    .filter(([setter, clearer]) =>
+      stores.some((store) => defines(store, setter, SET) && defines(store, clearer, 'del|delete|unlink')),
+    )
     .flatMap(([setter, clearer]): Helper[] => [
       { name: setter, role: 'acquire', holder: setter },
       { name: clearer, role: 'release', holder: clearer },
     ]);
 }
 
+const SET = 'p?set(?:[eE]x)?';
+
+/** True if a module declares a name, and sends one of the commands soon after. */
+const defines = (store: string, name: string, commands: string): boolean =>
+  new RegExp(String.raw`(?:exports\.|(?<![\w$.]))${escapeRegExp(name)}\b[^]{0,300}?\.(?:${commands})\(`).test(
+    store,
+  );
+
 /** A command has its role already. */
-const isCommand = (name: string): boolean => /^p?set(?:ex)?$/i.test(name);
+const isCommand = (name: string): boolean => new RegExp(`^${SET}$`).test(name);
 
 /** A setter is the first call with a dropped result after one with a used result. Both have the clearer's first argument. */
 function listSettersAndClearers(text: string, cleanUp: string): (readonly [string, string])[] {

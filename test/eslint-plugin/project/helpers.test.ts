@@ -136,3 +136,15 @@ test('helpers that a module attaches to its client are run on every path', async
   }).summarize('main.js');
   expect(findings).toEqual([]);
 });
+
+test('a transaction is not taken for a flag because an imported cache has one too', async () => {
+  const transaction = `await runner.connect(); try { await save(id); } finally { await runner.release(); }`;
+  const { gaps, locks } = await setUp({
+    'store.ts': `${CLIENT}export async function refresh(id, runner) {
+      ${transaction} await redis.set('page:' + id, await render(id), 'EX', 9); await redis.del('draft:' + id);
+    }`,
+    'main.ts': `import { refresh } from './store';
+      export async function edit(id, pool) { const runner = await pool.open(); ${transaction} }`,
+  }).summarize('main.ts');
+  expect([...gaps, ...locks]).toEqual([]);
+});
