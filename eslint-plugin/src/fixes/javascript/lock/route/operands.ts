@@ -5,10 +5,11 @@ import { asParameter, parametersOf, patternOf } from '../../../../semantic/funct
 import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
-import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { insertArgument, insertIntoList, replace } from '../../text/edits.js';
+import type { TokenRef } from '../token.js';
 import { isAcquire, isPaired, type Site } from './sites.js';
 
 /** The expression at a site that becomes the stored or expected value. */
@@ -154,3 +155,37 @@ const reliesOnDefault = ({ index, optional }: Input, { arguments: args }: CallEx
   !!optional &&
   args.every(({ type }) => type !== 'SpreadElement') &&
   (index >= args.length || !!listProperties(args[index]));
+
+/**
+ * A parameter to which each caller passes its token already.
+ * @param tokens that of each caller
+ */
+export function findParameterGiven(
+  fn: FunctionNode,
+  { call }: Site,
+  callers: readonly Site[],
+  tokens: readonly TokenRef[],
+): Node | null {
+  const passesToken = ({ call: { arguments: given } }: Site, position: number, token?: TokenRef): boolean => {
+    const argument = given[position];
+    return (
+      argument?.type === 'Identifier' &&
+      argument.name === token?.text &&
+      token.isString &&
+      !token.isNullable &&
+      given.every(({ type }) => type !== 'SpreadElement')
+    );
+  };
+  const isReadable = (parameter: Node): boolean => {
+    const variable = parameter.type === 'Identifier' ? bindingOf(parameter) : null;
+    return !!variable && !isReassigned(variable) && variableNamed(call, variable.name) === variable;
+  };
+  return (
+    parametersOf(fn).find(
+      (parameter, position) =>
+        callers.length > 0 &&
+        isReadable(parameter) &&
+        callers.every((caller, index) => passesToken(caller, position, tokens[index])),
+    ) ?? null
+  );
+}

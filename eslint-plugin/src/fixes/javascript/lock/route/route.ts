@@ -32,6 +32,7 @@ import { keepForcedRelease } from './forced-release.js';
 import {
   findOptionalSlot,
   findOwnerParameter,
+  findParameterGiven,
   operandAt,
   passForDefault,
   findTokenParameter,
@@ -189,6 +190,12 @@ export class Route {
     const scope = first && refs.every((ref) => ref === first) ? this.scopes.get(first) : undefined;
     if (first && scope && contains(scope, fn) && !site.helper?.escape && outside.length === all.length)
       return first;
+    const isWhole = !isAcquire(site) && !site.helper?.escape && outside.length === all.length;
+    const given = isWhole && !this.parameters.has(fn) ? findParameterGiven(fn, site, outside, refs) : null;
+    if (given) {
+      this.signatures.relyOnParameter(fn, given);
+      return existingRef(given, site.call);
+    }
     const ref =
       this.parameters.get(fn) ??
       stringRef(

@@ -60,6 +60,11 @@ export class SignatureChanges {
     }
   }
 
+  /** No text changes, but every caller now has to pass the token in this parameter. */
+  relyOnParameter(fn: FunctionNode, parameter: Node): void {
+    this.changed.push({ fn, position: parametersOf(fn).indexOf(parameter) });
+  }
+
   /** A call that may reach several implementations gets its argument once. */
   addArgument(call: CallExpression, fn: FunctionNode, text: string): void {
     const position = this.positions.get(fn) ?? decline('callersToken', call);
