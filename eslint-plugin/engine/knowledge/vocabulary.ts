@@ -198,3 +198,6 @@ const deletesEntity = words('^(?:delete|destroy|evict) (?!.*holds?\\b)\\w+');
 /** A forced release, or a function such as `deleteRoom` that removes an entity with all its keys. */
 export const isSweepName: NameTest = (name) =>
   isForcedName(name) || (deletesEntity(name) && !isGenericName(name) && !hasLockWord(name));
+
+/** A fix adds it to the name of a wrapper, for the copy that compares the token: `delIfOwner`. */
+export const OWNER_SUFFIX = 'IfOwner';

@@ -3,7 +3,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
-import { hasLockWord, isClientName, isWrapperAcquireName } from '../../knowledge/vocabulary.js';
+import { hasLockWord, isClientName, isWrapperAcquireName, OWNER_SUFFIX } from '../../knowledge/vocabulary.js';
 import { delegatedMethod } from '../../models/redis/arguments.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import {
@@ -87,6 +87,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (LIBRARY_ACQUIRES.has(name) || isWrapperAcquireName(name)) return 'acquire';
   if (LIBRARY_RELEASES.has(name)) return 'release';
   if (length === 0) return null;
+  if (length > 1 && name.endsWith(OWNER_SUFFIX)) return 'release';
   const plain = canonicalName(name);
   const [first] = call.arguments;
   const word = firstWord(call);

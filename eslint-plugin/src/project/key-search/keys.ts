@@ -1,6 +1,6 @@
 /** The expressions from which the search for a lock's key starts. */
 import { contains, functionName, isFunction } from 'lockproof-engine/syntax';
-import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
+import { hasLockWord, isGenericName, OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { classOf, functionOf } from '../../semantic/ast.js';
 import { targetOf } from '../../semantic/definitions.js';
@@ -22,9 +22,6 @@ export function listKeys({ acquire, releases, renewals, reads }: FileLock): Node
   if (acquire?.isSentElsewhere) keys.push(...findKeysInHelper(acquire.call));
   return [...new Set([...keys, ...keys.flatMap(findNamesakes)])];
 }
-
-/** Ends the name of a wrapper method's atomic copy. */
-export const OWNER_SUFFIX = 'IfOwner';
 
 /** True for a function such as `cache.del(key)`, which serves any key. */
 export function isWrapper(fn: FunctionNode | null, key: Node): boolean {

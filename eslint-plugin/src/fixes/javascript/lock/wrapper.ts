@@ -1,6 +1,7 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
 import { functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
+import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
@@ -23,7 +24,6 @@ import { pairedSitesOf, type Site } from './route/sites.js';
 import type { Node } from '../../../support/types.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
-import { OWNER_SUFFIX } from '../../../project/key-search/keys.js';
 import { findHome, mayBeRemoved } from './wrapper-home.js';
 
 /** @param rewrite writes the edits that make the wrapper's own command atomic */
