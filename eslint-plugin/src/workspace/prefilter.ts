@@ -90,7 +90,7 @@ export const mayContainLock = (text: string, names: readonly string[] = []): boo
 export const maySetAndDelete = (text: string): boolean =>
   /\.(?:del|delete|unlink)\(/i.test(text) && /\.p?set\w*\(/i.test(text);
 
-const CONDITIONAL_WRITE_CALL = new RegExp(CONDITIONAL_WRITE, 'i');
+const CONDITIONAL_WRITE_CALL = new RegExp(String.raw`${CONDITIONAL_WRITE}|\.${NAMED_OPTION}`, 'i');
 
 /** True if a module may acquire a lock itself. Its importers are then worth analysing, whatever they call it. */
 export const maySendAcquire = (text: string): boolean => CONDITIONAL_WRITE_CALL.test(text);

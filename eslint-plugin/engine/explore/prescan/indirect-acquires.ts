@@ -3,6 +3,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { memoizeByNode } from '../../memoize.js';
 import { ancestorsOf, childrenOf, isFunction, propertyName, type Node, type TSESTree } from '../../syntax.js';
 import type { CallGraph } from './call-graph.js';
+import { importsOf } from './module-bindings.js';
 import { mentionsNx } from './roles.js';
 
 /** `redis.set(key, token, options)`, `redis.eval(ACQUIRE, …)` and custom commands, with their options or script in the same file. */
@@ -10,10 +11,18 @@ export const findIndirectAcquires = ({ calls, scripts }: CallGraph): Node[] =>
   calls.flatMap(({ node, name, role }) => {
     const script = scripts.get(name);
     const operands = script ? [script] : role === 'acquire' ? node.arguments : [];
-    return operands.flatMap(withInitialisers).some((each) => mentionsNx(each) || hasSetNxText(each))
-      ? node
-      : [];
+    const hasNx = operands.flatMap(withInitialisers).some((each) => mentionsNx(each) || hasSetNxText(each));
+    return hasNx || (name === 'set' && hasImportedOption(node)) ? node : [];
   });
+
+/** True for `set(key, value, EX, ttl, MODE)`: beside a TTL there is a further option, and only another file knows which. */
+function hasImportedOption(call: TSESTree.CallExpression): boolean {
+  const [, , first, , last] = call.arguments;
+  const program = ancestorsOf(call).at(-1);
+  if (!first || !last || program?.type !== 'Program') return false;
+  const imported = importsOf(program).flatMap(({ aliases }) => [...aliases.values()]);
+  return [first, last].some((option) => imported.some((name) => identifiersIn(option).has(name)));
+}
 
 /** An operand, and the initialisers of the variables and fields that it names. */
 function withInitialisers(operand: Node): Node[] {
