@@ -163,11 +163,12 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
-    const { lockFunctions, holders } = prescan(program);
+    const { lockFunctions, holders, scripts } = prescan(program);
     const hasLockCode = lockFunctions.size > 0;
     if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
     return (
       hasLockCode ||
+      scripts.size > 0 ||
       holders.some((holder) => constructedIn(program).has(holder)) ||
       isConstant(program, name) ||
       exportsClient(program, name) ||

@@ -10,7 +10,7 @@ import {
   isReleaseName,
   isStoringName,
 } from '../knowledge/vocabulary.js';
-import { isSuffixOf } from '../models/redis/keys.js';
+import { isSuffixOf, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
 import { comparesToken } from './key-context.js';
@@ -51,7 +51,15 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
   const forwardsKey = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));
-  return forwardsKey ? last.site : site;
+  // In `drop('job-lock', id)`, only the caller says which key is meant.
+  const namesKey = last.args.some(
+    (arg) =>
+      arg.kind === 'constant' &&
+      typeof arg.value === 'string' &&
+      arg.value !== '' &&
+      patternOf(key).startsWith(arg.value),
+  );
+  return forwardsKey || (namesKey && !knowsLock) ? last.site : site;
 }
 
 /** `cacheDel(prefix, key)` for a DEL, `cacheSetNx(prefix, key)` for a SET; not `loadOrExpire(id)` for either. */
