@@ -224,7 +224,9 @@ export const isRecord = (value: Node): boolean => !!findSerialised(value);
 
 /** The operand of the `JSON.stringify` that makes a value, also in a constant or in a function that returns it. */
 function findSerialised(value: Node): Node | undefined {
-  const node = resolve(value);
+  const [imported, other] = valuesOf(value);
+  const local = resolve(value);
+  const node = local.type !== 'CallExpression' && !other ? (imported?.node ?? local) : local;
   if (node.type !== 'CallExpression') return undefined;
   if (calleeName(node) === 'stringify') return node.arguments[0];
   const fn = targetOf(node.callee);
