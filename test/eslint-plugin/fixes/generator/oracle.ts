@@ -29,6 +29,10 @@ const EVEN_MATH: unknown = Object.create(Math, {
   random: { value: (): number => Number(`0.${crypto.randomInt(1e9, 1e10)}1`) },
 });
 
+/** Each byte is invalid UTF-8 by itself, so these too decode to one length. */
+const evenRandomBytes = (size: number): Buffer =>
+  Buffer.from(crypto.randomBytes(size).map((byte) => 0x80 | (byte & 0x3f)));
+
 class Program {
   losses = 0;
   private readonly files: Files;
@@ -45,7 +49,7 @@ class Program {
     }
     this.modules = {
       lockproof,
-      'node:crypto': crypto,
+      'node:crypto': { ...crypto, randomBytes: evenRandomBytes },
       ioredis: { Redis: SharedRedis },
       redis: { createClient: () => nodeRedis },
     };
