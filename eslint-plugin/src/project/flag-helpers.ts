@@ -29,6 +29,7 @@ export function listFlagHelpers(
   cleanUp: string,
   imports: readonly string[],
 ): Helper[] {
+  if (cleanUp === '') return [];
   const { index } = model.workspace;
   const pairs = listSettersAndClearers(text, cleanUp);
   const stores = (pairs.length > 0 ? imports : [])
