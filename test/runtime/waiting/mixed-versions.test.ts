@@ -72,8 +72,15 @@ test('a v1 waiter gets the lock although the waiter before it has crashed', asyn
   const queue = 'crash:{1}:queue';
   const holder = await current.acquireLease(redis, 'crash:{1}', OPTIONS);
   await redis.zadd(queue, 1, 'lockproof:crashed~ 1 1 token~');
-  const waiting = runtimes.v1.createLocks(connect(), OPTIONS).acquire('crash:{1}');
+  const client = connect();
+  const waiting = runtimes.v1.createLocks(client, OPTIONS).acquire('crash:{1}');
   await until('it waits', async () => (await redis.zcard(queue)) === 2);
+  // v1 forgets a message that overtakes the reply to its attempt, whoever releases. So it must have read that reply.
+  const [entry = ''] = await redis.zrange(queue, 1, 1);
+  await until('it listens', async () => (await redis.pubsub('NUMSUB', entry.split(' ')[0] ?? ''))[1] === 1);
+  await sleep(50);
+  await client.ping();
+  await sleep(50);
   await holder.release();
   expect(await (await waiting).release()).toEqual({ released: true });
 });
