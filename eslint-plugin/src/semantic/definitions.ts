@@ -1,6 +1,7 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
 import { calleeName, functionOf, isClass, parentOf, stringValue, unwrap } from './ast.js';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { lazy } from '../support/once.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree } from '../support/types.js';
 import { parametersOf, promiseInto, resultsOf } from './functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
@@ -141,13 +142,13 @@ function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[]
   if (first && calleeName(call) === 'require' && stringValue(first) !== null)
     return requireModule(first, reach);
   if (first && calleeName(call) === 'freeze') return definitionsOf(first, reach);
+  // A callee may have thousands of definitions. They share these results, which `definitionsOf` then lists once.
+  const declared = lazy(() => evaluateOpaqueResult(call, reach));
+  const unknown: Definition = { kind: 'unknown', node: call };
   return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {
     if (callee.kind === 'value' && isFunction(callee.node)) return evaluateResult(callee.node, reach);
-    const declared = evaluateOpaqueResult(call, reach);
-    if (declared.length > 0) return declared;
-    return [
-      callee.kind === 'package' ? { ...callee, member: null, node: call } : { kind: 'unknown', node: call },
-    ];
+    if (declared().length > 0) return declared();
+    return [callee.kind === 'package' ? { ...callee, member: null, node: call } : unknown];
   });
 }
 
