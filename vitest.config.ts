@@ -15,12 +15,12 @@ const ALONE = [
 /** The slowest files, which run only with `LONG=1` or `FULL=1`. */
 const LONG = [
   'test/**/*.long.test.ts',
-  'test/examples/{demo,order-inventory,playground,readme}.test.ts',
-  'test/extension/{bad-input,cross-file-fix,scan,server-robustness,typescript-bundle}.test.ts',
-  'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,silence,fixes/import,lua/robustness}.test.ts',
+  'test/examples/{demo,frameworks,order-inventory,orders,playground,readme}.test.ts',
+  'test/extension/{bad-input,cross-file-fix,scan,server-robustness,typescript-bundle,workspace-folders}.test.ts',
+  'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,repairs-outage,silence,fixes/import,lua/robustness}.test.ts',
   'test/engine/{checkers/shapes,classify/names}.test.ts',
   'test/**/generated.test.ts',
-  'test/runtime/{cli/check-over-files,cli/init-test,cli/prove,waiting/interleavings}.test.ts',
+  'test/runtime/{prove,cli/check-output,cli/check-over-files,cli/init-test,cli/prove,waiting/interleavings}.test.ts',
 ];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];

@@ -31,6 +31,8 @@ test.each(names.sort())('%s', async (name) => {
   await expect(input + result).toMatchFileSnapshot(path);
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;
+  // The second run doubles the time, so it is one of the long tests.
+  if (!(process.env.LONG ?? process.env.FULL)) return;
   const renamed = Object.fromEntries(
     Object.entries(files).map(([file, text]) => [
       file,
