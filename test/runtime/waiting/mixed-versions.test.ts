@@ -75,7 +75,7 @@ test('a v1 waiter gets the lock although the waiter before it has crashed', asyn
   const client = connect();
   const waiting = runtimes.v1.createLocks(client, OPTIONS).acquire('crash:{1}');
   await until('it waits', async () => (await redis.zcard(queue)) === 2);
-  // v1 forgets a message that overtakes the reply to its attempt, whoever releases. So it must have read that reply.
+  // A v1 waiter loses a retry notice that arrives before the reply to its acquire, so the release waits for that reply.
   const [entry = ''] = await redis.zrange(queue, 1, 1);
   await until('it listens', async () => (await redis.pubsub('NUMSUB', entry.split(' ')[0] ?? ''))[1] === 1);
   await sleep(50);
