@@ -116,12 +116,13 @@ function isWholeAction({ parent }: Invocation): boolean {
         replyNode(consumer).parent?.type === 'ExpressionStatement';
 }
 
-/** Words with a space between them, or Chinese. */
+/** Words with a space between them, or Chinese. The holes of a template do not count. */
 export const isSentence = (node: Node): boolean =>
-  (node.type === 'TemplateLiteral'
-    ? node.quasis.map(({ value }) => value.raw)
-    : [stringValue(node) ?? '']
-  ).some((text) => /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(text));
+  /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(
+    node.type === 'TemplateLiteral'
+      ? node.quasis.map(({ value }) => value.raw).join('')
+      : (stringValue(node) ?? ''),
+  );
 
 const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
   let effect: Effect = 'none';

@@ -243,10 +243,9 @@ function listArguments(model: CallExpression, message: string): string[] | null 
     // Without types, a missing error or object of fields is simply undefined. The loggers of packages make them optional.
     const takesData =
       !!second &&
-      !third &&
       (!isTypeScript(model) || (!own && valuesOf(model.callee).every(({ kind }) => kind === 'package'))) &&
-      !hasType(second, 'string') &&
-      isSentence(first);
+      isSentence(first) &&
+      !model.arguments.slice(1).some(isText);
     return !second || isEnough || takesData ? [message] : null;
   }
   if (first.type !== 'ObjectExpression' || third) return null;
@@ -258,6 +257,10 @@ function listArguments(model: CallExpression, message: string): string[] | null 
   const field = ['message', 'msg'].find((name) => objectProperty(first, name));
   return field ? [`{ ${field}: ${message} }`] : null;
 }
+
+/** Text behind the first argument may be the message, and the first one a tag. */
+const isText = (argument: Node): boolean =>
+  argument.type === 'TemplateLiteral' || stringValue(argument) !== null;
 
 const holdsData = (field: Node): boolean => field.type === 'Property' && stringValue(field.value) === null;
 
