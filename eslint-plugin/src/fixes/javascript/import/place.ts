@@ -53,23 +53,28 @@ const lastImport = once(({ body }: Program) => {
   return imports.findLast(isOfPackage) ?? imports.at(-1);
 });
 
+const isOfPackage = (statement: Node): boolean =>
+  namesPackage(statement.type === 'ImportDeclaration' ? statement.source : importEqualsSource(statement));
+
 /** Not `./redis`, `@/lib/redis`, `~/redis`, `#redis` or `src/redis`. */
-const isOfPackage = (statement: Node): boolean => {
-  const source = statement.type === 'ImportDeclaration' ? statement.source : importEqualsSource(statement);
-  return source !== null && !/^(?:[.#~/]|@\/|src\/)/.test(source.value);
-};
+const namesPackage = (source: TSESTree.StringLiteral | null): boolean =>
+  source !== null && !/^(?:[.#~/]|@\/|src\/)/.test(source.value);
+
 const lastDirective = once(({ body }: Program) => body.findLast(isDirective));
 
-/** The last declaration in the leading block of requires that precedes every use. */
+/** The last declaration in the leading block of requires that precedes every use. As with imports, that of a package comes first. */
 function lastLeadingRequire({ body }: Program, usedAt: readonly Node[]): Node | null {
-  let last: Node | null = null;
+  const leading: TSESTree.VariableDeclaration[] = [];
   for (const statement of body) {
     if (isDirective(statement)) continue;
     if (usedAt.some(({ range }) => range[0] < statement.range[1])) break;
     if (statement.type === 'VariableDeclaration') {
       if (!statement.declarations.every(({ init }) => requiredSource(init))) break;
-      last = statement;
+      leading.push(statement);
     } else if (statement.type !== 'ExpressionStatement' || !requiredSource(statement.expression)) break;
   }
-  return last;
+  const ofPackage = leading.findLast(({ declarations }) =>
+    namesPackage(requiredSource(declarations[0].init)),
+  );
+  return ofPackage ?? leading.at(-1) ?? null;
 }

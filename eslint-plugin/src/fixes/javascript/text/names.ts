@@ -6,7 +6,7 @@ import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
 import { listImportSources } from '../import/declaration.js';
@@ -174,8 +174,9 @@ function findScriptConstant(at: Node, script: string): string | undefined {
 
 /** Constants go above the module's first function or class, so that they are initialised before any use. */
 function firstStatementWithCode(use: Node): Node {
-  const statement =
-    sourceOf(use).ast.body.find(
+  const { body } = sourceOf(use).ast;
+  let statement =
+    body.find(
       (one) =>
         contains(one, use) ||
         nodesIn(one).some(
@@ -187,8 +188,29 @@ function firstStatementWithCode(use: Node): Node {
             node.type === 'TSDeclareFunction',
         ),
     ) ?? use;
+  // Arrow functions on consecutive lines stay together.
+  for (const above of body
+    .slice(
+      0,
+      Math.max(
+        0,
+        body.findIndex((one) => one === statement),
+      ),
+    )
+    .reverse()) {
+    if (above.loc.end.line + 1 < statement.loc.start.line || !declaresFunction(above)) break;
+    statement = above;
+  }
   // Decorators may stand before `export`, outside the statement's range.
   return nodesIn(statement).find(({ range }) => range[0] < statement.range[0]) ?? statement;
+}
+
+function declaresFunction(statement: Node): boolean {
+  const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+  return (
+    declaration?.type === 'VariableDeclaration' &&
+    declaration.declarations.every(({ init }) => !!init && isFunction(init))
+  );
 }
 
 function resolveImport({ at, source, names }: Import): ImportedNames {
