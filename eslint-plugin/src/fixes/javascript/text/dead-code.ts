@@ -5,23 +5,27 @@ import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
 import { removeWithComments } from './comments.js';
-import { isPrivate, membersNamed, usesOfMember } from './private-members.js';
+import { isKeptToClass, isPrivate, membersNamed, usesOfMember } from './private-members.js';
 import { takenMethod } from '../../../semantic/commands.js';
 import { scriptOf } from '../../../semantic/scripts.js';
-import { isPublished } from '../../manifest.js';
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>
   nodesIn(expression).every((node) => {
     if (node.type === 'CallExpression') return isPureCall(node);
-    if (node.type === 'NewExpression') return qualifiedNameOf(node.callee) === 'Date';
+    if (node.type === 'NewExpression') return isPureConstruction(node);
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
+
+function isPureConstruction({ callee, arguments: args }: TSESTree.NewExpression): boolean {
+  const name = qualifiedNameOf(callee);
+  return name === 'Date' || (name === 'Map' && args.length === 0);
+}
 
 const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
   const fn = targetOf(call.callee);
@@ -245,18 +249,6 @@ function findField(node: Node): Binding | null {
       ...accesses.flatMap((access) => removableWriteOf(access) ?? []),
     ],
   };
-}
-
-/** True for a field of a JavaScript class, which has no `private`, if no other code of an unpublished project names it. */
-function isKeptToClass(access: Node, owner: Node): boolean {
-  const [name, { path, project }] = [propertyName(access), fileOf(access)];
-  if (!name || isTypeScript(access) || isPublished(path)) return false;
-  const isOwn = (node: Node): boolean =>
-    contains(owner, node) && (node.type !== 'MemberExpression' || node.object.type === 'ThisExpression');
-  return (
-    nodesIn(sourceOf(access).ast).every((node) => propertyName(node) !== name || isOwn(node)) &&
-    project.filesContaining(name).every((other) => other === path)
-  );
 }
 
 function removeDeclaration(node: Node): DraftEdit {

@@ -1,9 +1,10 @@
 /** The declarations and uses of a member within its class, which are all that a private one has. */
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { classOf } from '../../../semantic/ast.js';
 import { patternOf } from '../../../semantic/functions.js';
-import { nodesIn } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
+import { isPublished } from '../../manifest.js';
 
 export const isPrivate = (member: Node): boolean =>
   ('accessibility' in member && member.accessibility === 'private') ||
@@ -29,3 +30,15 @@ export const usesOfMember = (access: Node): Node[] =>
         (node.type === 'Property' && node.parent.type === 'ObjectPattern')) &&
       propertyName(node) === propertyName(access),
   );
+
+/** True for a field of a JavaScript class, which has no `private`, if no other code of an unpublished project names it. */
+export function isKeptToClass(access: Node, owner: Node): boolean {
+  const [name, { path, project }] = [propertyName(access), fileOf(access)];
+  if (!name || isTypeScript(access) || isPublished(path)) return false;
+  const isOwn = (node: Node): boolean =>
+    contains(owner, node) && (node.type !== 'MemberExpression' || node.object.type === 'ThisExpression');
+  return (
+    nodesIn(sourceOf(access).ast).every((node) => propertyName(node) !== name || isOwn(node)) &&
+    project.filesContaining(name).every((other) => other === path)
+  );
+}

@@ -8,15 +8,16 @@ import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
-import type { Node } from '../../../../support/types.js';
+import type { Node, TSESTree } from '../../../../support/types.js';
 import { isPure } from '../../text/dead-code.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
+import { isKeptToClass, isPrivate } from '../../text/private-members.js';
 import type { TokenPlan } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 
 interface Slot {
-  /** Null if other files may use the slot. */
-  readonly declaration: Node | null;
+  /** Empty for a field that only assignments make; null if other files may use the slot. */
+  readonly declarations: readonly Node[] | null;
   readonly accesses: readonly Node[];
 }
 
@@ -34,8 +35,8 @@ export function replaceSlots(plan: TokenPlan): void {
       replaceRead(plan, read, text, uses);
     }
   const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
-  if (!slot.declaration || writes.length < remaining.size) return;
-  plan.edits.push(...[slot.declaration, ...writes].map((node) => removeStatement(node)));
+  if (!slot.declarations || writes.length < remaining.size) return;
+  plan.edits.push(...[...slot.declarations, ...writes].map((node) => removeStatement(node)));
   plan.replaced.push(...writes);
 }
 
@@ -65,7 +66,7 @@ function describeVariable(name: Node, acquire: Node): Slot | null {
     return null;
   const { parent } = declarator;
   return {
-    declaration: parent.declarations.length === 1 && statementsIn(parent.parent) ? parent : null,
+    declarations: parent.declarations.length === 1 && statementsIn(parent.parent) ? [parent] : null,
     accesses: variable.references.filter(({ init }) => !init).map(({ identifier }) => identifier),
   };
 }
@@ -76,11 +77,10 @@ function describeField(target: Node): Slot | null {
   if (!owner) return null;
   const name = propertyName(target);
   const field = owner.body.body.find((member) => propertyName(member) === name);
-  const isPrivate =
-    field?.type === 'PropertyDefinition' &&
-    (field.accessibility === 'private' || field.key.type === 'PrivateIdentifier');
+  const isPlain = !field || (field.type === 'PropertyDefinition' && (!field.value || isPure(field.value)));
+  const isOwn = (!!field && isPrivate(field)) || isKeptToClass(target, owner);
   return {
-    declaration: isPrivate ? field : null,
+    declarations: isPlain && isOwn ? [field ?? []].flat() : null,
     accesses: nodesIn(owner).filter(
       (node) => node.type === 'MemberExpression' && propertyName(node) === name,
     ),
@@ -129,8 +129,14 @@ function asWrite(access: Node): Node | null {
     statementsIn(parent.parent)
   )
     return parent;
+  // So does a constructor that only makes the slot.
+  const member = branch === statement.parent && parent?.type === 'FunctionExpression' && parent.parent;
+  if (member && member.type === 'MethodDefinition' && isBareConstructor(member)) return member;
   return statementsIn(statement.parent) ? statement : null;
 }
+
+const isBareConstructor = ({ kind, value, accessibility }: TSESTree.MethodDefinition): boolean =>
+  kind === 'constructor' && value.params.length === 0 && !accessibility;
 
 /** The operands of the lock's commands are left to the rewrite of those. */
 function replaceRead(plan: TokenPlan, read: Node, token: string, uses: readonly JavaScriptUse[]): void {
