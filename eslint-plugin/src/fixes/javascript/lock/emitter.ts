@@ -111,7 +111,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     if (opaque) decline('convertedValue', opaque.call);
     if (leader) return this.carryInLeader(carrier, leader);
     if (carrier === 'existing') return carryExisting(sites, needs, perAcquisitionClass(sites));
-    if (!sites.some(isAcquire)) return null;
+    if (!sites.some(isAcquire))
+      return sites.some(({ use }) => use.tokenCheck) ? decline('optionalToken', this.reported) : null;
     if (carrier === 'field') {
       const owner = perAcquisitionClass(sites);
       return owner && carryInField(sites, owner, false);

@@ -4,19 +4,23 @@ import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import {
+  catchOf,
   conditionsOf,
   isEquality,
   otherOperand,
   readsOfReply,
   testsPresence,
   widenTest,
+  withEmptyFallback,
   holderOf,
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { isInvocation } from '../../../semantic/functions.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
-import { findPlainCheck } from './rewrite.js';
+import { findPlainCheck } from './merge-guard.js';
 import type { JavaScriptUse } from './uses.js';
 import { isPure } from '../text/dead-code.js';
 
@@ -29,45 +33,81 @@ export interface Guard {
   readonly branch: Node;
   /** The declarations that only feed the test; null if the check has to stay, because more depends on it. */
   readonly removable: readonly Node[] | null;
+  /** The same in front of a command with a `.catch(…)`, which is not among the replies that a check can be merged with. */
+  readonly beforeCatch: { readonly removable: readonly Node[]; readonly caught: CallExpression } | null;
 }
 
-export function findGuard(read: JavaScriptUse, command: CallExpression): Guard | null {
-  if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
-  const reads = readsOfReply(read.call);
+/** How a GET or EXISTS is tested. */
+interface Comparison extends Pick<Guard, 'owner' | 'test'> {
+  /** The declarations between the read and the test. */
+  readonly declarations: readonly Node[];
+  /** True if nothing but the test depends on the read. */
+  readonly isReplaceable: boolean;
+  /** True if a missing key passes too, as in `!value || value === token`. */
+  readonly isLenient: boolean;
+  /** True if the read takes an error for a missing key. */
+  readonly swallowsErrors: boolean;
+}
+
+export function findComparison(read: JavaScriptUse): Comparison | null {
+  const get = withEmptyFallback(read.call);
+  const reads = readsOfReply(get);
   const isExistence = read.role === 'testExists';
   const [subject, another] = isExistence
     ? reads
     : reads.filter((node) => isEquality(node.parent) && !testsPresence(node));
   if (!subject || another) return null;
-  const comparison = !isExistence && isEquality(subject.parent) ? subject.parent : null;
+  const equality = !isExistence && isEquality(subject.parent) ? subject.parent : null;
   const strict = absorbPresence(
-    comparison ? widenTest(comparison, comparison.operator.startsWith('=')) : widenTest(subject),
+    equality ? widenTest(equality, equality.operator.startsWith('=')) : widenTest(subject),
     reads,
   );
   const direct = absorbPresence(strict, reads, false);
-  const test = throughVariable(direct);
+  return {
+    owner: equality && otherOperand(equality, subject),
+    test: throughVariable(direct),
+    declarations: [replyNode(get), direct.node].flatMap((node) =>
+      holderOf(node) ? (node.parent?.parent ?? []) : [],
+    ),
+    isReplaceable: reads.every((node) => contains(direct.node, node)),
+    isLenient: direct !== strict,
+    swallowsErrors: get !== read.call,
+  };
+}
+
+export function findGuard(read: JavaScriptUse, command: CallExpression): Guard | null {
+  if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
+  const comparison = findComparison(read);
+  if (!comparison) return null;
+  const { owner, test, declarations, swallowsErrors } = comparison;
   const conditions = [command, ...ancestorsOf(command)].flatMap(conditionsOf);
   const [condition] =
     conditions.find(([node, isTrue]) => isTrue === test.isPositive && isTermOf(test, node)) ?? [];
   const branch = condition && parentOf(condition);
-  // A missing key passes `!value || value === token`, which only the command itself does not notice.
-  if (!branch || (direct !== strict && !findPlainCheck(branch, replyNode(command)))) return null;
-  const declarations = [replyNode(read.call), direct.node].flatMap((node) =>
-    holderOf(node) ? (node.parent?.parent ?? []) : [],
-  );
+  // Only the command itself does not notice that a missing key has passed.
+  if (!branch || (comparison.isLenient && !findPlainCheck(branch, replyNode(command)))) return null;
   const isRemovable =
     condition === conditions[0]?.[0] &&
-    reads.every((node) => contains(direct.node, node)) &&
+    comparison.isReplaceable &&
     isLastTerm(test.node, condition) &&
-    standDirectlyBefore(declarations, branch) &&
-    followsDirectly(command, branch);
+    standDirectlyBefore(declarations, branch);
+  const caught = catchOf(command);
+  // A GET that swallows errors keeps the command from throwing while Redis is down.
+  const isCaughtAlike = !!caught && (!swallowsErrors || swallowsError(caught));
   return {
     read,
-    owner: comparison && otherOperand(comparison, subject),
+    owner,
     test,
     branch,
-    removable: isRemovable ? declarations : null,
+    removable: isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null,
+    beforeCatch: isRemovable && isCaughtAlike ? { removable: declarations, caught } : null,
   };
+}
+
+function swallowsError({ arguments: [handler] }: CallExpression): boolean {
+  const passesOn = (node: Node): boolean =>
+    node.type === 'ThrowStatement' || (isInvocation(node) && !isLogCall(node));
+  return !!handler && isFunction(handler) && !nodesIn(handler).some(passesOn);
 }
 
 /** Widens `value === token` to `value && value === token`, or without `isRequired` to `!value || value === token`. */
@@ -101,7 +141,7 @@ const isTermOf = (test: Test, condition: Node): boolean =>
 const isLastTerm = (term: Node, condition: Node): boolean =>
   condition === term || (condition.type === 'LogicalExpression' && condition.right === term);
 
-function standDirectlyBefore(declarations: readonly Node[], branch: Node): boolean {
+export function standDirectlyBefore(declarations: readonly Node[], branch: Node): boolean {
   const statement = statementStartingWith(branch);
   const siblings = statementsIn(statement?.parent) ?? [];
   const end = statement ? siblings.indexOf(statement) : -1;

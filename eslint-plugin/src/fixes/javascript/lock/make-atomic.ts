@@ -22,19 +22,15 @@ import { findOwnDelete } from './roles.js';
 import { namesOnlyAcquiredKeys, releaseEach } from './key-list.js';
 import { mayBeList, ttlOf, writeAtomicCall, type AtomicCall } from './atomic-call.js';
 import { releaseWithCallback } from './callback.js';
+import { removeCheckBeforeCatch } from './caught-command.js';
 import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
 import { writeLossWarning } from './loss.js';
+import { mergeOptionalCheck, type OptionalCheck } from './optional-check.js';
 import { hasSameKey } from './route/same-key.js';
 import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './route/sites.js';
-import {
-  findPlainCheck,
-  mergeGuard,
-  recordLossInGuard,
-  returnOutcome,
-  rewriteCommand,
-  type Rewriting,
-} from './rewrite.js';
+import { findPlainCheck, mergeGuard, recordLossInGuard } from './merge-guard.js';
+import { returnOutcome, rewriteCommand, type Rewriting } from './rewrite.js';
 import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
@@ -53,6 +49,8 @@ export interface LockContext {
   readonly alwaysThrows: boolean;
   /** The statement with which the code already reacts to a lost lock. */
   readonly onLoss?: string | null;
+  /** True in the copy of a wrapper that deletes. Its callers are among those of the original. */
+  readonly isCopy?: boolean;
   /** In the copy of a wrapper, the name of its one key. */
   readonly element?: string | undefined;
 }
@@ -67,6 +65,7 @@ export function makeAtomic(
   if (findForceTest(call)) decline('forcedByHolder', call);
   if (use.tokenCheck)
     return plan.removedChecks.has(use.tokenCheck.check) ? [] : decline('optionalToken', call);
+  if (use.optionalCheck) return releaseIfGivenToken(plan, use, use.optionalCheck, token);
   const tokens = context.all.flatMap(({ use: { value } }) =>
     value && functionOf(value) === functionOf(call) ? textOf(value) : [],
   );
@@ -100,7 +99,8 @@ export function makeAtomic(
   const isPlain = !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
   const hasTwin = findClientText(use) === null;
   // The verifier may call the function by itself and see its result change, so the cautious draft keeps that.
-  const isReplyUnread = (isOnRoute(plan, call) || !context.alwaysThrows) && isReturnedInVain(call);
+  const mayChangeResult = !!context.isCopy || isOnRoute(plan, call) || !context.alwaysThrows;
+  const isReplyUnread = mayChangeResult && isReturnedInVain(call);
   const throws =
     context.alwaysThrows ||
     !isPlain ||
@@ -111,7 +111,7 @@ export function makeAtomic(
     site,
     hasTwin
       ? callAtomicTwin(plan, use, site, token, (inner, ref, element) =>
-          makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true, element }),
+          makeAtomic(plan, inner, ref, { all: [], alwaysThrows: true, isCopy: !isRenewal, element }),
         )
       : writeAtomicCall(plan, use, token, {
           throws,
@@ -147,9 +147,33 @@ export function makeAtomic(
   if (hasTwin && !isDropped(call) && atomic.precondition) decline('replyPassedOn', call);
   const edits =
     hasTwin && !isDropped(call) ? [replace(call, atomic.write(call, ''))] : rewriteCommand(rewriting);
+  const unchecked = guard && !hasTwin ? removeCheckBeforeCatch(guard, edits) : null;
+  if (unchecked) return unchecked;
   return guard
     ? [...(guard.owner ? replaceValue(plan, use, token) : []), ...edits, ...recordLossInGuard(guard, warning)]
     : edits;
+}
+
+function releaseIfGivenToken(
+  plan: TokenPlan,
+  use: JavaScriptUse,
+  check: OptionalCheck,
+  token: TokenRef,
+): DraftEdit[] {
+  const { call, value, key } = use;
+  const { read, test, removable } = check.guard;
+  if (!value || token.text !== textOf(value) || findClientText(use) === null) decline('optionalToken', call);
+  const options = { throws: true, keepsTtl: true };
+  const atomic = writeAtomicCall(
+    plan,
+    { ...use, guard: check.guard },
+    { ...token, isNullable: false },
+    options,
+  );
+  plan.replaced.push(test.node, ...(removable ?? []));
+  plan.edits.push(...removeNotesOfRace([read.call, call]));
+  const onLoss = atomic.recordsLoss ? null : writeLossWarning(check.guard.branch, key);
+  return mergeOptionalCheck({ names: plan.names, atomic, flag: 'released', onLoss }, check);
 }
 
 /** Puts the token where a command stores or expects the old value. */
@@ -192,9 +216,11 @@ export function checkScriptReply(
 function isReturnedInVain(call: CallExpression): boolean {
   const fn = functionOf(call);
   if (!fn || fn.returnType || !resultsOf(fn).includes(replyNode(call))) return false;
-  const { calls, escape, isExported } = findCallers(fn, WITH_TESTS, true);
+  const { calls, passedOn, possible, unreadable, isExported } = findCallers(fn, WITH_TESTS, true);
   return (
-    !escape &&
+    // A wrapper is often named after the command that it sends.
+    [...passedOn, ...possible].every((node) => node === call.callee) &&
+    !unreadable &&
     !(isExported && isPublished(fileOf(fn).path)) &&
     calls.length > 0 &&
     calls.every((one) => one.type === 'CallExpression' && isDropped(one))

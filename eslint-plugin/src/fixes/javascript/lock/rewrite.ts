@@ -1,8 +1,8 @@
-/** Puts an atomic call in the place of a DEL or EXPIRE and its client-side check, keeping what the code does with the reply. */
-import { functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
+/** Puts an atomic call in the place of a DEL or EXPIRE, keeping what the code does with the reply. */
+import { functionOf, wrapped } from '../../../semantic/ast.js';
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
@@ -18,13 +18,11 @@ import {
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import {
-  append,
   block,
   fitsLine,
   ifStatement,
   indent,
   insertAfter,
-  insertBefore,
   lines,
   prepend,
   removeStatement,
@@ -40,8 +38,6 @@ import {
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import type { AtomicCall } from './atomic-call.js';
-import type { Guard } from './guard.js';
-import { removeWithComments } from '../text/comments.js';
 
 export interface Rewriting {
   readonly names: Names;
@@ -59,10 +55,10 @@ export interface Rewriting {
   readonly isReplyCompared: boolean;
 }
 
-type Outcome = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
+export type Outcome = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
 
 /** `const released = await …;`, as a statement in front of `at`. */
-function declareOutcome(
+export function declareOutcome(
   { names, atomic, flag }: Outcome,
   at: Node,
   isGuarded = true,
@@ -81,7 +77,7 @@ const writeOutcome = ({ precondition, write, outcome }: AtomicCall, at: Node): s
   `${precondition ? `${precondition} && ` : ''}(await ${write(at, 'const released = (await ')})${outcome}`;
 
 /** A request without a token or a client has lost nothing. */
-const writeLossCheck = ({ atomic, onLoss }: Rewriting, at: Node, name: string): string[] =>
+export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: string): string[] =>
   onLoss
     ? [ifStatement(at, `${atomic.precondition ? `${atomic.precondition} && ` : ''}!${name}`, onLoss)]
     : [];
@@ -186,7 +182,7 @@ function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[]
 }
 
 /** The one read of the constant that holds a reply. */
-function onlyReadOf(reply: Node): Node | null {
+export function onlyReadOf(reply: Node): Node | null {
   const variable = holderOf(reply);
   const declaration = reply.parent?.parent;
   const [read, another] =
@@ -239,81 +235,6 @@ const startsWith = (expression: Node, call: Node): boolean =>
     ? startsWith(expression.argument, call)
     : expression.range[0] === call.range[0];
 
-/** Replaces the check by the outcome of the atomic call; null if the check has to stay. */
-export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | null {
-  const { removable, branch, test } = guard;
-  if (!removable) return null;
-  const reply = replyNode(rewriting.call);
-  const removed = removable.map(removeRead);
-  const whole = findPlainCheck(branch, reply);
-  if (whole && test.node.parent === branch)
-    return [...removed, ...replaceKeepingComments(whole, writeStatements(rewriting, whole[0]))];
-  const condition = test.node.parent;
-  if (whole?.length === 1 && condition?.type === 'LogicalExpression')
-    return [
-      ...removed,
-      ...replaceKeepingComments(
-        whole,
-        block(`if (${textOf(condition.left)})`, writeStatements(rewriting, whole[0])),
-      ),
-    ];
-  const statement = statementStartingWith(test.node);
-  if (!statement || branch.type === 'WhileStatement') return null;
-  const { name, code } = declareOutcome(rewriting, statement);
-  const takesElse =
-    branch.type === 'IfStatement' &&
-    !branch.alternate &&
-    branch.consequent.type === 'BlockStatement' &&
-    !alwaysExits(branch.consequent);
-  const inBranch =
-    rewriting.onLoss && (!test.isPositive || takesElse) && !rewriting.atomic.precondition
-      ? recordLossInGuard(guard, rewriting.onLoss)
-      : [];
-  const loss =
-    inBranch.length > 0 || handlesLoss(branch, test.isPositive)
-      ? []
-      : writeLossCheck(rewriting, statement, name);
-  const head = [...removed, prepend(statement, lines(code, ...loss, '')), ...inBranch];
-  const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
-  if (
-    own &&
-    branch.type === 'IfStatement' &&
-    branch.alternate &&
-    onlyStatementOf(test.isPositive ? branch.consequent : branch.alternate) === own
-  ) {
-    const emptied = test.isPositive
-      ? replaceRange(branch, [branch.consequent.range[0], branch.alternate.range[0]], '')
-      : replaceRange(branch, [branch.consequent.range[1], branch.range[1]], '');
-    return [...head, replace(test.node, `!${name}`), emptied];
-  }
-  const tested = replaceRange(test.node, withParentheses(test.node), test.isPositive ? name : `!${name}`);
-  return [...head, tested, ...(own ? [removeStatement(own)] : assumeSuccess(reply, rewriting.replies[0]))];
-}
-
-/** The comment above the GET is about the whole check, and the one behind it only about the value. */
-const removeRead = (declaration: Node): DraftEdit => removeWithComments(declaration, false);
-
-const onlyStatementOf = (node: Node): Node | undefined =>
-  node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;
-
-/** The statements of a check that does nothing but send the command. */
-export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
-  if (branch.type === 'LogicalExpression')
-    return branch.parent.type === 'ExpressionStatement' ? [branch.parent] : null;
-  const statement = parentOf(reply);
-  if (branch.type !== 'IfStatement' || branch.alternate || statement?.type !== 'ExpressionStatement')
-    return null;
-  const only = onlyStatementOf(branch.consequent);
-  if (only === statement) return [branch];
-  const body = statementsIn(functionOf(branch)?.body);
-  return only?.type === 'ReturnStatement' &&
-    !only.argument &&
-    body?.at(-1) === statement &&
-    body.at(-2) === branch
-    ? [branch, statement]
-    : null;
-}
-
 export function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: string): DraftEdit[] {
   const source = sourceOf(first);
   const comments = source.getCommentsInside(first).map(({ range }) => source.text.slice(...range));
@@ -324,7 +245,7 @@ export function replaceKeepingComments([first, second]: [Node] | [Node, Node], c
 }
 
 /** True if the branch for a failed check already logs, throws or changes state. */
-function handlesLoss(branch: Node, isPositive: boolean): boolean {
+export function handlesLoss(branch: Node, isPositive: boolean): boolean {
   if (branch.type !== 'IfStatement') return false;
   const following = alwaysExits(branch.consequent)
     ? (statementsIn(branch.parent)?.filter(({ range }) => range[0] > branch.range[0]) ?? [])
@@ -338,40 +259,4 @@ function handlesLoss(branch: Node, isPositive: boolean): boolean {
         node.type === 'ThrowStatement' ||
         node.type === 'AssignmentExpression',
     );
-}
-
-/** TypeScript would reject a later comparison of the literal with another reply. */
-const KEEPS_LITERAL_TYPE = new Set(['BinaryExpression', 'SwitchStatement', 'VariableDeclarator']);
-const TYPES: Readonly<Record<string, string>> = { 1: 'number', true: 'boolean' };
-
-/** Behind the merged check, the old command's reply is a constant. */
-function assumeSuccess(reply: Node, success: string): DraftEdit[] {
-  const read = onlyReadOf(reply);
-  const { node, isPositive } = widenTest(read ?? reply);
-  const declaration = read && reply.parent?.parent;
-  const isValue = node === (read ?? reply);
-  const type =
-    isValue && isTypeScript(node) && KEEPS_LITERAL_TYPE.has(node.parent?.type ?? '') && TYPES[success];
-  return [
-    ...(declaration ? [removeStatement(declaration)] : []),
-    type
-      ? replaceOperand(node, `${success} as ${type}`)
-      : replace(node, isValue ? success : String(isPositive)),
-  ];
-}
-
-/** A check that stays would hide the loss from the atomic call behind it, so its other branch records it. */
-export function recordLossInGuard({ branch, test }: Guard, warning: string): DraftEdit[] {
-  if (branch.type !== 'IfStatement' || branch.test !== test.node || handlesLoss(branch, test.isPositive))
-    return [];
-  const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
-  if (!lost)
-    return [
-      append(
-        branch,
-        branch.consequent.type === 'BlockStatement' ? block(' else', warning) : lines('', `else ${warning}`),
-      ),
-    ];
-  if (lost.type !== 'BlockStatement') return [replaceStatement(lost, lines(warning, textOf(lost)))];
-  return lost.body[0] ? [insertBefore(lost.body[0], warning)] : [];
 }

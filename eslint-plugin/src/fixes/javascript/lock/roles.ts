@@ -12,6 +12,7 @@ import {
   otherOperand,
   readsOfReply,
   testsPresence,
+  withEmptyFallback,
 } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
@@ -126,7 +127,8 @@ const isAskedForField = ({ parent }: Node): boolean =>
   parent?.type === 'MemberExpression' && ![null, 'token'].includes(propertyName(parent));
 
 function describeRead(call: CallExpression): Description {
-  const [read, another] = readsOfReply(call).filter((node) => !testsPresence(node) && !isOnlyLogged(node));
+  const reads = readsOfReply(withEmptyFallback(call));
+  const [read, another] = reads.filter((node) => !testsPresence(node) && !isOnlyLogged(node));
   if (!read) return { role: 'testExists' };
   return !another && isEquality(read.parent)
     ? { role: 'compareOwner', value: otherOperand(read.parent, read) }

@@ -1,6 +1,13 @@
 /** The state of one attempt to give a lock a token. */
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import { calledOn, calleeName, functionsAround, objectProperty, unwrap } from '../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  functionsAround,
+  objectProperty,
+  unwrap,
+} from '../../../semantic/ast.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
@@ -219,6 +226,21 @@ const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&
   call.arguments.length === 0 &&
   RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '');
+
+/** The call that makes a random id which a function stores and also returns. */
+export function findReturnedId(value: Node): Node | null {
+  const [variable, made, fn] = [bindingOf(value), soleValueOf(value), functionOf(value)];
+  if (!variable || !fn || made?.type !== 'CallExpression' || made.parent !== variable.defs[0]?.node)
+    return null;
+  const isRandom =
+    isPure(made) &&
+    hasType(made, 'string') &&
+    evaluateString(made).length === 1 &&
+    nodesIn(made).some(readsClockOrChance) &&
+    !nodesIn(made).some((node) => qualifiedNameOf(node) === 'Date');
+  const isReturned = readsOf(variable).some((read) => resultsOf(fn).some((result) => contains(result, read)));
+  return functionOf(made) === fn && isRandom && isReturned ? made : null;
+}
 
 export const isRecord = (value: Node): boolean => !!findSerialised(value);
 

@@ -29,6 +29,7 @@ import { recordOf, type LockRecord } from '../../../project/key-search/index.js'
 import { isWrapper, listKeys } from '../../../project/key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
 import { describeCommand, refineRole } from './roles.js';
+import { attachOptionalCheck, type OptionalCheck } from './optional-check.js';
 import { attachTokenChecks, type TokenCheck } from './optional-token.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
@@ -53,6 +54,8 @@ export interface JavaScriptUse extends LockUse {
   readonly guard: Guard | null;
   /** The test by which a release helper chooses between a comparison and a blind DEL. */
   readonly tokenCheck?: TokenCheck;
+  /** The client-side check that a release helper makes only if it is given a token. */
+  readonly optionalCheck?: OptionalCheck;
 }
 
 export interface KeyUses {
@@ -303,7 +306,9 @@ function attachGuards(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
     if ((use.role !== 'release' && use.role !== 'renew') || use.isAtomic) return use;
     const sameKey = reads.filter((read) => namesSameKey(read, use));
     const guard = sameKey.map((read) => findGuard(read, use.call)).findLast(Boolean) ?? null;
-    return { ...use, guard, value: guard?.owner ?? use.value };
+    return guard
+      ? { ...use, guard, value: guard.owner ?? use.value }
+      : attachOptionalCheck({ ...use, guard }, sameKey);
   });
   return guarded.filter(
     (use) => use.role === 'readValue' || !guarded.some(({ guard }) => guard?.read === use),

@@ -2,13 +2,13 @@
 import { functionOf } from '../../../semantic/ast.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formOf, isSkipped } from '../../../semantic/string-argument.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import {
   append,
+  editText,
   formatCall,
   insertAfter,
   insertIntoList,
@@ -93,16 +93,11 @@ export function callAtomicTwin(
       ...(takesList && declaredType ? [replace(declaredType.typeAnnotation, 'string')] : []),
       ...(takesList ? reduceToOneKey(given, keyName, command.call, rewritten) : rewritten),
     ];
-    const [start] = home.whole.range;
-    const relative =
-      normalizeEdits(
-        edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
-      ) ?? decline('sentElsewhere', call);
     const copy = lines(
       mayBeRemoved(home)
         ? '/** Changes the key only while it still holds this token. */'
         : `/** Like \`${home.name.name}\`, but only while the key still holds this token. */`,
-      applyEdits(textOf(home.whole), relative),
+      editText(home.whole, edits) ?? decline('sentElsewhere', call),
     );
     plan.edits.push(
       home.whole.type === 'Property'

@@ -2,6 +2,7 @@
 import { parentOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
+import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { chainedCall } from '../../../semantic/functions.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
@@ -85,6 +86,15 @@ export const insertAt = (at: Node, offset: number, code: string): DraftEdit =>
   replaceRange(at, [offset, offset], code);
 export const prepend = (node: Node, code: string): DraftEdit => insertAt(node, node.range[0], code);
 export const append = (node: Node, code: string): DraftEdit => insertAt(node, node.range[1], code);
+
+/** The text of a node after edits within it; null if they overlap. */
+export function editText(node: Node, edits: readonly DraftEdit[]): string | null {
+  const [start] = node.range;
+  const relative = normalizeEdits(
+    edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
+  );
+  return relative && applyEdits(textOf(node), relative);
+}
 
 /** In code without semicolons, the one in `;[a, b].forEach(…)` ends the previous statement but belongs to the next line. */
 function ownRange(node: Node): Range {

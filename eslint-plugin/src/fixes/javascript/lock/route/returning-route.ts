@@ -226,7 +226,7 @@ function namesFor(flag = ''): [string, ...string[]] {
   const subject = words
     .filter(
       (word) =>
-        !/^(?:is|has|have|was|can|did|ok|on|for|got(?:lock)?|acquired?|locked|obtained|held|success|res(?:ult)?|proceed|token)$/i.test(
+        !/^(?:is|has|have|was|can|did|ok|on|for|it|we|run|should|got(?:lock)?|acquired?|locked|obtained|held|success|res(?:ult)?|proceed|token)$/i.test(
           word,
         ),
     )

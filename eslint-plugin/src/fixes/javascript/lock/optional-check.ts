@@ -1,0 +1,83 @@
+/**
+ * A release helper may read and compare the value only if it is given a token. The atomic call takes the place of that check, and the
+ * DEL stays for the callers without a token:
+ *
+ *     if (token) {                                          if (token) {
+ *       if ((await redis.get(key)) !== token) return;         const { released } = await releaseLease(redis, key, token);
+ *     }                                                       if (!released) return;
+ *     await redis.del(key);                                 } else {
+ *                                                             await redis.del(key);
+ *                                                           }
+ */
+import { alwaysExits } from 'lockproof-engine/syntax';
+import { replyNode } from '../../../semantic/commands.js';
+import { asParameter } from '../../../semantic/functions.js';
+import { widenTest } from '../../../semantic/reply-uses.js';
+import { textOf } from '../../../semantic/sources.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { append, block, insertAfter, removeStatement, statementsIn } from '../text/edits.js';
+import { findComparison, standDirectlyBefore, type Guard } from './guard.js';
+import { testOutcomeInstead } from './merge-guard.js';
+import type { Outcome } from './rewrite.js';
+import type { JavaScriptUse } from './uses.js';
+
+export interface OptionalCheck {
+  /** The `if` that tests for a token. */
+  readonly outer: TSESTree.IfStatement;
+  readonly guard: Guard;
+  /** The statement of the DEL. */
+  readonly deletion: Node;
+}
+
+/** Gives such a DEL the helper's parameter as its value. */
+export function attachOptionalCheck(use: JavaScriptUse, reads: readonly JavaScriptUse[]): JavaScriptUse {
+  const { command, wrappers } = use;
+  const isPlainDelete = command.op === 'del' && command.keys.length === 1 && !command.queued;
+  if (!isPlainDelete || command.callback || wrappers.length > 0) return use;
+  const optionalCheck = reads.map((read) => findOptionalCheck(read, use)).find(Boolean);
+  return optionalCheck ? { ...use, value: optionalCheck.guard.owner, optionalCheck } : use;
+}
+
+function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): OptionalCheck | null {
+  const comparison = read.wrappers.length === 0 && findComparison(read);
+  if (!comparison || !comparison.isReplaceable || comparison.isLenient || comparison.swallowsErrors)
+    return null;
+  const { owner, test, declarations } = comparison;
+  const [parameter, branch] = [owner && asParameter(owner), test.node.parent];
+  const outer = branch?.parent?.parent;
+  if (
+    !parameter ||
+    isReassigned(parameter.variable) ||
+    test.isPositive ||
+    branch?.type !== 'IfStatement' ||
+    branch.alternate ||
+    !alwaysExits(branch.consequent) ||
+    !standDirectlyBefore(declarations, branch) ||
+    outer?.type !== 'IfStatement' ||
+    outer.alternate ||
+    statementsIn(outer.consequent)?.at(-1) !== branch
+  )
+    return null;
+  const testsToken = readsOf(parameter.variable)
+    .map((one) => widenTest(one))
+    .some(({ node, isPositive }) => node === outer.test && isPositive);
+  const siblings = statementsIn(outer.parent) ?? [];
+  const deletion = siblings[siblings.indexOf(outer) + 1];
+  const reply = replyNode(call);
+  const { node, isPositive } = widenTest(reply);
+  const isWhole =
+    deletion?.type === 'ExpressionStatement'
+      ? reply.parent === deletion
+      : deletion?.type === 'ReturnStatement' && node !== reply && isPositive && node.parent === deletion;
+  if (!testsToken || !deletion || !isWhole || reply.type !== 'AwaitExpression') return null;
+  const guard = { read, owner, test, branch, removable: declarations, beforeCatch: null };
+  return { outer, guard, deletion };
+}
+
+export function mergeOptionalCheck(outcome: Outcome, { outer, guard, deletion }: OptionalCheck): DraftEdit[] {
+  const merged = testOutcomeInstead(outcome, guard);
+  if (deletion.type === 'ReturnStatement') return [...merged, insertAfter(guard.branch, 'return true;')];
+  return [...merged, append(outer, block(' else', textOf(deletion))), removeStatement(deletion)];
+}
