@@ -10,28 +10,14 @@
 import type { Helper } from 'lockproof-engine';
 import { escapeRegExp } from '../support/regexp.js';
 import { maySetAndDelete } from '../workspace/prefilter.js';
+import type { CallText } from './call-text.js';
 import type { ProjectModel } from './model.js';
-
-const ARGUMENT = String.raw`([\w$.]*|\x60[^\x60\n]{1,80}\x60)[,)]`;
-const CALL = new RegExp(String.raw`([\w$]+)\(${ARGUMENT}`, 'g');
-/** The first group is set if the result is used. */
-const AWAITED_CALL = new RegExp(
-  String.raw`await(?<=([=(!] ?)?await) (?:[\w$#]+[!?]?\.)*([\w$]+)\(${ARGUMENT}`,
-  'g',
-);
 
 const SETS_AND_DELETES = { id: 'setsAndDeletes', test: maySetAndDelete };
 
-/** @param cleanUp the text of the caller's `finally` blocks */
-export function listFlagHelpers(
-  model: ProjectModel,
-  text: string,
-  cleanUp: string,
-  imports: readonly string[],
-): Helper[] {
-  if (cleanUp === '') return [];
+export function listFlagHelpers(model: ProjectModel, calls: CallText, imports: readonly string[]): Helper[] {
   const { index } = model.workspace;
-  const pairs = listSettersAndClearers(text, cleanUp);
+  const pairs = listSettersAndClearers(calls);
   const stores = (pairs.length > 0 ? imports : [])
     .flatMap((path) => [...index.modulesBehind(path)])
     .filter((path) => index.passes(path, SETS_AND_DELETES))
@@ -58,16 +44,14 @@ const defines = (store: string, name: string, commands: string): boolean =>
 const isCommand = (name: string): boolean => new RegExp(`^${SET}$`).test(name);
 
 /** A setter is the first call with a dropped result after one with a used result. Both have the clearer's first argument. */
-function listSettersAndClearers(text: string, cleanUp: string): (readonly [string, string])[] {
-  const clearers = [...cleanUp.matchAll(CALL)];
+function listSettersAndClearers({ awaited, inFinally }: CallText): (readonly [string, string])[] {
   const tested = new Set<string>();
-  return (clearers.length > 0 ? [...text.matchAll(AWAITED_CALL)] : []).flatMap(
-    ([, use, setter = '', key = '']) => {
-      if (use) tested.add(key);
-      if (use || !tested.delete(key)) return [];
-      return clearers.flatMap(([, clearer = '', own]) =>
-        own === key && clearer !== setter && !isCommand(setter) ? [[setter, clearer] as const] : [],
-      );
-    },
-  );
+  return awaited.flatMap(({ name: setter, key, isResultUsed }) => {
+    if (key === null) return [];
+    if (isResultUsed) tested.add(key);
+    if (isResultUsed || !tested.delete(key) || isCommand(setter)) return [];
+    return inFinally
+      .filter((clearer) => clearer.key === key && clearer.name !== setter)
+      .map(({ name }) => [setter, name] as const);
+  });
 }

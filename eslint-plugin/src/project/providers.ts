@@ -11,6 +11,7 @@ import { once } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node } from '../support/types.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { readCallText, type CallText, type TextCall } from './call-text.js';
 import { listFlagHelpers } from './flag-helpers.js';
 import type { ProjectModel } from './model.js';
 
@@ -67,11 +68,11 @@ export const helpersReceivedBy = (model: ProjectModel, file: SourceFile | null):
 
 /** Empty unless one of them acquires. */
 function listReceivedHelpers(model: ProjectModel, { path, text, imports }: Caller): Helper[] {
-  const cleanUp = Array.from(text.matchAll(FINALLY_BLOCK), ([, block]) => block).join(';');
+  const calls = readCallText(text);
   const helpers = [
-    ...listFlagHelpers(model, text, cleanUp, imports),
+    ...listFlagHelpers(model, calls, imports),
     ...model.helpers.calledIn(text, imports),
-    ...listTakingMethods(text, cleanUp).flatMap((method) => listHelpersBeside(model, path, method)),
+    ...listTakingMethods(text, calls).flatMap((method) => listHelpersBeside(model, path, method)),
   ];
   return helpers.some(({ role }) => role === 'acquire') ? helpers : [];
 }
@@ -87,15 +88,8 @@ const listHelpersBeside = (model: ProjectModel, path: string, method: string): H
 /** Null for a function that the module exports by itself. */
 const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? null : holder);
 
-/** Every file is searched, so these patterns start with a literal and look behind only after a match. */
+/** Every file is searched, so this pattern starts with a literal and looks behind only after a match. */
 const LOCK_METHOD_CALL = /(?:ock|acquire)\((?<=\.(\w+)\()(?!\))/g;
-const FINALLY_BLOCK = /finally\s*\{((?:[^{}]|\{[^{}]{0,200}\}){0,300})/g;
-const METHOD_CALL = /([\w$]+)[!?]?\s*\.\w+\((?!\))/g;
-const USED_RESULT = /await(?<=[=(!] ?await) [\w$.#!?]*?([\w$]+)[!?]?\s*\.(\w+)\((?!\))/g;
-
-const KEYED_CALL = /\(([\w$.]+|`[^`\n]{1,80}`)[,)]/g;
-const USED_KEYED_RESULT =
-  /await(?<=[=(!] ?await) (this\.|[\w$.]+\([^()\n]{0,80}\)\.)?([\w$]+)\(([\w$.]+|`[^`\n]{1,80}`)[,)]/g;
 
 const listLockMethods = (text: string): string[] =>
   Array.from(text.matchAll(LOCK_METHOD_CALL), ([, name = '']) => name).filter(
@@ -103,25 +97,17 @@ const listLockMethods = (text: string): string[] =>
   );
 
 /** Methods with a lock's name, and calls whose result is used and whose receiver or first argument appears again in a `finally`. */
-function listTakingMethods(text: string, cleanUp: string): string[] {
-  const paired = cleanUp ? [...listPairedByReceiver(text, cleanUp), ...listPairedByKey(text, cleanUp)] : [];
+function listTakingMethods(text: string, { awaited, inFinally }: CallText): string[] {
+  const isPaired = ({ receiver, name, key }: TextCall): boolean =>
+    NAMES_NO_OBJECT.has(receiver)
+      ? // A name that the file declares or imports needs no search.
+        !!key && inFinally.some((call) => call.key === key) && !declares(text, name, receiver !== '')
+      : key !== '' && inFinally.some((call) => call.receiver === receiver && call.key !== '');
+  const paired = awaited.filter((call) => call.isResultUsed && isPaired(call)).map(({ name }) => name);
   return distinct([...listLockMethods(text), ...paired], (name) => name);
 }
 
-function listPairedByReceiver(text: string, cleanUp: string): string[] {
-  const receivers = Array.from(cleanUp.matchAll(METHOD_CALL), ([, receiver]) => receiver);
-  return (receivers.length > 0 ? [...text.matchAll(USED_RESULT)] : []).flatMap(([, receiver, method = '']) =>
-    receiver !== 'this' && receivers.includes(receiver) ? method : [],
-  );
-}
-
-/** For calls on `this`, on a call's result, or without a receiver. A name that the file declares or imports needs no search. */
-function listPairedByKey(text: string, cleanUp: string): string[] {
-  const keys = Array.from(cleanUp.matchAll(KEYED_CALL), ([, key]) => key);
-  return (keys.length > 0 ? [...text.matchAll(USED_KEYED_RESULT)] : []).flatMap(
-    ([, receiver, name = '', key]) => (keys.includes(key) && !declares(text, name, !!receiver) ? name : []),
-  );
-}
+const NAMES_NO_OBJECT = new Set(['', 'this', '()']);
 
 function declares(text: string, name: string, isMethod: boolean): boolean {
   const word = String.raw`(?<![\w$.])${escapeRegExp(name)}(?![\w$])`;

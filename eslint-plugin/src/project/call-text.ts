@@ -1,0 +1,42 @@
+/** Reads calls from the text of a file that has not been parsed. They only select files for a run, and never decide a verdict. */
+
+export interface TextCall {
+  /** The name in front of the last dot: `this`, `locks`, or `()` for the result of a call. Empty for a function. */
+  readonly receiver: string;
+  readonly name: string;
+  /** The first argument if it is a name or a template. Empty without arguments, and null for any other expression. */
+  readonly key: string | null;
+}
+
+export interface AwaitedCall extends TextCall {
+  readonly isResultUsed: boolean;
+}
+
+/** Both are empty unless a `finally` block has a call. */
+export interface CallText {
+  readonly awaited: readonly AwaitedCall[];
+  readonly inFinally: readonly TextCall[];
+}
+
+const KEY = String.raw`(?:([\w$.]*|\x60[^\x60\n]{1,80}\x60)(?=[,)]))?`;
+const RECEIVER = String.raw`(?:([\w$]+)[!?]?\s*\.#?)?`;
+const CALL = new RegExp(String.raw`${RECEIVER}([\w$]+)\((?=${KEY})`, 'g');
+/** Every file is searched, so this starts with a literal and looks behind only after a match. It includes one chained call. */
+const AWAITED_CALL = new RegExp(
+  String.raw`await(?<=([=(!] ?)?await) (?:[\w$#]+[!?]?\.)*?#?${RECEIVER}([\w$]+)\(${KEY}(?=(?:[^()\n]{0,80}\)\.([\w$]+)\(${KEY})?)`,
+  'g',
+);
+const FINALLY_BLOCK = /finally\s*\{((?:[^{}]|\{[^{}]{0,200}\}){0,300})/g;
+
+export function readCallText(text: string): CallText {
+  const inFinally = [...text.matchAll(FINALLY_BLOCK)].flatMap(([, block = '']) =>
+    Array.from(block.matchAll(CALL), ([, receiver = '', name = '', key = null]) => ({ receiver, name, key })),
+  );
+  const awaited = (inFinally.length > 0 ? [...text.matchAll(AWAITED_CALL)] : []).flatMap(
+    ([, use, receiver = '', name = '', key = null, chained, chainedKey = null]) => [
+      { receiver, name, key, isResultUsed: !!use },
+      ...(chained ? [{ receiver: '()', name: chained, key: chainedKey, isResultUsed: !!use }] : []),
+    ],
+  );
+  return { awaited, inFinally };
+}
