@@ -1,18 +1,13 @@
 /** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
 import type { SourceFile as Module } from 'lockproof-engine';
 import { createOpenFile, type OpenFile } from './open-file.js';
-import {
-  hasAnnotation,
-  mayContainLock,
-  maySetAndDelete,
-  namesIn,
-  SENDS_ACQUIRE,
-} from '../workspace/prefilter.js';
+import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../workspace/prefilter.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { Cache } from '../workspace/cache.js';
 import { attempt, ConfigError } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
+import { isWorthExecuting } from './import-relevance.js';
 import { HelperGraph } from './helpers.js';
 import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { extractScripts, isComponent } from '../frontends/parse/components.js';
@@ -37,16 +32,6 @@ const OPEN_CAPACITY = 700_000;
 const OPEN_OVERHEAD = 500;
 /** Each file of a project takes a few, and one that is evicted may cost another analysis. */
 const DERIVED_ENTRIES = 100_000;
-
-/** Heuristic for imports worth executing: they may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
-const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
-
-/** A small module is also executed if it may build a key, a token or an outcome such as `{ ok: true }`, or delete a key. */
-const MAX_BUILDER_CHARS = 4_000;
-const BUILDS_STRING = /(?:\breturn|=>|(?<![=!])=)\s*['"`]|Date\.now|process\.pid|hostname|random|uuid/i;
-const BUILDS_OUTCOME = /(?:\breturn|=>)\s*\(?\{\s*\w+:\s*true\b/;
-const DELETES_KEY = /\.(?:del|unlink)\(/;
 
 interface ModelOptions {
   /** Null if this view cannot parse the language. */
@@ -121,17 +106,7 @@ export class ProjectModel {
   /** The module behind an import, if it is worth executing. */
   importModule(from: string, specifier: string): Module | null {
     const path = this.workspace.resolver.resolve(from, specifier);
-    if (path === null) return null;
-    const isSmall = (): boolean => this.readCode(path).length <= MAX_BUILDER_CHARS;
-    const isRelevant = this.derive('relevant', path, () => {
-      const code = this.readCode(path);
-      if (isSmall() && [BUILDS_STRING, BUILDS_OUTCOME, DELETES_KEY].some((sign) => sign.test(code)))
-        return true;
-      return RELEVANT_IMPORT.test(code) || this.helpers.exportedBy(path).length > 0;
-    });
-    // A module that acquires may pass its key or value through any of its small utilities.
-    const mayShapeOperand = (): boolean => this.workspace.index.passes(from, SENDS_ACQUIRE) && isSmall();
-    return isRelevant || mayShapeOperand() ? this.parseModule(path) : null;
+    return path !== null && isWorthExecuting(this, from, path) ? this.parseModule(path) : null;
   }
 
   /** Null if the file is too large to import, or does not parse. */
