@@ -20,9 +20,14 @@ function hasImportedOption(call: TSESTree.CallExpression): boolean {
   const [, , first, , last] = call.arguments;
   const program = ancestorsOf(call).at(-1);
   if (!first || !last || program?.type !== 'Program') return false;
-  const imported = importsOf(program).flatMap(({ aliases }) => [...aliases.values()]);
-  return [first, last].some((option) => imported.some((name) => identifiersIn(option).has(name)));
+  const imported = importedNamesOf(program);
+  return [first, last].some((option) => [...identifiersIn(option)].some((name) => imported.has(name)));
 }
+
+const importedNamesOf = memoizeByNode(
+  (program: TSESTree.Program): ReadonlySet<string> =>
+    new Set(importsOf(program).flatMap(({ aliases }) => [...aliases.values()])),
+);
 
 /** An operand, and the initialisers of the variables and fields that it names. */
 function withInitialisers(operand: Node): Node[] {
