@@ -64,7 +64,8 @@ export class PathCondition {
         predicate.left.kind === 'unknown'
           ? [predicate.left, predicate.right]
           : [predicate.right, predicate.left];
-      if (open.kind === 'unknown') this.equals.set(open.id, other);
+      // Code does not compare data with a promise: that is the `get` of an unresolved map, taken for a command.
+      if (open.kind === 'unknown' && other.kind !== 'promise') this.equals.set(open.id, other);
     }
   }
 

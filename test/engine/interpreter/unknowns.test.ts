@@ -309,3 +309,12 @@ test.each([
   program.call('main');
   expect(program.seen().at(-1)).toMatch(/^work\(/);
 });
+
+test('data that passes a comparison with a promise stays unknown: else a key would end in "[object Promise]"', () => {
+  const program = load(`export function main(row) {
+    const guessed = Promise.resolve('a');
+    if (row.channel === guessed) work('lock:' + row.channel);
+  }`);
+  program.call('main');
+  expect(program.seen().at(-1)).toMatch(/^work\(.*lock:.*channel/);
+});
