@@ -1,4 +1,5 @@
 /** Reads calls from the text of a file that has not been parsed. They only select files for a run, and never decide a verdict. */
+import { OPEN_CALL } from '../workspace/prefilter.js';
 
 export interface TextCall {
   /** The name in front of the last dot: `this`, `locks`, or `()` for the result of a call. Empty for a function. */
@@ -18,15 +19,16 @@ export interface CallText {
   readonly inFinally: readonly TextCall[];
 }
 
-const KEY = String.raw`(?:([\w$.]*|\x60[^\x60\n]{1,80}\x60)(?=[,)]))?`;
+const KEY = String.raw`(?:([\w$.]*|\x60[^\x60\n]{1,80}\x60)(?=\s*[,)]))?`;
 const RECEIVER = String.raw`(?:([\w$]+)[!?]?\s*\.#?)?`;
-const CALL = new RegExp(String.raw`${RECEIVER}([\w$]+)\((?=${KEY})`, 'g');
+const CALLEE = String.raw`([\w$]+)(?:\?\.)?${OPEN_CALL}\s*`;
+const CALL = new RegExp(String.raw`${RECEIVER}${CALLEE}(?=${KEY})`, 'g');
 /** Every file is searched, so this starts with a literal and looks behind only after a match. It includes one chained call. */
 const AWAITED_CALL = new RegExp(
-  String.raw`await(?<=([=(!] ?)?await) (?:[\w$#]+[!?]?\.)*?#?${RECEIVER}([\w$]+)\(${KEY}(?=(?:[^()\n]{0,80}\)\.([\w$]+)\(${KEY})?)`,
+  String.raw`await(?<=([=(!&|]\s{0,40})?await)\s+(?:[\w$#]+[!?]?\s*\.)*?#?${RECEIVER}${CALLEE}${KEY}(?=(?:[^()\n]{0,80}\)\s*\.${CALLEE}${KEY})?)`,
   'g',
 );
-const FINALLY_BLOCK = /finally\s*\{((?:[^{}]|\{[^{}]{0,200}\}){0,300})/g;
+const FINALLY_BLOCK = /finally\s*\{((?:[^{}]|\{[^{}]{0,200}\}){0,1200})/g;
 
 export function readCallText(text: string): CallText {
   const inFinally = [...text.matchAll(FINALLY_BLOCK)].flatMap(([, block = '']) =>

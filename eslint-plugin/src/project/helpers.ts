@@ -5,7 +5,7 @@
  */
 import { listExportedHelpers, MAP_METHODS, type Helper, type SourceFile } from 'lockproof-engine';
 import { addTo, distinct } from '../support/groups.js';
-import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { OPEN_CALL, SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { escapeRegExp } from '../support/regexp.js';
 import { containsWords } from '../workspace/words.js';
 import { findAnnotation } from '../semantic/annotations.js';
@@ -161,7 +161,10 @@ export class HelperGraph {
         name === holder || MAP_METHODS.has(name) ? [] : escapeRegExp(name),
       ),
     );
-    return new RegExp(names.size > 0 ? String.raw`\.(${[...names].join('|')})\((?!\))` : '^(?!)', 'g');
+    return new RegExp(
+      names.size > 0 ? String.raw`\.(${[...names].join('|')})${OPEN_CALL}(?!\))` : '^(?!)',
+      'g',
+    );
   }
 
   private closureOf(imports: readonly string[]): string[] {

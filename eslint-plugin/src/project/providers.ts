@@ -10,7 +10,7 @@ import { distinct } from '../support/groups.js';
 import { once } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node } from '../support/types.js';
-import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { OPEN_CALL, SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { readCallText, type CallText, type TextCall } from './call-text.js';
 import { listFlagHelpers } from './flag-helpers.js';
 import type { ProjectModel } from './model.js';
@@ -89,7 +89,7 @@ const listHelpersBeside = (model: ProjectModel, path: string, method: string): H
 const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? null : holder);
 
 /** Every file is searched, so this pattern starts with a literal and looks behind only after a match. */
-const LOCK_METHOD_CALL = /(?:ock|acquire)\((?<=\.(\w+)\()(?!\))/g;
+const LOCK_METHOD_CALL = new RegExp(String.raw`(?:ock|acquire)(?=${OPEN_CALL}(?!\)))(?<=\.(\w+))`, 'g');
 
 const listLockMethods = (text: string): string[] =>
   Array.from(text.matchAll(LOCK_METHOD_CALL), ([, name = '']) => name).filter(

@@ -9,25 +9,31 @@ import { commandsOfKind } from 'lockproof-engine/commands';
  * literal and looks behind only after a match.
  */
 const LOCK =
-  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:]/;
+  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:<]/;
+
+/** The opening parenthesis of a call, with the type arguments in front of it. */
+export const OPEN_CALL = String.raw`(?:<[^()\n]{1,80}>)?\(`;
 
 /** One argument and its comma. It ends with its call and is no object literal, which rules out maps and query builders. */
 const ARGUMENT = String.raw`(?:[^,;(){}]|\$\{[^{}]*\}|\((?:[^;()]|\([^;()]*\)){0,160}\)){1,80},`;
 
 /** A SET with a TTL and a further option, of which the first or the last is a name. That may be an NX from another file. */
-const NAMED_OPTION = String.raw`set(?=\((?:${ARGUMENT}){2}(?:\s*[\w.]+,${ARGUMENT}|(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)))`;
+const NAMED_OPTION = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}(?:\s*[\w.]+,${ARGUMENT}|(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)))`;
 
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
  * is read may get its options from another file.
  */
 const CONDITIONAL = new RegExp(
-  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?<=[=!(] ?await [\w.#]+)|${NAMED_OPTION})\(`,
+  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?<=[=!(] ?await [\w.#]+)|${NAMED_OPTION})${OPEN_CALL}`,
 );
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */
-const READ_THEN_SET = /\.get\(([^,()\n]{1,80})\)[^]{0,400}?\.(?:set|p?set[eE]x)\(\s*\1,/g;
+const READ_THEN_SET = new RegExp(
+  String.raw`\.get${OPEN_CALL}([^,()\n]{1,80})\)[^]{0,400}?\.(?:set|p?set[eE]x)${OPEN_CALL}\s*\1,`,
+  'g',
+);
 
 /** Faster than `includes`, which stops at every `f`. */
 const FINALLY = /finally\b/;
@@ -42,7 +48,7 @@ const mayAcquire = (text: string): boolean =>
   LOCK.test(text) || (CONDITIONAL.test(text) && !IS_CLIENT.test(text)) || guardsWithFlag(text);
 
 const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(
@@ -51,7 +57,7 @@ const OPERATION = new RegExp(
     String.raw`\.release\w*\((?!\))|\W(?:release|unlock)\w*\([^)\s]`,
     CONDITIONAL_WRITE,
     String.raw`\.${NAMED_OPTION}`,
-    String.raw`\b(?:is_?)?lock(?:ed)? = await [\w.]+\.(?:get|exists)\(`,
+    String.raw`\b(?:is_?)?lock(?:ed)? = await [\w.]+\.(?:get|exists)${OPEN_CALL}`,
     String.raw`\W(?:define(?:Command|Script)|redis\.p?call|invokeScript)`,
     String.raw`\W(?:del|remove|invalidate)\w*\([^)]{0,80}lock|\.set(?:ex)?\([^)]{0,80}(?:(?<![bc])lock|mutex)`,
   ].join('|'),

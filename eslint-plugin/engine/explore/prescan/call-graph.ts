@@ -121,8 +121,8 @@ export function boundName(call: TSESTree.CallExpression): string | null {
   return givesArguments && callee.type === 'MemberExpression' ? lastName(callee.object) : null;
 }
 
-/** Every Map has these, so `cache.set(…)` is not taken for a call of this file's own `set`. */
-export const MAP_METHODS: ReadonlySet<string> = new Set(['get', 'set', 'has', 'add', 'delete', 'clear']);
+/** Every Map has these with a key, so `cache.set(…)` is not taken for a call of this file's own `set`. */
+export const MAP_METHODS: ReadonlySet<string> = new Set(['get', 'set', 'has', 'add', 'delete']);
 
 /** False if the call surely goes to another file's function, or leads to no lock. */
 export function mayCallLocal({ name, node }: ScannedCall): boolean {

@@ -104,7 +104,10 @@ function listDistinctUses(found: readonly (JavaScriptUse | Unexplained | null)[]
   const byCall = new Map<Node, JavaScriptUse>();
   for (const use of found.filter(isUse))
     if (!byCall.has(use.call) || use.command.options.nx) byCall.set(use.call, use);
-  return [...byCall.values()].sort(byPlace);
+  // A function that spells the lock's key itself is a helper for all its callers, even if it is named as a wrapper.
+  return [...byCall.values()]
+    .filter(({ command, wrappers }) => wrappers.length === 0 || !byCall.has(command.call))
+    .sort(byPlace);
 }
 
 function describeRecord(record: LockRecord, lock: FileLock): KeyUses {
