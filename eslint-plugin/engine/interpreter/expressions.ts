@@ -231,6 +231,7 @@ const EVALUATORS: Evaluators = {
     // `token ?? 'locked'` and `token ?? OWNER` are branches, because some callers omit the argument.
     if (operator === '??' && hasTokenFallback(value, right, scope))
       return scope.run.decide(value, true, left) ? value : yield* evaluate(right, scope);
+    if (operator !== '&&' && initialisesGlobal(value, right)) return yield* evaluate(right, scope);
     // In `body.id || ''`, the value is present by default.
     const byDefault = operator === '&&' || isEmptyFallback(right);
     return needsRight(operator, value, left, scope, byDefault) ? yield* evaluate(right, scope) : value;
@@ -253,7 +254,8 @@ const EVALUATORS: Evaluators = {
     const plain = operator.slice(0, -1);
     if (plain === '&&' || plain === '||' || plain === '??') {
       // Lazy initialisation: `this.client ??= createClient()`.
-      const isNew = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
+      const isField = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
+      const isNew = isField || (plain !== '&&' && initialisesGlobal(before, right));
       if (isNew || needsRight(plain, before, left, scope)) return target.write(yield* evaluate(right, scope));
       return before;
     }
@@ -269,6 +271,12 @@ const EVALUATORS: Evaluators = {
   MetaProperty: ({ meta, property }) =>
     finished(unknown(`${meta.name}.${property.name}`, 'global', { name: property.name })),
 };
+
+/** True for `globalThis.locks ?? new Map()`, which survives a hot reload. In a new process, that global is missing. */
+const initialisesGlobal = (left: Value, right: Node): boolean =>
+  left.kind === 'unknown' &&
+  left.origin === 'global' &&
+  /^(?:New|Object)Expression$/.test(unwrapExpression(right).type);
 
 function needsRight(
   operator: '&&' | '||' | '??',

@@ -32,9 +32,9 @@ export function isOtherReceiver(
   return isLikeMap && !isClientName(`${self.id} ${written}`);
 }
 
-/** True for `tokens.set(key, token)` and `tokens.get(key)` on an import that was not read, if nothing waits for a reply. */
+/** True for `tokens.set(key, token)` and `tokens.get(key)` on a global or an import that was not read, if nothing waits for a reply. */
 const isUsedLikeMap = (self: Unknown, method: string, args: readonly Value[], site: Node): boolean =>
-  self.origin === 'import' &&
+  (self.origin === 'import' || self.origin === 'global') &&
   packageOf(self) === null &&
   args.length === (method === 'get' ? 1 : method === 'set' ? 2 : 0) &&
   site.type === 'CallExpression' &&
