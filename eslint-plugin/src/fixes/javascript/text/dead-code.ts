@@ -10,7 +10,13 @@ import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
 import { removeWithComments } from './comments.js';
-import { isKeptToClass, isPrivate, membersNamed, usesOfMember } from './private-members.js';
+import {
+  isKeptToClass,
+  isPrivate,
+  membersNamed,
+  usesOfMember,
+  withBareConstructor,
+} from './private-members.js';
 import { takenMethod } from '../../../semantic/commands.js';
 import { scriptOf } from '../../../semantic/scripts.js';
 
@@ -216,7 +222,7 @@ function removableWriteOf(target: Node): Node | null {
     isPure(parent.right) &&
     parent.parent.type === 'ExpressionStatement' &&
     statementsIn(parent.parent.parent)
-    ? parent.parent
+    ? withBareConstructor(parent.parent)
     : null;
 }
 
@@ -239,9 +245,7 @@ function findField(node: Node): Binding | null {
   if (!owner || (field && (field.type !== 'PropertyDefinition' || (field.value && !isPure(field.value)))))
     return null;
   if (!(field && isPrivate(field)) && !isKeptToClass(node, owner)) return null;
-  const accesses = nodesIn(owner).filter(
-    (one) => one.type === 'MemberExpression' && propertyName(one) === propertyName(node),
-  );
+  const accesses = usesOfMember(node);
   return {
     reads: accesses.filter((access) => !removableWriteOf(access)),
     declarations: [

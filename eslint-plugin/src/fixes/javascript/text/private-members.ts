@@ -1,6 +1,6 @@
 /** The declarations and uses of a member within its class, which are all that a private one has. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { classOf } from '../../../semantic/ast.js';
+import { calleeName, classOf } from '../../../semantic/ast.js';
 import { patternOf } from '../../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
@@ -38,7 +38,30 @@ export function isKeptToClass(access: Node, owner: Node): boolean {
   const isOwn = (node: Node): boolean =>
     contains(owner, node) && (node.type !== 'MemberExpression' || node.object.type === 'ThisExpression');
   return (
+    !nodesIn(owner).some(exposesAllFields) &&
     nodesIn(sourceOf(access).ast).every((node) => propertyName(node) !== name || isOwn(node)) &&
     project.filesContaining(name).every((other) => other === path)
   );
+}
+
+/** True for a `this` through which code may read fields without naming them, as in `{ ...this }` and `JSON.stringify(this)`. */
+function exposesAllFields({ type, parent }: Node): boolean {
+  if (type !== 'ThisExpression' || !parent) return false;
+  if (parent.type === 'MemberExpression') return parent.computed;
+  if (parent.type === 'CallExpression') return !/^(?:bind|call|apply)$/.test(calleeName(parent) ?? '');
+  const pattern =
+    parent.type === 'VariableDeclarator' && parent.id.type === 'ObjectPattern' ? parent.id : null;
+  return !pattern || pattern.properties.some((one) => one.type === 'RestElement' || one.computed);
+}
+
+/** The constructor around a statement, if nothing else would be left of it. Otherwise the statement. */
+export function withBareConstructor(statement: Node): Node {
+  const member = statement.parent?.parent?.parent;
+  const isBare =
+    member?.type === 'MethodDefinition' &&
+    member.kind === 'constructor' &&
+    !member.accessibility &&
+    member.value.params.length === 0 &&
+    member.value.body?.body.length === 1;
+  return isBare ? member : statement;
 }

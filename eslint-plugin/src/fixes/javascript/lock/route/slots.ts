@@ -4,14 +4,14 @@
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
-import { nodesIn } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
-import type { Node, TSESTree } from '../../../../support/types.js';
+import type { Node } from '../../../../support/types.js';
 import { isPure } from '../../text/dead-code.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
-import { isKeptToClass, isPrivate } from '../../text/private-members.js';
+import { isKeptToClass, isPrivate, usesOfMember, withBareConstructor } from '../../text/private-members.js';
 import type { TokenPlan } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 
@@ -35,10 +35,33 @@ export function replaceSlots(plan: TokenPlan): void {
       replaceRead(plan, read, text, uses);
     }
   const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
-  if (!slot.declarations || writes.length < remaining.size) return;
+  if (!slot.declarations || writes.length < remaining.size || mayBeSharedTable(slot)) return;
   plan.edits.push(...[...slot.declarations, ...writes].map((node) => removeStatement(node)));
   plan.replaced.push(...writes);
 }
+
+/** True for a map or object that was not made for the slot, so that other code may read its entries. */
+function mayBeSharedTable({ declarations, accesses }: Slot): boolean {
+  const assigned = accesses.flatMap((access) =>
+    access.parent?.type === 'AssignmentExpression' && access.parent.left === access
+      ? access.parent.right
+      : [],
+  );
+  const initial = (declarations ?? []).flatMap((declaration) => {
+    if (declaration.type === 'PropertyDefinition') return declaration.value ?? [];
+    return declaration.type === 'VariableDeclaration' ? (declaration.declarations[0].init ?? []) : [];
+  });
+  const values = [...initial, ...assigned].map(unwrap);
+  return (
+    accesses.some((access) => entryOf(access) !== access) &&
+    (values.length === 0 || !values.every(isEmptyTable))
+  );
+}
+
+const isEmptyTable = (node: Node): boolean =>
+  node.type === 'ObjectExpression'
+    ? node.properties.length === 0
+    : node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
 
 /** The field or outer variable to which the acquire's function assigns the stored value, itself or as an entry. */
 function findSlot({ value, call }: JavaScriptUse): Slot | null {
@@ -64,9 +87,10 @@ function describeVariable(name: Node, acquire: Node): Slot | null {
   const declarator: Node | undefined = variable?.defs[0]?.node;
   if (!variable || declarator?.type !== 'VariableDeclarator' || contains(activationOf(acquire), declarator))
     return null;
-  const { parent } = declarator;
+  const { id, init, parent } = declarator;
+  const isAlone = id.type === 'Identifier' && parent.declarations.length === 1 && (!init || isPure(init));
   return {
-    declarations: parent.declarations.length === 1 && statementsIn(parent.parent) ? [parent] : null,
+    declarations: isAlone && statementsIn(parent.parent) ? [parent] : null,
     accesses: variable.references.filter(({ init }) => !init).map(({ identifier }) => identifier),
   };
 }
@@ -79,11 +103,11 @@ function describeField(target: Node): Slot | null {
   const field = owner.body.body.find((member) => propertyName(member) === name);
   const isPlain = !field || (field.type === 'PropertyDefinition' && (!field.value || isPure(field.value)));
   const isOwn = (!!field && isPrivate(field)) || isKeptToClass(target, owner);
+  const uses = usesOfMember(target);
+  const accesses = uses.filter(({ type }) => type === 'MemberExpression');
   return {
-    declarations: isPlain && isOwn ? [field ?? []].flat() : null,
-    accesses: nodesIn(owner).filter(
-      (node) => node.type === 'MemberExpression' && propertyName(node) === name,
-    ),
+    declarations: isPlain && isOwn && accesses.length === uses.length ? [field ?? []].flat() : null,
+    accesses,
   };
 }
 
@@ -114,10 +138,10 @@ function asWrite(access: Node): Node | null {
   if (statement?.type !== 'ExpressionStatement') return null;
   const operands =
     action?.type === 'CallExpression'
-      ? entry === action && action.arguments
+      ? entry === action && /^(?:set|delete|clear)$/.test(calleeName(action) ?? '') && action.arguments
       : action?.type === 'AssignmentExpression'
         ? action.left === entry && [action.right]
-        : action?.type === 'UnaryExpression' && [];
+        : action?.type === 'UnaryExpression' && action.operator === 'delete' && [];
   if (!operands || !operands.every(isPure)) return null;
   // `if (ok) tokens.set(key, token);` goes as a whole.
   const branch = statementsIn(statement.parent)?.length === 1 ? statement.parent : statement;
@@ -129,14 +153,8 @@ function asWrite(access: Node): Node | null {
     statementsIn(parent.parent)
   )
     return parent;
-  // So does a constructor that only makes the slot.
-  const member = branch === statement.parent && parent?.type === 'FunctionExpression' && parent.parent;
-  if (member && member.type === 'MethodDefinition' && isBareConstructor(member)) return member;
-  return statementsIn(statement.parent) ? statement : null;
+  return statementsIn(statement.parent) ? withBareConstructor(statement) : null;
 }
-
-const isBareConstructor = ({ kind, value, accessibility }: TSESTree.MethodDefinition): boolean =>
-  kind === 'constructor' && value.params.length === 0 && !accessibility;
 
 /** The operands of the lock's commands are left to the rewrite of those. */
 function replaceRead(plan: TokenPlan, read: Node, token: string, uses: readonly JavaScriptUse[]): void {
