@@ -1,13 +1,13 @@
 /** How code consumes the reply of a call, and what its branches imply about that reply. */
 import { calleeName, functionOf, parentOf, unwrap, wrapped } from './ast.js';
-import { alwaysExits, ancestorsOf } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { replyNode } from './commands.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../support/types.js';
 import { isEmptyValue, targetOf } from './definitions.js';
 import { chainedCall, resultsOf } from './functions.js';
 import { memoize } from './memoize.js';
 import { callersOf } from './references.js';
-import { findFile } from './sources.js';
+import { findFile, nodesIn, textOf } from './sources.js';
 import { bindingOf, readsOf } from './variables.js';
 
 /** An expression that is truthy exactly when the call succeeded, or exactly when it did not. */
@@ -227,3 +227,18 @@ function isResultDropped(fn: FunctionNode | null): boolean {
     )
   );
 }
+
+/** True if the branches around a place show that an expression has a value or, without `isPresent`, that it has none. */
+export const isPresenceAt = (place: Node, text: string, isPresent: boolean, within?: Node): boolean =>
+  [place, ...ancestorsOf(place)]
+    .filter((node) => !within || (node !== within && contains(within, node)))
+    .flatMap(conditionsOf)
+    .flatMap(splitCondition)
+    .some(([condition, isTrue]) =>
+      nodesIn(condition).some(
+        (one) =>
+          textOf(one) === text &&
+          widenTest(one).node === condition &&
+          widenTest(one).isPositive === (isTrue === isPresent),
+      ),
+    );

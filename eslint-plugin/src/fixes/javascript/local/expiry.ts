@@ -12,6 +12,7 @@ import {
   isEquality,
   otherOperand,
   outcomeAt,
+  isPresenceAt,
   readsOfReply,
   splitCondition,
   testsOf,
@@ -24,7 +25,6 @@ import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
-import { isPresenceAt } from '../lock/token.js';
 import { removeExpiryStatement } from '../text/comments.js';
 import { isPure } from '../text/dead-code.js';
 import {

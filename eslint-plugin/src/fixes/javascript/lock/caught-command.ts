@@ -8,7 +8,7 @@
 import { replyNode } from '../../../semantic/commands.js';
 import { nodesIn, sourceOf } from '../../../semantic/sources.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { editText, indentOf, lines } from '../text/edits.js';
+import { asCode, editText } from '../text/edits.js';
 import type { Guard } from './guard.js';
 import { onlyStatementOf, removeRead } from './merge-guard.js';
 import { replaceKeepingComments } from './rewrite.js';
@@ -34,11 +34,8 @@ export function removeCheckBeforeCatch(
     return null;
   const code = editText(statement, rewritten);
   if (code === null) return null;
-  const unindented = code
-    .split(/\r?\n/)
-    .map((line, index) => (index > 0 ? line.replace(indentOf(statement), '') : line));
   return [
     ...(beforeCatch?.removable ?? []).map(removeRead),
-    ...replaceKeepingComments([branch], lines(...unindented)),
+    ...replaceKeepingComments([branch], asCode(code, statement)),
   ];
 }

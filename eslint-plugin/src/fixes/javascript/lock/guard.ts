@@ -16,7 +16,7 @@ import {
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
-import { isInvocation } from '../../../semantic/functions.js';
+import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
@@ -92,22 +92,28 @@ export function findGuard(read: JavaScriptUse, command: CallExpression): Guard |
     isLastTerm(test.node, condition) &&
     standDirectlyBefore(declarations, branch);
   const caught = catchOf(command);
-  // A GET that swallows errors keeps the command from throwing while Redis is down.
-  const isCaughtAlike = !!caught && (!swallowsErrors || swallowsError(caught));
   return {
     read,
     owner,
     test,
     branch,
     removable: isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null,
-    beforeCatch: isRemovable && isCaughtAlike ? { removable: declarations, caught } : null,
+    beforeCatch: isRemovable && caught && onlyLogsError(caught) ? { removable: declarations, caught } : null,
   };
 }
 
-function swallowsError({ arguments: [handler] }: CallExpression): boolean {
-  const passesOn = (node: Node): boolean =>
-    node.type === 'ThrowStatement' || (isInvocation(node) && !isLogCall(node));
-  return !!handler && isFunction(handler) && !nodesIn(handler).some(passesOn);
+/** Without the GET, the command's handler also runs while Redis is down, so it must do no more than log. */
+function onlyLogsError({ arguments: [handler] }: CallExpression): boolean {
+  const readsNestedField = (node: Node): boolean =>
+    node.type === 'MemberExpression' &&
+    !node.optional &&
+    node.object.type === 'MemberExpression' &&
+    !invocationOf(node);
+  const doesMore = (node: Node): boolean =>
+    /^(?:ThrowStatement|(?:Assignment|Update)Expression)$/.test(node.type) ||
+    readsNestedField(node) ||
+    (isInvocation(node) && !isLogCall(node));
+  return !!handler && isFunction(handler) && !nodesIn(handler).some(doesMore);
 }
 
 /** Widens `value === token` to `value && value === token`, or without `isRequired` to `!value || value === token`. */

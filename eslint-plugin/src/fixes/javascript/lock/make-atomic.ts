@@ -5,7 +5,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { isPublished } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { isErrorHandled, resultsOf } from '../../../semantic/functions.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { isDropped, isPresenceAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
@@ -31,7 +31,7 @@ import { hasSameKey } from './route/same-key.js';
 import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './route/sites.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard } from './merge-guard.js';
 import { returnOutcome, rewriteCommand, type Rewriting } from './rewrite.js';
-import { isPresenceAt, type TokenPlan, type TokenRef } from './token.js';
+import { type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { returnsRawValue } from './generic-wrappers.js';
 import { queueRelease, separateOtherKeys } from './shared-delete.js';

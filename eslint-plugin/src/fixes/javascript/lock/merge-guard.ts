@@ -70,7 +70,8 @@ export function mergeGuard(rewriting: Rewriting, guard: Guard): DraftEdit[] | nu
   const tested = replaceTest(test, name);
   if (!own) return [...head, tested, ...assumeSuccess(reply, rewriting.replies[0])];
   const exit = findNeedlessReturn(branch, own);
-  return [...head, tested, ...[own, ...(exit ? [exit] : [])].map((one) => removeStatement(one))];
+  const isAlone = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
+  return [...head, tested, ...[own, ...(exit && !isAlone ? [exit] : [])].map((one) => removeStatement(one))];
 }
 
 /** Sends the atomic call in the place of the GET. The command behind the check is left to the caller. */
@@ -106,14 +107,16 @@ function declareBeforeCheck(
   return { name, edits: [...removed, prepend(statement, lines(code, ...loss, '')), ...inBranch] };
 }
 
-/** The `return;` behind other statements of a failed check, if it skips only the command. */
-function findNeedlessReturn(branch: Node, command: Node): Node | null {
-  const [body, lost] = [
-    statementsIn(functionOf(branch)?.body),
-    branch.type === 'IfStatement' && !branch.alternate ? statementsIn(branch.consequent) : null,
-  ];
-  const exit = lost && lost.length > 1 && body?.at(-1) === command && body.at(-2) === branch && lost.at(-1);
-  return exit && exit.type === 'ReturnStatement' && !exit.argument ? exit : null;
+/**
+ * The `return;` that ends a failed check, if it skips only the command.
+ * @param check the branch, or the statement around it, that the command follows
+ */
+export function findNeedlessReturn(branch: Node, command: Node, check = branch): Node | null {
+  const body = statementsIn(functionOf(branch)?.body);
+  if (branch.type !== 'IfStatement' || branch.alternate || body?.at(-1) !== command || body.at(-2) !== check)
+    return null;
+  const exit = statementsIn(branch.consequent)?.at(-1) ?? branch.consequent;
+  return exit.type === 'ReturnStatement' && !exit.argument ? exit : null;
 }
 
 /** The comment above the GET is about the whole check, and the one behind it only about the value. */
@@ -131,13 +134,7 @@ export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node]
     return null;
   const only = onlyStatementOf(branch.consequent);
   if (only === statement) return [branch];
-  const body = statementsIn(functionOf(branch)?.body);
-  return only?.type === 'ReturnStatement' &&
-    !only.argument &&
-    body?.at(-1) === statement &&
-    body.at(-2) === branch
-    ? [branch, statement]
-    : null;
+  return only && only === findNeedlessReturn(branch, statement) ? [branch, statement] : null;
 }
 
 /** TypeScript would reject a later comparison of the literal with another reply. */

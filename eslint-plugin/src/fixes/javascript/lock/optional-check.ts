@@ -13,14 +13,16 @@ import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { asParameter } from '../../../semantic/functions.js';
 import { widenTest } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { sourceOf } from '../../../semantic/sources.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { append, block, insertAfter, removeStatement, statementsIn } from '../text/edits.js';
+import { startWithComments } from '../import/header.js';
+import { endOfLine } from '../import/text.js';
+import { asCode, block, insertAfter, removeStatement, replaceRange, statementsIn } from '../text/edits.js';
 import { findComparison, standDirectlyBefore, type Guard } from './guard.js';
-import { testOutcomeInstead } from './merge-guard.js';
-import type { Outcome } from './rewrite.js';
+import { findNeedlessReturn, onlyStatementOf, removeRead, testOutcomeInstead } from './merge-guard.js';
+import { replaceKeepingComments, writeStatements, type Outcome } from './rewrite.js';
 import type { JavaScriptUse } from './uses.js';
 
 export interface OptionalCheck {
@@ -72,12 +74,32 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
       ? reply.parent === deletion
       : deletion?.type === 'ReturnStatement' && node !== reply && isPositive && node.parent === deletion;
   if (!testsToken || !deletion || !isWhole || reply.type !== 'AwaitExpression') return null;
+  // The DEL moves with its own comments, and no other may be in its way.
+  const [comment] = sourceOf(deletion).getCommentsBefore(deletion);
+  if (comment && comment.range[0] < startWithComments(sourceOf(deletion), deletion)) return null;
   const guard = { read, owner, test, branch, removable: declarations, beforeCatch: null };
   return { outer, guard, deletion };
 }
 
-export function mergeOptionalCheck(outcome: Outcome, { outer, guard, deletion }: OptionalCheck): DraftEdit[] {
-  const merged = testOutcomeInstead(outcome, guard);
-  if (deletion.type === 'ReturnStatement') return [...merged, insertAfter(guard.branch, 'return true;')];
-  return [...merged, append(outer, block(' else', textOf(deletion))), removeStatement(deletion)];
+export function mergeOptionalCheck(outcome: Outcome, check: OptionalCheck): DraftEdit[] {
+  const { outer, guard, deletion } = check;
+  const { branch, removable } = guard;
+  if (deletion.type === 'ReturnStatement')
+    return [...testOutcomeInstead(outcome, guard), insertAfter(branch, 'return true;')];
+  const exit = findNeedlessReturn(branch, deletion, outer);
+  const onlyExits = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
+  const merged = onlyExits
+    ? [
+        ...(removable ?? []).map(removeRead),
+        ...replaceKeepingComments([branch], writeStatements(outcome, branch)),
+      ]
+    : [...testOutcomeInstead(outcome, guard), ...(exit ? [removeStatement(exit)] : [])];
+  return [...merged, moveIntoElse(check)];
+}
+
+function moveIntoElse({ outer, deletion }: OptionalCheck): DraftEdit {
+  const source = sourceOf(deletion);
+  const end = endOfLine(source, deletion.range[1]) ?? deletion.range[1];
+  const moved = source.text.slice(startWithComments(source, deletion), end);
+  return replaceRange(outer, [outer.range[1], end], block(' else', asCode(moved, deletion)));
 }

@@ -1,24 +1,17 @@
 /** The state of one attempt to give a lock a token. */
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import {
-  calledOn,
-  calleeName,
-  functionOf,
-  functionsAround,
-  objectProperty,
-  unwrap,
-} from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionsAround, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
-import { conditionsOf, splitCondition, widenTest } from '../../../semantic/reply-uses.js';
+import { isPresenceAt } from '../../../semantic/reply-uses.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../text/dead-code.js';
 import { Names } from '../text/names.js';
@@ -91,21 +84,6 @@ export function existingRef(
     isString: hasType(node, 'string', 'empty'),
   };
 }
-
-/** True if the branches around a place show that an expression has a value or, without `isPresent`, that it has none. */
-export const isPresenceAt = (place: Node, text: string, isPresent: boolean, within?: Node): boolean =>
-  [place, ...ancestorsOf(place)]
-    .filter((node) => !within || (node !== within && contains(within, node)))
-    .flatMap(conditionsOf)
-    .flatMap(splitCondition)
-    .some(([condition, isTrue]) =>
-      nodesIn(condition).some(
-        (one) =>
-          textOf(one) === text &&
-          widenTest(one).node === condition &&
-          widenTest(one).isPositive === (isTrue === isPresent),
-      ),
-    );
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
 export function followsFromKey({ key, value }: Pick<JavaScriptUse, 'key' | 'value'>): boolean {
@@ -226,21 +204,6 @@ const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&
   call.arguments.length === 0 &&
   RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '');
-
-/** The call that makes a random id which a function stores and also returns. */
-export function findReturnedId(value: Node): Node | null {
-  const [variable, made, fn] = [bindingOf(value), soleValueOf(value), functionOf(value)];
-  if (!variable || !fn || made?.type !== 'CallExpression' || made.parent !== variable.defs[0]?.node)
-    return null;
-  const isRandom =
-    isPure(made) &&
-    hasType(made, 'string') &&
-    evaluateString(made).length === 1 &&
-    nodesIn(made).some(readsClockOrChance) &&
-    !nodesIn(made).some((node) => qualifiedNameOf(node) === 'Date');
-  const isReturned = readsOf(variable).some((read) => resultsOf(fn).some((result) => contains(result, read)));
-  return functionOf(made) === fn && isRandom && isReturned ? made : null;
-}
 
 export const isRecord = (value: Node): boolean => !!findSerialised(value);
 

@@ -22,6 +22,16 @@ export const block = (head: string, ...body: readonly string[]): string =>
 export const indentOf = (node: Node): string =>
   /^\s*/.exec(sourceOf(node).lines[node.loc.start.line - 1] ?? '')?.[0] ?? '';
 
+/** The user's text of a statement as generated code, which takes the indentation of its new place. */
+export const asCode = (text: string, statement: Node): string =>
+  lines(
+    ...text
+      .split(/\r?\n/)
+      .map((line, index) =>
+        index > 0 && line.startsWith(indentOf(statement)) ? line.slice(indentOf(statement).length) : line,
+      ),
+  );
+
 /** The code in front of a node on its line. */
 export const textBefore = (node: Node): string =>
   sourceOf(node).lines[node.loc.start.line - 1]?.slice(0, node.loc.start.column).trimStart() ?? '';

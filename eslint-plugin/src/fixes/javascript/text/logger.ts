@@ -11,7 +11,7 @@ import {
   objectProperty,
   stringValue,
 } from '../../../semantic/ast.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isOptional, parametersOf, patternOf } from '../../../semantic/functions.js';
@@ -25,7 +25,8 @@ import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engin
 import { listSignatures, supertypesOf } from '../../../semantic/contracts.js';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
-import { testsPresence } from '../../../semantic/reply-uses.js';
+import { isPresenceAt, testsPresence } from '../../../semantic/reply-uses.js';
+import { resolve } from '../../../semantic/values.js';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
@@ -237,13 +238,17 @@ function listArguments(model: CallExpression, message: string): string[] | null 
   const own = targetOf(model.callee);
   const required = own && parametersOf(own).filter((one) => !isOptional(one));
   if (hasType(first, 'string')) {
-    const isEnough = required
-      ? required.length <= 1
-      : second?.type === 'ObjectExpression' && !isTypeScript(model);
+    if (required)
+      return !second ||
+        required.length <= 1 ||
+        (!isTypeScript(model) && required.slice(1).every(mayBeLeftOut))
+        ? [message]
+        : null;
+    const isEnough = second?.type === 'ObjectExpression' && !isTypeScript(model);
     // Without types, a missing error or object of fields is simply undefined. The loggers of packages make them optional.
     const takesData =
       !!second &&
-      (!isTypeScript(model) || (!own && valuesOf(model.callee).every(({ kind }) => kind === 'package'))) &&
+      (!isTypeScript(model) || valuesOf(model.callee).every(({ kind }) => kind === 'package')) &&
       isSentence(first) &&
       !model.arguments.slice(1).some(isText);
     return !second || isEnough || takesData ? [message] : null;
@@ -260,7 +265,24 @@ function listArguments(model: CallExpression, message: string): string[] | null 
 
 /** Text behind the first argument may be the message, and the first one a tag. */
 const isText = (argument: Node): boolean =>
-  argument.type === 'TemplateLiteral' || stringValue(argument) !== null;
+  resolve(argument).type === 'TemplateLiteral' || stringValue(resolve(argument)) !== null;
+
+/** True for a parameter of the project's own logger that is only tested, logged or put into an object. */
+function mayBeLeftOut(parameter: Node): boolean {
+  const variable = bindingOf(parameter);
+  const isHarmless = (read: Node): boolean => {
+    const { parent } = read;
+    if (testsPresence(read) || isPresenceAt(read, textOf(read), true)) return true;
+    if (parent?.type === 'SpreadElement') return parent.parent.type === 'ObjectExpression';
+    if (parent?.type === 'MemberExpression') return parent.optional;
+    if (parent?.type === 'LogicalExpression') return parent.left === read;
+    return (
+      parent?.type === 'Property' ||
+      (parent?.type === 'CallExpression' && isLogCall(parent) && !targetOf(parent.callee))
+    );
+  };
+  return !!variable && readsOf(variable).every(isHarmless);
+}
 
 const holdsData = (field: Node): boolean => field.type === 'Property' && stringValue(field.value) === null;
 

@@ -198,7 +198,8 @@ function firstStatementWithCode(use: Node): Node {
       ),
     )
     .reverse()) {
-    if (above.loc.end.line + 1 < statement.loc.start.line || !declaresFunction(above)) break;
+    const [first = statement] = sourceOf(use).getCommentsBefore(statement);
+    if (above.loc.end.line + 1 < first.loc.start.line || !declaresFunction(above)) break;
     statement = above;
   }
   // Decorators may stand before `export`, outside the statement's range.

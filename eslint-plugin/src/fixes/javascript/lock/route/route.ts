@@ -8,7 +8,6 @@
  *     if (await lock(id, token)) await unlock(id, token);
  */
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
 import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
@@ -20,7 +19,6 @@ import { isPure } from '../../text/dead-code.js';
 import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
 import {
   existingRef,
-  findReturnedId,
   isRandomId,
   stringRef,
   TokenPlan,
@@ -94,15 +92,7 @@ export class Route {
   }
 
   protected tokenAtCommand(root: Site): TokenRef {
-    const ref = this.tokenAt(root);
-    const { value } = root.use;
-    const fn = value && isAcquire(root) && functionOf(value);
-    const made = fn && this.parameters.get(fn) === ref && findReturnedId(value);
-    if (!made) return ref;
-    // The callers go on getting the value that is stored.
-    this.plan.edits.push(replace(made, ref.text));
-    this.plan.replaced.push(made);
-    return stringRef(textOf(value));
+    return this.tokenAt(root);
   }
 
   /** Declares the token ahead of the sites, unless the acquire already stores a unique local constant. */
