@@ -46,7 +46,7 @@ export function isKeptToClass(access: Node, owner: Node): boolean {
 
 /** True for a `this` through which code may read fields without naming them, as in `{ ...this }` and `JSON.stringify(this)`. */
 function exposesAllFields({ type, parent }: Node): boolean {
-  if (type !== 'ThisExpression' || !parent) return false;
+  if (type !== 'ThisExpression') return false;
   if (parent.type === 'MemberExpression') return parent.computed;
   if (parent.type === 'CallExpression') return !/^(?:bind|call|apply)$/.test(calleeName(parent) ?? '');
   const pattern =
