@@ -4,7 +4,7 @@ import type { ProjectModel } from './model.js';
 
 /** Code that may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|django\.core\.cache|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
+  /lock|mutex|lease|leader|redis|valkey|\bnx\b|django\.core\.cache|^exports\.[\w$]+\s*=\s*['"`{]|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
 
 const MAX_UTILITY_CHARS = 4_000;
 

@@ -1,7 +1,7 @@
 /** Heuristics for the output of bundlers and minifiers, which is slow to analyse and is never fixed in place. */
 
 const BUNDLER_RUNTIME =
-  /__webpack_(?:require|modules)__|__commonJS(?:Min)?\b|\bparcelRequire\b|\bdefine\.amd\b/;
+  /__webpack_(?:require|modules)__(?:[(\[]|\.\w| ?=)|__commonJS(?:Min)?\b|\bparcelRequire\b|\bdefine\.amd\b/;
 const LONG_LINE = 500;
 /** Minified code has a statement or a block at least this often; a long constant does not. */
 const MAX_CHARS_PER_STATEMENT = 200;

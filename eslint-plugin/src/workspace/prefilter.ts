@@ -20,23 +20,28 @@ const ARGUMENT = String.raw`(?:[^,;(){}]|\$\{[^{}]*\}|\((?:[^;()]|\([^;()]*\)){0
 /** A SET with a TTL and a further option, of which the first or the last is a name. That may be an NX from another file. */
 const NAMED_OPTION = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}(?:\s*[\w.]+,${ARGUMENT}|(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)))`;
 
+const AWAITED_SET = String.raw`set(?<=[=!(]\s{0,40}await [\w.#!?()\s]{1,120})`;
+const CHAINED_SET = String.raw`set(?=${OPEN_CALL}(?:${ARGUMENT}){2}\s*[\w.]+,?\s*\)\s*\.then\()`;
+
 /**
  * Commands that can form a lock without any of those words, except in a client adapter that forwards every command. A SET whose reply
  * is read may get its options from another file.
  */
 const CONDITIONAL = new RegExp(
-  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|set(?<=[=!(] ?await [\w.#]+)|${NAMED_OPTION})${OPEN_CALL}`,
+  String.raw`\.(?:eval(?:[sS]ha)?(?:Async)?|incr|get[sS]et|exists|${AWAITED_SET}|${CHAINED_SET}|${NAMED_OPTION})${OPEN_CALL}`,
 );
 const IS_CLIENT = / h[sS]et\(.*\{\r?$/m;
 
 /** A key that is read, set soon after, and deleted in a `finally`: a lock without NX, under any name. */
 const READ_THEN_SET = new RegExp(
-  String.raw`\.get${OPEN_CALL}([^,()\n]{1,80})\)[^]{0,400}?\.(?:set|p?set[eE]x)${OPEN_CALL}\s*\1,`,
+  String.raw`\.get${OPEN_CALL}((?:[^,()\n]|\([^()\n]{0,80}\)){1,80})\)[^]{0,400}?\.(?:set|p?set[eE]x)${OPEN_CALL}\s*\1,`,
   'g',
 );
 
 /** Faster than `includes`, which stops at every `f`. */
 const FINALLY = /finally\b/;
+
+const isClientAdapter = (text: string): boolean => IS_CLIENT.test(text) && !FINALLY.test(text);
 
 const guardsWithFlag = (text: string): boolean =>
   FINALLY.test(text) &&
@@ -45,7 +50,7 @@ const guardsWithFlag = (text: string): boolean =>
   );
 
 const mayAcquire = (text: string): boolean =>
-  LOCK.test(text) || (CONDITIONAL.test(text) && !IS_CLIENT.test(text)) || guardsWithFlag(text);
+  LOCK.test(text) || (CONDITIONAL.test(text) && !isClientAdapter(text)) || guardsWithFlag(text);
 
 const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
 const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;

@@ -65,11 +65,27 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     const found = testForPart(of, name, given, callSite.scope.run);
     if (found !== null) return bool(found);
     if (name === 'concat') return concat([of, ...given]);
+    const filled = args[1]?.kind === 'function' ? null : fillPlaceholder(of, name, given);
+    if (filled) return filled;
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
       name,
       from: [of, ...given],
     });
   };
+}
+
+/** `'lock:{id}'.replace('{id}', id)` is the same key as a template with that hole. */
+function fillPlaceholder(of: Value, name: string, [placeholder, hole]: readonly Value[]): Value | null {
+  if (name !== 'replace' && name !== 'replaceAll') return null;
+  if (!hole || placeholder?.kind !== 'constant' || typeof placeholder.value !== 'string') return null;
+  const { value: text } = placeholder;
+  const parts = of.kind === 'template' ? of.parts : [of];
+  const index = parts.findIndex((part) => part.kind === 'constant' && String(part.value).includes(text));
+  const holder = parts[index];
+  if (text === '' || holder?.kind !== 'constant') return null;
+  const [head = '', ...rest] = String(holder.value).split(text);
+  const tail = (name === 'replace' ? [rest.join(text)] : rest).flatMap((piece) => [hole, constant(piece)]);
+  return concat([...parts.slice(0, index), constant(head), ...tail, ...parts.slice(index + 1)]);
 }
 
 /** Evaluates a method natively; null if a value is not concrete. */
