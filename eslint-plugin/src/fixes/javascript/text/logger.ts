@@ -1,5 +1,4 @@
 /** Writes a warning through the logger that the file or the class already uses, in the form of one of its calls. */
-import { PROJECT } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
 import {
   calledOn,
@@ -8,30 +7,28 @@ import {
   functionOf,
   functionsAround,
   isClass,
-  objectProperty,
-  stringValue,
+  rootOf,
 } from '../../../semantic/ast.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isOptional, parametersOf, patternOf } from '../../../semantic/functions.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { patternOf } from '../../../semantic/functions.js';
+import { mayHaveType } from '../../../semantic/types.js';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { formatCall } from './edits.js';
 import { layoutOf } from './layout.js';
+import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { isLogCall, isSentence } from '../../../semantic/logging.js';
-import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { listSignatures, supertypesOf } from '../../../semantic/contracts.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { supertypesOf } from '../../../semantic/contracts.js';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
-import { isPresenceAt, testsPresence } from '../../../semantic/reply-uses.js';
-import { resolve } from '../../../semantic/values.js';
+import { conditionsOf, testsPresence } from '../../../semantic/reply-uses.js';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
 const LOGGER_NAME = /(?:^|[#_])log(?:ger)?$|Log(?:ger)?$|LOG(?:GER)?$/;
-const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 
 /** @param message an expression */
 export const writeWarning = (at: Node, message: string): string =>
@@ -43,8 +40,8 @@ export function writeOwnWarning(at: Node, message: string): string | null {
   const own = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
   const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
   const all =
-    [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(([first]) =>
-      isAlwaysSet(calledOn(first) ?? first),
+    [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(
+      (calls) => isAlwaysSet(calledOn(calls[0]) ?? calls[0]) && calls.some((call) => showsPresence(call, at)),
     ) ?? [];
   // A call of `info` may show the way to `warn` where one of `error`, with other parameters, does not.
   const calls = [
@@ -67,19 +64,6 @@ export function writeOwnWarning(at: Node, message: string): string | null {
 /** A warning stands in a branch, one level deeper than the code that it is about. */
 const formatWarning = (at: Node, callee: string, args: readonly string[]): string =>
   formatCall(at, layoutOf(at).indent, callee, args);
-
-/** True if a declaration of the logger's method has more required parameters. */
-function requiresMore(logger: Node, method: string, count: number): boolean {
-  const loggers = valuesOf(logger);
-  const declared = [
-    ...loggers.flatMap(({ node }) => (node ? listSignatures(node, method) : [])),
-    ...select(loggers, method, PROJECT).flatMap(({ node }) => (node && isFunction(node) ? node : [])),
-  ];
-  return (
-    isTypeScript(logger) &&
-    declared.some((fn) => parametersOf(fn).filter((one) => !isOptional(one)).length > count)
-  );
-}
 
 /** The calls of a base class on a logger in one of its fields, unless that is private. */
 function listInheritedLogCalls(at: Node): CallExpression[] {
@@ -147,7 +131,38 @@ const listLogCalls = once((program: Node) => {
 function isLogger(call: CallExpression): boolean {
   const logger = calledOn(call);
   if (!logger || qualifiedNameOf(logger) === 'console') return false;
-  return LOGGER_NAME.test(propertyName(logger) ?? '') || isLogCall(call);
+  const own = targetOf(call.callee);
+  if (own && nodesIn(own).some(endsRequest)) return false;
+  if (LOGGER_NAME.test(propertyName(logger) ?? '')) return true;
+  // A response has an `error` too, and a job a `log`.
+  return isLogCall(call) && (!!own || isPlainLogger(call) || !/^(?:error|log)$/.test(calleeName(call) ?? ''));
+}
+
+const endsRequest = (node: Node): boolean =>
+  node.type === 'ThrowStatement' ||
+  (node.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'process.exit');
+
+/**
+ * JavaScript does not say whether a logger that is passed in may be missing. A call shows that it is not, unless it depends on a flag
+ * that the place of the warning does not depend on.
+ */
+function showsPresence(call: CallExpression, at: Node): boolean {
+  const root = rootOf(call.callee);
+  const declared = bindingOf(root)?.identifiers[0];
+  if (isTypeScript(call) || (root.type !== 'ThisExpression' && !(declared && functionOf(declared))))
+    return true;
+  const dependsOnReply = (node: Node): boolean =>
+    node.type === 'AwaitExpression' ||
+    !!bindingOf(node)?.references.some(
+      ({ writeExpr }) => writeExpr && nodesIn(writeExpr).some(({ type }) => type === 'AwaitExpression'),
+    );
+  return (
+    valuesOf(call.callee).every(({ kind }) => kind === 'package') ||
+    [call, ...ancestorsOf(call)]
+      .filter((node) => node.parent?.type !== 'BlockStatement' && !contains(node, at))
+      .flatMap(conditionsOf)
+      .every(([condition]) => nodesIn(condition).some(dependsOnReply))
+  );
 }
 
 function isInScope(logger: Node | null, at: Node): boolean {
@@ -200,95 +215,3 @@ function holderOfThis(node: Node): Node | null {
 }
 
 const isInMethod = (node: Node): boolean => holderOfThis(node)?.type === 'ClassBody';
-
-const isPlainLogger = ({ callee }: CallExpression): boolean =>
-  valuesOf(callee).every((one) => one.kind === 'package' && PLAIN_LOGGERS.test(one.name));
-
-/** `warn` if the logger is shown to have it, else the model's own level, or `error` in place of `debug`, which is usually off. */
-function findMethod(model: CallExpression): string | null {
-  const level = calleeName(model);
-  const members = select(valuesOf(calledOn(model) ?? model), 'warn', PROJECT);
-  const hasTwin = members.every(({ node }) => {
-    const own = targetOf(model.callee);
-    return !!own && !!node && 'params' in node && node.params.length === own.params.length;
-  });
-  if (level === 'warn' || isPlainLogger(model) || (members.length > 0 && hasTwin)) return 'warn';
-  const logger = calledOn(model) ?? model;
-  const isOutOfSight = valuesOf(logger).every(({ kind }) => kind === 'package' || kind === 'unknown');
-  if (level !== 'debug') return level === 'info' && isOutOfSight && warnsElsewhere(logger) ? 'warn' : level;
-  // Every set of levels with `debug` has `error`, but the declared type of a parameter or field may leave it out.
-  const isWhole = !isTypeScript(model) || bindingOf(logger)?.defs[0]?.parent?.type === 'ImportDeclaration';
-  if (!isOutOfSight || !isWhole) return null;
-  return warnsElsewhere(logger) ? 'warn' : 'error';
-}
-
-/** True if the project calls `warn` on a logger of this name. */
-function warnsElsewhere(logger: Node): boolean {
-  const call = `${propertyName(logger) ?? textOf(logger)}.warn(`;
-  return (
-    projectOf(logger).filesContaining('warn', { id: call, test: (text) => text.includes(call) }).length > 0
-  );
-}
-
-/** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */
-function listArguments(model: CallExpression, message: string): string[] | null {
-  const [first, second, third] = model.arguments;
-  if (!first) return null;
-  if (isPlainLogger(model)) return [message];
-  const own = targetOf(model.callee);
-  const required = own && parametersOf(own).filter((one) => !isOptional(one));
-  if (hasType(first, 'string')) {
-    if (required)
-      return !second ||
-        required.length <= 1 ||
-        (!isTypeScript(model) && required.slice(1).every(mayBeLeftOut))
-        ? [message]
-        : null;
-    const isEnough = second?.type === 'ObjectExpression' && !isTypeScript(model);
-    // Without types, a missing error or object of fields is simply undefined. The loggers of packages make them optional.
-    const takesData =
-      !!second &&
-      (!isTypeScript(model) || valuesOf(model.callee).every(({ kind }) => kind === 'package')) &&
-      isSentence(first) &&
-      !model.arguments.slice(1).some(isText);
-    return !second || isEnough || takesData ? [message] : null;
-  }
-  if (first.type !== 'ObjectExpression' || third) return null;
-  const type = required?.[0]?.type === 'Identifier' ? required[0].typeAnnotation?.typeAnnotation : undefined;
-  // The type of a package's logger is out of sight. A field that it requires would be a constant, such as the name of an event.
-  const isOpen = own ? !!type && takesAnyFields(type) : !!second && first.properties.every(holdsData);
-  if (isTypeScript(model) && !isOpen) return null;
-  if (second) return hasType(second, 'string') || propertyName(second) === 'message' ? ['{}', message] : null;
-  const field = ['message', 'msg'].find((name) => objectProperty(first, name));
-  return field ? [`{ ${field}: ${message} }`] : null;
-}
-
-/** Text behind the first argument may be the message, and the first one a tag. */
-const isText = (argument: Node): boolean =>
-  resolve(argument).type === 'TemplateLiteral' || stringValue(resolve(argument)) !== null;
-
-/** True for a parameter of the project's own logger that is only tested, logged or put into an object. */
-function mayBeLeftOut(parameter: Node): boolean {
-  const variable = bindingOf(parameter);
-  const isHarmless = (read: Node): boolean => {
-    const { parent } = read;
-    if (testsPresence(read) || isPresenceAt(read, textOf(read), true)) return true;
-    if (parent?.type === 'SpreadElement') return parent.parent.type === 'ObjectExpression';
-    if (parent?.type === 'MemberExpression') return parent.optional;
-    if (parent?.type === 'LogicalExpression') return parent.left === read;
-    return (
-      parent?.type === 'Property' ||
-      (parent?.type === 'CallExpression' && isLogCall(parent) && !targetOf(parent.callee))
-    );
-  };
-  return !!variable && readsOf(variable).every(isHarmless);
-}
-
-const holdsData = (field: Node): boolean => field.type === 'Property' && stringValue(field.value) === null;
-
-const takesAnyFields = (type: Node): boolean =>
-  type.type === 'TSUnionType'
-    ? type.types.some(takesAnyFields)
-    : type.type === 'TSTypeReference'
-      ? propertyName(type.typeName) === 'Record' && type.typeArguments?.params[0]?.type === 'TSStringKeyword'
-      : ['TSAnyKeyword', 'TSObjectKeyword', 'TSUnknownKeyword'].includes(type.type);
