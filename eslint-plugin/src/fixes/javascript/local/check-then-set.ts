@@ -7,7 +7,7 @@ import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
 import { identifyClient } from '../lock/client.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import {
   formatCall,
   lines,

@@ -26,7 +26,7 @@ import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
 import { removeExpiryStatement } from '../text/comments.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import {
   formatCall,
   operandText,

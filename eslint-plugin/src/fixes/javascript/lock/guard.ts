@@ -22,7 +22,7 @@ import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../text/edits.js';
 import { findPlainCheck } from './merge-guard.js';
 import type { JavaScriptUse } from './uses.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 
 export interface Guard {
   readonly read: JavaScriptUse;

@@ -15,7 +15,7 @@ import { soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { block, statementsIn } from '../text/edits.js';
 import { suitsRuntime, writeAtomicCall } from './atomic-call.js';
 import { writeLossWarning } from './loss.js';

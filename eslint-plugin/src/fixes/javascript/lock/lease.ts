@@ -8,7 +8,7 @@ import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import {
   block,
   formatCall,

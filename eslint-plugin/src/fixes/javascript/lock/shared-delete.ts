@@ -5,7 +5,7 @@ import { textOf } from '../../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { formatCall, prepend, lines, replaceRange, statementsIn, textBefore } from '../text/edits.js';
 import { writeScriptCall } from './atomic-call.js';
 import { identifyClient } from './client.js';

@@ -13,7 +13,7 @@ import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { Names } from '../text/names.js';
 import type { JavaScriptUse } from './uses.js';
 

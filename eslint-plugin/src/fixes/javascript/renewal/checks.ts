@@ -21,7 +21,7 @@ import {
 } from '../text/edits.js';
 import type { RenewingLease } from './section.js';
 import { startWithComments } from '../import/header.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import type { Names } from '../text/names.js';
 
 /**

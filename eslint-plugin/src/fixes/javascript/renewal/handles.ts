@@ -18,7 +18,7 @@ import { decline, type DraftEdit } from '../../plan/draft.js';
 import type { TokenPlan } from '../lock/token.js';
 import type { JavaScriptUse } from '../lock/uses.js';
 import { removeWithComments } from '../text/comments.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { append, insertAfter, insertIntoList, replace, statementOf } from '../text/edits.js';
 import { assertReached, listUndefinedTests, mayReturnNothing } from './acquire-helper.js';
 import { reviseSignature } from './helper-signature.js';

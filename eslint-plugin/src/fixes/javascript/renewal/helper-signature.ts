@@ -9,7 +9,8 @@ import { familyOf, type Search } from '../lock/route/callers.js';
 import { checkSignature } from '../lock/route/signature-users.js';
 import type { TokenPlan } from '../lock/token.js';
 import { docCommentOf } from '../text/comments.js';
-import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
+import { isReadAgain, isRemovedBy, withoutDeadCode } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { formatCall, replaceRange } from '../text/edits.js';
 
 export interface HelperSignature {

@@ -8,7 +8,7 @@ import { conditionsOf, outcomeAt, testsOf, type Condition, type Test } from '../
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { statementOf } from '../text/edits.js';
 
 /** A SET NX, or the call of a helper that sends one. */

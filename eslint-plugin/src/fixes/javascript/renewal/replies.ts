@@ -9,7 +9,7 @@ import { readsOf, writesOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree, Variable } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { writeTest } from '../lock/result-binding.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import {
   firstCommonStatement,
   insertBefore,

@@ -15,7 +15,7 @@ import { suitsRuntime, ttlOf } from '../lock/atomic-call.js';
 import { identifyClient } from '../lock/client.js';
 import { labelToken, type TokenPlan } from '../lock/token.js';
 import type { KeyUses, JavaScriptUse } from '../lock/uses.js';
-import { isPure } from '../text/dead-code.js';
+import { isPure } from '../text/purity.js';
 import { formatCall, statementOf } from '../text/edits.js';
 import type { WriteCall } from './replies.js';
 

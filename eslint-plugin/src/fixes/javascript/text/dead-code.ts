@@ -1,14 +1,15 @@
 /** Removes the variables, functions, private members and imports whose last reader a draft replaces. */
-import { calledOn, calleeName, classOf, unwrap } from '../../../semantic/ast.js';
+import { calleeName, classOf, unwrap } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { memoize } from '../../../semantic/memoize.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import { replaceRange, statementsIn } from './edits.js';
+import { isPure } from './purity.js';
+import { removeImport } from './unused-import.js';
 import { removeWithComments } from './comments.js';
 import {
   isKeptToClass,
@@ -19,28 +20,6 @@ import {
 } from './private-members.js';
 import { takenMethod } from '../../../semantic/commands.js';
 import { scriptOf } from '../../../semantic/scripts.js';
-
-/** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
-export const isPure = (expression: Node): boolean =>
-  nodesIn(expression).every((node) => {
-    if (node.type === 'CallExpression') return isPureCall(node);
-    if (node.type === 'NewExpression') return isPureConstruction(node);
-    return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
-  });
-
-function isPureConstruction({ callee, arguments: args }: TSESTree.NewExpression): boolean {
-  const name = qualifiedNameOf(callee);
-  return name === 'Date' || (name === 'Map' && args.length === 0);
-}
-
-const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
-  const fn = targetOf(call.callee);
-  if (fn)
-    return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');
-  return (
-    resultOfBuiltIn(call) !== null || /^(?:slice|valueOf)$/.test((calledOn(call) && calleeName(call)) ?? '')
-  );
-}, false);
 
 /** True if an edit replaces the node, and the new code does not name it again. */
 export const isRemovedBy = (edits: readonly DraftEdit[], node: Node): boolean =>
@@ -263,7 +242,7 @@ function removeDeclaration(node: Node): DraftEdit {
   if (node.type === 'ObjectPattern' && node.parent.type === 'VariableDeclarator' && node.parent.init)
     return replaceRange(node, [node.parent.parent.range[0], node.parent.init.range[0]], '');
   if (node.type === 'Property') return removeListItem(node, node.parent.properties);
-  return removeWithComments(node);
+  return node.type === 'ImportDeclaration' ? removeImport(node) : removeWithComments(node);
 }
 
 function removeListItem(item: Node, items: readonly Node[]): DraftEdit {

@@ -6,7 +6,9 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { removeWithComments } from './comments.js';
-import { isPure, isReadAgain, isRemovedBy, withoutDeadCode } from './dead-code.js';
+import { isReadAgain, isRemovedBy, withoutDeadCode } from './dead-code.js';
+import { isPure } from './purity.js';
+import { removeImport } from './unused-import.js';
 import { prepend, replaceRange, statementsIn } from './edits.js';
 import { isPrivate, membersNamed, usesOfMember } from './private-members.js';
 
@@ -61,13 +63,16 @@ const DECLARES_TYPE = /^TS(?:Enum|Interface|TypeAlias)Declaration$/;
 function retire(name: Node, edits: readonly DraftEdit[]): { edit: DraftEdit; dropped?: Node } | null {
   const target = name.parent?.type === 'AssignmentPattern' ? name.parent : name;
   const { parent } = target;
-  if (parent && isFunction(parent))
-    return parent.params.some((one) => one === target) && !bindingOf(name)?.name.startsWith('_')
+  if (parent && isFunction(parent)) {
+    const own = bindingOf(name)?.name ?? '_';
+    const isTaken = nodesIn(parent).some((node) => node.type === 'Identifier' && node.name === `_${own}`);
+    return parent.params.some((one) => one === target) && !own.startsWith('_') && !isTaken
       ? { edit: prepend(name, '_') }
       : null;
+  }
   if (parent?.type === 'ImportSpecifier' && parent.parent.type === 'ImportDeclaration') {
     const isLast = parent.parent.specifiers.every((one) => one === parent || isEdited(edits, one));
-    return isLast ? { edit: removeWithComments(parent.parent) } : null;
+    return isLast ? { edit: removeImport(parent.parent) } : null;
   }
   if (parent && DECLARES_TYPE.test(parent.type))
     return statementsIn(parent.parent) && isPure(parent)
@@ -89,6 +94,6 @@ function retire(name: Node, edits: readonly DraftEdit[]): { edit: DraftEdit; dro
   const value = init && unwrap(init);
   const isRequired = value?.type === 'CallExpression' && calleeName(value) === 'require';
   return isRequired && declaration.declarations.length === 1
-    ? { edit: removeWithComments(declaration) }
+    ? { edit: removeImport(declaration) }
     : decline('valueLeftOver', name);
 }

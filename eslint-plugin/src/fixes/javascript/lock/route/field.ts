@@ -9,7 +9,7 @@ import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/so
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { ClassNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { isPure } from '../../text/dead-code.js';
+import { isPure } from '../../text/purity.js';
 import { insertAfter, insertBefore, lines } from '../../text/edits.js';
 import { isRecord, labelToken, stringRef, TokenPlan } from '../token.js';
 import { findDeclarationPlace, isValueOfInstance } from './instance.js';

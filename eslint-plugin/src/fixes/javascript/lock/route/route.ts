@@ -15,7 +15,7 @@ import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
-import { isPure } from '../../text/dead-code.js';
+import { isPure } from '../../text/purity.js';
 import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
 import {
   existingRef,

@@ -7,7 +7,7 @@ import { callersOf } from '../../../../semantic/references.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { isPure } from '../../text/dead-code.js';
+import { isPure } from '../../text/purity.js';
 import { docCommentOf, removeDocumentedDefault } from '../../text/comments.js';
 import {
   append,

@@ -9,7 +9,7 @@ import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
-import { isPure } from '../../text/dead-code.js';
+import { isPure } from '../../text/purity.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
 import { isKeptToClass, isPrivate, usesOfMember, withBareConstructor } from '../../text/private-members.js';
 import type { TokenPlan } from '../token.js';

@@ -1,0 +1,32 @@
+/** Which expressions a fix may move or drop. */
+import { calledOn, calleeName } from '../../../semantic/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { memoize } from '../../../semantic/memoize.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { hasType } from '../../../semantic/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+
+/** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
+export const isPure = (expression: Node): boolean =>
+  nodesIn(expression).every((node) => {
+    if (node.type === 'CallExpression') return isPureCall(node);
+    if (node.type === 'NewExpression') return isPureConstruction(node);
+    return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
+  });
+
+function isPureConstruction({ callee, arguments: args }: TSESTree.NewExpression): boolean {
+  const name = qualifiedNameOf(callee);
+  // A date that is parsed may be invalid, and then printing it throws.
+  const isNumber = (one: Node): boolean => one.type === 'BinaryExpression' || hasType(one, 'number');
+  return name === 'Date' ? args.every(isNumber) : name === 'Map' && args.length === 0;
+}
+
+const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
+  const fn = targetOf(call.callee);
+  if (fn)
+    return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');
+  return (
+    resultOfBuiltIn(call) !== null || /^(?:slice|valueOf)$/.test((calledOn(call) && calleeName(call)) ?? '')
+  );
+}, false);
