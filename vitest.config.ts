@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { configDefaults, defineConfig } from 'vitest/config';
+import { V8_FLAGS } from './test/support/v8-flags.js';
 
 /**
  * Files that listen to process-wide events or change the clock get a process each; all others share one.
@@ -24,12 +25,6 @@ const LONG = [
 ];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
-
-/** Analyses make much garbage, and on Node 20 each worker would optimise functions sooner than its tests repay. */
-const V8_FLAGS = [
-  '--max-semi-space-size=64',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=1500000', '--no-turbo-inlining'] : []),
-];
 
 const { LONG: withLong, FULL: withAll } = process.env;
 const exclude = [

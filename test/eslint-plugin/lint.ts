@@ -11,6 +11,8 @@ export interface LintOptions {
   /** Overrides the preset's rules. */
   rules?: Linter.RulesRecord;
   fix?: boolean;
+  /** The project's folder, by default this repository. */
+  cwd?: string;
   settings?: Record<string, unknown>;
   /** A TypeScript program that holds the file: brings type information. */
   program?: unknown;
@@ -24,7 +26,7 @@ export async function lint(
   const files = ['**/*.{ts,tsx,mts,cts,js,mjs,cjs,jsx}'];
   const rules = plugin.configs[options.config ?? 'recommended'];
   const eslint = new ESLint({
-    cwd: root,
+    cwd: options.cwd ?? root,
     overrideConfigFile: true,
     ignore: false,
     fix: options.fix ?? false,

@@ -1,19 +1,29 @@
 /** Each fix: the code before has the race on a real Redis, the code after has not, and the fix is what a person would write. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import type { Redis } from 'ioredis';
 import { LOST_CHANNEL } from 'lockproof/events';
 import { fromSection, lateReleaseTimeline, runTimeline, type TimelineReport } from 'lockproof/testing';
 import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
+import { copyOutside } from '../support/copy-outside.js';
 import { ownRedis } from '../support/redis.js';
+import { manifest } from './fixes/fix-project.js';
 import { lint, root } from './lint.js';
 import { connect, FOLDER, pathOf, repairs, runOf, textOf, type Repair } from './repair-pairs.js';
 
 const TTL_MS = 500;
 
+const cwd = copyOutside(FOLDER);
+writeFileSync(join(cwd, 'package.json'), manifest(true, { type: 'module' }));
+// Code that lists keys would see a lease's queue, so the fixes keep each SET, whose client dialect is under test.
+writeFileSync(join(cwd, 'list-keys.js'), "export const listKeys = (redis) => redis.keys('*');\n");
+const copyOf = (repair: Repair, side: 'before' | 'after'): string =>
+  join(cwd, relative(FOLDER, pathOf(repair, side)));
+
 /** `require-write-guard` and its like have nothing to say of these files. Their fixes add no renewal. */
-const CONFIG = { config: 'strict', rules: { 'lockproof/require-renewal': 'off' } } as const;
+const CONFIG = { cwd, config: 'strict', rules: { 'lockproof/require-renewal': 'off' } } as const;
 
 const comments = (text: string): string[] =>
   (text.match(/\/\*[\s\S]*?\*\/|\/\/.*$/gm) ?? []).map((comment) => comment.trim());
@@ -23,8 +33,8 @@ const typed = repairs.filter((repair) => repair.file === undefined);
 /** All typed fixtures under strict settings. */
 const program = ts.createProgram(
   [
-    join(FOLDER, 'bun/bun.d.ts'),
-    ...typed.flatMap((repair) => [pathOf(repair, 'before'), pathOf(repair, 'after')]),
+    join(cwd, 'bun/bun.d.ts'),
+    ...typed.flatMap((repair) => [copyOf(repair, 'before'), copyOf(repair, 'after')]),
   ],
   {
     strict: true,
@@ -48,16 +58,16 @@ function typeErrors(path: string): string[] {
 
 describe.each(repairs)('$name', (repair) => {
   test('is reported before', async () => {
-    const { messages } = await lint(textOf(repair, 'before'), pathOf(repair, 'before'), CONFIG);
+    const { messages } = await lint(textOf(repair, 'before'), copyOf(repair, 'before'), CONFIG);
     expect(messages.map((message) => message.ruleId)).toEqual(
       repair.rules.map((rule) => `lockproof/${rule}`),
     );
   });
 
   test('is fixed in one go, stays as it is in a second, and no rule has more to say', async () => {
-    const once = await lint(textOf(repair, 'before'), pathOf(repair, 'before'), { fix: true, ...CONFIG });
+    const once = await lint(textOf(repair, 'before'), copyOf(repair, 'before'), { fix: true, ...CONFIG });
     expect(once.output).toBe(textOf(repair, 'after'));
-    const again = await lint(once.output ?? '', pathOf(repair, 'after'), { fix: true, ...CONFIG });
+    const again = await lint(once.output ?? '', copyOf(repair, 'after'), { fix: true, ...CONFIG });
     expect(again.messages).toEqual([]);
     expect(again.output).toBeUndefined();
   });
@@ -71,7 +81,7 @@ describe.each(repairs)('$name', (repair) => {
 
 test.each(typed)('$name: the same verdict with type information', async (repair) => {
   const verdict = async (program?: unknown): Promise<unknown> => {
-    const { messages } = await lint(textOf(repair, 'before'), pathOf(repair, 'before'), {
+    const { messages } = await lint(textOf(repair, 'before'), copyOf(repair, 'before'), {
       ...CONFIG,
       program,
     });
@@ -81,8 +91,8 @@ test.each(typed)('$name: the same verdict with type information', async (repair)
 });
 
 test.each(typed)('$name type-checks before and after', (repair) => {
-  expect(typeErrors(pathOf(repair, 'before'))).toEqual([]);
-  expect(typeErrors(pathOf(repair, 'after'))).toEqual([]);
+  expect(typeErrors(copyOf(repair, 'before'))).toEqual([]);
+  expect(typeErrors(copyOf(repair, 'after'))).toEqual([]);
 });
 
 describe('on a real Redis', async () => {

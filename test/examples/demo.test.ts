@@ -8,13 +8,16 @@ import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import type { Result } from 'order-inventory/demo/demo.js';
 import { describe as inTurn, expect, test as oneByOne } from 'vitest';
+import { copyOutside } from '../support/copy-outside.js';
+import { V8_FLAGS } from '../support/v8-flags.js';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/order-inventory/', import.meta.url));
+const COPY = copyOutside(EXAMPLE);
 /** Each is a process of its own, which mostly starts and waits. */
 const [describe, test] = [inTurn.concurrent, oneByOne.concurrent];
 
 /** Whatever the tests themselves were started with. */
-const NOTHING_SET = { REDIS_URL: '', DATABASE_URL: '', INIT_CWD: EXAMPLE };
+const NOTHING_SET = { REDIS_URL: '', DATABASE_URL: '' };
 
 /** Its port refuses connections. */
 const stopped = await startRedisServer();
@@ -28,12 +31,13 @@ interface Ended {
   errors: string;
 }
 
-/** Runs the demo as npm does, with no Redis and no database but those that are given. */
-function runDemo(env: Record<string, string> = {}, ...args: string[]): Promise<Ended> {
+/** Runs the demo with no Redis and no database but those that are given. In `EXAMPLE` it runs as npm starts it; the copy is faster. */
+function runDemo(env: Record<string, string> = {}, args: string[] = [], cwd = COPY): Promise<Ended> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, ['dist/demo/main.js', ...args], {
-      cwd: EXAMPLE,
-      env: { ...process.env, ...NOTHING_SET, ...env },
+    const flags = cwd === COPY ? V8_FLAGS : [];
+    const child = spawn(process.execPath, [...flags, 'dist/demo/main.js', ...args], {
+      cwd,
+      env: { ...process.env, ...NOTHING_SET, INIT_CWD: cwd, ...env },
     });
     const output = { text: '', errors: '' };
     child.stdout.on('data', (chunk: Buffer) => (output.text += chunk.toString()));
@@ -52,7 +56,7 @@ async function sourceLine(place: { file: string; line: number }): Promise<string
 }
 
 test('starts a Redis of its own, shows everything, and ends with a line for each stage', async () => {
-  const { code, lines, text, errors } = await runDemo();
+  const { code, lines, text, errors } = await runDemo({}, [], EXAMPLE);
   expect(errors).toBe('');
   expect(lines.slice(-3)).toEqual([
     "before: A's release deleted B's lock",
@@ -82,7 +86,7 @@ describe('on a Redis that has other keys', () => {
       );
       const keys = (await redis.keys('*')).sort();
 
-      const { code, text, errors } = await runDemo({ REDIS_URL: server.url }, '--json');
+      const { code, text, errors } = await runDemo({ REDIS_URL: server.url }, ['--json']);
       const result = JSON.parse(text) as Result;
 
       expect(errors).toBe('');
@@ -159,7 +163,7 @@ test('names the database of DATABASE_URL that refuses, not its password', async 
 });
 
 test('refuses an argument that it does not know', async () => {
-  expect(await runDemo({}, '--jsno')).toMatchObject({
+  expect(await runDemo({}, ['--jsno'])).toMatchObject({
     code: 2,
     errors: 'unknown argument --jsno; the only one is --json\n',
   });

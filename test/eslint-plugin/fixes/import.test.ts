@@ -156,6 +156,6 @@ test('what is written type-checks, also where CommonJS allows no import', () => 
     ],
   ];
   for (const [file, code] of sources) write(file, fixed(code, file, 'TypeScript'));
-  const tsc = join(root, 'node_modules/typescript/bin/tsc');
+  const tsc = join(root, 'node_modules/typescript-7/bin/tsc');
   expect(execFileSync(process.execPath, [tsc, '-p', join(folder, 'typed')], { encoding: 'utf8' })).toBe('');
 });

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { installRuntime } from '../../support/installed-runtime.js';
 
 const root = resolve(import.meta.dirname, '../../..');
 const all = join(root, 'test/extension/fixtures');
@@ -30,7 +31,10 @@ export interface Project {
 
 /** A shop of 12 files, in which one function acquires a lock and another releases it, for callers in other files and tests. */
 export const createShop = (packages: readonly string[] = []): Project =>
-  createProject(['typescript', 'vitest', 'tsx', '@types/node', ...packages], join(all, 'split-lock'));
+  createProject(
+    ['typescript', 'typescript-7', 'vitest', 'tsx', '@types/node', ...packages],
+    join(all, 'split-lock'),
+  );
 
 /**
  * Puts a project into a temporary folder: by default one with `stock.ts`, the file that holds the wrong lock.
@@ -45,7 +49,8 @@ export function createProject(
   for (const name of ['lockproof', 'ioredis', ...packages]) {
     const target = join(folder, 'node_modules', name);
     mkdirSync(dirname(target), { recursive: true });
-    symlinkSync(realpathSync(join(root, 'node_modules', name)), target, 'dir');
+    const source = name === 'lockproof' ? installRuntime() : realpathSync(join(root, 'node_modules', name));
+    symlinkSync(source, target, 'dir');
   }
   return {
     folder,

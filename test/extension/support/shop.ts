@@ -23,7 +23,7 @@ export async function tryShop({ folder }: Project): Promise<void> {
       env: { ...process.env, REDIS_URL: redis.url },
     });
   try {
-    await run('typescript/bin/tsc', '--project', folder);
+    await run('typescript-7/bin/tsc', '--project', folder);
     await run('vitest/vitest.mjs', 'run');
   } finally {
     await redis.stop();

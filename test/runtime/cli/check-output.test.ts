@@ -196,10 +196,13 @@ test('a long line is cut around the call', async () => {
   expect(stdout).toMatch(/^ +6 \| ….{20}redis\.del\(key\); \}\n +\| {22}\^{14} release$/m);
 });
 
+const PIPE_BYTES = 65_536;
+
 test('threads give the result of one thread, and a pipe receives all of it', async () => {
-  const names = Array.from({ length: 150 }, (_, index) => `job${index}.js`);
+  const names = Array.from({ length: 60 }, (_, index) => `job${index}.js`);
   const folder = project(LINTER, Object.fromEntries(names.map((name) => [name, WRONG])));
   const { stdout } = await lockproof(['check', '--json', '--threads', '2'], { cwd: folder });
-  expect((JSON.parse(stdout) as CheckJson).findings).toHaveLength(300);
+  expect((JSON.parse(stdout) as CheckJson).findings).toHaveLength(120);
+  expect(stdout.length).toBeGreaterThan(2 * PIPE_BYTES);
   expect(stdout).toBe((await check(folder, '--json', '--threads', '1')).stdout);
 });

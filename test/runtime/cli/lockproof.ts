@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { Writable } from 'node:stream';
+import { setFlagsFromString } from 'node:v8';
 import type { toJson } from '../../../runtime/src/cli/check/formats/json.js';
 import { run as runHere } from '../../../runtime/src/cli/run.js';
 import { Terminal } from '../../../runtime/src/cli/terminal.js';
@@ -70,6 +71,8 @@ export async function lockproofHere(
   } finally {
     process.chdir(before.cwd);
     process.env = before.env;
+    // `check` trades time for memory, which would slow every later test of this process.
+    setFlagsFromString('--heap-growing-percent=0');
   }
 }
 

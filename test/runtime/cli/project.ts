@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { installRuntime } from '../../support/installed-runtime.js';
 import { root } from './lockproof.js';
 
 export const LINTER = ['eslint', 'eslint-plugin-lockproof'];
@@ -34,7 +35,9 @@ export function project(
   for (const name of packages) {
     const link = join(folder, 'node_modules', name);
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(root, 'node_modules', name), link);
+    // Projects without the linter run their code, and `prove` must share its copy of the runtime with that code.
+    const isCopy = name === 'lockproof' && packages.includes('eslint-plugin-lockproof');
+    symlinkSync(isCopy ? installRuntime() : join(root, 'node_modules', name), link);
   }
   const dependencies = packages.includes('lockproof') ? { lockproof: 'file:lockproof.tgz' } : undefined;
   const manifest = JSON.stringify({ type: 'module', dependencies });

@@ -1,0 +1,9 @@
+/** Node 20 would optimise JavaScript and WebAssembly sooner than a run of a few minutes repays. */
+const FOR_NODE_20 = ['--interrupt-budget=1500000', '--no-turbo-inlining', '--liftoff-only'];
+
+/** Flags that save CPU time in test workers, spawned programs and CI's linters. Analyses make much garbage. */
+export const V8_FLAGS = [
+  '--max-semi-space-size=64',
+  '--initial-old-space-size=512',
+  ...(process.versions.node.startsWith('20.') ? FOR_NODE_20 : []),
+];
