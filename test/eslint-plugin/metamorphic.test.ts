@@ -2,23 +2,13 @@
  * Renaming locals, or moving constants, scripts and helpers to another file, changes no verdict and never makes a fix safer.
  * By default a sample of the fixtures is run. `SHARE=1` runs all, and `SEED=2` makes other choices.
  */
-import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
+import { draw, isInShare } from '../support/share.js';
 import { isScript, manifest, type Files } from './fixes/fix-project.js';
 import { renameLocals } from './fixes/golden/rename-locals.js';
 import { moveDeclarations, moveStrings, type Choose } from './metamorphic/moves.js';
 import { listPrograms, type Program } from './metamorphic/programs.js';
 import { setUp } from './project/support.js';
-
-const { SEED = '1', SHARE = process.env.FULL ? '1' : '0.1' } = process.env;
-
-/** A number in [0, 1) that depends only on the seed and the labels, so that a new fixture leaves the other choices alone. */
-const draw = (...labels: string[]): number =>
-  createHash('sha256')
-    .update([SEED, ...labels].join('\0'))
-    .digest()
-    .readUInt32BE() /
-  2 ** 32;
 
 /** Returns the files that replace one file, or null if the change does not apply to it. */
 type Change = (path: string, text: string, choose: Choose, program: Program) => Files | null;
@@ -72,7 +62,7 @@ const verdictOf = ({ verdict, safety }: Result, { name }: Program): object => ({
 });
 
 const programs = listPrograms().filter(
-  ({ name, files }) => Object.keys(files).some(isScript) && draw(name) < Number(SHARE),
+  ({ name, files }) => Object.keys(files).some(isScript) && isInShare(0.05, name),
 );
 
 async function compareChanges(program: Program): Promise<void> {

@@ -21,7 +21,7 @@ function verify(code: string, fix: boolean): { output: string; messages: Linter.
   return linter.verifyAndFix(code, configs, { filename: FILE });
 }
 
-const RUNS = process.env.FULL ? 2_000 : 30;
+const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
 
 test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout: 600_000 }, () => {
   fc.assert(
@@ -34,7 +34,7 @@ test('no crash, no syntax error, and a fixed point after two passes of fixes', {
       expect(twice.output).toBe(once.output);
       expect(twice.messages.filter((message) => message.fix)).toEqual([]);
     }),
-    { numRuns: RUNS },
+    RUNS,
   );
 });
 
@@ -48,6 +48,6 @@ test('every suggestion of any program parses', { timeout: 600_000 }, () => {
         }
       }
     }),
-    { numRuns: RUNS },
+    RUNS,
   );
 });

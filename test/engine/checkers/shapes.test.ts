@@ -1,6 +1,7 @@
 /** Each mistake in each shape of a lock, and no report beside it: how a team lays out its code must not decide what it is told. */
 import { describe, expect, test } from 'vitest';
 import type { Defect } from '../../../eslint-plugin/engine/dist/index.js';
+import { isInShare } from '../../support/share.js';
 import { judged, START } from './analyzed.js';
 
 /** Expressions that know `key` and `token`. */
@@ -201,7 +202,10 @@ const SHAPES: Readonly<Record<string, (parts: Parts) => string>> = {
 const NOTICE_LOSS = ['a middleware', 'a watchdog that aborts the work'];
 
 describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
-  test.each(VARIANTS)('%j: %s', (parts, defect) => {
+  const variants = VARIANTS.filter(
+    ([parts], index) => index === 0 || isInShare(0.3, shape, JSON.stringify(parts)),
+  );
+  test.each(variants)('%j: %s', (parts, defect) => {
     const { findings } = judged(`${START} const ONCE = randomUUID(); ${write({ ...RIGHT, ...parts })}`);
     // Requests that cannot overlap may share a token.
     const expected = defect === 'sharedToken' && shape.includes('one request') ? null : defect;

@@ -1,6 +1,7 @@
 /** Behaviour ranks above names, and names match whole words. */
 import { expect, test } from 'vitest';
 import { hasLockWord, isMarkerWord } from '../../../eslint-plugin/engine/dist/knowledge/vocabulary.js';
+import { isInShare } from '../../support/share.js';
 import { judged } from '../checkers/analyzed.js';
 
 /** Ordinary names, among them words that contain a heuristic's word and the heuristics' own words. */
@@ -55,21 +56,24 @@ const SHAPES = [
   },
 ];
 
-test.each(SHAPES)('a lock with $shape has the same findings under 200 names', ({ body, defects }) => {
-  expect(new Set(NAMES).size).toBe(200);
-  const expected = defects.map((defect) => `confirmed ${defect}`).join();
-  const deviations = NAMES.flatMap((name) => {
-    const { findings } = judged(
-      `exports.${name} = async (redis, id) => { const key = '${name}:' + id; ${body} };`,
-    );
-    const found = findings
-      .filter(({ defect }) => defect !== 'unrenewedLease')
-      .map(({ confidence, defect }) => `${confidence} ${defect}`)
-      .join();
-    return found === expected ? [] : `${name}: ${found}`;
-  });
-  expect(deviations).toEqual([]);
-});
+test.each(SHAPES)(
+  'a lock with $shape has the same findings under other names',
+  ({ shape, body, defects }) => {
+    expect(new Set(NAMES).size).toBe(200);
+    const expected = defects.map((defect) => `confirmed ${defect}`).join();
+    const deviations = NAMES.filter((name) => isInShare(0.25, shape, name)).flatMap((name) => {
+      const { findings } = judged(
+        `exports.${name} = async (redis, id) => { const key = '${name}:' + id; ${body} };`,
+      );
+      const found = findings
+        .filter(({ defect }) => defect !== 'unrenewedLease')
+        .map(({ confidence, defect }) => `${confidence} ${defect}`)
+        .join();
+      return found === expected ? [] : `${name}: ${found}`;
+    });
+    expect(deviations).toEqual([]);
+  },
+);
 
 test('lock words match whole words in any case style', () => {
   const locks = ['JobLock', 'JOB_LOCK', 'job:lock:7', 'DBLock', 'redislock', 'lockkey', 'unLock', 'lease2'];

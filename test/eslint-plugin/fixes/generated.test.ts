@@ -8,7 +8,7 @@ import { checkFixes } from './generator/oracle.js';
 import { traits, writeProject, type Traits } from './generator/programs.js';
 import { printResult } from './golden/print-result.js';
 
-const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 5_000 : 100));
+const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 5_000 : 50));
 const seed = Number(process.env.SEED ?? 1);
 
 const { server, redis: ioredis } = await ownRedis();

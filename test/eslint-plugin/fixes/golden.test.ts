@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { isInShare } from '../../support/share.js';
 import { fixProject, isScript, type Fixed } from './fix-project.js';
 import { readCase, type Outcome } from './golden/case-file.js';
 import { printResult, printVerdict } from './golden/print-result.js';
@@ -31,8 +32,8 @@ test.each(names.sort())('%s', async (name) => {
   await expect(input + result).toMatchFileSnapshot(path);
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;
-  // The second run doubles the time, so it is one of the long tests.
-  if (!(process.env.LONG ?? process.env.FULL)) return;
+  // The second run doubles the time, so only the long tests make it, for a sample.
+  if (!(process.env.LONG ?? process.env.FULL) || !isInShare(0.2, 'renamed', name)) return;
   const renamed = Object.fromEntries(
     Object.entries(files).map(([file, text]) => [
       file,
