@@ -3,6 +3,21 @@ import lockproof from 'eslint-plugin-lockproof';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
+/** Type queries take most of a run on all files, so CI makes fewer unless `FULL=1`. Editors and local runs apply every rule. */
+const SKIPPED_IN_CI = [
+  {
+    rules: {
+      '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
+    },
+  },
+  {
+    files: ['test/**/*.ts'],
+    extends: [tseslint.configs.disableTypeChecked],
+    linterOptions: { reportUnusedDisableDirectives: 'off' },
+  },
+];
+
 export default defineConfig(
   {
     ignores: ['**/dist/**', '**/node_modules/**', 'test/**/fixtures/**', 'artifacts/**'],
@@ -47,4 +62,5 @@ export default defineConfig(
     files: ['test/**'],
     rules: { 'lockproof/require-release': 'off' },
   },
+  process.env.CI && !process.env.FULL ? SKIPPED_IN_CI : [],
 );
