@@ -38,6 +38,24 @@ const LANGUAGE_PACKS = {
   },
 };
 
+/** Built-in extensions that would start in each window, and that no test uses. They load only with `FULL=1`. */
+const UNUSED_EXTENSIONS = [
+  'configuration-editing',
+  'debug-auto-launch',
+  'emmet',
+  'extension-editing',
+  'git',
+  'git-base',
+  'github',
+  'github-authentication',
+  'json-language-features',
+  'merge-conflict',
+  'microsoft-authentication',
+  'npm',
+  'terminal-suggest',
+  'typescript-language-features',
+].map((name) => `vscode.${name}`);
+
 export interface ServerOptions {
   /** Packed extensions, installed the way a user installs them. */
   readonly extensions: readonly string[];
@@ -66,7 +84,12 @@ export async function startServer(home: string, options: ServerOptions): Promise
   const folders = ['--user-data-dir', userData, '--server-data-dir', join(folder, 'server')];
   const extensions = join(folder, 'extensions');
   folders.push('--extensions-dir', extensions);
-  const env = { ...bareEnvironment(), HOME: folder, EXTENSIONS_GALLERY: '{}' }; // no market-place
+  const env = {
+    ...bareEnvironment(),
+    HOME: folder,
+    EXTENSIONS_GALLERY: '{}', // no market-place
+    VSCODE_SKIP_BUILTIN_EXTENSIONS: process.env.FULL ? '' : UNUSED_EXTENSIONS.join(),
+  };
 
   const install = options.extensions.flatMap((path) => ['--install-extension', path]);
   execFileSync(node, [main, ...folders, ...install], { env, timeout: STEP_TIMEOUT_MS });
