@@ -74,13 +74,15 @@ export function isUnique(sources: TokenSources): boolean {
 /** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
 export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
 
-/** ioredis stores every plain object as `[object Object]`. */
+/** ioredis stores every plain object as `[object Object]`, and no client waits for a promise. */
 const isStoredAsObjectTag = ({ value, acquire }: KeyState): boolean =>
-  acquire.client === 'ioredis' &&
-  value.kind === 'object' &&
-  value.proto === null &&
-  !value.properties.has('toString') &&
-  acquire.written[1] === value;
+  acquire.written[1] === value &&
+  (value.kind === 'object'
+    ? acquire.client === 'ioredis' && value.proto === null && !value.properties.has('toString')
+    : value.kind === 'promise' && acquire.library === null && isOwnPromise(value));
+
+/** The promise of a command may be the result of a `get` that only looks like one. */
+const isOwnPromise = (promise: Value): boolean => leavesOf(promise).some(({ kind }) => kind === 'fresh');
 
 /** The defect that the value shows by itself. A value of unknown origin has none. */
 export function valueDefectOf(keyState: KeyState): Defect | null {
@@ -146,16 +148,16 @@ const hasExactTime = (value: Value): boolean =>
   );
 
 /** True for `${host}-${uuid}`.slice(0, 12), which may lose its generated part. */
-const isCutFromParts = (value: Value): boolean =>
+export const isCutFromParts = (value: Value): boolean =>
   somePart(
     value,
     (part) =>
-      part.kind === 'unknown' &&
-      /^(?:slice|split|substr(?:ing)?)$/.test(part.name) &&
-      part.from[0]?.kind === 'template' &&
-      part.from[0].parts.length > 1,
-    (part) => (part.kind === 'unknown' && part.origin === 'computed' ? part.from : null),
+      part.kind === 'unknown' && /^(?:slice|split|substr(?:ing)?)$/.test(part.name) && isJoined(part.from[0]),
+    (part) => (part.kind === 'unknown' && (part.origin === 'computed' || isElement(part)) ? part.from : null),
   );
+
+const isJoined = (value: Value | undefined): boolean =>
+  value?.kind === 'template' ? value.parts.length > 1 : value?.kind === 'unknown' && value.name === '+';
 
 function makerOfUnknown(value: Value): TokenMaker {
   if (value.kind === 'fresh') return value.isGuessed ? 'unknown' : 'request';

@@ -17,6 +17,9 @@ const CONTEXT = `import { AsyncLocalStorage } from 'node:async_hooks'; const con
   async function work(desk) { ${section(BY_DESK, 'context.getStore().t')} }`;
 
 expectMarked(TOKEN_DEFECTS, {
+  'a token that is not awaited': `${START}
+    const makeToken = async () => randomUUID();
+    export async function run(desk) { const token = makeToken(); ${section(BY_DESK, 'token', 'fixedValue')} }`,
   "a library's handle in a service's field": `${START} ${REDLOCK}
     @Injectable()
     export class Press {
@@ -409,6 +412,19 @@ describe('a lock without a defect of its token rests on', () => {
     'a prefix of a text that ends in a UUID': [
       `export async function run(desk, zone) { const token = (zone + '/' + randomUUID()).slice(0, 20); ${section(BY_DESK, 'token')} }`,
       'tokenNotFollowed',
+    ],
+    'the first digits of a time and a random number': [
+      `export async function run(desk) {
+         const token = (Date.now().toString(36) + Math.random().toString(36).slice(2)).slice(0, 4); ${section(BY_DESK, 'token')}
+       }`,
+      'tokenNotFollowed',
+    ],
+    'a release that offers a piece of the token': [
+      `export async function run(desk) {
+         const token = process.pid + ':' + randomUUID(); ${section(BY_DESK, 'token', '', "token.split(':')[0]")}
+       }`,
+      'releaseNotFollowed',
+      'twoRequests',
     ],
     'a pattern that a callback fills with random digits': [
       `export async function run(desk) {

@@ -2,10 +2,11 @@
 import { isSameRequest } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { comparesToken, initialValue, type KeyContext } from '../../explore/key-context.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
+import { isCutFromParts } from '../token-sources.js';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
 export function comparesUntracedValue({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
@@ -15,7 +16,11 @@ export function comparesUntracedValue({ keyState, baselineTrace }: KeyContext, r
     (part) => part.kind !== 'constant' && !derivesFrom(key, part),
   );
   const own = varying.some(containsFreshRandom) ? varying.filter(containsFreshRandom) : varying;
-  const offered = release.args.flatMap(leavesOf);
+  // A piece that the release cuts from the token may lack that part.
+  const whole = initialValue(keyState);
+  const isPiece = (arg: Value): boolean =>
+    arg.id !== whole.id && isCutFromParts(arg) && !isCutFromParts(whole);
+  const offered = release.args.filter((arg) => !isPiece(arg)).flatMap(leavesOf);
   if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
   return (
     isSameRequest(release, acquire, baselineTrace) ||
