@@ -2,11 +2,12 @@
  * Code often keeps a token in a field or a map between the acquire and the release, where the next acquire overwrites it. Once the
  * release is given its token, it reads that instead, and a slot without other readers is removed.
  */
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { isPure } from '../../text/purity.js';
@@ -29,7 +30,7 @@ export function replaceSlots(plan: TokenPlan): void {
   const remaining = new Set(slot.accesses);
   for (const [use, { text }] of plan.refs)
     for (const access of use === acquire ? [] : remaining) {
-      const read = contains(functionOf(use.call) ?? use.call, access) && asRead(access);
+      const read = contains(findRegion(use, uses), access) && asRead(access);
       if (!read) continue;
       remaining.delete(access);
       replaceRead(plan, read, text, uses);
@@ -38,6 +39,21 @@ export function replaceSlots(plan: TokenPlan): void {
   if (!slot.declarations || writes.length < remaining.size || mayBeSharedTable(slot)) return;
   plan.edits.push(...[...slot.declarations, ...writes].map((node) => removeStatement(node)));
   plan.replaced.push(...writes);
+}
+
+/**
+ * The code around a command that waits for nothing but the commands of its kind. A read elsewhere, as in the work or in the branch
+ * of a refused request, asks about the process and not about this token.
+ */
+function findRegion({ call }: JavaScriptUse, uses: readonly JavaScriptUse[]): Node {
+  const own = uses.flatMap((use) =>
+    use.role === 'acquire' ? [] : [use.call, use.guard?.read.call ?? use.call],
+  );
+  const doesMore = (node: Node): boolean =>
+    uses.some((use) => use.role === 'acquire' && use.call === node) ||
+    (node.type === 'AwaitExpression' && !own.some((command) => contains(node, command)));
+  const fn = functionOf(call) ?? call;
+  return ancestorsOf(call).findLast((node) => contains(fn, node) && !nodesIn(node).some(doesMore)) ?? call;
 }
 
 /** True for a map or object that was not made for the slot, so that other code may read its entries. */
