@@ -1,11 +1,13 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain, rootOf } from '../../../semantic/ast.js';
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
+import { asParameter } from '../../../semantic/functions.js';
+import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { identifyClient } from '../lock/client.js';
 import { isPure } from '../text/purity.js';
 import {
@@ -55,7 +57,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
       ? siblings.slice(siblings.indexOf(branch) + 1)
       : []
     : (statementsIn(branch.consequent) ?? []);
-  // The SET may open a `try`: if Redis is down, the check has already thrown in front of that.
+  // The SET may open a `try`, which it then leaves.
   const opened = statement.parent.parent;
   const isFirstInTry =
     opened?.type === 'TryStatement' && opened.block.body[0] === statement && opened.block.body.length > 1;
@@ -95,12 +97,31 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
     ...moved.map(textOf),
     `${head}${formatCall(first, head, `${operandText(command.receiver)}.set`, args)};`,
   );
+  // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
+  const leavesHandler = isFirstInTry && !!opened.handler;
+  const mayThrow = [...moved, ...call.arguments]
+    .flatMap(nodesIn)
+    .some((node) => readsNewData(node, check.call));
   return {
     title: 'addNx',
+    caveats: leavesHandler || mayThrow ? [{ change: 'behaviour', at: spanOf(call) }] : [],
     edits: [
       first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
       replace(test, isBusy ? `!${name}` : name),
       ...[...moved, statement].map((node) => removeStatement(node)),
     ],
   };
+}
+
+/** True for a call with effects, and in JavaScript for a property of a parameter that no code up to the check has read. */
+function readsNewData(node: Node, check: Node): boolean {
+  if (node.type === 'CallExpression') return !isPure(node);
+  if (node.type !== 'MemberExpression' || node.optional || isTypeScript(node) || !asParameter(rootOf(node)))
+    return false;
+  return !nodesIn(functionOf(check) ?? check).some(
+    (earlier) =>
+      earlier.type === 'MemberExpression' &&
+      earlier.range[1] <= check.range[1] &&
+      textOf(earlier.object) === textOf(node.object),
+  );
 }

@@ -18,7 +18,8 @@ import {
   testsOf,
   type Condition,
 } from '../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
@@ -83,8 +84,29 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   const hasSucceeded = outcomeAt(statement, acquire.call) === true;
   if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;
   const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', textOf(ttl));
-  return draft && { ...draft, edits: [...draft.edits, removeExpire(statement, acquire.call)] };
+  if (!draft) return null;
+  const handled = isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl);
+  return {
+    ...draft,
+    edits: [...draft.edits, removeExpire(statement, acquire.call)],
+    caveats: [
+      ...(draft.caveats ?? []),
+      ...(handled ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
+    ],
+  };
 }
+
+/** True if a `catch` takes an error of the EXPIRE, such as for a TTL that is no integer, but would not take that of the acquire. */
+const isHandledApart = (expire: Node, acquire: Node): boolean =>
+  ancestorsOf(expire).some(
+    (node) =>
+      node.type === 'TryStatement' &&
+      node.handler &&
+      contains(node.block, expire) &&
+      !contains(node, acquire),
+  );
+
+const isPositiveInteger = (ttl: Node): boolean => /^[1-9]\d*$/.test(identityOf(evaluateString(ttl)));
 
 /** True if the condition only says that the key still holds what the acquire stored. */
 function confirmsValue([condition, isTrue]: Condition, acquire: LockCall): boolean {
