@@ -3,7 +3,7 @@ import { isFunction } from 'lockproof-engine/syntax';
 import { isBuiltin } from 'node:module';
 import { isClass } from '../../../semantic/ast.js';
 import { dottedNameOf } from '../../../semantic/members.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { requiredSource } from '../import/syntax.js';
@@ -70,4 +70,10 @@ const callsWhatItLoads = (init: Node | null): boolean =>
     ? callsWhatItLoads(init.object)
     : init?.type === 'CallExpression' && init.callee.type !== 'Identifier';
 
-const isInert = (node: Node): boolean => isFunction(node) || isClass(node) || isPure(node);
+function isInert(node: Node): boolean {
+  if (!isClass(node)) return isFunction(node) || isPure(node);
+  const runsOnLoad = (member: Node): boolean =>
+    member.type === 'StaticBlock' ||
+    (member.type === 'PropertyDefinition' && member.static && !!member.value && !isInert(member.value));
+  return !node.body.body.some(runsOnLoad) && !nodesIn(node).some(({ type }) => type === 'Decorator');
+}

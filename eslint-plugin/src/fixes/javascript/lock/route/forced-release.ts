@@ -28,6 +28,8 @@ export function keepForcedRelease(plan: TokenPlan, site: Site, roots: readonly S
   const forcing = callers.filter((one) => !isPaired(one) && !mayBeShutdownHook(one) && !leadsBack(one));
   const declared = findNameToCopy(fn);
   if (forcing.length === 0 || !declared || !roots.filter(isAcquire).every(isAlwaysReleased)) return null;
+  // The copy would go on to call the original, whose parameters change.
+  if (callers.some(({ call }) => contains(fn, call))) return null;
   const name = `force${declared.name.replace(/^./u, (letter) => letter.toUpperCase())}`;
   const calls = forcing.map(({ call }) => call);
   const isTaken = (node: Node): boolean =>
