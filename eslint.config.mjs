@@ -3,14 +3,8 @@ import lockproof from 'eslint-plugin-lockproof';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
-/** Type queries take most of a run on all files, so CI makes fewer unless `FULL=1`. Editors and local runs apply every rule. */
+/** Type queries take most of a run on all files, so CI lints tests without types unless `FULL=1`. Editors and local runs apply every rule. */
 const SKIPPED_IN_CI = [
-  {
-    rules: {
-      '@typescript-eslint/no-unsafe-class-instance-assignment': 'off',
-      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
-    },
-  },
   {
     files: ['test/**/*.ts'],
     extends: [tseslint.configs.disableTypeChecked],
