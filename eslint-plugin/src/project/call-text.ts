@@ -9,7 +9,7 @@ export interface TextCall {
   readonly key: string | null;
 }
 
-export interface AwaitedCall extends TextCall {
+interface AwaitedCall extends TextCall {
   readonly isResultUsed: boolean;
 }
 
