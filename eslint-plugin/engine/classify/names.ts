@@ -2,6 +2,7 @@
 import { readBeforeAcquire, type KeyUse } from '../explore/key-context.js';
 import { callerNames, entryNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { localSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
 import {
@@ -60,7 +61,8 @@ export function collectNames(
       hasLockWord([...functions, wordsOf({ key: value })].join(' ')) ||
       hasLockPart(key) ||
       (pattern.match(/⟨[^⟨⟩]*/g) ?? []).some(namesLockKey) ||
-      isCalledLockKey(acquire),
+      isCalledLockKey(acquire) ||
+      isKeptAsLockKey(key, baselineTrace),
     lockKey: hasLockKey(keyState),
     marker: [...functions, wordsOf(keyState), pattern].some(isMarkerWord),
     markerKey: isMarkerWord(pattern),
@@ -77,6 +79,13 @@ export function releaserName({ command }: KeyUse): string {
   const names = callerNames(command);
   return names.find((name) => !isGenericName(name)) ?? names[0] ?? '';
 }
+
+/** True for `request.lockKey = key`, by which a hook leaves the release to a later one. */
+const isKeptAsLockKey = (key: Value, { events }: Trace): boolean =>
+  events.some(
+    ({ kind, name, values: [value] }) =>
+      kind === 'write' && value?.id === key.id && isLockKeyName(name) && isLockKeyPart(name),
+  );
 
 const hasLockPart = (key: Value): boolean =>
   leavesOf(key).some((leaf) =>

@@ -92,6 +92,7 @@ test.each([
   ['likely keptOnSuccess', request(UNDONE_ON_FAILURE, 'lock')],
   ['likely lockName', request('try { await pack(id); } finally { await redis.del(key); }', 'lock')],
   ['undecided unclearDelete', pair('board', 'alight')],
+  ['undecided noReleaseFound', request(`${ACQUIRE} input.lockKey = key;`)],
   ['undecided noReleaseFound', request(`${ACQUIRE} await pack(id);`, 'lock')],
   ['undecided noReleaseFound', pair('acquireLock', 'del')],
   [
