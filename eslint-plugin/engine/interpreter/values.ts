@@ -209,11 +209,18 @@ export function truth(value: Value): boolean | null {
         ? true
         : null;
     case 'unknown':
-      return isTime(value) || null;
+      return isTime(value) || isPieceOfRandom(value) || null;
     default:
       return true;
   }
 }
+
+/** As in `Math.random().toString(36).slice(2)`. */
+const isPieceOfRandom = ({ origin, name, from: [whole, ...bounds] }: Unknown): boolean =>
+  origin === 'computed' &&
+  /^(?:slice|substr(?:ing)?)$/.test(name) &&
+  whole?.kind === 'fresh' &&
+  bounds.every(({ kind }) => kind === 'constant');
 
 /** A `Date`, or a time after the clock's. */
 const isTime = ({ origin, name, from }: Unknown): boolean =>

@@ -112,8 +112,8 @@ export const REASONS = {
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
   },
   defectRemains: {
-    en: 'the rewritten lock still had a defect when it was run: give each request a token, and compare it in each release and renewal',
-    zh: '改写后的锁在运行时仍有缺陷：请给每个请求一个令牌，并在每次释放和续期时比较它',
+    en: 'the rewritten lock still had a defect when it was run: change the code as the message says',
+    zh: '改写后的锁在运行时仍有缺陷：请按提示修改代码',
   },
   deferredOperand: {
     en: 'an operand of the deferred call changes later: copy it to a variable first',
@@ -344,6 +344,10 @@ export const CHANGES = {
   behaviour: {
     en: 'Results, side effects or error handling may differ',
     zh: '返回值、副作用或错误处理可能改变',
+  },
+  returnsOldValue: {
+    en: 'The helper goes on returning its old value, which is no longer the one that it stores',
+    zh: '辅助函数仍返回原来的值，而它已不是实际写入的值',
   },
   bypassKeepsLock: {
     en: "A request that skips the acquire no longer clears another holder's lock",

@@ -1,6 +1,13 @@
 /** The state of one attempt to give a lock a token. */
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import { calledOn, calleeName, functionsAround, objectProperty, unwrap } from '../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  functionsAround,
+  objectProperty,
+  unwrap,
+} from '../../../semantic/ast.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
@@ -11,7 +18,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../text/purity.js';
 import { Names } from '../text/names.js';
@@ -197,8 +204,32 @@ function convertedBy(call: CallExpression): Node | null | undefined {
 
 const RANDOM_IDS = /^(?:crypto\.(?:webcrypto\.)?randomUUID|uuid[./]v[1467]|nanoid\.nanoid|ulid\.ulid)$/;
 
-/** True for a name that holds the whole result of a function such as `randomUUID` or `nanoid`. */
-export const isRandomId = (value: Node): boolean => makesRandomId(soleValueOf(value));
+/** True for a name that holds the whole result of a function such as `randomUUID` or `nanoid`, or all digits of a random number. */
+export function isRandomId(value: Node): boolean {
+  const made = soleValueOf(value);
+  return makesRandomId(made) || (!!made && printsRandomNumber(made));
+}
+
+/** `Math.random().toString(36).slice(2)` */
+function printsRandomNumber(node: Node): boolean {
+  if (node.type !== 'CallExpression') return false;
+  if (qualifiedNameOf(node.callee) === 'Math.random') return node.parent.type === 'MemberExpression';
+  const [name, receiver] = [calleeName(node) ?? '', calledOn(node)];
+  const dropsPrefix = /^(?:slice|substr(?:ing)?)$/.test(name) && node.arguments.map(textOf).join() === '2';
+  return !!receiver && (name === 'toString' || dropsPrefix) && printsRandomNumber(receiver);
+}
+
+/** True for a generated value that its function both stores and returns. The callers may take it for the lock's token. */
+export function isReturned(value: Node): boolean {
+  const [variable, fn] = [bindingOf(value), functionOf(value)];
+  if (!variable || !fn || !nodesIn(soleValueOf(value) ?? value).some(readsClockOrChance)) return false;
+  return readsOf(variable).some(
+    (read) =>
+      read !== value &&
+      resultsOf(fn).some((result) => contains(result, read)) &&
+      read.parent?.type !== 'CallExpression',
+  );
+}
 
 const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&

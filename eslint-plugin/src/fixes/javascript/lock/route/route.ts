@@ -20,6 +20,7 @@ import { declareBefore, firstCommonStatement, replace } from '../../text/edits.j
 import {
   existingRef,
   isRandomId,
+  isReturned,
   stringRef,
   TokenPlan,
   writeToken,
@@ -92,7 +93,12 @@ export class Route {
   }
 
   protected tokenAtCommand(root: Site): TokenRef {
-    return this.tokenAt(root);
+    const ref = this.tokenAt(root);
+    const { value } = root.use;
+    const isInHelper = isAcquire(root) && root.partners.length === 0;
+    if (isInHelper && value && ref.text !== textOf(value) && isReturned(value))
+      this.plan.caveats.push({ change: 'returnsOldValue', at: spanOf(value) });
+    return ref;
   }
 
   /** Declares the token ahead of the sites, unless the acquire already stores a unique local constant. */
