@@ -1,9 +1,9 @@
 /**
- * A command with a `.catch(…)` is rewritten in place, and the client-side check in front of it goes:
+ * A command whose `.catch(…)` at most logs is rewritten in place, and the client-side check in front of it goes:
  *
- *     if ((await redis.get(key)) === token) await redis.del(key).catch(report);
+ *     if ((await redis.get(key)) === token) await redis.del(key).catch(() => {});
  *
- *     await releaseLease(redis, key, token, { throws: true }).catch(report);
+ *     await releaseLease(redis, key, token, { throws: true }).catch(() => {});
  */
 import { replyNode } from '../../../semantic/commands.js';
 import { nodesIn, sourceOf } from '../../../semantic/sources.js';

@@ -3,10 +3,9 @@
  * DEL stays for the callers without a token:
  *
  *     if (token) {                                          if (token) {
- *       if ((await redis.get(key)) !== token) return;         const { released } = await releaseLease(redis, key, token);
- *     }                                                       if (!released) return;
- *     await redis.del(key);                                 } else {
- *                                                             await redis.del(key);
+ *       if ((await redis.get(key)) !== token) return;         await releaseLease(redis, key, token, { throws: true });
+ *     }                                                     } else {
+ *     await redis.del(key);                                   await redis.del(key);
  *                                                           }
  */
 import { alwaysExits } from 'lockproof-engine/syntax';
