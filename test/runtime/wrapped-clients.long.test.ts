@@ -1,4 +1,7 @@
 /** Every client keeps working behind the wrappers of lazy connection, tracing and retries. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import {
   acquireLease,
@@ -10,6 +13,7 @@ import {
 } from 'lockproof';
 import { InMemoryRedis } from 'lockproof/testing';
 import { createClient } from 'redis';
+import { createCluster } from 'redis-4';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { clientKinds, nameOf, type Connected } from '../support/clients.js';
 import { startTopology, type Topology, type TopologyName } from '../support/topologies.js';
@@ -57,6 +61,29 @@ describe.each(clientKinds.map((kind) => [`${nameOf(kind)}, ${kind.topology}`, ki
     });
   },
 );
+
+test('a closed cluster of node-redis rejects, and does not block the process', async () => {
+  const child = join(import.meta.dirname, '../support/closed-cluster-child.ts');
+  const args = ['--import', 'tsx', child, urls.get('Cluster') ?? ''];
+  const { stdout } = await promisify(execFile)(process.execPath, args, {
+    timeout: 300_000,
+    killSignal: 'SIGKILL',
+  });
+  expect(stdout.trim()).toBe('LOCKPROOF_UNAVAILABLE');
+});
+
+test("a cluster of node-redis 4 sends each script to its key's node", async () => {
+  const client = createCluster({
+    rootNodes: [{ url: urls.get('Cluster') ?? '' }],
+    maxCommandRedirections: 0,
+  });
+  await client.connect();
+  onTestFinished(() => client.disconnect());
+  const facade = { eval: vi.fn(client.eval.bind(client)) };
+  for (const key of ['a', 'b', 'c']) await expectSameLocks(client, facade, key);
+  const errors = facade.eval.mock.settledResults.filter(({ type }) => type === 'rejected');
+  expect(errors.map(({ value }) => String(value)).join()).not.toContain('MOVED');
+});
 
 test("a subclass with the method names of other libraries' clients", async () => {
   class R extends Redis {

@@ -3,6 +3,7 @@
  * until one gets a reply. That is safe: a script that is called in another library's way gets no keys, and changes nothing.
  */
 import { systemClock } from '../clock.js';
+import { builtin } from '../node.js';
 import type { ClientAdapter } from './adapter.js';
 import { throwRedacted } from './upstash.js';
 
@@ -11,7 +12,7 @@ export interface EvalOnlyClient {
   eval(script: string, keyCount: number, ...keysAndArgs: string[]): unknown;
 }
 
-type Method = 'eval' | 'customCommand' | 'send' | 'createScript';
+type Method = 'eval' | 'customCommand' | 'send' | 'createScript' | 'getMasters';
 /** Returns undefined if the client has no such method. */
 type Invoke = (method: Method, ...args: unknown[]) => unknown;
 type Convention = (
@@ -21,15 +22,13 @@ type Convention = (
   args: readonly string[],
 ) => unknown;
 
-/** A cluster of node-redis 4 sends `eval` to random nodes, and gives up with MOVED after a few. */
-const asNodeRedis: Convention = async (invoke, script, keys, args) => {
-  for (let retries = 3; ; retries -= 1) {
-    try {
-      return await invoke('eval', script, { keys, arguments: args });
-    } catch (error) {
-      if (retries === 0 || !String(error).includes('MOVED')) throw error;
-    }
-  }
+/**
+ * A cluster of node-redis 4 looks for the keys on the script, so the script is a Buffer that carries them. Otherwise the command
+ * goes to a random node, and a closed cluster searches for one forever.
+ */
+const asNodeRedis: Convention = (invoke, script, keys, args) => {
+  const bytes = builtin('node:buffer')?.Buffer.from(script);
+  return invoke('eval', bytes ? Object.assign(bytes, { keys }) : script, { keys, arguments: args });
 };
 
 const asUpstash: Convention = (invoke, script, keys, args) =>
@@ -49,10 +48,17 @@ const isWrongCall = (error: unknown): boolean =>
   /not a function|reading '(?:apply|call|bind)'|arguments must be strings/i.test(String(error)) ||
   (error instanceof Error && error.cause !== undefined && isWrongCall(error.cause));
 
-/** Upstash is asked first, by a call that sends nothing: a wrong `eval` would mix up the replies of its automatic pipeline. */
-async function isUpstash(script: unknown): Promise<boolean> {
-  const made = (await Promise.resolve(script).catch(() => undefined)) as { eval?: unknown } | undefined;
-  return typeof made?.eval === 'function';
+/**
+ * Two clients are identified first, by calls that send nothing, because a wrong `eval` harms them. It mixes up the replies of the
+ * automatic pipeline of Upstash, and blocks the process on a closed cluster of node-redis 4 or 5.
+ */
+async function selectConventions(script: unknown, masters: unknown): Promise<readonly Convention[]> {
+  const [made, nodes] = await Promise.all(
+    [script, masters].map((answer) => Promise.resolve(answer).catch(() => undefined)),
+  );
+  if (typeof (made as { eval?: unknown } | undefined)?.eval === 'function') return [asUpstash];
+  const isCluster = Array.isArray(nodes) && nodes.every((node: { address?: unknown }) => node.address);
+  return isCluster ? [asNodeRedis] : CONVENTIONS;
 }
 
 export function opaque(client: object): ClientAdapter {
@@ -70,9 +76,11 @@ export function opaque(client: object): ClientAdapter {
     connection: () => undefined,
     async eval(script, keys, args) {
       if (known) return await known(invoke, script, keys, args);
-      const probe = orUndefined(() => invoke('createScript', ''));
+      const made = orUndefined(() => invoke('createScript', ''));
+      const masters = orUndefined(() => invoke('getMasters'));
+      const conventions = (made ?? masters) ? await selectConventions(made, masters) : CONVENTIONS;
       let cause: unknown;
-      for (const call of probe !== undefined && (await isUpstash(probe)) ? [asUpstash] : CONVENTIONS) {
+      for (const call of conventions) {
         try {
           const reply = await call(invoke, script, keys, args);
           // No script returns nil: the wrapper ignored the call, or swallowed its error.

@@ -1,0 +1,30 @@
+/** Uses closed node-redis clusters behind each wrapper, and prints the error codes. A failure blocks this process. */
+import { acquireLease, releaseLease, type RedisClient } from 'lockproof';
+import { clientKinds, nameOf } from './clients.js';
+import { wrappers } from './wrappers.js';
+
+const [url = ''] = process.argv.slice(2);
+const TTL = { ttlMs: 60_000 };
+const clusters = clientKinds.filter(
+  ({ library, topology }) => topology === 'Cluster' && library.startsWith('node-redis'),
+);
+
+const codes = new Set<unknown>();
+for (const kind of clusters) {
+  const { client, close } = await kind.connect(url);
+  const wrapAll = (): RedisClient[] => Object.values(wrappers).map((wrap) => wrap(client) as RedisClient);
+  const [used, unused] = [wrapAll(), wrapAll()];
+  for (const [i, wrapped] of used.entries())
+    await acquireLease(wrapped, `closed ${nameOf(kind)} ${String(i)}`, TTL);
+  close();
+  for (const wrapped of [...used, ...unused]) {
+    const calls = [
+      acquireLease(wrapped, 'closed', TTL),
+      releaseLease(wrapped, 'closed', 'token', { throws: true }),
+    ];
+    for (const end of await Promise.allSettled(calls)) {
+      codes.add(end.status === 'rejected' ? (end.reason as { code: string }).code : 'none');
+    }
+  }
+}
+console.log(...codes);
