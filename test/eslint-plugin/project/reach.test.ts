@@ -34,6 +34,21 @@ describe('a caller without a lock word', () => {
   });
 });
 
+test.each([
+  ['a barrel file', "require('./steps.cjs')"],
+  ['an object of its own', "{ begin: require('./begin.cjs'), end: require('./end.cjs') }"],
+])('a caller reaches anonymous CommonJS functions through %s', async (_, steps) => {
+  const client = "const Redis = require('ioredis'); const redis = new Redis();";
+  const files = {
+    'begin.cjs': `${client} module.exports = (id) => redis.set('berth:' + id, '1', 'EX', 9, 'NX');`,
+    'end.cjs': `${client} module.exports = (id) => redis.del('berth:' + id);`,
+    'steps.cjs': "module.exports = { begin: require('./begin.cjs'), end: require('./end.cjs') };",
+    'main.cjs': `const steps = ${steps};
+      exports.load = async (id) => { if (!(await steps.begin(id))) return; try { await lift(id); } finally { await steps.end(id); } };`,
+  };
+  expect(await rulesOf(files, 'main.cjs')).toEqual(['require-unique-token']);
+});
+
 test('a caller joins the halves of a lock that two modules hold', async () => {
   const files = {
     'take.ts': `${CLIENT}export async function takeLock(key) { if (!(await redis.set(key, crypto.randomUUID(), 'EX', 9, 'NX'))) throw new Error('taken'); }`,

@@ -29,10 +29,9 @@ function importsIn(statement: Node): Import[] {
     return bind(statement.id, statement.moduleReference.expression);
   if (!('source' in statement) || statement.source?.type !== 'Literal')
     return exportedValuesIn(statement).flatMap(({ name, value }) => {
-      const source = requiredSource(value);
-      return source
-        ? { source, aliases: new Map([['*', name === 'default' ? '*' : name]]), isReexport: true }
-        : [];
+      const source = name === 'default' && requiredSource(value);
+      const imports = source ? [{ source, aliases: new Map([['*', '*']]) }] : requiredAs(name, value);
+      return imports.map((one) => ({ ...one, isReexport: true }));
     });
   const aliases = new Map(
     'specifiers' in statement
@@ -52,7 +51,23 @@ function aliasOf(specifier: TSESTree.ImportClause | TSESTree.ExportSpecifier): [
 function requiredBy({ id, init }: TSESTree.VariableDeclarator): Import[] {
   const loaded = init?.type === 'AwaitExpression' ? init.argument : init;
   if (loaded?.type === 'ImportExpression') return bind(id, loaded.source);
+  if (init?.type === 'ObjectExpression')
+    return init.properties.flatMap((one) =>
+      one.type === 'Property' ? requiredAs(propertyName(one), one.value) : [],
+    );
+  if (init?.type === 'MemberExpression' && id.type === 'Identifier') return requiredAs(id.name, init);
   return init?.type === 'CallExpression' && calledName(init) === 'require' ? bind(id, init.arguments[0]) : [];
+}
+
+/** The import of `require('./locks')` or `require('./locks').take` under a name. */
+function requiredAs(name: string | null, value: Node): Import[] {
+  const isMember = value.type === 'MemberExpression';
+  const [source, exported] = isMember
+    ? [requiredSource(value.object), propertyName(value)]
+    : [requiredSource(value), 'default'];
+  return source && exported && name
+    ? [{ source, aliases: new Map([[exported, name]]), isReexport: false }]
+    : [];
 }
 
 function requiredSource(value: Node): string | null {
