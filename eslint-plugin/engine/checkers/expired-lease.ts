@@ -163,7 +163,7 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
   // A script that compares with the value just read checks no ownership.
   if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
     report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });
-    if (hasUnknownGuard(use)) lock.restOn('guardNotFollowed', localSite(command));
+    if (looksGuarded(use)) lock.restOn('guardNotFollowed', localSite(command));
     return;
   }
   const read = faultTrace.commands.find(
@@ -200,11 +200,11 @@ function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyCon
     });
 }
 
-/** No rule reports such a command, since the condition that led to it may never hold. */
-const hasUnknownGuard = ({ command: { script }, effect }: KeyUse): boolean =>
+/** No rule reports a command behind a comparison or an unknown condition, since that may never hold. */
+const looksGuarded = ({ command: { script }, effect }: KeyUse): boolean =>
   script !== undefined &&
   analyzeScript(script).effects.some(
-    ({ guard, range }) => guard === 'unknown' && range[0] === effect.range?.[0],
+    ({ guard, range }) => guard !== 'unguarded' && range[0] === effect.range?.[0],
   );
 
 const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>

@@ -74,12 +74,23 @@ export function isUnique(sources: TokenSources): boolean {
 /** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
 export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
 
-/** ioredis stores every plain object as `[object Object]`, and no client waits for a promise. */
-const isStoredAsObjectTag = ({ value, acquire }: KeyState): boolean =>
+const passesPlainObject = ({ value, acquire }: KeyState): boolean =>
   acquire.written[1] === value &&
-  (value.kind === 'object'
-    ? acquire.client === 'ioredis' && value.proto === null && !value.properties.has('toString')
-    : value.kind === 'promise' && acquire.library === null && isOwnPromise(value));
+  value.kind === 'object' &&
+  value.proto === null &&
+  !value.properties.has('toString');
+
+/** ioredis stores every plain object as `[object Object]`, and no client waits for a promise. */
+function isStoredAsObjectTag(keyState: KeyState): boolean {
+  const { value, acquire } = keyState;
+  if (passesPlainObject(keyState)) return acquire.client === 'ioredis';
+  return (
+    acquire.written[1] === value &&
+    value.kind === 'promise' &&
+    acquire.library === null &&
+    isOwnPromise(value)
+  );
+}
 
 /** The promise of a command may be the result of a `get` that only looks like one. */
 const isOwnPromise = (promise: Value): boolean => leavesOf(promise).some(({ kind }) => kind === 'fresh');
@@ -113,6 +124,8 @@ export type TokenMaker = 'request' | 'caller' | 'process' | 'key' | 'unknown';
 
 export function makerOf(keyState: KeyState): TokenMaker {
   if (isCutFromParts(initialValue(keyState))) return 'unknown';
+  // Only some clients encode an object.
+  if (passesPlainObject(keyState) && keyState.acquire.client === null) return 'unknown';
   const makers = leavesOf(initialValue(keyState)).map((leaf): TokenMaker | 'clock' => {
     if (leaf.kind === 'reply') return 'request';
     if (leaf.kind === 'unknown') {

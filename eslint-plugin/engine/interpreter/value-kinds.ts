@@ -52,6 +52,8 @@ export interface Fresh {
   readonly site?: Node;
   /** True if only the name of a function that was not read suggests that it generates a value. */
   readonly isGuessed?: boolean;
+  /** True if it does not read as a number. */
+  readonly isText?: boolean;
 }
 
 /** A string with symbolic parts. */

@@ -17,6 +17,10 @@ export function uniquenessOf(path: string): 'known' | 'guessed' | null {
   return GENERATOR_PACKAGE.test(path) || GENERATOR_FUNCTION.test(path) ? 'known' : 'guessed';
 }
 
+/** These formats contain letters, so their values do not read as numbers. */
+export const generatesText = (path: string): boolean =>
+  /uuid|ulid|nano_?id|cuid|guid|ksuid|objectid|randomstring/i.test(path);
+
 /** Given an argument, these return the same id for the same input: name-based UUIDs, and parsers. */
 export const derivesFromArguments = (path: string): boolean =>
   /uuid[./]?(?:v[35]|parse|stringify|from_?string|new(?:sha1|md5))$|objectid$/i.test(path);

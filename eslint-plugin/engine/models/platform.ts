@@ -24,7 +24,7 @@ import {
 import { memoizeByName } from '../memoize.js';
 import { contains, memberDefinedBy, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
-import { derivesFromArguments, fillsArgument, uniquenessOf } from '../knowledge/generators.js';
+import { derivesFromArguments, fillsArgument, generatesText, uniquenessOf } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
 
 /** Generators of values that may collide. */
@@ -71,6 +71,7 @@ const classifyCallee = memoizeByName((path) => ({
   waits: WAITS.test(path),
   source: FRESH_SOURCES.find(([pattern]) => pattern.test(path))?.[1] ?? (uniquenessOf(path) && 'unique'),
   isGuessed: uniquenessOf(path) === 'guessed',
+  isText: generatesText(path),
   isDerived: derivesFromArguments(path),
 }));
 
@@ -105,7 +106,7 @@ export class Platform {
     // `timer.unref()`
     if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
     const path = (isNew ? 'new ' : '') + calleePath(callee, name);
-    const { timing, isLog, isPure, asserts, exits, waits, source, isGuessed, isDerived } =
+    const { timing, isLog, isPure, asserts, exits, waits, source, isGuessed, isText, isDerived } =
       classifyCallee(path);
     const timer = timing && this.timer(call, timing);
     if (timer) return timer;
@@ -160,11 +161,17 @@ export class Platform {
         ...fresh(source, activation.idAt(site), created, activation.request),
         site,
         isGuessed,
+        isText,
       };
       // `crypto.getRandomValues(bytes)`
       const buffer = fillsArgument(name) && site.type === 'CallExpression' ? site.arguments[0] : undefined;
-      if (buffer?.type === 'Identifier') finish(run, bind(buffer, generated, scope, 'assign'));
-      return generated;
+      if (buffer?.type !== 'Identifier') return generated;
+      finish(run, bind(buffer, generated, scope, 'assign'));
+      // The result is that buffer. Unless it is read at once, the next call may fill it again.
+      const isOwn = scope.declaringScope(buffer.name)?.activation === activation;
+      return isOwn || site.parent?.type === 'MemberExpression'
+        ? generated
+        : { ...generated, isGuessed: true };
     }
     if (receive && name === 'randomBytes')
       return callValue(

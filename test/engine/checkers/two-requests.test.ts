@@ -212,6 +212,12 @@ expectMarked(TOKEN_DEFECTS, {
       const stored = await redis.get(${BY_DESK});
       if (JSON.parse(stored).owner === ME) await redis.eval(UNLOCK, 1, ${BY_DESK}, stored);
     }`,
+  'a script that compares only the field that both records share': `${START}
+    const SAME_HOST = "if cjson.decode(redis.call('get', KEYS[1])).host == cjson.decode(ARGV[1]).host then return redis.call('del', KEYS[1]) end return 0";
+    export async function run(desk) {
+      const record = JSON.stringify({ host: process.env.POD, id: randomUUID() });
+      ${section(BY_DESK, 'record', 'sharedToken').replace('UNLOCK', 'SAME_HOST')}
+    }`,
   'a lock object that is cached for its key': `${START}
     const turns = new Map();
     const turnFor = (key) => { const id = randomUUID(); return async () => { ${section('key', 'id', 'sharedToken')} }; };
@@ -292,6 +298,20 @@ describe('a lock without a defect of its token rests on', () => {
     ],
     'a getter that is only named as a generator': [
       `export async function run(desk, session) { const token = session.getToken(); ${section(BY_DESK, 'token')} }`,
+      'tokenNotFollowed',
+    ],
+    'a buffer that every call fills again': [
+      `const bytes = Buffer.alloc(16);
+       export async function run(desk) { const token = randomFillSync(bytes); ${section(BY_DESK, 'token')} }`,
+      'tokenNotFollowed',
+    ],
+    'a text that is made from such a buffer at once': [
+      `const bytes = Buffer.alloc(16);
+       export async function run(desk) { const token = randomFillSync(bytes).toString('hex'); ${section(BY_DESK, 'token')} }`,
+      'twoRequests',
+    ],
+    'an object that an unknown client may not encode': [
+      `export async function run(desk, redis) { const token = { id: randomUUID() }; ${section(BY_DESK, 'token')} }`,
       'tokenNotFollowed',
     ],
     'a part of a result that was not read': [

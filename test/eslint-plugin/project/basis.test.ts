@@ -133,6 +133,16 @@ prepare();`,
     'undecided guardNotFollowed',
   ],
   [
+    'a script that reads a UUID as a number, which is nil for every holder',
+    {
+      'a.js': CORRECT.replace(
+        /(redis\.call\('get', KEYS\[1\]\)) == ARGV\[1\]/,
+        'tonumber($1) == tonumber(ARGV[1])',
+      ),
+    },
+    'undecided guardNotFollowed',
+  ],
+  [
     'a client that is required, and work that fails',
     {
       'client.js': "const Redis = require('ioredis'); const redis = new Redis(); module.exports = { redis };",

@@ -2,6 +2,7 @@
 import { readsValue } from '../../explore/control-dependence.js';
 import {
   comparesToken,
+  damageToCompetitor,
   hasEffect,
   initialValue,
   isSharedTask,
@@ -24,9 +25,11 @@ export type Outcome =
       readonly slot?: Node | undefined;
     };
 
+type Lock = Pick<KeyContext, 'keyState' | 'uses' | 'replay'>;
+
 /** Null if the two requests could not be made to overlap, or did not finish. */
 export function runTwoRequests(
-  { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
+  { keyState, uses, replay }: Lock,
   repeats: Overlap['repeats'],
 ): Outcome | null {
   const distinct = new Set(
@@ -58,6 +61,8 @@ export function runTwoRequests(
     foreignPartsOf(value, keyOfA).some(({ by }) => by === 'B' || (!!slot && 'depth' in repeats));
   if (presentsToken(isForeign, keyOfB, trace))
     return isSameEntry(write?.entry, keyOfB) ? { kind: 'sharedSlot', ...result, slot } : null;
+  if (scriptIgnoresOwnPart(keyOfB, trace, { keyState, uses, replay }))
+    return { kind: 'sharedToken', ...result };
   // Only one request meets an injected failure, and the other may be meant to keep its key.
   const isLeftHeld =
     !trace.plan.failingCall &&
@@ -102,11 +107,27 @@ function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): b
   const isShared = (value: Value): boolean =>
     piecesOf(value).every((part) => part.kind === 'constant' || isStoredByBoth(part)) &&
     leavesOf(value).some((part) => part.kind !== 'constant' && !derivesFrom(keyOfA.key, part));
-  const isDeleted = commandsOf('A', keyOfB, trace).some(({ effects }) =>
+  return !!findWrongDelete(keyOfB, trace) && presentsToken(isShared, keyOfB, trace);
+}
+
+/** True if A's script deletes B's key, but would spare a key whose value differs in every part. */
+function scriptIgnoresOwnPart(keyOfB: KeyState, trace: Trace, { keyState, uses, replay }: Lock): boolean {
+  const deletion = findWrongDelete(keyOfB, trace);
+  const at = uses.find(({ command }) => command.site === deletion?.site)?.command.number;
+  if (!deletion?.script || at === undefined || restsOnGuess(deletion, trace)) return false;
+  return (
+    damageToCompetitor(replay({ interleaving: { at, when: 'expiredAndTaken' } }), at, keyState).length === 0
+  );
+}
+
+/** True if a script took a branch whose condition was unknown. */
+const restsOnGuess = (script: Command, { run }: Trace): boolean =>
+  run.branches.some(({ site, eventIndex }) => !site && eventIndex === script.eventIndex + 1);
+
+const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
+  commandsOf('A', keyOfB, trace).find(({ effects }) =>
     effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
   );
-  return isDeleted && presentsToken(isShared, keyOfB, trace);
-}
 
 /** What is written side by side in a text or in JSON. Unlike a leaf, `count + 1` is another piece than `count`. */
 function piecesOf(value: Value): Value[] {

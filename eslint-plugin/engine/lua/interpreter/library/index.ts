@@ -1,5 +1,5 @@
 /** The globals of a Redis script. */
-import { bool, constant } from '../../../interpreter/values.js';
+import { bool, constant, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { LuaError } from '../errors.js';
 import {
@@ -69,11 +69,8 @@ const BASIC: Readonly<Record<string, Routine['call']>> = {
 /** Implements `tonumber`. A symbolic value keeps its identity. */
 function numberOf(value: Lua, base: number | null): Lua {
   if (value.kind === 'table' || value.kind === 'routine') return NIL;
-  if (value.kind === 'template')
-    return value.parts.some((part) => part.kind === 'constant' && !/^[-\d.e ]*$/i.test(String(part.value)))
-      ? NIL
-      : value;
-  if (value.kind !== 'constant') return value;
+  if (value.kind !== 'constant')
+    return (value.kind === 'template' ? value.parts : [value]).some(isText) ? NIL : value;
   if (typeof value.value === 'number') return value;
   if (typeof value.value !== 'string') return NIL;
   if (base === 10) return constant(parseNumber(value.value));
@@ -83,6 +80,12 @@ function numberOf(value: Lua, base: number | null): Lua {
     !Number.isNaN(number) && number.toString(base ?? 10) === digits.replace(/^0+(?=.)/, '') ? number : null,
   );
 }
+
+/** True for a part that no number contains. */
+const isText = (part: Value): boolean =>
+  part.kind === 'constant'
+    ? !/^[-\d.e ]*$/i.test(String(part.value))
+    : part.kind === 'fresh' && !!part.isText;
 
 const MATHS = Math as unknown as Readonly<Record<string, (...numbers: number[]) => number>>;
 
