@@ -30,6 +30,8 @@ export interface OptionalCheck {
   readonly guard: Guard;
   /** The statement of the DEL. */
   readonly deletion: Node;
+  /** True if that statement returns the reply as it is, rather than a test of it. */
+  readonly isCounted: boolean;
 }
 
 /** Gives such a DEL the helper's parameter as its value. */
@@ -70,21 +72,24 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
   const { node, isPositive } = widenTest(reply);
   const isWhole =
     deletion?.type === 'ExpressionStatement'
-      ? reply.parent === deletion
-      : deletion?.type === 'ReturnStatement' && node !== reply && isPositive && node.parent === deletion;
-  if (!testsToken || !deletion || !isWhole || reply.type !== 'AwaitExpression') return null;
+      ? reply.parent === deletion && reply.type === 'AwaitExpression'
+      : deletion?.type === 'ReturnStatement' && isPositive && node.parent === deletion;
+  if (!testsToken || !deletion || !isWhole) return null;
   // The DEL moves with its own comments, and no other may be in its way.
   const [comment] = sourceOf(deletion).getCommentsBefore(deletion);
   if (comment && comment.range[0] < startWithComments(sourceOf(deletion), deletion)) return null;
   const guard = { read, owner, test, branch, removable: declarations, beforeCatch: null };
-  return { outer, guard, deletion };
+  return { outer, guard, deletion, isCounted: node === reply };
 }
 
 export function mergeOptionalCheck(outcome: Outcome, check: OptionalCheck): DraftEdit[] {
   const { outer, guard, deletion } = check;
   const { branch, removable } = guard;
   if (deletion.type === 'ReturnStatement')
-    return [...testOutcomeInstead(outcome, guard), insertAfter(branch, 'return true;')];
+    return [
+      ...testOutcomeInstead(outcome, guard),
+      insertAfter(branch, `return ${check.isCounted ? '1' : 'true'};`),
+    ];
   const exit = findNeedlessReturn(branch, deletion, outer);
   const onlyExits = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
   const merged = onlyExits
