@@ -9,10 +9,9 @@ import type { CallExpression, Node, Variable } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient, onlyForwards } from '../lock/client.js';
 import { onlyDeletes } from '../lock/index.js';
-import { findPlainCheck } from '../lock/merge-guard.js';
+import { findPlainCheck, removeRead } from '../lock/merge-guard.js';
 import { replaceKeepingComments } from '../lock/rewrite.js';
 import type { JavaScriptUse } from '../lock/uses.js';
-import { removeWithComments } from '../text/comments.js';
 import { formatCall, replace, replaceOperand, replaceRange, textBefore } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { asTest, findDeclarator, replaceParameter, retest } from './replies.js';
@@ -77,7 +76,7 @@ export function readRelease(use: JavaScriptUse, isUnread = false): Release {
     replaced: [...removable, ...check],
     keptRead: null,
     write: (names, subject) => [
-      ...removable.map((declaration) => removeWithComments(declaration, false)),
+      ...removable.map(removeRead),
       ...replaceKeepingComments(check, `await ${writeCall(names, subject, 'await ', false)};`),
     ],
   };

@@ -189,15 +189,8 @@ function firstStatementWithCode(use: Node): Node {
         ),
     ) ?? use;
   // Arrow functions on consecutive lines stay together.
-  for (const above of body
-    .slice(
-      0,
-      Math.max(
-        0,
-        body.findIndex((one) => one === statement),
-      ),
-    )
-    .reverse()) {
+  const index = body.findIndex((one) => one === statement);
+  for (const above of body.slice(0, Math.max(0, index)).reverse()) {
     const [first = statement] = sourceOf(use).getCommentsBefore(statement);
     if (above.loc.end.line + 1 < first.loc.start.line || !declaresFunction(above)) break;
     statement = above;

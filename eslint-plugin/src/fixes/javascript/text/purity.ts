@@ -15,11 +15,13 @@ export const isPure = (expression: Node): boolean =>
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
 
-function isPureConstruction({ callee, arguments: args }: TSESTree.NewExpression): boolean {
-  const name = qualifiedNameOf(callee);
+export const isEmptyMap = (node: Node): boolean =>
+  node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
+
+function isPureConstruction(node: TSESTree.NewExpression): boolean {
   // A date that is parsed may be invalid, and then printing it throws.
   const isNumber = (one: Node): boolean => one.type === 'BinaryExpression' || hasType(one, 'number');
-  return name === 'Date' ? args.every(isNumber) : name === 'Map' && args.length === 0;
+  return qualifiedNameOf(node.callee) === 'Date' ? node.arguments.every(isNumber) : isEmptyMap(node);
 }
 
 const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {

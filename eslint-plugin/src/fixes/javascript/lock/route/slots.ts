@@ -4,13 +4,12 @@
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
-import { isPure } from '../../text/purity.js';
+import { isEmptyMap, isPure } from '../../text/purity.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
 import { isKeptToClass, isPrivate, usesOfMember, withBareConstructor } from '../../text/private-members.js';
 import type { TokenPlan } from '../token.js';
@@ -28,13 +27,16 @@ export function replaceSlots(plan: TokenPlan): void {
   const slot = acquire && !another ? findSlot(acquire) : null;
   if (!slot) return;
   const remaining = new Set(slot.accesses);
-  for (const [use, { text }] of plan.refs)
-    for (const access of use === acquire ? [] : remaining) {
-      const read = contains(findRegion(use, uses), access) && asRead(access);
+  for (const [use, { text }] of plan.refs) {
+    if (use === acquire) continue;
+    const region = findRegion(use, uses);
+    for (const access of remaining) {
+      const read = contains(region, access) && asRead(access);
       if (!read) continue;
       remaining.delete(access);
       replaceRead(plan, read, text, uses);
     }
+  }
   const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
   if (!slot.declarations || writes.length < remaining.size || mayBeSharedTable(slot)) return;
   plan.edits.push(...[...slot.declarations, ...writes].map((node) => removeStatement(node)));
@@ -75,9 +77,7 @@ function mayBeSharedTable({ declarations, accesses }: Slot): boolean {
 }
 
 const isEmptyTable = (node: Node): boolean =>
-  node.type === 'ObjectExpression'
-    ? node.properties.length === 0
-    : node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
+  node.type === 'ObjectExpression' ? node.properties.length === 0 : isEmptyMap(node);
 
 /** The field or outer variable to which the acquire's function assigns the stored value, itself or as an entry. */
 function findSlot({ value, call }: JavaScriptUse): Slot | null {
