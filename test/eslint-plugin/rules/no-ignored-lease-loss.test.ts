@@ -145,7 +145,7 @@ export async function pay(redlock: Redlock, id: string) {
             {
               messageId: 'stopWhenLost',
               output:
-                "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => { for (const row of rows) {\n  lease.throwIfLost();\n  await save(row);\n} });",
+                "import { withLock } from 'lockproof';\nawait withLock(redis, 'k', { ttlMs: 1000 }, async (lease) => {\n  for (const row of rows) {\n    lease.throwIfLost();\n    await save(row);\n  }\n});",
             },
           ],
         },

@@ -3,7 +3,7 @@ import { TOKEN_DEFECTS, type Finding } from 'lockproof-engine';
 import type { LockCall, FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
-import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { mergeBatchIntoSet } from './local/batch-acquire.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
@@ -29,6 +29,9 @@ import { ORDERING_FIXERS } from './ordering/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
 import { dropsStaleComment } from './text/comments.js';
+import { spreadBlocks } from './text/spread-blocks.js';
+import { groupBy } from '../../support/groups.js';
+import type { SourceCode } from '../../support/types.js';
 import { addRenewal } from './renewal/index.js';
 import { recordOf } from '../../project/key-search/index.js';
 
@@ -127,7 +130,7 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
   // ESLint cannot edit the callbacks in other files.
   if (messageId === 'unrenewedLease')
     for (const reachesCallers of [true, false])
-      yield keepComments(
+      yield finishDraft(
         request,
         catchObstacle(() => addRenewal(request, reachesCallers)),
       );
@@ -138,12 +141,12 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
         : null;
     const read = messageId.startsWith('compare') ? located?.relatedCall?.call : undefined;
     const check = read && planCheckFix(file, lock, node, read);
-    if (check?.isPreferred) yield keepComments(request, check.write());
+    if (check?.isPreferred) yield finishDraft(request, check.write());
     for (const candidate of fixOwnership(file, lock, script?.command.call ?? node))
-      yield keepComments(request, candidate);
-    if (check?.isPreferred === false) yield keepComments(request, check.write());
+      yield finishDraft(request, candidate);
+    if (check?.isPreferred === false) yield finishDraft(request, check.write());
   }
-  yield keepComments(
+  yield finishDraft(
     request,
     catchObstacle(
       () => FROM_SYNTAX[messageId]?.(request) ?? (located && FROM_TRACE[messageId]?.(located)) ?? null,
@@ -156,7 +159,7 @@ export function listAlternatives(request: FixRequest): Candidate[] {
   const { file, lock, messageId } = request;
   return lock && (OWNERSHIP.has(messageId) || messageId === 'handWritten' || messageId === 'unrenewedLease')
     ? [
-        keepComments(
+        finishDraft(
           request,
           catchObstacle(() => swapInRuntime(file, lock, 'useWithLock')),
         ),
@@ -172,16 +175,27 @@ function locate({ file, messageId, node, finding }: FixRequest): Located | undef
   return found && { ...found, file };
 }
 
-/** Rejects a draft that would drop a comment, other than one that describes only code which it removes. */
-function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
+function finishDraft({ file }: FixRequest, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;
+  const edits = [...groupBy(candidate.edits, ({ path = file.path }) => path)].flatMap(([path, own]) => {
+    const program = sourceAt(file, path)?.ast;
+    return program ? spreadBlocks(program, own) : own;
+  });
+  return findDroppedComment(file, candidate) ?? { ...candidate, edits };
+}
+
+const sourceAt = (file: OpenFile, path: string): SourceCode | undefined =>
+  (path === file.path ? file : file.open(path))?.facts().sourceCode;
+
+/** A draft may drop only a comment that describes nothing but code which it removes. */
+function findDroppedComment(file: OpenFile, candidate: Draft): Obstacle | null {
   for (const edit of candidate.edits) {
     const {
       path = file.path,
       range: [start, end],
     } = edit;
     if (dropsStaleComment(edit)) continue;
-    const comments = (path === file.path ? file : file.open(path))?.facts().sourceCode.getAllComments() ?? [];
+    const comments = sourceAt(file, path)?.getAllComments() ?? [];
     const dropped = comments.find(
       ({ range, value }) =>
         start <= range[0] &&
@@ -191,5 +205,5 @@ function keepComments({ file }: FixRequest, candidate: Candidate): Candidate {
     );
     if (dropped) return new Obstacle('dropsComment', { path, range: dropped.range });
   }
-  return candidate;
+  return null;
 }
