@@ -6,7 +6,7 @@ import { annotationOf } from '../semantic/type-annotations.js';
 import { calleeName, unwrap } from '../semantic/ast.js';
 import { isFunction } from 'lockproof-engine/syntax';
 import { libraryOf } from '../semantic/clients.js';
-import type { RedisCommand } from '../semantic/commands.js';
+import { startsWithCount, type RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
 import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { importOf, resolve } from '../semantic/values.js';
@@ -14,6 +14,7 @@ import type { Locks } from './index.js';
 import { asParameter } from '../semantic/functions.js';
 import { LIBRARY_BY_SPELLING } from '../semantic/options.js';
 import { FILE } from '../semantic/reach.js';
+import { hasType } from '../semantic/types.js';
 import { importsReach } from '../semantic/sources.js';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
@@ -117,16 +118,20 @@ export const SCRIPT_CALLS: Readonly<
 const SHAPES: Readonly<Record<string, ClientLibrary>> = {
   Literal: 'ioredis',
   ObjectExpression: 'node-redis',
-  ArrayExpression: 'upstash',
 };
 
 /** The library whose form an `eval` or `evalSha` call has. */
 function scriptDialectOf({ op, call, queued }: RedisCommand): ClientLibrary | null {
-  const [, second] = call.arguments;
+  const [, second, third] = call.arguments;
   if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
   // `eval(script, 0)` has no keys in any form.
   if (call.arguments.length === 2 && second.type === 'Literal') return null;
-  return SHAPES[unwrap(second).type] ?? null;
+  const shape = unwrap(second);
+  if (shape.type !== 'ArrayExpression') return SHAPES[shape.type] ?? null;
+  if (startsWithCount(shape)) return 'ioredis';
+  // Without an array of arguments behind it, a first item that is not known to be text may be the count.
+  const [first] = shape.elements;
+  return third || (first && hasType(first, 'string')) ? 'upstash' : null;
 }
 
 /** The client's library, if a script call passes its keys in another library's form. */

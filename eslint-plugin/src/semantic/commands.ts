@@ -213,6 +213,8 @@ function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCo
     const values = elements((objectProperty(shape, 'arguments') ?? objectProperty(shape, 'args'))?.value);
     return { ...base, script, keys, args: values };
   }
+  if (shape.type === 'ArrayExpression' && startsWithCount(shape))
+    return readScriptCall(base, [text, ...present(shape.elements), ...rest], scripts);
   if (shape.type === 'ArrayExpression')
     return { ...base, script, keys: present(shape.elements), args: elements(rest[0]) };
   if (shape.type === 'Literal' && (typeof shape.value === 'number' || typeof shape.value === 'string')) {
@@ -224,6 +226,13 @@ function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCo
     return { ...base, script, keys: flat.slice(0, count), args: flat.slice(count) };
   }
   return { ...base, script, keys: [], args: rest };
+}
+
+/** True for `[1, key, token]` and `[keys.length, ...keys]`, which ioredis spreads. The array of Upstash holds only keys. */
+export function startsWithCount({ elements: [first] }: TSESTree.ArrayExpression): boolean {
+  const count = first && resolve(first);
+  if (count?.type === 'Literal') return /^\d+$/.test(String(count.value));
+  return count?.type === 'MemberExpression' && propertyName(count) === 'length';
 }
 
 const present = (items: readonly (Node | null)[]): Node[] =>

@@ -32,6 +32,15 @@ export async function pay(order, charge) {
 
 tester.run('no-dialect-mismatch', ruleNamed('no-dialect-mismatch'), {
   valid: [
+    ...[
+      "[1, 'lock', 't']",
+      "['1', 'lock'], ['t']",
+      '[keys.length, ...keys, token]',
+      '[count, key, token]',
+    ].map((args) => ({
+      name: `ioredis spreads the array of eval(script, ${args})`,
+      code: ioredis(`await redis.eval(SCRIPT, ${args});`),
+    })),
     {
       name: 'redlock with a client of ioredis',
       filename: REDIS5,
@@ -90,6 +99,12 @@ tester.run('no-dialect-mismatch', ruleNamed('no-dialect-mismatch'), {
     },
   ],
   invalid: [
+    {
+      name: 'the arrays of Upstash, on ioredis',
+      code: ioredis("await redis.eval(SCRIPT, [key], ['t']);"),
+      output: ioredis("await redis.eval(SCRIPT, 1, key, 't');"),
+      errors: [{ messageId: 'otherScriptKeys' }],
+    },
     {
       name: 'positional on node-redis 5',
       filename: REDIS5,

@@ -121,11 +121,22 @@ export function readKeys(first: Value, rest: readonly Value[]): Pick<ScriptCall,
       args: itemsOf(properties.get('arguments') ?? properties.get('args') ?? properties.get('argv')),
     };
   }
-  if (first.kind === 'list') return { keys: first.items, args: itemsOf(rest[0]) };
+  if (first.kind === 'list') {
+    // ioredis spreads an array that starts with the number of keys.
+    const [count, ...others] = first.items;
+    return count && isCount(count)
+      ? readKeys(count, [...others, ...rest])
+      : { keys: first.items, args: itemsOf(rest[0]) };
+  }
   const words = rest.flatMap((value) => itemsOf(value));
   const count = countOf(first);
   return { keys: words.slice(0, count), args: words.slice(count) };
 }
+
+const isCount = (value: Value): boolean =>
+  value.kind === 'constant'
+    ? /^\d+$/.test(String(value.value))
+    : value.kind === 'unknown' && value.name === 'length';
 
 /** `2`, `keys.length` */
 function countOf(given: Value): number {
