@@ -212,6 +212,14 @@ expectMarked(TOKEN_DEFECTS, {
       const stored = await redis.get(${BY_DESK});
       if (JSON.parse(stored).owner === ME) await redis.eval(UNLOCK, 1, ${BY_DESK}, stored);
     }`,
+  'a text whose first piece is all that the release compares': `${START}
+    const ME = randomUUID();
+    export async function run(desk) {
+      if (!(await redis.set(${BY_DESK}, ME + '|' + randomUUID(), 'EX', 9, 'NX'))) return; // ! sharedToken
+      await print();
+      const stored = await redis.get(${BY_DESK});
+      if (stored.split('|')[0] === ME) await redis.eval(UNLOCK, 1, ${BY_DESK}, stored);
+    }`,
   'a script that compares only the field that both records share': `${START}
     const SAME_HOST = "if cjson.decode(redis.call('get', KEYS[1])).host == cjson.decode(ARGV[1]).host then return redis.call('del', KEYS[1]) end return 0";
     export async function run(desk) {
@@ -299,6 +307,18 @@ describe('a lock without a defect of its token rests on', () => {
     'a getter that is only named as a generator': [
       `export async function run(desk, session) { const token = session.getToken(); ${section(BY_DESK, 'token')} }`,
       'tokenNotFollowed',
+    ],
+    'an owner check that cannot be evaluated, and does not look at the token': [
+      `const ME = randomUUID();
+       export async function run(desk) {
+         if (!(await redis.set(${BY_DESK}, ME + '|' + randomUUID(), 'EX', 9, 'NX'))) return;
+         try { await print(); } finally {
+           const stored = await redis.get(${BY_DESK});
+           if (stored.replace(/[|].*/, '') === ME && !(await redis.eval(UNLOCK, 1, ${BY_DESK}, stored))) console.warn('lost');
+         }
+       }`,
+      'twoRequests',
+      'releaseNotFollowed',
     ],
     'a buffer that every call fills again': [
       `const bytes = Buffer.alloc(16);
@@ -441,7 +461,7 @@ describe('a lock without a defect of its token rests on', () => {
     ],
     'a release that offers a piece of the token': [
       `export async function run(desk) {
-         const token = process.pid + ':' + randomUUID(); ${section(BY_DESK, 'token', '', "token.split(':')[0]")}
+         const token = process.pid + ':' + randomUUID(); ${section(BY_DESK, 'token', '', 'token.slice(0, 8)')}
        }`,
       'releaseNotFollowed',
       'twoRequests',

@@ -134,3 +134,15 @@ test.each([
 ])('a refused request that works and %s is reported', async (_, body) => {
   expect(await setUp({ 'a.js': update(body) }).findings('a.js')).toEqual(['3 uncheckedAcquire']);
 });
+
+test('a release that offers only the first piece of its token does not pass', async () => {
+  const { locks } = setUp({
+    'a.js': `${CLIENT}export async function ship(id) {
+      const token = process.pid + ':' + crypto.randomUUID();
+      if (!(await redis.set('dock:lock:' + id, token, 'PX', 8000, 'NX'))) return;
+      const script = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+      try { await load(id); } finally { if (!(await redis.eval(script, 1, 'dock:lock:' + id, token.split(':')[0]))) console.warn('lost'); }
+    }`,
+  });
+  expect(await locks()).toMatchObject([{ verdict: 'undecided' }]);
+});

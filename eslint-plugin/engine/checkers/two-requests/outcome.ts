@@ -1,19 +1,12 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
-import { readsValue } from '../../explore/control-dependence.js';
-import {
-  comparesToken,
-  damageToCompetitor,
-  hasEffect,
-  initialValue,
-  isSharedTask,
-  type KeyContext,
-} from '../../explore/key-context.js';
+import { hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
 import { keyOfRequest, type Overlap } from '../../explore/overlap.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../interpreter/values.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
+import { commandsOf, presentsToken } from './late-commands.js';
+import { comparesSharedPart, findDoubtfulRead, scriptIgnoresOwnPart } from './partial-checks.js';
 
 export type Outcome =
   | { readonly kind: 'noOverlap'; readonly trace: Trace }
@@ -23,13 +16,13 @@ export type Outcome =
       readonly keyOfB: KeyState;
       /** The write that puts B's token or flag where A finds it. */
       readonly slot?: Node | undefined;
+      /** A's GET, if only the guessed result of a test on its reply spares B's key. */
+      readonly doubtfulRead?: Command | undefined;
     };
-
-type Lock = Pick<KeyContext, 'keyState' | 'uses' | 'replay'>;
 
 /** Null if the two requests could not be made to overlap, or did not finish. */
 export function runTwoRequests(
-  { keyState, uses, replay }: Lock,
+  { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
   repeats: Overlap['repeats'],
 ): Outcome | null {
   const distinct = new Set(
@@ -71,17 +64,11 @@ export function runTwoRequests(
     ofB.every(
       ({ eventIndex, effects }) => eventIndex < parkedAt || effects.some(({ kind }) => kind === 'extend'),
     );
-  if (!isLeftHeld) return { kind: 'separate', ...result };
+  if (!isLeftHeld)
+    return { kind: 'separate', ...result, doubtfulRead: findDoubtfulRead(keyOfA, keyOfB, trace) };
   const [flag] = writes;
   return flag && isSameEntry(flag.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag.site } : null;
 }
-
-const commandsOf = (request: 'A' | 'B', { symbolicKey }: KeyState, { commands }: Trace): Command[] =>
-  commands.filter(
-    ({ activation, effects }) =>
-      activation.request === request &&
-      effects.some(({ key, keyState }) => (keyState?.symbolicKey ?? symbolicKeyOf(key)) === symbolicKey),
-  );
 
 /** A reply, such as that of INCR, is the server's and differs for each request. */
 const isSameValue = (a: Value, b: Value): boolean =>
@@ -100,42 +87,6 @@ function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
   );
 }
 
-/** True if A deletes B's key after comparing only a part that both stored, such as the owner in `{ owner, at }`. */
-function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): boolean {
-  const isStoredByBoth = (part: Value): boolean =>
-    [keyOfA, keyOfB].every((keyState) => piecesOf(initialValue(keyState)).some(({ id }) => id === part.id));
-  const isShared = (value: Value): boolean =>
-    piecesOf(value).every((part) => part.kind === 'constant' || isStoredByBoth(part)) &&
-    leavesOf(value).some((part) => part.kind !== 'constant' && !derivesFrom(keyOfA.key, part));
-  return !!findWrongDelete(keyOfB, trace) && presentsToken(isShared, keyOfB, trace);
-}
-
-/** True if A's script deletes B's key, but would spare a key whose value differs in every part. */
-function scriptIgnoresOwnPart(keyOfB: KeyState, trace: Trace, { keyState, uses, replay }: Lock): boolean {
-  const deletion = findWrongDelete(keyOfB, trace);
-  const at = uses.find(({ command }) => command.site === deletion?.site)?.command.number;
-  if (!deletion?.script || at === undefined || restsOnGuess(deletion, trace)) return false;
-  return (
-    damageToCompetitor(replay({ interleaving: { at, when: 'expiredAndTaken' } }), at, keyState).length === 0
-  );
-}
-
-/** True if a script took a branch whose condition was unknown. */
-const restsOnGuess = (script: Command, { run }: Trace): boolean =>
-  run.branches.some(({ site, eventIndex }) => !site && eventIndex === script.eventIndex + 1);
-
-const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
-  commandsOf('A', keyOfB, trace).find(({ effects }) =>
-    effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
-  );
-
-/** What is written side by side in a text or in JSON. Unlike a leaf, `count + 1` is another piece than `count`. */
-function piecesOf(value: Value): Value[] {
-  if (value.kind === 'template') return value.parts.flatMap(piecesOf);
-  const [encoded] = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from : [];
-  return encoded?.kind === 'object' ? [...encoded.properties.values()].flatMap(piecesOf) : [value];
-}
-
 /** The parts of a value that were generated for another acquisition than this one. */
 function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
   const mine = leavesOf(initialValue(own)).filter((leaf) => leaf.kind === 'fresh');
@@ -147,24 +98,4 @@ function foreignPartsOf(value: Value, own: KeyState): Fresh[] {
         !mine.some(({ id }) => id === leaf.id) &&
         (leaf.by === 'B' || mine.some(({ site }) => site && site === leaf.site)),
     );
-}
-
-/** A timer that renews all of a service's locks acts for B too. */
-function renewsForAll(command: Command, { acquire: ofB }: KeyState, { commands, plan }: Trace): boolean {
-  const acquire = commands[plan.overlap?.acquire ?? -1] ?? ofB;
-  return isSharedTask(command, acquire) && command.effects.every(({ kind }) => kind !== 'delete');
-}
-
-/** True if A compares B's key with such a token, in Redis or after a GET. */
-function presentsToken(isForeign: (value: Value) => boolean, keyOfB: KeyState, trace: Trace): boolean {
-  const late = commandsOf('A', keyOfB, trace).filter(
-    (command) => command.number > keyOfB.acquire.number && !renewsForAll(command, keyOfB, trace),
-  );
-  const read = late.find(readsValue);
-  if (!read) return late.some((command) => comparesToken(command) && command.args.some(isForeign));
-  const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;
-  return trace.run.equalityTests.some(
-    ({ operands, eventIndex }) =>
-      eventIndex > read.eventIndex && eventIndex <= end && operands.every(isForeign),
-  );
 }

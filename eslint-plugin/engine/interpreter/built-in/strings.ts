@@ -13,7 +13,7 @@ import {
 } from '../values.js';
 import { callHost } from './host.js';
 import type { CallSite, Method } from './index.js';
-import { testForPart } from './substrings.js';
+import { splitAtSeparator, testForPart } from './substrings.js';
 import { compileRegExp } from './regexp.js';
 
 const PURE = new Set(
@@ -65,6 +65,8 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     const found = testForPart(of, name, given, callSite.scope.run);
     if (found !== null) return bool(found);
     if (name === 'concat') return concat([of, ...given]);
+    const pieces = name === 'split' ? splitAtSeparator(of, given) : null;
+    if (pieces) return pieces;
     const filled = args[1]?.kind === 'function' ? null : fillPlaceholder(of, name, given);
     if (filled) return filled;
     return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {

@@ -1,6 +1,6 @@
-/** Decides `startsWith`, `endsWith` and `includes` on strings with symbolic parts. */
+/** Evaluates `startsWith`, `endsWith`, `includes` and `split` on strings with symbolic parts. */
 import type { Run } from '../run.js';
-import { derivesFrom, leavesOf, type Value } from '../values.js';
+import { concat, constant, derivesFrom, leavesOf, listOf, unwrapTemplate, type Value } from '../values.js';
 
 const METHODS = ['startsWith', 'endsWith', 'includes'] as const;
 
@@ -14,6 +14,24 @@ export function testForPart(whole: Value, name: string, args: readonly Value[], 
   // Where the part is found, it is what the argument was compared with.
   run.equalityTests.push({ operands: [isFound ? part : whole, part], eventIndex: run.events.length });
   return isFound || (hasUniquePartOutside(part, whole) ? false : null);
+}
+
+/** A UUID, a host name or a word may contain these, so they need not end a part. */
+const WITHIN_PARTS = /^[\w.-]*$/;
+
+/** Splits `${host}|${id}` at the separator that its own text has. Null if a symbolic part may well contain that too. */
+export function splitAtSeparator(whole: Value, [separator, limit]: readonly Value[]): Value | null {
+  const text = separator?.kind === 'constant' && !limit ? separator.value : null;
+  if (whole.kind !== 'template' || typeof text !== 'string' || WITHIN_PARTS.test(text)) return null;
+  const pieces: Value[][] = [[]];
+  for (const part of whole.parts) {
+    const [head = part, ...rest] =
+      part.kind === 'constant' ? String(part.value).split(text).map(constant) : [];
+    pieces.at(-1)?.push(head);
+    pieces.push(...rest.map((start) => [start]));
+  }
+  const items = pieces.map((parts) => unwrapTemplate(concat(parts)));
+  return items.length > 1 ? listOf(`${whole.id}.split(${text})`, items) : null;
 }
 
 /** Unicode's private use area, which the literal text of a program hardly has. */
