@@ -110,6 +110,8 @@ export class CallDescriber {
     const skipsClient = second && first?.type === 'Identifier' && isClientName(first.name);
     const argument = call.arguments[written?.op === 'script' ? 2 : skipsClient ? 1 : 0] ?? null;
     if (argument?.type === 'SpreadElement') return argument.argument;
+    // The object of `lock.release(token)` has the key.
+    if (sent.some((command) => argumentsOf(command, call).value === argument)) return null;
     return (
       (argument?.type === 'ObjectExpression' ? objectProperty(argument, 'key')?.value : null) ?? argument
     );

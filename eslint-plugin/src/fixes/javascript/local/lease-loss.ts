@@ -5,6 +5,7 @@ import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/synt
 import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { valuesOf } from '../../../semantic/definitions.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { checkReplyInCallback } from '../lock/callback.js';
@@ -31,7 +32,10 @@ export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: Lock
   const held =
     (acquire && trackHeld(plan, acquire.call, call)) ??
     (token && existingRef(token, call).isNullable ? operandText(token) : null);
-  const [warning, condition] = [writeLossWarning(call, keyNode), held ? `${held} && ` : ''];
+  const isHandle =
+    !!keyNode &&
+    valuesOf(keyNode).some(({ kind, node }) => kind === 'shape' || node?.type === 'ObjectExpression');
+  const [warning, condition] = [writeLossWarning(call, isHandle ? null : keyNode), held ? `${held} && ` : ''];
   if (command?.callback) {
     if (held) decline('answersCallback', call);
     return { title: 'warnWhenLost', edits: checkReplyInCallback(plan.names, command, warning) };
