@@ -181,6 +181,7 @@ function checkFailingWork(section: Section, owner: Activation): void {
       faultTrace.run.exit ||
       uses.some((use) => hasEffect(use, 'delete')) ||
       storesResult(faultTrace, held) ||
+      setsCooldown(failed, section) ||
       isKeptByLeader(faultTrace, held) ||
       isOwnershipPassedOn(faultTrace, held) ||
       !excludesOthers(section)
@@ -194,6 +195,15 @@ function checkFailingWork(section: Section, owner: Activation): void {
     reportOrder(section, { ...leak, faultTrace }, { counterpart: siteIn(owner, locate(call)) });
   }
 }
+
+/** True if the error path gives the key a TTL of its own, as a pause before the next attempt. */
+const setsCooldown = ({ uses }: Section, { uses: usual }: Section): boolean =>
+  uses.some(
+    (use) =>
+      hasEffect(use, 'extend') &&
+      !use.command.activation.background &&
+      usual.every(({ command }) => localSite(command) !== localSite(use.command)),
+  );
 
 const tryAround = (node: Node): Node | undefined =>
   ancestorsOf(node).find(({ type }) => type === 'TryStatement');
