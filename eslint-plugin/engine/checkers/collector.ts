@@ -12,6 +12,7 @@ import { isPseudoRandom } from './token-sources.js';
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindDelete: ['compareInClient', 'deleteAfterLost', 'neverSent'],
   blindRenew: ['compareThenRenew'],
+  businessValue: ['sharedToken'],
   compareThenRenew: ['checkThenSet'],
   missingExpiry: ['nonAtomicExpiry'],
   releaseWithoutAcquire: ['compareInClient'],
