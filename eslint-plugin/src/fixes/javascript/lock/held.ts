@@ -1,5 +1,5 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
-import { calleeName, functionOf, parentOf, stringValue } from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionOf, parentOf, stringValue } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { asParameter, invocationOf, isInCleanup } from '../../../semantic/functions.js';
@@ -7,6 +7,7 @@ import { referencesTo } from '../../../semantic/references.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
+import { resolve } from '../../../semantic/values.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import { insertAfter, insertBefore, statementOf, statementsIn } from '../text/edits.js';
 import { hasSameKey } from './route/same-key.js';
@@ -102,9 +103,21 @@ function listUnguardedEvents(release: Node): string[] {
   return listUnguardedSenders(release).flatMap((listener) => {
     const call = parentOf(listener);
     return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
-      ? (stringValue(call.arguments[0]) ?? [])
+      ? listEventNames(call.arguments[0] ?? call)
       : [];
   });
+}
+
+/** A literal, or each item of the array that a `for…of` or a `forEach` walks through. */
+function listEventNames(event: Node): string[] {
+  const { node, parent } = bindingOf(event)?.defs[0] ?? {};
+  const walk = (parent ?? node)?.parent;
+  const list =
+    walk?.type === 'ForOfStatement' ? walk.right : walk?.type === 'CallExpression' ? calledOn(walk) : null;
+  const items = list && resolve(list);
+  return (items?.type === 'ArrayExpression' ? items.elements : [event]).flatMap(
+    (one) => stringValue(one ?? undefined) ?? [],
+  );
 }
 
 /** True if a `finally` around this release repeats it, under no condition that the release changes. */
