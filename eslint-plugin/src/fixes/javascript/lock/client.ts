@@ -154,7 +154,7 @@ function isUnresolvedImport(receiver: Node): boolean {
 /** An expression for the client at the place of a use; null behind a wrapper that cannot be bypassed. */
 export function findClientText({ call, command, wrappers }: JavaScriptUse): string | null {
   const { receiver } = command;
-  if (receiver && wrappers.length === 0) return operandText(receiver);
+  if (receiver && wrappers.length === 0) return receiver.type === 'Super' ? 'this' : operandText(receiver);
   const [fn, [key]] = [functionOf(command.call), command.keys];
   if (
     !receiver ||

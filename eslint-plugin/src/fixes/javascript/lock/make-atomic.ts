@@ -1,9 +1,11 @@
 /** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
 import { findForceTest } from 'lockproof-engine';
+import { isFunction } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isPublished } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
+import { valuesOf } from '../../../semantic/definitions.js';
 import { isErrorHandled, resultsOf } from '../../../semantic/functions.js';
 import { isDropped, isPresenceAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
@@ -80,6 +82,8 @@ export function makeAtomic(
     return releaseEach(plan, site, token, context.alwaysThrows || hasErrorHandler(site));
   if (command.callback && site && isPaired(site)) return [releaseWithCallback(plan, use, token)];
   if (command.op === 'del' && command.keys.length > 1 && !command.queued) {
+    const endsInCallback = valuesOf(command.keys.at(-1) ?? call).some(({ node }) => node && isFunction(node));
+    if (endsInCallback) decline('answersCallback', call);
     if (!site || !isPaired(site) || !use.isHeldKey) decline('severalKeys', call);
     const [others, own] = separateOtherKeys(use);
     return [others, ...makeAtomic(plan, own, token, context)];

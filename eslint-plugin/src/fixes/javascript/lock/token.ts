@@ -152,10 +152,18 @@ function writeNewValue(plan: TokenPlan, value: Node, key: Node, at: Node): strin
   return isKeptCall ? joinToken(value, random) : labelToken(value, key, random);
 }
 
-/** True for a constant that only `JSON.stringify` reads. */
+/** True for a constant that no code can change before this `JSON.stringify`, and that is not encoded again. */
 function isExtensible(name: Node): boolean {
   const variable = bindingOf(name);
-  return !!variable && readsOf(variable).length === 1 && hasPlainFields(soleValueOf(name));
+  const isLater = (read: Node): boolean =>
+    read.range[0] > name.range[0] &&
+    variable?.scope.variableScope.block === functionOf(read) &&
+    !(read.parent?.type === 'CallExpression' && calleeName(read.parent) === 'stringify');
+  return (
+    !!variable &&
+    readsOf(variable).every((read) => read === name || isLater(read)) &&
+    hasPlainFields(soleValueOf(name))
+  );
 }
 
 /** True for an object literal whose fields a copy with a token would all keep. */
