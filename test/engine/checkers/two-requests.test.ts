@@ -320,6 +320,15 @@ describe('a lock without a defect of its token rests on', () => {
       'twoRequests',
       'releaseNotFollowed',
     ],
+    'an id of the process with a counter, which a renewal compares first': [
+      `const ME = randomUUID(); let count = 0;
+       const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 9000) end return 0";
+       export async function run(desk) {
+         const token = ME + ':' + count++;
+         ${section(BY_DESK, 'token').replace('await print();', `await print(); if (!(await redis.eval(RENEW, 1, ${BY_DESK}, token))) throw new Error('lost');`)}
+       }`,
+      'twoRequests',
+    ],
     'a buffer that every call fills again': [
       `const bytes = Buffer.alloc(16);
        export async function run(desk) { const token = randomFillSync(bytes); ${section(BY_DESK, 'token')} }`,

@@ -30,9 +30,9 @@ export function scriptIgnoresOwnPart(
   );
 }
 
-/** True if a script took a branch whose condition was unknown. */
+/** True if this script or an earlier one took a branch whose condition was unknown. The run keeps to what it has assumed. */
 const restsOnGuess = (script: Command, { run }: Trace): boolean =>
-  run.branches.some(({ site, eventIndex }) => !site && eventIndex === script.eventIndex + 1);
+  run.branches.some(({ site, eventIndex }) => !site && eventIndex <= script.eventIndex + 1);
 
 const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
   commandsOf('A', keyOfB, trace).find(({ effects }) =>
