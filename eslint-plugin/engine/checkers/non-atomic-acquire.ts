@@ -4,6 +4,7 @@ import { callStack, readsBeforeAcquire, type LockContext } from '../explore/key-
 import { blameSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { commandSpec } from '../knowledge/commands.js';
 import { isWithLockName } from '../knowledge/vocabulary.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName } from '../syntax.js';
@@ -49,8 +50,10 @@ export function isReentry({
 }
 
 /** True for `if (stored) return` and `if (stored === 'running') return`, but not for a comparison with an owner. */
-function findsFree({ name, reply }: Command, { run }: Trace, overwrites: boolean): boolean {
+function findsFree({ name, reply, effects }: Command, { run }: Trace, overwrites: boolean): boolean {
   if (!reply) return false;
+  // The TTL of a missing key is -2.
+  if (commandSpec(name)?.kind === 'ttl') return effects.every(({ keyState }) => !keyState);
   const exists = name === 'mget' ? null : run.truthOf(reply);
   if (exists !== null) return !exists;
   const comparesOwner = run.branches.some(
