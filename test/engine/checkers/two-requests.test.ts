@@ -329,6 +329,15 @@ describe('a lock without a defect of its token rests on', () => {
        }`,
       'twoRequests',
     ],
+    "a script that is given only the process's part of the token": [
+      `const ME = randomUUID();
+       const BY_PREFIX = "if string.match(redis.call('get', KEYS[1]), '^[^:]+') == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+       export async function run(desk) {
+         ${section(BY_DESK, "ME + ':' + Date.now()", '', 'ME').replace('UNLOCK', 'BY_PREFIX')}
+       }`,
+      'twoRequests',
+      'releaseNotFollowed',
+    ],
     'a buffer that every call fills again': [
       `const bytes = Buffer.alloc(16);
        export async function run(desk) { const token = randomFillSync(bytes); ${section(BY_DESK, 'token')} }`,

@@ -6,7 +6,7 @@ import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../i
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { commandsOf, presentsToken } from './late-commands.js';
-import { comparesSharedPart, findDoubtfulRead, scriptIgnoresOwnPart } from './partial-checks.js';
+import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.js';
 
 export type Outcome =
   | { readonly kind: 'noOverlap'; readonly trace: Trace }
@@ -16,8 +16,8 @@ export type Outcome =
       readonly keyOfB: KeyState;
       /** The write that puts B's token or flag where A finds it. */
       readonly slot?: Node | undefined;
-      /** A's GET, if only the guessed result of a test on its reply spares B's key. */
-      readonly doubtfulRead?: Command | undefined;
+      /** A's GET or script, if only a guess about its owner check spares B's key. */
+      readonly doubtfulCheck?: Command | undefined;
     };
 
 /** Null if the two requests could not be made to overlap, or did not finish. */
@@ -65,7 +65,7 @@ export function runTwoRequests(
       ({ eventIndex, effects }) => eventIndex < parkedAt || effects.some(({ kind }) => kind === 'extend'),
     );
   if (!isLeftHeld)
-    return { kind: 'separate', ...result, doubtfulRead: findDoubtfulRead(keyOfA, keyOfB, trace) };
+    return { kind: 'separate', ...result, doubtfulCheck: findDoubtfulCheck(keyOfA, keyOfB, trace) };
   const [flag] = writes;
   return flag && isSameEntry(flag.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag.site } : null;
 }

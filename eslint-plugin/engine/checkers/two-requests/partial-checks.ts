@@ -39,12 +39,15 @@ const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
     effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
   );
 
-/** A's last command, if it reads B's value and then tests something unknown that is made from it, but not its own token. */
-export function findDoubtfulRead(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): Command | undefined {
+/** A's last command, if it leaves B's key alone after a test that does not look at A's own part of the token. */
+export function findDoubtfulCheck(keyOfA: KeyState, keyOfB: KeyState, trace: Trace): Command | undefined {
   const read = commandsOf('A', keyOfB, trace).at(-1);
-  if (!read || !readsValue(read) || read.number < keyOfB.acquire.number) return undefined;
+  if (!read || read.number < keyOfB.acquire.number) return undefined;
   const [ofA, ofB] = [initialValue(keyOfA), initialValue(keyOfB)];
   const ownParts = leavesOf(ofA).filter((part) => !derivesFrom(ofB, part));
+  const hasOwnPart = (value: Value): boolean => ownParts.some((part) => derivesFrom(value, part));
+  if (read.script) return ownParts.length > 0 && !read.args.some(hasOwnPart) ? read : undefined;
+  if (!readsValue(read)) return undefined;
   const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;
   const followsRead = ({ eventIndex }: { eventIndex: number }): boolean =>
     eventIndex > read.eventIndex && eventIndex <= end;
@@ -52,11 +55,10 @@ export function findDoubtfulRead(keyOfA: KeyState, keyOfB: KeyState, trace: Trac
     ...trace.run.branches.filter(followsRead).map(({ condition }) => condition),
     ...trace.run.equalityTests.filter(followsRead).flatMap(({ operands }) => operands),
   ];
-  const testsOwnPart = tested.some((value) => ownParts.some((part) => derivesFrom(value, part)));
   const isGuessed = tested.some(
     (value) => value.kind === 'unknown' && value.id !== ofB.id && derivesFrom(value, ofB),
   );
-  return isGuessed && !testsOwnPart ? read : undefined;
+  return isGuessed && !tested.some(hasOwnPart) ? read : undefined;
 }
 
 /** What is written side by side in a text or in JSON. Unlike a leaf, `count + 1` is another piece than `count`. */

@@ -125,8 +125,8 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
   const maker = makerOf(keyState);
   if (outcome.kind === 'noOverlap' || outcome.kind === 'separate') {
     for (const basis of basesOfRun(outcome, keyState)) restOn(basis);
-    if (outcome.kind === 'separate' && outcome.doubtfulRead)
-      restOn('releaseNotFollowed', localSite(outcome.doubtfulRead));
+    if (outcome.kind === 'separate' && outcome.doubtfulCheck)
+      restOn('releaseNotFollowed', localSite(outcome.doubtfulCheck));
     const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
     if (callback?.site)
       restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
