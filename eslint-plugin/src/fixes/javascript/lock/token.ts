@@ -212,10 +212,11 @@ function convertedBy(call: CallExpression): Node | null | undefined {
 
 const RANDOM_IDS = /^(?:crypto\.(?:webcrypto\.)?randomUUID|uuid[./]v[1467]|nanoid\.nanoid|ulid\.ulid)$/;
 
-/** True for a name that holds the whole result of a function such as `randomUUID` or `nanoid`, or all digits of a random number. */
+/** True for a name that holds the whole result of a function such as `randomUUID`, also in a template, or all digits of a random number. */
 export function isRandomId(value: Node): boolean {
   const made = soleValueOf(value);
-  return makesRandomId(made) || (!!made && printsRandomNumber(made));
+  const parts = made?.type === 'TemplateLiteral' ? made.expressions : [made];
+  return parts.some(makesRandomId) || (!!made && printsRandomNumber(made));
 }
 
 /** `Math.random().toString(36).slice(2)` */
