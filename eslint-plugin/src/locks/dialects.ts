@@ -129,9 +129,10 @@ function scriptDialectOf({ op, call, queued }: RedisCommand): ClientLibrary | nu
   const shape = unwrap(second);
   if (shape.type !== 'ArrayExpression') return SHAPES[shape.type] ?? null;
   if (startsWithCount(shape)) return 'ioredis';
-  // Without an array of arguments behind it, a first item that is not known to be text may be the count.
-  const [first] = shape.elements;
-  return third || (first && hasType(first, 'string')) ? 'upstash' : null;
+  // A first item that is not known to be text may be the count, unless it stands alone before the arguments.
+  const [first, another] = shape.elements;
+  const isAlone = !!third && !another && first?.type !== 'SpreadElement';
+  return isAlone || (first && hasType(first, 'string')) ? 'upstash' : null;
 }
 
 /** The client's library, if a script call passes its keys in another library's form. */
