@@ -84,3 +84,13 @@ export function isOptionalChain(node: Node): boolean {
   if (node.type === 'CallExpression') return node.optional || isOptionalChain(node.callee);
   return isTransparent(node) && isOptionalChain(unwrapExpression(node));
 }
+
+/** True for the operand of an assignment, `++`, `--` or `delete`. */
+export function isWriteTarget(node: Node): boolean {
+  const { parent } = wrapped(node);
+  if (parent?.type === 'AssignmentExpression') return parent.left === wrapped(node);
+  return (
+    parent?.type === 'UpdateExpression' ||
+    (parent?.type === 'UnaryExpression' && parent.operator === 'delete')
+  );
+}

@@ -139,7 +139,7 @@ function readCommand(
     case 'set':
     case 'setnx':
     case 'setex':
-      return readWrite({ ...base, op }, rest);
+      return readWrite({ ...base, op }, method, rest);
     case 'script':
       return custom ? customCall(base, rest, custom) : readScriptCall(base, rest, scripts);
     case 'delex':
@@ -180,13 +180,16 @@ function readWrapperCall(call: CallExpression, wrappers: readonly Wrapper[]): Re
 
 type Base = Omit<RedisCommand, 'keys'>;
 
-function readWrite(base: Base, args: Node[]): RedisCommand | null {
+function readWrite(base: Base, method: string, args: Node[]): RedisCommand | null {
   const first = args[0] && unwrap(args[0]);
   // set([key, value, 'NX', 'EX', 10])
   const list = args.length === 1 && first?.type === 'ArrayExpression' ? present(first.elements) : args;
   const [key, second, third] = list;
   if (!key || !second) return null;
-  if (base.op === 'setex') return third ? { ...base, keys: [key], value: third } : null;
+  if (base.op === 'setex') {
+    const ttl = { node: second, unit: /^p/i.test(method) ? 'ms' : 's' } as const;
+    return third ? { ...base, keys: [key], value: third, options: { ...NO_OPTIONS, ttl } } : null;
+  }
   const options = base.op === 'set' ? readSetOptions(list.slice(2)) : { ...NO_OPTIONS, nx: true };
   return { ...base, keys: [key], value: second, options };
 }

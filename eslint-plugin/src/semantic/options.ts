@@ -1,7 +1,8 @@
 /** The options of a SET call, in the spelling of any client: positional words, an object, an array. */
 import type { Node, TSESTree } from '../support/types.js';
-import { isCallback, objectProperty, stringValue, unwrap } from './ast.js';
+import { calleeName, isCallback, isWriteTarget, objectProperty, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
+import { nodesIn, sourceOf, textOf } from './sources.js';
 import { resolve } from './values.js';
 import type { ClientLibrary } from 'lockproof-engine/clients';
 
@@ -12,7 +13,7 @@ export interface SetOptions {
   xx: boolean;
   get: boolean;
   ttl: { node: Node; unit: Unit } | null;
-  /** True if a part is opaque, such as `...options` of a parameter. It may hold any option. */
+  /** True if a part is opaque, conditional or changed by other code, such as `...options` of a parameter. It may hold any option. */
   hidden: boolean;
   /** How the options are written: `'NX'`, `{ NX: true }`, `{ nx: true }`, `{ condition: 'NX' }`, `{ conditionalSet: … }`. */
   spelling: 'none' | 'positional' | 'upper' | 'lower' | 'condition' | 'glide';
@@ -38,6 +39,8 @@ export const LIBRARY_BY_SPELLING: Partial<Record<SetOptions['spelling'], ClientL
 
 const UNITS: Readonly<Record<string, Unit>> = { EX: 's', PX: 'ms', EXAT: 'unix', PXAT: 'unix' };
 
+const TIME_UNITS: Readonly<Record<string, Unit>> = { Seconds: 's', Milliseconds: 'ms' };
+
 export function readSetOptions(args: readonly Node[]): SetOptions {
   const options = { ...NO_OPTIONS };
   const words = args.flatMap((arg) => listed(arg)).values();
@@ -51,7 +54,7 @@ export function readSetOptions(args: readonly Node[]): SetOptions {
     } else if (text === 'NX') options.nx = true;
     else if (text === 'XX') options.xx = true;
     else if (text === 'GET') options.get = true;
-    else if (word.type === 'ObjectExpression') readObject(word, options);
+    else if (word.type === 'ObjectExpression') readNamedObject(written, word, options);
     else if (text === undefined && !isCallback(word)) options.hidden = true;
     if (text !== undefined && options.spelling === 'none') options.spelling = 'positional';
   }
@@ -64,7 +67,31 @@ function listed(arg: Node): Node[] {
   return node.type === 'ArrayExpression' ? node.elements.filter((e) => e !== null) : [arg];
 }
 
-const isTrue = (node: Node): boolean => !(node.type === 'Literal' && node.value === false);
+/** A flag that is not a literal counts as set, but may be off. */
+function readFlag(value: Node, options: SetOptions): boolean {
+  const flag = resolve(value);
+  options.hidden ||= flag.type !== 'Literal';
+  return flag.type !== 'Literal' || Boolean(flag.value);
+}
+
+/** @param written the object itself, or the name that stands for it */
+function readNamedObject(written: Node, object: TSESTree.ObjectExpression, options: SetOptions): void {
+  readObject(object, options);
+  options.hidden ||= unwrap(written) !== object && isChangedInFile(unwrap(written));
+  // Code for several versions spells an option in each one's way.
+  const flags = ['NX', 'nx', 'condition', 'conditionalSet'].filter((name) => objectProperty(object, name));
+  if (flags.length > 1) options.spelling = 'none';
+}
+
+/** True if the file assigns or deletes a property of the object with this name. */
+function isChangedInFile(name: Node): boolean {
+  const isNamed = (node: Node | undefined): boolean => !!node && textOf(unwrap(node)) === textOf(name);
+  return nodesIn(sourceOf(name).ast).some((node) =>
+    node.type === 'CallExpression'
+      ? calleeName(node) === 'assign' && isNamed(node.arguments[0])
+      : node.type === 'MemberExpression' && isWriteTarget(node) && isNamed(node.object),
+  );
+}
 
 function readObject(object: TSESTree.ObjectExpression, options: SetOptions): void {
   for (const property of object.properties) {
@@ -80,16 +107,16 @@ function readObject(object: TSESTree.ObjectExpression, options: SetOptions): voi
         break;
       case 'NX':
       case 'nx':
-        options.nx = isTrue(value);
+        options.nx = readFlag(value, options);
         options.spelling = name === 'NX' ? 'upper' : 'lower';
         break;
       case 'XX':
       case 'xx':
-        options.xx = isTrue(value);
+        options.xx = readFlag(value, options);
         break;
       case 'GET':
       case 'get':
-        options.get = isTrue(value);
+        options.get = readFlag(value, options);
         break;
       case 'EX':
       case 'ex':
@@ -105,6 +132,7 @@ function readObject(object: TSESTree.ObjectExpression, options: SetOptions): voi
       case 'condition':
         options.nx ||= stringValue(value)?.toUpperCase() === 'NX';
         options.xx ||= stringValue(value)?.toUpperCase() === 'XX';
+        options.hidden ||= stringValue(value) === null;
         options.spelling = 'condition';
         break;
       case 'conditionalSet':
@@ -123,21 +151,21 @@ function readObject(object: TSESTree.ObjectExpression, options: SetOptions): voi
 function readSpread(argument: Node, options: SetOptions): void {
   const node = resolve(argument);
   const parts = node.type === 'ConditionalExpression' ? [node.consequent, node.alternate] : [node];
+  options.hidden ||= node.type !== 'ObjectExpression';
   for (const part of parts) {
     const inner = unwrap(part);
-    if (inner.type === 'ObjectExpression') readObject(inner, options);
+    if (inner.type === 'ObjectExpression') readNamedObject(argument, inner, options);
     else if (inner.type === 'LogicalExpression') readSpread(inner.right, options);
-    else options.hidden = true;
   }
 }
 
 /** `{ type: 'PX', value: n }` of node-redis 5 and `{ type: TimeUnit.Milliseconds, count: n }` of GLIDE. */
 function readExpiration(node: Node, options: SetOptions): void {
-  if (node.type !== 'ObjectExpression') return;
-  const type = objectProperty(node, 'type')?.value as Node | undefined;
-  const value = (objectProperty(node, 'value') ?? objectProperty(node, 'count'))?.value as Node | undefined;
-  if (!type || !value) return;
-  const unit = UNITS[stringValue(type)?.toUpperCase() ?? ''];
-  const member = type.type === 'MemberExpression' ? propertyName(type) : null;
-  options.ttl = { node: value, unit: unit ?? (member === 'Seconds' ? 's' : 'ms') };
+  const read = (name: string): Node | undefined =>
+    node.type === 'ObjectExpression' ? objectProperty(node, name)?.value : undefined;
+  const [type, value] = [read('type'), read('value') ?? read('count')];
+  const unit =
+    type && (UNITS[stringValue(resolve(type))?.toUpperCase() ?? ''] ?? TIME_UNITS[propertyName(type) ?? '']);
+  if (value && unit) options.ttl = { node: value, unit };
+  else options.hidden = true;
 }

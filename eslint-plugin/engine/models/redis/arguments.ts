@@ -53,7 +53,7 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
   const isOpen =
     options.open || [...options.properties.keys()].some((name) => keyOfName(name).kind !== 'constant');
   const hidden = isOpen ? [unknown(`options of ${options.id}`, 'parameter', { name: 'options' })] : [];
-  const words = [...options.properties].flatMap(([name, value]): Value[] => {
+  const groups = [...options.properties].map(([name, value]): Value[] => {
     if (isOff(value)) return [];
     const option = name.toUpperCase();
     switch (option) {
@@ -80,7 +80,9 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
         return /^(?:TTL|EXPIR)/.test(option) ? [word(/MS$|MILLI/.test(option) ? 'PX' : 'EX'), value] : [];
     }
   });
-  return [...words, ...hidden];
+  // Code for several versions spells an option twice, and each version reads one.
+  const distinct = new Map(groups.map((words) => [words[0]?.id, words]));
+  return [...[...distinct.values()].flat(), ...hidden];
 }
 
 function conditionWords(condition: string): Value[] {

@@ -50,7 +50,7 @@ export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock):
   const set = formatCall(declarator, textBefore(declarator) + head, `${operandText(client)}.set`, [
     textOf(key),
     textOf(acquire.value),
-    ...writeLockOptions(exec, spelling, unit[method], textOf(ttl)),
+    ...writeLockOptions(exec, spelling, unit[method], ttl),
   ]);
   return {
     title: 'setWithExpiry',

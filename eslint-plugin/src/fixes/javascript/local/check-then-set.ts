@@ -1,6 +1,6 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName, functionOf, isOptionalChain, rootOf } from '../../../semantic/ast.js';
+import { functionOf, isOptionalChain, rootOf } from '../../../semantic/ast.js';
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { asParameter } from '../../../semantic/functions.js';
@@ -8,7 +8,8 @@ import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
-import { identifyClient } from '../lock/client.js';
+import { mayBeList } from '../lock/atomic-call.js';
+import { hasSpread, identifyClient } from '../lock/client.js';
 import { isPure } from '../text/purity.js';
 import {
   formatCall,
@@ -30,7 +31,10 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
     !command.value ||
     !read ||
     another ||
-    !(check.command?.op === 'exists' || (check.command?.op === 'get' && testsPresence(read)))
+    check.command?.keys.length !== 1 ||
+    hasSpread(check.call) ||
+    mayBeList(check.command.keys[0] ?? call) ||
+    !(check.command.op === 'exists' || (check.command.op === 'get' && testsPresence(read)))
   )
     return null;
   const { node: test, isPositive: isBusy } = widenTest(read);
@@ -71,14 +75,11 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
     return null;
   const { library, certainty } = identifyClient(command);
   const spelling = library && certainty === 'traced' ? SPELLINGS[library] : undefined;
-  const { options, op, keys } = command;
-  const ttl =
-    op === 'setex'
-      ? { node: call.arguments[1], unit: calleeName(call)?.startsWith('p') ? 'ms' : 's' }
-      : options.ttl;
+  const { options, keys } = command;
+  const { ttl } = options;
   if (
     !spelling ||
-    !ttl?.node ||
+    !ttl ||
     ttl.unit === 'unix' ||
     options.hidden ||
     options.xx ||
@@ -91,7 +92,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
   const args = [
     ...keys.map(textOf),
     textOf(command.value),
-    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)),
+    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', ttl.node),
   ];
   const code = lines(
     ...moved.map(textOf),

@@ -1,6 +1,13 @@
 /** Sets the key and its TTL in one command. */
 import type { LockCall } from '../../../locks/index.js';
-import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
+import {
+  calleeName,
+  functionOf,
+  isOptionalChain,
+  isWriteTarget,
+  rootOf,
+  unwrap,
+} from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -18,12 +25,14 @@ import {
   testsOf,
   type Condition,
 } from '../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { invocationOf, isInvocation } from '../../../semantic/functions.js';
+import { logCallAround } from '../../../semantic/trace.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
 import { removeExpiryStatement } from '../text/comments.js';
@@ -69,7 +78,8 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
     !!bindingOf(node)?.references.some(
       (use) => use.isWrite() && use.identifier.range[0] > acquire.call.range[0] && functionOf(use.identifier),
     );
-  if (nodesIn(ttl).some(isSetLater)) decline('outOfScope', ttl);
+  if (nodesIn(ttl).some(isSetLater) || mayChangeBetween(ttl, acquire.call, statement))
+    decline('outOfScope', ttl);
   // Only a check between the two commands may have shown that there is a TTL.
   if (isTypeScript(ttl) && mayHaveType(ttl, 'empty') && !isPresenceAt(acquire.call, textOf(ttl), true))
     return null;
@@ -83,7 +93,7 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   // Without a test of the reply, the EXPIRE also renews the lock when its holder enters again.
   const hasSucceeded = outcomeAt(statement, acquire.call) === true;
   if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;
-  const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', textOf(ttl));
+  const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', ttl);
   if (!draft) return null;
   const handled = isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl);
   return {
@@ -94,6 +104,22 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
       ...(handled ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
     ],
   };
+}
+
+/** True if code between the two commands uses an object that the TTL is read from, other than to read another of its properties. */
+function mayChangeBetween(ttl: Node, acquire: Node, expire: Node): boolean {
+  const members = nodesIn(ttl).filter((node) => node.type === 'MemberExpression');
+  const roots = new Set(members.map((member) => textOf(rootOf(member))));
+  const names = new Set(members.map(propertyName));
+  const hasCall = nodesIn(ttl).some(isInvocation);
+  return nodesIn(functionOf(acquire) ?? sourceOf(acquire).ast).some((node) => {
+    const isBetween = node.range[0] >= acquire.range[1] && node.range[1] <= expire.range[0];
+    const isRoot = (node.type === 'ThisExpression' || !!bindingOf(node)) && roots.has(textOf(node));
+    if (!isBetween || !isRoot || logCallAround(node)) return false;
+    const { parent } = node;
+    if (parent?.type !== 'MemberExpression' || parent.computed || invocationOf(parent)) return true;
+    return names.has(propertyName(parent)) || (hasCall && isWriteTarget(parent));
+  });
 }
 
 /** True if a `catch` takes an error of the EXPIRE, such as for a TTL that is no integer, but would not take that of the acquire. */
@@ -159,8 +185,7 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
 const DEFAULT_TTL_SECONDS = 600;
 
 export function addExpiry(acquire: LockCall): Draft | null {
-  const draft =
-    acquire.command?.op === 'script' ? null : setWithTtl(acquire, 'EX', String(DEFAULT_TTL_SECONDS));
+  const draft = acquire.command?.op === 'script' ? null : setWithTtl(acquire, 'EX', DEFAULT_TTL_SECONDS);
   return (
     draft && { ...draft, title: 'setWithLimit', caveats: [...(draft.caveats ?? []), { change: 'addsTtl' }] }
   );
@@ -169,7 +194,7 @@ export function addExpiry(acquire: LockCall): Draft | null {
 function setWithTtl(
   { command, call, isSentElsewhere }: LockCall,
   unit: 'EX' | 'PX',
-  ttl: string,
+  ttl: Node | number,
 ): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
   const {

@@ -9,6 +9,7 @@ import { textOf } from '../../../semantic/sources.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
+import { hasType } from '../../../semantic/types.js';
 import { PROJECT } from '../../../semantic/reach.js';
 
 type Spelling = NonNullable<Mismatch['right']>;
@@ -21,8 +22,20 @@ export const SPELLINGS: Readonly<Partial<Record<ClientLibrary, Spelling>>> = {
   upstash: 'lower',
 };
 
+/** The SET of Upstash silently drops a TTL that is text, although its EXPIRE and SETEX take one. */
+const needsNumber = (spelling: Spelling, ttl: Node): boolean =>
+  spelling === 'lower' && !hasType(ttl, 'number');
+
 /** The arguments of SET after the key and the value. */
-export function writeLockOptions(at: Node, spelling: Spelling, unit: 'EX' | 'PX', ttl: string): string[] {
+export function writeLockOptions(
+  at: Node,
+  spelling: Spelling,
+  unit: 'EX' | 'PX',
+  amount: Node | number,
+): string[] {
+  const isNumber = typeof amount === 'number';
+  const written = isNumber ? String(amount) : textOf(amount);
+  const ttl = !isNumber && needsNumber(spelling, amount) ? `Number(${written})` : written;
   if (spelling === 'positional') return [stringLiteral(at, unit), ttl, stringLiteral(at, 'NX')];
   return [
     spelling === 'upper' ? `{ NX: true, ${unit}: ${ttl} }` : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`,
@@ -37,13 +50,13 @@ function replaceArguments(call: CallExpression, from: number, code: string): Dra
 }
 
 export function respellOptions(
-  { call, options: { ttl, get, xx } }: RedisCommand,
+  { call, options: { ttl, get, xx, hidden } }: RedisCommand,
   { right }: Mismatch,
 ): Draft | null {
   if (!right || !ttl || ttl.unit === 'unix' || get || xx) return null;
   const [, , object] = call.arguments;
   const keys =
-    object?.type === 'ObjectExpression' && right !== 'positional'
+    object?.type === 'ObjectExpression' && right !== 'positional' && !needsNumber(right, ttl.node)
       ? object.properties.map((one) => (one.type === 'Property' && !one.shorthand ? one.key : one))
       : [];
   // Renaming in place keeps the layout and the comments.
@@ -54,13 +67,14 @@ export function respellOptions(
         replace(key, right === 'upper' ? textOf(key).toUpperCase() : textOf(key).toLowerCase()),
       ),
     };
+  if (hidden) return null;
   return {
     title: 'otherSpelling',
     edits: [
       replaceArguments(
         call,
         2,
-        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', textOf(ttl.node)).join(', '),
+        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', ttl.node).join(', '),
       ),
     ],
   };

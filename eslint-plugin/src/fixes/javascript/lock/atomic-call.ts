@@ -235,13 +235,13 @@ interface Ttl {
 
 /** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
 export function ttlOf({
-  command: { op, options, args, call },
+  command: { options, args, call },
   wrappers,
 }: Pick<JavaScriptUse, 'command' | 'wrappers'>): Ttl | null {
-  const method = /^(p?)(?:setex|expire)$/i.exec(calleeName(call) ?? '');
-  const unit = op === 'set' ? options.ttl?.unit : method && (method[1] ? 'ms' : 's');
-  const node = liftOperand(op === 'set' ? options.ttl?.node : call.arguments[1], wrappers);
-  if (!node || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
+  const method = /^(p?)expire$/i.exec(calleeName(call) ?? '');
+  const unit = method ? (method[1] ? 'ms' : 's') : options.ttl?.unit;
+  const node = liftOperand(method ? call.arguments[1] : options.ttl?.node, wrappers);
+  if (!node || options.hidden || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
   const identity = identityOf(evaluateString(node));
   const ms = Number(identity) * (unit === 's' ? 1000 : 1);
   if (ms <= 0) return null;

@@ -117,7 +117,7 @@ const repliesWithText = ({ node }: Definition): boolean =>
     .some((options) => options.type === 'ObjectExpression' && objectProperty(options, 'stringNumbers'));
 
 /** A spread in the stored value, as in `JSON.stringify({ ...lock })`, adds no argument. */
-const hasSpread = ({ arguments: args }: CallExpression): boolean =>
+export const hasSpread = ({ arguments: args }: CallExpression): boolean =>
   args
     .flatMap((one) => (one.type === 'ArrayExpression' ? one.elements : one))
     .some((one) => one?.type === 'SpreadElement');

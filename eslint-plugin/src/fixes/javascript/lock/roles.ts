@@ -229,12 +229,7 @@ export function scriptTextOf({
 export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): JavaScriptUse {
   const acquires = all.filter(({ role }) => role === 'acquire');
   const { role, value, command, call } = use;
-  if (
-    role === 'overwrite' &&
-    value &&
-    (command.op === 'setex' || command.options.ttl) &&
-    !command.options.get
-  ) {
+  if (role === 'overwrite' && value && command.options.ttl && !command.options.get) {
     const storesSame = acquires.some(
       (acquire) =>
         acquire.value && identityOf(evaluateString(acquire.value)) === identityOf(evaluateString(value)),

@@ -3,7 +3,7 @@
  * release is given its token, it reads that instead, and a slot without other readers is removed.
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
+import { calleeName, classOf, functionOf, isWriteTarget, unwrap, wrapped } from '../../../../semantic/ast.js';
 import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
@@ -140,10 +140,7 @@ function asRead(access: Node): Node | null {
   const { parent } = wrapped(entry);
   if (entry.type === 'CallExpression')
     return calleeName(entry) === 'get' || (calleeName(entry) === 'has' && isCondition(entry)) ? entry : null;
-  const isWritten =
-    (parent?.type === 'AssignmentExpression' && parent.left === entry) ||
-    (parent?.type === 'UnaryExpression' && parent.operator === 'delete');
-  return isWritten || parent?.type === 'MemberExpression' ? null : entry;
+  return isWriteTarget(entry) || parent?.type === 'MemberExpression' ? null : entry;
 }
 
 /** The statement that does nothing but store or clear the token. */
