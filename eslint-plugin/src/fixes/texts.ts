@@ -189,6 +189,10 @@ export const REASONS = {
     en: 'this command runs only if no token is passed: make the token required, and remove this branch',
     zh: '这条命令只在没有传入令牌时执行：请把令牌改为必填，并删掉这个分支',
   },
+  customClient: {
+    en: 'a client has a setting that changes values or replies: write the script call to suit it',
+    zh: '有客户端的设置会改变值或返回值：请按该设置自行编写脚本调用',
+  },
   otherClient: {
     en: 'the client is unknown or not supported: send the command through a Redis client that has `eval`',
     zh: '无法识别或不支持这个客户端：请改用支持 `eval` 的 Redis 客户端发送这条命令',

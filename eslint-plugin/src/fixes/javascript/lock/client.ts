@@ -8,7 +8,6 @@ import {
   classOf,
   functionOf,
   isOptionalChain,
-  objectProperty,
   rootOf,
   stringValue,
   unwrap,
@@ -34,7 +33,7 @@ import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
-import { mayImportRuntime } from '../../manifest.js';
+import { findCustomSetting } from './custom-client.js';
 
 export interface IdentifiedClient {
   readonly library: ClientLibrary | null;
@@ -77,7 +76,8 @@ export function identifyClient(
   const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? provided;
   // Before version 4, node-redis returns no promises.
   if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
-  if (definitions.some(repliesWithText) && !mayImportRuntime(fileOf(call))) decline('otherClient', call);
+  const setting = findCustomSetting(call);
+  if (setting) decline('customClient', setting);
   if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
   if (traced) return { library, certainty: 'traced' };
   if (provided && library === provided) return { library, certainty: 'inferred' };
@@ -108,13 +108,6 @@ function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
     clientOf(receiver, PROJECT) === 'ioredis'
   );
 }
-
-/** With `stringNumbers`, ioredis replies `'0'` to a failed script, which is truthy. */
-const repliesWithText = ({ node }: Definition): boolean =>
-  node?.type === 'NewExpression' &&
-  node.arguments
-    .map((one) => resolve(one))
-    .some((options) => options.type === 'ObjectExpression' && objectProperty(options, 'stringNumbers'));
 
 /** A spread in the stored value, as in `JSON.stringify({ ...lock })`, adds no argument. */
 export const hasSpread = ({ arguments: args }: CallExpression): boolean =>
