@@ -4,6 +4,8 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../../../support/types.js';
+import { libraryOf } from '../../../semantic/clients.js';
+import { PROJECT } from '../../../semantic/reach.js';
 import { isEquality } from '../../../semantic/reply-uses.js';
 import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
 import { isTypeScript } from '../../../semantic/sources.js';
@@ -16,7 +18,7 @@ import {
   serialisedOperandOf,
   valueParameterOf,
 } from './generic-wrappers.js';
-import { stringRef, type TokenPlan, type TokenRef } from './token.js';
+import { isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
@@ -24,12 +26,21 @@ export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {
   const values = uses.flatMap(({ value }) => value ?? []);
   if (uses.some(serialisedOperandOf) || values.some((value) => mayHaveType(value, 'bytes', 'object')))
     return false;
+  if (uses.some(storesJsonOnUpstash) && uses.some(({ guard }) => guard?.owner)) return false;
   const stored = uses.flatMap(({ role, value }) => (role === 'acquire' ? (value ?? []) : []));
   return (
     values.some(isStrictlyCompared) ||
     (!uses.some(mayConvertValue) &&
       (stored.length > 0 ? stored : values).every((value) => hasType(value, 'string', 'number', 'empty')))
   );
+}
+
+/** The GET of Upstash parses JSON, so the owner that its reply is compared with is not the text that Redis holds. */
+function storesJsonOnUpstash({ role, value, command }: JavaScriptUse): boolean {
+  const isUpstash =
+    command.options.spelling === 'lower' ||
+    (!!command.receiver && libraryOf(command.receiver, PROJECT) === 'upstash');
+  return role === 'acquire' && isUpstash && !!value && isRecord(value);
 }
 
 /** A value that equals a reply of GET under `===` is a primitive. */
