@@ -1,14 +1,16 @@
 /** Makes one release or renewal atomic: decides how it treats errors and a lost lease, then rewrites it. */
 import { findForceTest } from 'lockproof-engine';
-import { isFunction } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isPublished } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
-import { isErrorHandled, resultsOf } from '../../../semantic/functions.js';
+import { isErrorHandled, isInvocation, resultsOf } from '../../../semantic/functions.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import type { Node } from '../../../support/types.js';
 import { isDropped, isPresenceAt } from '../../../semantic/reply-uses.js';
-import { fileOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   ifStatement,
   insertAfter,
@@ -126,6 +128,7 @@ export function makeAtomic(
   if (site && !token.isNullable) skipRefusedCallers(plan, site);
   const repeated = site && !isRenewal ? pairedSitesOf(site).find(isReleasedAgain) : undefined;
   if (repeated) plan.caveats.push({ change: 'releasesTwice', at: spanOf(repeated.call) });
+  if (followsFailedScript(call, context.all)) plan.caveats.push({ change: 'behaviour', at: spanOf(call) });
   const warning = writeLossWarning(call, context.element ?? use.key, isRenewal ? 'renewal' : 'release');
   const handler =
     site && isRenewal && isPlain && !hasTwin ? handleRenewalLoss(plan.names, site, atomic) : null;
@@ -156,6 +159,17 @@ export function makeAtomic(
   return guard
     ? [...(guard.owner ? replaceValue(plan, use, token) : []), ...edits, ...recordLossInGuard(guard, warning)]
     : edits;
+}
+
+/** True in the `catch` of nothing but a script, where the command may serve a server that refuses scripts. */
+function followsFailedScript(call: Node, all: readonly Site[]): boolean {
+  const region = ancestorsOf(call).find((node) => node.type === 'CatchClause')?.parent;
+  const sent =
+    region?.type === 'TryStatement'
+      ? nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node))
+      : [];
+  const isScript = (node: Node): boolean => all.some(({ use }) => use.isAtomic && contains(use.call, node));
+  return sent.length > 0 && sent.every(isScript);
 }
 
 function releaseIfGivenToken(
