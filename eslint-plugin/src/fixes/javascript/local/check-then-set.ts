@@ -1,13 +1,11 @@
 /** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
 import type { LockCall } from '../../../locks/index.js';
-import { functionOf, isOptionalChain, rootOf } from '../../../semantic/ast.js';
+import { isOptionalChain } from '../../../semantic/ast.js';
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
-import { asParameter } from '../../../semantic/functions.js';
-import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { spanOf, textOf } from '../../../semantic/sources.js';
 import { mayBeList } from '../lock/atomic-call.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
 import { isPure } from '../text/purity.js';
@@ -22,6 +20,7 @@ import {
   statementsIn,
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
+import { mayThrowAt, readsSharedState } from './early-reads.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
 
 export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall): Draft | null {
@@ -100,29 +99,17 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
   );
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;
-  const mayThrow = [...moved, ...call.arguments]
-    .flatMap(nodesIn)
-    .some((node) => readsNewData(node, check.call));
+  const mayThrow = [...moved, ...call.arguments].some((code) => mayThrowAt(code, check.call));
   return {
     title: 'addNx',
-    caveats: leavesHandler || mayThrow ? [{ change: 'behaviour', at: spanOf(call) }] : [],
+    caveats:
+      leavesHandler || mayThrow || moved.some(readsSharedState)
+        ? [{ change: 'behaviour', at: spanOf(call) }]
+        : [],
     edits: [
       first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
       replace(test, isBusy ? `!${name}` : name),
       ...[...moved, statement].map((node) => removeStatement(node)),
     ],
   };
-}
-
-/** True for a call with effects, and in JavaScript for a property of a parameter that no code up to the check has read. */
-function readsNewData(node: Node, check: Node): boolean {
-  if (node.type === 'CallExpression') return !isPure(node);
-  if (node.type !== 'MemberExpression' || node.optional || isTypeScript(node) || !asParameter(rootOf(node)))
-    return false;
-  return !nodesIn(functionOf(check) ?? check).some(
-    (earlier) =>
-      earlier.type === 'MemberExpression' &&
-      earlier.range[1] <= check.range[1] &&
-      textOf(earlier.object) === textOf(node.object),
-  );
 }

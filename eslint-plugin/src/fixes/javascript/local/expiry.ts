@@ -1,13 +1,6 @@
 /** Sets the key and its TTL in one command. */
 import type { LockCall } from '../../../locks/index.js';
-import {
-  calleeName,
-  functionOf,
-  isOptionalChain,
-  isWriteTarget,
-  rootOf,
-  unwrap,
-} from '../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -25,14 +18,12 @@ import {
   testsOf,
   type Condition,
 } from '../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { invocationOf, isInvocation } from '../../../semantic/functions.js';
-import { logCallAround } from '../../../semantic/trace.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
 import { liftOperand } from '../lock/generic-wrappers.js';
 import { removeExpiryStatement } from '../text/comments.js';
@@ -49,6 +40,7 @@ import {
   textBefore,
   withParentheses,
 } from '../text/edits.js';
+import { mayChangeBefore, mayThrowAt } from './early-reads.js';
 import { SPELLINGS, writeLockOptions } from './options.js';
 
 export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
@@ -74,11 +66,7 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
     functionOf(statement) !== fn
   )
     return null;
-  const isSetLater = (node: Node): boolean =>
-    !!bindingOf(node)?.references.some(
-      (use) => use.isWrite() && use.identifier.range[0] > acquire.call.range[0] && functionOf(use.identifier),
-    );
-  if (nodesIn(ttl).some(isSetLater) || mayChangeBetween(ttl, acquire.call, statement))
+  if (isDeclaredLater(ttl, acquire.call) || mayChangeBefore(ttl, acquire.call, statement))
     decline('outOfScope', ttl);
   // Only a check between the two commands may have shown that there is a TTL.
   if (isTypeScript(ttl) && mayHaveType(ttl, 'empty') && !isPresenceAt(acquire.call, textOf(ttl), true))
@@ -95,32 +83,22 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;
   const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', ttl);
   if (!draft) return null;
-  const handled = isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl);
+  const mayFail =
+    mayThrowAt(ttl, acquire.call) || (isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl));
   return {
     ...draft,
     edits: [...draft.edits, removeExpire(statement, acquire.call)],
     caveats: [
       ...(draft.caveats ?? []),
-      ...(handled ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
+      ...(mayFail ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
     ],
   };
 }
 
-/** True if code between the two commands uses an object that the TTL is read from, other than to read another of its properties. */
-function mayChangeBetween(ttl: Node, acquire: Node, expire: Node): boolean {
-  const members = nodesIn(ttl).filter((node) => node.type === 'MemberExpression');
-  const roots = new Set(members.map((member) => textOf(rootOf(member))));
-  const names = new Set(members.map(propertyName));
-  const hasCall = nodesIn(ttl).some(isInvocation);
-  return nodesIn(functionOf(acquire) ?? sourceOf(acquire).ast).some((node) => {
-    const isBetween = node.range[0] >= acquire.range[1] && node.range[1] <= expire.range[0];
-    const isRoot = (node.type === 'ThisExpression' || !!bindingOf(node)) && roots.has(textOf(node));
-    if (!isBetween || !isRoot || logCallAround(node)) return false;
-    const { parent } = node;
-    if (parent?.type !== 'MemberExpression' || parent.computed || invocationOf(parent)) return true;
-    return names.has(propertyName(parent)) || (hasCall && isWriteTarget(parent));
-  });
-}
+const isDeclaredLater = (ttl: Node, acquire: Node): boolean =>
+  nodesIn(ttl).some((node) =>
+    bindingOf(node)?.identifiers.some((name) => name.range[0] > acquire.range[0] && functionOf(name)),
+  );
 
 /** True if a `catch` takes an error of the EXPIRE, such as for a TTL that is no integer, but would not take that of the acquire. */
 const isHandledApart = (expire: Node, acquire: Node): boolean =>
