@@ -146,3 +146,18 @@ test('a release that offers only the first piece of its token does not pass', as
   });
   expect(await locks()).toMatchObject([{ verdict: 'undecided' }]);
 });
+
+test('helpers that hand the token to their caller and take it back pass', async () => {
+  const { locks } = setUp({
+    'locks.js': `${CLIENT}const script = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+      export async function lock(key) { const id = crypto.randomUUID(); return (await redis.set(key, id, 'EX', 30, 'NX')) ? id : null; }
+      export const unlock = async (key, id) => (await redis.eval(script, 1, key, id)) === 1;`,
+    'a.js': `import { lock, unlock } from './locks.js';
+      export async function ship(no) {
+        const id = await lock('dock:' + no);
+        if (!id) return;
+        try { await load(no); } finally { if (!(await unlock('dock:' + no, id))) console.warn('lost'); }
+      }`,
+  });
+  expect(await locks()).toMatchObject([{ verdict: 'pass' }]);
+});

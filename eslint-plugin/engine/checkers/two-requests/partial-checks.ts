@@ -3,6 +3,7 @@ import { readsValue } from '../../explore/control-dependence.js';
 import { damageToCompetitor, initialValue, type KeyContext } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { commandsOf, presentsToken } from './late-commands.js';
 
@@ -45,8 +46,18 @@ export function findDoubtfulCheck(keyOfA: KeyState, keyOfB: KeyState, trace: Tra
   if (!read || read.number < keyOfB.acquire.number) return undefined;
   const [ofA, ofB] = [initialValue(keyOfA), initialValue(keyOfB)];
   const ownParts = leavesOf(ofA).filter((part) => !derivesFrom(ofB, part));
-  const hasOwnPart = (value: Value): boolean => ownParts.some((part) => derivesFrom(value, part));
-  if (read.script) return ownParts.length > 0 && !read.args.some(hasOwnPart) ? read : undefined;
+  const sharedParts = leavesOf(ofA).filter(
+    (part) => part.kind !== 'constant' && derivesFrom(ofB, part) && !derivesFrom(keyOfA.key, part),
+  );
+  // What a helper gets from its caller may be the whole token.
+  const isPassed = (part: Value): boolean =>
+    dependsOnInput(part) && !derivesFrom(keyOfA.key, part) && !derivesFrom(ofB, part);
+  const hasOwnPart = (value: Value): boolean =>
+    ownParts.some((part) => derivesFrom(value, part)) || leavesOf(value).some(isPassed);
+  if (read.script) {
+    const hasSharedPart = read.args.some((arg) => sharedParts.some((part) => derivesFrom(arg, part)));
+    return ownParts.length > 0 && hasSharedPart && !read.args.some(hasOwnPart) ? read : undefined;
+  }
   if (!readsValue(read)) return undefined;
   const end = trace.commands[read.number + 1]?.eventIndex ?? Infinity;
   const followsRead = ({ eventIndex }: { eventIndex: number }): boolean =>
