@@ -220,6 +220,9 @@ expectMarked(TOKEN_DEFECTS, {
       const stored = await redis.get(${BY_DESK});
       if (stored.split('|')[0] === ME) await redis.eval(UNLOCK, 1, ${BY_DESK}, stored);
     }`,
+  'the name of a process in a job whose key is only called a leader': `${START}
+    const ME = os.hostname() + ':' + process.pid;
+    cron.schedule('* * * * *', async () => { ${section("'press:leader'", 'ME', 'weakToken')} });`,
   'a script that compares only the field that both records share': `${START}
     const SAME_HOST = "if cjson.decode(redis.call('get', KEYS[1])).host == cjson.decode(ARGV[1]).host then return redis.call('del', KEYS[1]) end return 0";
     export async function run(desk) {

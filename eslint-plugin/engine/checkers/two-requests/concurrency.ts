@@ -103,7 +103,7 @@ const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
 const isListItem = ({ id }: Value): boolean => /\[\d+\]›$/.test(id);
 
 /** A candidate may step down at once on one path, and keep the key on another. A path that also skips work may just leak it. */
-function findKeptLease({ traces, keyState, baselineTrace }: KeyContext): BasisName | null {
+export function findKeptLease({ traces, keyState, baselineTrace }: KeyContext): BasisName | null {
   const kept = traces.filter(
     ({ server, stepResults }) =>
       stepResults.every(({ threw }) => !threw) &&
