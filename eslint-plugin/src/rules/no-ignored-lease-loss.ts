@@ -36,8 +36,8 @@ export default defineRule<MessageId>({
   },
   messages: {
     droppedRenewal: {
-      en: 'A failed renewal of {{key}} goes unnoticed: request A keeps working after it has lost the lock, while B holds it.',
-      zh: '{{key}} 续期失败时没有任何处理：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
+      en: 'A failed renewal of {{key}} does not stop the work: request A keeps working after it has lost the lock, while B holds it.',
+      zh: '{{key}} 续期失败后任务没有停止：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
     },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',

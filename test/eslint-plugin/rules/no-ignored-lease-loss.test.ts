@@ -57,7 +57,7 @@ export async function pay(redlock: Redlock, id: string) {
   const timer = setInterval(() => { lock.extend(8000).catch(() => {}); }, 2000);
   try { await charge(id); } finally { clearInterval(timer); await lock.release(); }
 }`,
-      errors: [{ message: /^A failed renewal of `pay:\*` goes unnoticed/, suggestions: 0 }],
+      errors: [{ message: /^A failed renewal of `pay:\*` does not stop the work/, suggestions: 0 }],
     },
     {
       name: 'a release that does not wait for the work',
