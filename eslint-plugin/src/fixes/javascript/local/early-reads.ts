@@ -1,7 +1,8 @@
 /** A merged SET evaluates its operands earlier than before, and for refused requests too. These tests find where that shows. */
-import { propertyName } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/ast.js';
-import { isInvocation } from '../../../semantic/functions.js';
+import { resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
@@ -19,7 +20,10 @@ const nodesAround = (node: Node): readonly Node[] => nodesIn(functionOf(node) ??
 export function mayChangeBefore(operand: Node, acquire: CallExpression, statement: Node): boolean {
   const changeable = nodesIn(operand).filter((node) => {
     const variable = bindingOf(node);
-    return variable ? isReassigned(variable) : node.type === 'MemberExpression' || isInvocation(node);
+    if (variable) return isReassigned(variable);
+    const call = node.type === 'CallExpression' ? node : invocationOf(node);
+    if (call?.type === 'CallExpression' && resultOfBuiltIn(call)) return false;
+    return node.type === 'MemberExpression' || isInvocation(node);
   });
   const names = new Set(changeable.map(propertyName));
   const isChange = (node: Node): boolean =>
@@ -33,10 +37,17 @@ export function mayChangeBefore(operand: Node, acquire: CallExpression, statemen
         node.range[0] >= acquire.range[1] &&
         node.range[1] <= statement.range[0] &&
         isChange(node) &&
+        !leavesBefore(node, statement) &&
         outcomeAt(node, acquire) !== false,
     )
   );
 }
+
+/** True in a branch that returns or throws without reaching the statement. */
+const leavesBefore = (node: Node, statement: Node): boolean =>
+  ancestorsOf(node)
+    .flatMap((one) => (one.type === 'IfStatement' ? [one.consequent, one.alternate ?? []].flat() : []))
+    .some((branch) => contains(branch, node) && !contains(branch, statement) && alwaysExits(branch));
 
 /** True if the code has a call with effects, or in JavaScript reads from an object that only some requests may have. */
 export const mayThrowAt = (code: Node, place: Node): boolean =>
