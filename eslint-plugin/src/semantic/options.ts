@@ -4,6 +4,7 @@ import { calleeName, isCallback, isWriteTarget, objectProperty, stringValue, unw
 import { propertyName } from 'lockproof-engine/syntax';
 import { nodesIn, sourceOf, textOf } from './sources.js';
 import { resolve } from './values.js';
+import { bindingOf, readsOf } from './variables.js';
 import type { ClientLibrary } from 'lockproof-engine/clients';
 
 type Unit = 's' | 'ms' | 'unix';
@@ -77,10 +78,19 @@ function readFlag(value: Node, options: SetOptions): boolean {
 /** @param written the object itself, or the name that stands for it */
 function readNamedObject(written: Node, object: TSESTree.ObjectExpression, options: SetOptions): void {
   readObject(object, options);
-  options.hidden ||= unwrap(written) !== object && isChangedInFile(unwrap(written));
+  options.hidden ||= unwrap(written) !== object && (isHandedOut(written) || isChangedInFile(unwrap(written)));
   // Code for several versions spells an option in each one's way.
   const flags = ['NX', 'nx', 'condition', 'conditionalSet'].filter((name) => objectProperty(object, name));
   if (flags.length > 1) options.spelling = 'none';
+}
+
+/** True for a variable that other code can reach: one that is exported or stored. */
+function isHandedOut(name: Node): boolean {
+  const variable = bindingOf(unwrap(name));
+  const isExported = variable?.defs[0]?.parent?.parent.type === 'ExportNamedDeclaration';
+  const isStored = ({ parent }: Node): boolean =>
+    /^(?:Property|ExportSpecifier|ExportDefaultDeclaration|AssignmentExpression)$/.test(parent?.type ?? '');
+  return isExported || (!!variable && readsOf(variable).some(isStored));
 }
 
 /** True if the file assigns or deletes a property of the object with this name. */

@@ -2,13 +2,13 @@
 import { alwaysExits, ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/ast.js';
 import { resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { logCallAround } from '../../../semantic/trace.js';
 import { hasType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isSharedState } from '../lock/shared-state.js';
@@ -62,7 +62,10 @@ export const readsSharedState = (code: Node): boolean =>
   nodesIn(code).some((node) => {
     const receiver = node.type === 'CallExpression' ? calledOn(node) : null;
     const list = receiver ?? (node.type === 'SpreadElement' ? node.argument : null);
-    return isSharedState(node) || (!!list && !isLocal(list) && resolve(list).type === 'ArrayExpression');
+    return (
+      isSharedState(node) ||
+      (!!list && !isLocal(list) && valuesOf(list).some((one) => one.node?.type === 'ArrayExpression'))
+    );
   });
 
 function isLocal(expression: Node): boolean {
