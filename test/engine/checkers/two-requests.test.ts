@@ -229,6 +229,11 @@ expectMarked(TOKEN_DEFECTS, {
       const record = JSON.stringify({ host: process.env.POD, id: randomUUID() });
       ${section(BY_DESK, 'record', 'sharedToken').replace('UNLOCK', 'SAME_HOST')}
     }`,
+  "a renewal that overwrites B's token is the fault, not the script behind it": `${START}
+    export async function run(desk) {
+      const token = randomUUID();
+      ${section(BY_DESK, 'token').replace('await print();', `await print(); await redis.set(${BY_DESK}, token, 'EX', 9, 'XX');`)}
+    }`,
   'a lock object that is cached for its key': `${START}
     const turns = new Map();
     const turnFor = (key) => { const id = randomUUID(); return async () => { ${section('key', 'id', 'sharedToken')} }; };

@@ -35,9 +35,10 @@ export function scriptIgnoresOwnPart(
 const restsOnGuess = (script: Command, { run }: Trace): boolean =>
   run.branches.some(({ site, eventIndex }) => !site && eventIndex <= script.eventIndex + 1);
 
+/** Once A has overwritten the value, it is the holder, and its owner check passes rightly. */
 const findWrongDelete = (keyOfB: KeyState, trace: Trace): Command | undefined =>
   commandsOf('A', keyOfB, trace).find(({ effects }) =>
-    effects.some(({ kind, keyState }) => kind === 'delete' && keyState === keyOfB),
+    effects.some(({ kind, keyState, holder }) => kind === 'delete' && keyState === keyOfB && holder === 'B'),
   );
 
 /** A's last command, if it leaves B's key alone after a test that does not look at A's own part of the token. */
