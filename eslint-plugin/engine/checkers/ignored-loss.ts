@@ -45,7 +45,8 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     }
     // The result is dropped at the outermost call that still returns it.
     const site = sites.at(-1) ?? command.site;
-    if (hasOpaqueTest(command, baselineTrace)) {
+    // A run records a condition once, so an earlier command with the same reply may hide the test in one of the two.
+    if (hasOpaqueTest(command, baselineTrace) || hasOpaqueTest(refused, lost)) {
       lock.restOn('lossHandled', localSite(command));
       continue;
     }

@@ -123,3 +123,17 @@ expectMarked(['uncheckedRelease'], {
     ${UNLOCKED} // ! uncheckedRelease
     } else { ${UNLOCKED} }`),
 });
+
+test('an unknown test of a release counts, although the acquire has passed the same one', () => {
+  const { findings, bases } = judged(`${START}
+    const LOCK = "if redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', 8000) then return 1 end return 0";
+    export async function sell(seat, pay, replies) {
+      const token = randomUUID();
+      const taken = await redis.eval(LOCK, 1, seat, token);
+      if (!taken || taken === replies.refused) return;
+      try { await pay(seat); }
+      finally { if ((await redis.eval(UNLOCK, 1, seat, token)) === replies.refused) console.warn('lost'); }
+    }`);
+  expect(findings.map(({ defect }) => defect)).not.toContain('uncheckedRelease');
+  expect(bases.map(({ name }) => name)).toContain('lossHandled');
+});
