@@ -11,7 +11,7 @@ import {
 import { isClientName } from 'lockproof-engine/vocabulary';
 import { once } from '../support/once.js';
 import { calledOn, objectProperty, unwrap } from '../semantic/ast.js';
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { libraryOf } from '../semantic/clients.js';
 import type { RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
@@ -110,6 +110,7 @@ export class CallDescriber {
     const skipsClient = second && first?.type === 'Identifier' && isClientName(first.name);
     const argument = call.arguments[written?.op === 'script' ? 2 : skipsClient ? 1 : 0] ?? null;
     if (argument?.type === 'SpreadElement') return argument.argument;
+    if (written && argument && isFunction(argument)) return null;
     // The object of `lock.release(token)` has the key.
     if (sent.some((command) => argumentsOf(command, call).value === argument)) return null;
     return (

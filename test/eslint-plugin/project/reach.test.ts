@@ -379,3 +379,11 @@ describe('an outcome that other code wraps', () => {
     expect((await rulesOf(files)).toSorted()).toEqual(['no-blind-release', 'require-unique-token']);
   });
 });
+
+test('a script call whose arguments are one list is not named after its callback', async () => {
+  const { locks } = setUp({
+    'main.ts': `${CLIENT}const send = (args, done) => redis.eval(${COMPARE}, args, (error, reply) => done(error, reply));
+      export function unlock(lockKey, token, done) { send([1, lockKey, token], done); }`,
+  });
+  expect((await locks()).map(({ key }) => key)).toEqual(['redis']);
+});
