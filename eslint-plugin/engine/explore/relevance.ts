@@ -249,7 +249,7 @@ function constantsIn(statement: Node): string[] {
       const isExport =
         expression.type === 'AssignmentExpression' && identifiersIn(expression.left).has('exports');
       return isExport &&
-        /^(?:ObjectExpression|Literal|TemplateLiteral)$/.test(expression.right.type) &&
+        (expression.right.type === 'ObjectExpression' || isWrittenText(expression.right)) &&
         !calls(expression.right)
         ? ['*']
         : [];
@@ -275,9 +275,21 @@ const isNamespace = ({ body }: ClassNode): boolean =>
 
 /** True if evaluating the node at load time makes a call. */
 const calls = (node: Node): boolean =>
-  (node.type === 'CallExpression' && !/^(?:freeze|require)$/.test(calledName(node))) ||
+  (node.type === 'CallExpression' &&
+    !/^(?:freeze|require)$/.test(calledName(node)) &&
+    !isWrittenText(node)) ||
   (node.type === 'NewExpression' && !isEmptyCollection(node)) ||
   (!isFunction(node) && [...childrenOf(node)].some(calls));
+
+/** A literal, also one that is trimmed or put together from lines, as scripts are: `['…', '…'].join('\n')`. */
+function isWrittenText(node: Node): boolean {
+  if (node.type === 'BinaryExpression') return node.operator === '+' && isWrittenText(node.left);
+  if (node.type !== 'CallExpression') return node.type === 'Literal' || node.type === 'TemplateLiteral';
+  const text = node.callee.type === 'MemberExpression' ? node.callee.object : null;
+  return calledName(node) === 'join'
+    ? text?.type === 'ArrayExpression'
+    : calledName(node) === 'trim' && !!text && isWrittenText(text);
+}
 
 /** Such a table may hold the tokens of all requests. */
 const isEmptyCollection = ({ callee, arguments: given }: TSESTree.NewExpression): boolean =>

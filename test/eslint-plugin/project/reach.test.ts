@@ -387,3 +387,23 @@ test('a script call whose arguments are one list is not named after its callback
   });
   expect((await locks()).map(({ key }) => key)).toEqual(['redis']);
 });
+
+describe.each([
+  ['lines that are joined', `["local reply = redis.call('del', KEYS[1])", 'return reply'].join('\\n')`],
+  ['a text that is trimmed', "`\n return redis.call('del', KEYS[1])\n`.trim()"],
+  ['two texts that are added', `"return redis.call('del'," + ' KEYS[1])'`],
+])('an imported script is read from %s', (_, script) => {
+  const section = `export async function run(id, work) {
+    const token = crypto.randomUUID();
+    if (!(await redis.set('lock:' + id, token, 'PX', 8000, 'NX'))) return;
+    try { await work(); } finally { if (!(await redis.eval(scripts.FREE, 1, 'lock:' + id, token))) console.warn('lost'); }
+  }`;
+
+  test.each([
+    ['an ES module', `export const FREE = ${script};`, "import * as scripts from './scripts.js';"],
+    ['CommonJS', `exports.FREE = ${script};`, "const scripts = require('./scripts.js');"],
+  ])('in %s', async (_, scripts, load) => {
+    const files = { 'scripts.js': scripts, 'main.js': `${CLIENT}${load} ${section}` };
+    expect(await rulesOf(files, 'main.js')).toEqual(['no-unguarded-script']);
+  });
+});
