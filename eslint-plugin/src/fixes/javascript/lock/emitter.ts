@@ -163,7 +163,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       listsKeys(fileOf(this.reported))
     )
       return null;
-    return followsFromKey(section.acquire) ? carryInLease(section) : null;
+    // A lease changes the acquire's result, which a plain token leaves as it is.
+    const plan = followsFromKey(section.acquire) ? catchObstacle(() => carryInLease(section)) : null;
+    return plan instanceof Obstacle ? null : plan;
   }
 
   changesValue(plan: TokenPlan): boolean {
