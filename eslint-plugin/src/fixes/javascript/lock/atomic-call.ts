@@ -262,6 +262,16 @@ export function ttlOf({
 const writeNumber = (node: Node): string | null =>
   isTypeScript(node) && !hasType(node, 'number') ? `Number(${textOf(node)})` : null;
 
-const writeFactor = (seconds: Node): string =>
-  writeNumber(seconds) ??
-  (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds));
+function writeFactor(seconds: Node): string {
+  // A raw command takes only strings, as in `String(seconds)`.
+  const [inner] =
+    seconds.type === 'CallExpression' && qualifiedNameOf(seconds.callee) === 'String'
+      ? seconds.arguments
+      : [];
+  if (inner && inner.type !== 'SpreadElement')
+    return hasType(inner, 'number') ? writeFactor(inner) : `Number(${textOf(inner)})`;
+  return (
+    writeNumber(seconds) ??
+    (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds))
+  );
+}
