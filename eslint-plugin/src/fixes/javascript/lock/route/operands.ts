@@ -1,7 +1,7 @@
 /** Follows the stored or expected value from a command up through the parameters that already carry it. */
 import { propertyName } from 'lockproof-engine/syntax';
 import { objectProperty, unwrap } from '../../../../semantic/ast.js';
-import { asParameter, parametersOf, patternOf } from '../../../../semantic/functions.js';
+import { asParameter, isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
@@ -10,6 +10,7 @@ import type { CallExpression, FunctionNode, Node } from '../../../../support/typ
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { insertArgument, insertIntoList, replace } from '../../text/edits.js';
 import type { TokenRef } from '../token.js';
+import { familyOf } from './callers.js';
 import { isAcquire, isPaired, type Site } from './sites.js';
 
 /** The expression at a site that becomes the stored or expected value. */
@@ -157,7 +158,7 @@ const reliesOnDefault = ({ index, optional }: Input, { arguments: args }: CallEx
   (index >= args.length || !!listProperties(args[index]));
 
 /**
- * A parameter to which each caller passes its token already.
+ * A parameter to which callers pass their token already. If the helper ignores it, the other callers may leave it out.
  * @param tokens that of each caller
  */
 export function findParameterGiven(
@@ -180,12 +181,34 @@ export function findParameterGiven(
     const variable = parameter.type === 'Identifier' ? bindingOf(parameter) : null;
     return !!variable && !isReassigned(variable) && variableNamed(call, variable.name) === variable;
   };
+  const mayPassToken = ({ call: { arguments: given } }: Site, position: number, token?: TokenRef): boolean =>
+    given.length === position &&
+    !!token?.isString &&
+    !token.isNullable &&
+    given.every(({ type }) => type !== 'SpreadElement');
+  const isGiven = (parameter: Node, position: number): boolean => {
+    const passing = callers.filter((caller, index) => passesToken(caller, position, tokens[index]));
+    const isOpen = isIgnored(parameter, fn);
+    return (
+      passing.length > 0 &&
+      callers.every(
+        (caller, index) =>
+          passing.includes(caller) || (isOpen && mayPassToken(caller, position, tokens[index])),
+      )
+    );
+  };
+  return parametersOf(fn).find((one, position) => isReadable(one) && isGiven(one, position)) ?? null;
+}
+
+/** True for a parameter that is never read, and that can become a required string. */
+function isIgnored(parameter: Node, fn: FunctionNode): boolean {
+  const variable = bindingOf(parameter);
+  const type = parameter.type === 'Identifier' ? parameter.typeAnnotation?.typeAnnotation : undefined;
   return (
-    parametersOf(fn).find(
-      (parameter, position) =>
-        callers.length > 0 &&
-        isReadable(parameter) &&
-        callers.every((caller, index) => passesToken(caller, position, tokens[index])),
-    ) ?? null
+    !!variable &&
+    readsOf(variable).length === 0 &&
+    (!isTypeScript(parameter) || type?.type === 'TSStringKeyword') &&
+    parametersOf(fn).find(isOptional) === (isOptional(parameter) ? parameter : undefined) &&
+    familyOf(fn).signatures.length === 0
   );
 }

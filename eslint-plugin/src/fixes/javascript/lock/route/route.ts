@@ -10,7 +10,7 @@
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
-import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
+import { activationOf, invocationOf, isInvocation, parametersOf } from '../../../../semantic/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
@@ -198,10 +198,7 @@ export class Route {
       return first;
     const isWhole = !isAcquire(site) && !site.helper?.escape && outside.length === all.length;
     const given = isWhole && !this.parameters.has(fn) ? findParameterGiven(fn, site, outside, refs) : null;
-    if (given) {
-      this.signatures.relyOnParameter(fn, given);
-      return existingRef(given, site.call);
-    }
+    if (given) return this.useGivenParameter(site, given);
     const ref =
       this.parameters.get(fn) ??
       stringRef(
@@ -217,6 +214,19 @@ export class Route {
     );
     for (const caller of callers) this.signatures.addArgument(caller.call, fn, this.tokenAt(caller).text);
     return ref;
+  }
+
+  private useGivenParameter(site: Site, parameter: Node): TokenRef {
+    const { fn, callers } = site.helper ?? decline('noRequest', site.call);
+    const position = parametersOf(fn).indexOf(parameter);
+    const omitting = callers.filter(({ call }) => call.arguments.length === position);
+    if (omitting.length === 0) {
+      this.signatures.relyOnParameter(fn, parameter);
+      return existingRef(parameter, site.call);
+    }
+    const passed = omitting.map((caller) => ({ call: caller.call, text: this.tokenAt(caller).text }));
+    this.signatures.completeCalls(fn, parameter, passed);
+    return stringRef(existingRef(parameter, site.call).text);
   }
 
   private fillSlot(site: Site, slot: Node): TokenRef {

@@ -65,6 +65,17 @@ export class SignatureChanges {
     this.changed.push({ fn, position: parametersOf(fn).indexOf(parameter) });
   }
 
+  /** Makes an ignored parameter required, and passes the token from the calls that left it out. */
+  completeCalls(
+    fn: FunctionNode,
+    parameter: Node,
+    calls: readonly { readonly call: CallExpression; readonly text: string }[],
+  ): void {
+    if (!this.positions.has(fn)) this.requireParameter(fn, parameter);
+    this.positions.set(fn, parametersOf(fn).indexOf(parameter));
+    for (const { call, text } of calls) this.addArgument(call, fn, text);
+  }
+
   /** A call that may reach several implementations gets its argument once. */
   addArgument(call: CallExpression, fn: FunctionNode, text: string): void {
     const position = this.positions.get(fn) ?? decline('callersToken', call);
