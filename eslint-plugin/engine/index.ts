@@ -3,7 +3,7 @@ export { analyze } from './analyze.js';
 export type { AnalysisResult, Finding, LockOnPath, TimeToLive } from './checkers/findings.js';
 export { callsBelow, commonCall } from './checkers/ordering/section.js';
 export * from './checkers/public.js';
-export { tokenOf, type Token } from './checkers/token-sources.js';
+export { isTokenAdvice, tokenOf, type Token } from './checkers/token-sources.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';

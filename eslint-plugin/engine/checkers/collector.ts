@@ -6,7 +6,7 @@ import type { Defect } from '../knowledge/defects.js';
 import { contains, type Program } from '../syntax.js';
 import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
-import { isPseudoRandom } from './token-sources.js';
+import { isTokenAdvice } from './token-sources.js';
 
 /** A defect is dropped where the same site has one of these more specific ones. */
 const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
@@ -17,6 +17,7 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   missingExpiry: ['nonAtomicExpiry'],
   releaseWithoutAcquire: ['compareInClient'],
   setWithoutNx: ['blindRenew', 'checkThenSet'],
+  weakToken: ['lostRelease', 'sharedSlot', 'sharedToken'],
 };
 
 const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
@@ -58,7 +59,7 @@ export class FindingCollector {
   }
 
   private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {
-    const isAdvice = report.defect === 'weakToken' && isPseudoRandom(keyState);
+    const isAdvice = isTokenAdvice(report.defect, keyState);
     const confidence = verdict === 'confirmed' && !isAdvice ? 'confirmed' : 'likely';
     // A defect in another file is reported when that file is analysed.
     if (this.has(report, confidence) || !contains(this.program, report.site)) return;

@@ -72,7 +72,8 @@ export function isUnique(sources: TokenSources): boolean {
 }
 
 /** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
-export const isPseudoRandom = (keyState: KeyState): boolean => tokenSourcesOf(keyState).has('random');
+export const isTokenAdvice = (defect: Defect, keyState: KeyState): boolean =>
+  defect === 'weakToken' && tokenSourcesOf(keyState).has('random');
 
 const passesPlainObject = ({ value, acquire }: KeyState): boolean =>
   acquire.written[1] === value &&

@@ -27,7 +27,9 @@ export function findSeparatedByCallers(file: OpenFile): Set<number> {
       locks.length > 0 &&
       locks.every(
         ({ token, bases }) =>
-          token.lifetime !== 'shared' && bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
+          // `Math.random()` counts as shared for being weak, even where each request has its own.
+          (token.lifetime !== 'shared' || token.weak === 'random') &&
+          bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
       )
     );
   };

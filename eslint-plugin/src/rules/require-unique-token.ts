@@ -4,7 +4,7 @@ import { releaseIn } from '../locks/race.js';
 import { describeAcquire, describeSite, quote } from './messages.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
-import { localSite, TOKEN_DEFECTS, tokenOf, type Finding, type Token } from 'lockproof-engine';
+import { localSite, TOKEN_DEFECTS, isTokenAdvice, tokenOf, type Finding, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
 
 type MessageId = (typeof TOKEN_DEFECTS)[number];
@@ -27,12 +27,14 @@ function describeValue({ keyState: { value } }: Finding, written: string | null 
 /** A token defect that does not depend on the caller is reported in the helper's file. */
 const isReportedIn = (
   helper: Locks | null,
-  { keyState: { acquire }, part }: Finding,
+  { keyState: { acquire }, part, defect }: Finding,
   path: string,
 ): boolean =>
   part === null &&
   !!helper
     ?.findingsOf(...TOKEN_DEFECTS)
+    // Advice is usually not shown, so it cannot stand for a caller that shares the token.
+    .filter(({ finding }) => defect === 'weakToken' || !isTokenAdvice(finding.defect, finding.keyState))
     .some(({ finding: { site, keyState, part: given } }) =>
       acquire.callStack.some(
         (call) =>

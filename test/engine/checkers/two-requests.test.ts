@@ -234,6 +234,17 @@ expectMarked(TOKEN_DEFECTS, {
       const token = randomUUID();
       ${section(BY_DESK, 'token').replace('await print();', `await print(); await redis.set(${BY_DESK}, token, 'EX', 9, 'XX');`)}
     }`,
+  'Math.random() in a table that all requests share': `${START}
+    const owners = {};
+    export async function run(desk) {
+      const token = Math.random().toString(36);
+      ${section(BY_DESK, 'token', 'sharedSlot', 'owners[desk]').replace('try {', 'owners[desk] = token; try {')}
+    }`,
+  'Math.random() once for a worker': `${START}
+    export function start(queue) {
+      const id = Math.random().toString(36);
+      queue.process(async ({ desk }) => { ${section(BY_DESK, 'id', 'sharedToken')} });
+    }`,
   'a lock object that is cached for its key': `${START}
     const turns = new Map();
     const turnFor = (key) => { const id = randomUUID(); return async () => { ${section('key', 'id', 'sharedToken')} }; };

@@ -407,3 +407,19 @@ describe.each([
     expect(await rulesOf(files, 'main.js')).toEqual(['no-unguarded-script']);
   });
 });
+
+test.each([
+  ['once for a service', 'const gate = new Gate();', '', ['require-unique-token']],
+  ['for each request', '', 'const gate = new Gate();', []],
+])('an object with an id from Math.random() is made %s', async (_, once, each, rules) => {
+  const files = {
+    'gate.ts': `${CLIENT}export class Gate {
+      id = Math.random().toString(36);
+      async acquire() { return !!(await redis.set('lock:gate', this.id, 'PX', 8000, 'NX')); }
+      async release() { if (!(await redis.eval(${COMPARE}, 1, 'lock:gate', this.id))) console.warn('lost'); }
+    }`,
+    'main.ts': `import { Gate } from './gate'; ${once}
+      export async function run() { ${each} if (!(await gate.acquire())) return; try { await work(); } finally { await gate.release(); } }`,
+  };
+  expect([...(await rulesOf(files)), ...(await rulesOf(files, 'gate.ts'))]).toEqual(rules);
+});

@@ -13,7 +13,7 @@ import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
-import { makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
+import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { checkUniqueToken, findTokenExemption, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
@@ -56,6 +56,9 @@ export function judge(lock: KeyContext): boolean {
     return false;
   }
   if (defect && defect !== 'sharedToken') {
+    // `Math.random()` alone is only advice, so the run has to show whether its value is shared.
+    const run = release && !hasThreads && isTokenAdvice(defect, keyState) && overlap(lock);
+    if (run && judgeRun(lock, run)) return true;
     // The other checkers saw only one of the paths that share these call sites, and each may store another value.
     if (release) checkUniqueToken(lock);
     return !!release;
