@@ -30,19 +30,24 @@ const CONVERTS =
 /**
  * Returns the places where the value is consumed or lost from sight. Logging does not count.
  * @param follows decides whether to follow a string that is built from the value
+ * @param consumes names further places that count, such as tests of the value
  */
-export function traceValue(starts: readonly Node[], follows: (built: Flow) => boolean): Flow[] {
+export function traceValue(
+  starts: readonly Node[],
+  follows: (built: Flow) => boolean,
+  consumes: (flow: Flow) => boolean = () => false,
+): Flow[] {
   const sinks: Flow[] = [];
   const seen = new Map<Node, Set<string>>();
   const pending = starts.map((node): Flow => ({ node, stack: [], path: [], source: { node, stack: [] } }));
   for (const flow of pending) {
     const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
     const contexts = seen.get(flow.node) ?? new Set();
-    if (contexts.has(context) || logCallAround(flow.node)) continue;
+    if (contexts.has(context) || (logCallAround(flow.node) && !consumes(flow))) continue;
     seen.set(flow.node, contexts.add(context));
     if (pending.length > MAX_STEPS) throw new SearchTooLarge(spanOf(flow.node));
     if (isConcatenation(flow.node) && !follows(flow)) continue;
-    const next = step(isConcatenation(flow.node) ? { ...flow, source: flow } : flow);
+    const next = !consumes(flow) && step(isConcatenation(flow.node) ? { ...flow, source: flow } : flow);
     if (next) pending.push(...next);
     else sinks.push(flow);
   }

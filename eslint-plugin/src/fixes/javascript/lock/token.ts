@@ -116,11 +116,11 @@ export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = v
 }
 
 function writeNewValue(plan: TokenPlan, value: Node, key: Node, at: Node): string {
-  // A call such as `nextId()`, or a string with a counter, is still evaluated once, as a part of the token.
+  // A call such as `nextId()`, a choice between calls, or a string with a counter is still evaluated once, as a part of the token.
   const isKeptCall =
     !isPure(value) &&
     at === value &&
-    (value.type === 'CallExpression' ? value.arguments.length === 0 : isConcatenation(value));
+    (/^(?:Call|Conditional|Logical)Expression$/.test(value.type) || isConcatenation(value));
   if (!isPure(value) && !isKeptCall) decline('sideEffect', value);
   const random = plan.names.randomToken(at);
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
@@ -237,6 +237,19 @@ export function isReturned(value: Node): boolean {
       read !== value &&
       resultsOf(fn).some((result) => contains(result, read)) &&
       read.parent?.type !== 'CallExpression',
+  );
+}
+
+/** True for a text with a fixed part, and for a value that is made from the clock or by chance on every path. */
+export function isNeverEmpty(value: Node): boolean {
+  const nodes = nodesIn(value);
+  const node = unwrap(value);
+  if (node.type === 'Literal') return !!node.value;
+  if (isConcatenation(node) && evaluateString(value).some((part) => 'text' in part && part.text !== ''))
+    return true;
+  return (
+    nodes.some(readsClockOrChance) &&
+    nodes.every(({ type }) => !/^(?:Conditional|Logical)Expression$/.test(type))
   );
 }
 

@@ -1,5 +1,5 @@
 /** The route that the code already has: a value that reaches each release, in a variable, a parameter, a handle or a field. */
-import { classOf, functionOf, functionsAround, unwrap } from '../../../../semantic/ast.js';
+import { classOf, functionOf, functionsAround, parentOf, unwrap } from '../../../../semantic/ast.js';
 import { bindingOf, variableNamed } from '../../../../semantic/variables.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { words } from 'lockproof-engine/vocabulary';
@@ -10,13 +10,20 @@ import { activationOf, asParameter, invocationOf } from '../../../../semantic/fu
 import { storedIn } from '../../../../semantic/members.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { testsPresence } from '../../../../semantic/reply-uses.js';
-import { traceValue } from '../../../../semantic/trace.js';
+import { logCallAround, traceValue, type Flow } from '../../../../semantic/trace.js';
 import { acceptsString, hasType, mayHaveType } from '../../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { replace } from '../../text/edits.js';
 import { isAcquire, type Site } from './sites.js';
 import { isSharedState, sharesValue } from '../shared-state.js';
-import { existingRef, TokenPlan, writeToken, type TokenRef, type ValueNeeds } from '../token.js';
+import {
+  existingRef,
+  isNeverEmpty,
+  TokenPlan,
+  writeToken,
+  type TokenRef,
+  type ValueNeeds,
+} from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 
 /**
@@ -140,9 +147,12 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
     ((declared && !acceptsString(declared)) || !(isLocal || hasType(origin, 'string')))
   )
     return false;
-  const sinks = traceValue([origin], () => true)
+  // The request's data has to stay as it is for a validation such as `if (!userId) return`, and for messages.
+  const isData = !isNeverEmpty(origin);
+  const consumes = (flow: Flow): boolean => isInspected(flow) || (isData && !!logCallAround(flow.node));
+  const sinks = traceValue([origin], () => true, consumes)
     .map(({ node }) => node)
-    .filter((node) => !testsPresence(node));
+    .filter((node) => isData || !testsEmptiness(node));
   const isOperand = (node: Node, { value, command }: JavaScriptUse): boolean =>
     !!value && (contains(node, value) || node === command.value);
   return (
@@ -156,6 +166,24 @@ function mayReplace(origin: Node, sites: readonly Site[]): boolean {
   function isUncalledResult(node: Node, made: Node): boolean {
     return !isLocal && node.parent?.type === 'ReturnStatement' && functionOf(node) === functionOf(made);
   }
+}
+
+/** True if the value itself is tested, is used as an index, or gives one of its properties. */
+function isInspected({ node, path }: Flow): boolean {
+  const parent = parentOf(node);
+  const isRead =
+    parent?.type === 'MemberExpression' &&
+    (parent.property === node || !invocationOf(parent) || propertyName(parent) === 'includes');
+  return path.length === 0 && (isRead || parent?.type === 'UnaryExpression' || testsEmptiness(node));
+}
+
+function testsEmptiness(node: Node): boolean {
+  const parent = parentOf(node);
+  return (
+    testsPresence(node) ||
+    (parent?.type === 'UnaryExpression' && parent.operator === '!') ||
+    (parent?.type === 'LogicalExpression' && parent.left === node)
+  );
 }
 
 const isParameterProperty = ({ parent }: Node): boolean =>
