@@ -18,7 +18,7 @@ import {
   stringLiteral,
 } from '../text/edits.js';
 import { clientText, identifyClient, type IdentifiedClient } from './client.js';
-import { type TokenPlan, type TokenRef } from './token.js';
+import { convertedBy, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
 
@@ -264,10 +264,7 @@ const writeNumber = (node: Node): string | null =>
 
 function writeFactor(seconds: Node): string {
   // A raw command takes only strings, as in `String(seconds)`.
-  const [inner] =
-    seconds.type === 'CallExpression' && qualifiedNameOf(seconds.callee) === 'String'
-      ? seconds.arguments
-      : [];
+  const inner = seconds.type === 'CallExpression' ? convertedBy(seconds) : null;
   if (inner && inner.type !== 'SpreadElement')
     return hasType(inner, 'number') ? writeFactor(inner) : `Number(${textOf(inner)})`;
   return (

@@ -205,7 +205,7 @@ function joinToken(value: Node, random: string): string {
 }
 
 /** The operand of `String(id)` or `id.toString()`, which a template converts by itself. */
-function convertedBy(call: CallExpression): Node | null | undefined {
+export function convertedBy(call: CallExpression): Node | null | undefined {
   if (qualifiedNameOf(call.callee) === 'String') return call.arguments[0];
   return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
 }

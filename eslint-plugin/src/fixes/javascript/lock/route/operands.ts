@@ -167,34 +167,23 @@ export function findParameterGiven(
   callers: readonly Site[],
   tokens: readonly TokenRef[],
 ): Node | null {
-  const passesToken = ({ call: { arguments: given } }: Site, position: number, token?: TokenRef): boolean => {
-    const argument = given[position];
-    return (
-      argument?.type === 'Identifier' &&
-      argument.name === token?.text &&
-      token.isString &&
-      !token.isNullable &&
-      given.every(({ type }) => type !== 'SpreadElement')
-    );
-  };
+  const canPass = callers.every(({ call: { arguments: given } }, index) => {
+    const token = tokens[index];
+    return token?.isString && !token.isNullable && given.every(({ type }) => type !== 'SpreadElement');
+  });
+  if (!canPass) return null;
   const isReadable = (parameter: Node): boolean => {
     const variable = parameter.type === 'Identifier' ? bindingOf(parameter) : null;
     return !!variable && !isReassigned(variable) && variableNamed(call, variable.name) === variable;
   };
-  const mayPassToken = ({ call: { arguments: given } }: Site, position: number, token?: TokenRef): boolean =>
-    given.length === position &&
-    !!token?.isString &&
-    !token.isNullable &&
-    given.every(({ type }) => type !== 'SpreadElement');
   const isGiven = (parameter: Node, position: number): boolean => {
-    const passing = callers.filter((caller, index) => passesToken(caller, position, tokens[index]));
-    const isOpen = isIgnored(parameter, fn);
+    const others = callers.filter(({ call: { arguments: given } }, index) => {
+      const argument = given[position];
+      return argument?.type !== 'Identifier' || argument.name !== tokens[index]?.text;
+    });
     return (
-      passing.length > 0 &&
-      callers.every(
-        (caller, index) =>
-          passing.includes(caller) || (isOpen && mayPassToken(caller, position, tokens[index])),
-      )
+      others.length < callers.length &&
+      others.every((other) => other.call.arguments.length === position && isIgnored(parameter, fn))
     );
   };
   return parametersOf(fn).find((one, position) => isReadable(one) && isGiven(one, position)) ?? null;
