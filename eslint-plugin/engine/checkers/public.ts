@@ -6,4 +6,5 @@ export { callStack } from '../explore/key-context.js';
 export { mayWrite } from '../knowledge/writes.js';
 export { runRival } from './two-requests/rival.js';
 export { isStartedSideBySide } from './two-requests/references.js';
+export { isTokenAdvice } from './token-sources.js';
 export { replayWithEqualValue } from './unique-token.js';

@@ -1,5 +1,6 @@
 /** What the analysis has shown about a lock's token. */
 import {
+  isTokenAdvice,
   isTokenDefect,
   tokenOf,
   type Basis,
@@ -35,8 +36,10 @@ export function describeToken(
 ): LockToken {
   const token = tokenOf(keyState);
   const restsOn = (names: ReadonlySet<BasisName>): boolean => bases.some(({ name }) => names.has(name));
-  if (findings.some(({ defect }) => isTokenDefect(defect)))
+  const defects = findings.filter(({ defect }) => isTokenDefect(defect));
+  if (defects.some((finding) => !isTokenAdvice(finding.defect, finding.keyState)))
     return { ...token, isOwn: false, lifetime: 'shared' };
   if (restsOn(UNKNOWN)) return { ...token, isOwn: false, lifetime: 'unknown' };
-  return { ...token, lifetime: restsOn(UP_TO_CALLERS) ? 'caller' : 'acquisition' };
+  const isOwn = token.isOwn && defects.length === 0;
+  return { ...token, isOwn, lifetime: restsOn(UP_TO_CALLERS) ? 'caller' : 'acquisition' };
 }

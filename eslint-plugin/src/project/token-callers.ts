@@ -27,9 +27,7 @@ export function findSeparatedByCallers(file: OpenFile): Set<number> {
       locks.length > 0 &&
       locks.every(
         ({ token, bases }) =>
-          // `Math.random()` counts as shared for being weak, even where each request has its own.
-          (token.lifetime !== 'shared' || token.weak === 'random') &&
-          bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
+          token.lifetime !== 'shared' && bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
       )
     );
   };
