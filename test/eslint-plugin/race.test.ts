@@ -55,6 +55,30 @@ it('a blind DEL: A outlives its lock, and deletes that of B', () => {
   });
 });
 
+it('a stale lock that is removed ahead of the acquire: A has read it, and was not refused', () => {
+  const code = locked('await redis.eval(UNLOCK, 1, key, token);').replace(
+    'const token',
+    'if (Number(await redis.get(key)) < Date.now() - 9000) await redis.del(key);\n  const token',
+  );
+  expect(raceOf('no-get-then-del', code)?.steps).toEqual([
+    `B takes: ${SET} | B`,
+    'A reads: redis.get(key) | B',
+    'A deletes: redis.del(key) | free !',
+  ]);
+});
+
+it('a shutdown hook deletes the key of a request that has outlived its lock', () => {
+  const code = `const held = new Set();
+process.on('SIGTERM', async () => { for (const each of held) await redis.del(each); });
+${locked('await redis.eval(UNLOCK, 1, key, token);', { work: 'held.add(key); await work();' })}`;
+  expect(raceOf('no-blind-release', code)?.steps).toEqual([
+    `A takes: ${SET} | A`,
+    'A outlives: work() | free',
+    `B takes: ${SET} | B`,
+    'A deletes: redis.del(each) | free !',
+  ]);
+});
+
 it('GET, then DEL: the lock changes hands between the look and the act', () => {
   const release = 'if ((await redis.get(key)) === token) await redis.del(key);';
   expect(raceOf('no-get-then-del', locked(release))?.steps).toEqual([

@@ -154,7 +154,7 @@ const isGenericDelete = (
     ),
   );
 
-function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
+export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;
   const { command, effect } = use;
   // Behind `if (force)` the command is right, and the holder's call that asks for it is wrong.
@@ -207,7 +207,7 @@ const looksGuarded = ({ command: { script }, effect }: KeyUse): boolean =>
     ({ guard, range }) => guard !== 'unguarded' && range[0] === effect.range?.[0],
   );
 
-const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>
+export const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>
   commands.some(
     ({ name, reply, number: before }) =>
       name === 'get' && before < number && reply !== null && args.some(({ id }) => id === reply.id),

@@ -18,7 +18,7 @@ import { checkExpiredLease } from './expired-lease.js';
 import { checkExpiry } from './expiry.js';
 import { checkIgnoredFailure } from './ignored-failure.js';
 import { checkIgnoredLoss } from './ignored-loss.js';
-import { checkListedKey } from './listed-key.js';
+import { checkKeptKey } from './kept-key.js';
 import { checkLoggedToken } from './logged-token.js';
 import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
 import { checkMissingMethod } from './missing-method.js';
@@ -41,7 +41,7 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkNonAtomicAcquire,
   checkExpiry,
   checkIgnoredLoss,
-  checkListedKey,
+  checkKeptKey,
   checkLoggedToken,
   checkMissingMethod,
   checkStaleHandle,

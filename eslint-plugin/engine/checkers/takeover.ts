@@ -1,19 +1,41 @@
-/** Reports a refused request that reads the lock and then deletes or renews it: the holder may change in between. */
-import { dependsOnReply, guardsCommand } from '../explore/control-dependence.js';
+/** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
+import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   comparesToken,
   damageToCompetitor,
   entryOf,
   hasEffect,
+  initialValue,
+  readsBeforeAcquire,
   readsKey,
+  type KeyUse,
   type LockContext,
 } from '../explore/key-context.js';
-import { blameSite } from '../explore/sites.js';
-import { flipBranch } from '../explore/trace.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import { flipBranch, type Trace } from '../explore/trace.js';
+import { commandSpec } from '../knowledge/commands.js';
+import type { Command, Interleaving } from '../models/redis/server.js';
+import { comparesWithOwnRead } from './expired-lease.js';
 
 const MAX_FLIPS = 3;
 
-export function checkTakeover({ keyState, contended: { trace }, replay, report }: LockContext): void {
+export function checkTakeover(lock: LockContext): void {
+  const { baselineTrace, keyState, contended, replay } = lock;
+  checkHeldLock(contended.trace, lock);
+  // A stale lock may also be removed ahead of the acquire.
+  const reads = readsBeforeAcquire(baselineTrace, keyState);
+  const early = reads.find(readsValue);
+  if (early)
+    checkHeldLock(
+      replay({ interleaving: { at: early.number, when: 'alreadyHeld', stores: initialValue(keyState) } }),
+      lock,
+    );
+  const ttl = reads.find(({ name }) => commandSpec(name)?.kind === 'ttl');
+  if (ttl) acceptRepair(ttl, lock);
+}
+
+/** @param trace a run in which B holds the lock */
+function checkHeldLock(trace: Trace, { keyState, replay, report, restOn }: LockContext): void {
   const read = trace.commands.flatMap((command) =>
     readsKey(command, keyState) ? (command.reply ?? []) : [],
   );
@@ -23,20 +45,25 @@ export function checkTakeover({ keyState, contended: { trace }, replay, report }
     .map((branch) => replay(flipBranch(trace.plan, branch)));
   for (const faultTrace of [trace, ...flipped]) {
     const [use] = damageToCompetitor(faultTrace, 0, keyState);
-    if (
-      !use ||
-      !hasEffect(use, 'delete', 'extend') ||
-      comparesToken(use.command) ||
-      entryOf(use.command) !== entryOf(keyState.acquire)
-    )
+    if (!use || !hasEffect(use, 'delete', 'extend') || entryOf(use.command) !== entryOf(keyState.acquire))
       continue;
     const related = faultTrace.commands.find((read) => guardsCommand(read, use.command, faultTrace));
-    if (related)
+    if (!related) continue;
+    if (!comparesToken(use.command))
       report({
         defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
         site: blameSite(use.command, keyState.key),
         related,
         faultTrace,
       });
+    else if (comparesWithOwnRead(use.command, faultTrace)) restOn('forcedChange', localSite(use.command));
   }
+}
+
+/** `if (ttl === -1) del(key)` changes only a lock that has no TTL, which is one that a crash left behind. */
+function acceptRepair({ number }: Command, { keyState, replay, restOn }: LockContext): void {
+  const damage = (when: Interleaving['when']): KeyUse[] =>
+    damageToCompetitor(replay({ interleaving: { at: number, when } }), 0, keyState);
+  const [repair] = damage('heldWithoutTtl');
+  if (repair && damage('alreadyHeld').length === 0) restOn('forcedChange', localSite(repair.command));
 }

@@ -12,6 +12,7 @@ import type { Run } from '../interpreter/run.js';
 import type { Request } from '../interpreter/values.js';
 import type { KeyState, Server } from '../models/redis/server.js';
 import { callStack } from './key-context.js';
+import type { Plan, Step } from './trace.js';
 
 /** Another meeting than the one above, for the race of an ordering defect. */
 export interface Arrival {
@@ -31,8 +32,19 @@ export interface Overlap {
   readonly distinct: ReadonlySet<string>;
 }
 
+/** Other code of A's process, such as a shutdown hook or a timer, that runs while A works. A is not resumed. */
+export interface Meanwhile extends Pick<Overlap, 'acquire'> {
+  readonly step: Step;
+  /** The path that runs the step on its own. */
+  readonly from: Plan;
+}
+
 /** The key that a request acquired at A's call site, whether or not it still holds it. */
-export function keyOfRequest(server: Server, { acquire }: Overlap, request: Request): KeyState | undefined {
+export function keyOfRequest(
+  server: Server,
+  { acquire }: Pick<Overlap, 'acquire'>,
+  request: Request,
+): KeyState | undefined {
   const first = server.acquired.find((keyState) => keyState.acquire.number === acquire);
   return request === 'A'
     ? first
@@ -40,7 +52,12 @@ export function keyOfRequest(server: Server, { acquire }: Overlap, request: Requ
 }
 
 /** True if the request holds the lock, and waits for external work or for a command on another key. */
-function isAtWork(request: Request, overlap: Overlap, { scheduler }: Run, server: Server): boolean {
+export function isAtWork(
+  request: Request,
+  overlap: Pick<Overlap, 'acquire'>,
+  { scheduler }: Run,
+  server: Server,
+): boolean {
   const held = keyOfRequest(server, overlap, request);
   if (!held || !server.keyStates.includes(held)) return false;
   const isOnLock = server.commands.at(-1)?.effects.some(({ keyState }) => keyState === held);

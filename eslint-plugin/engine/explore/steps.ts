@@ -11,7 +11,7 @@ import { isLockName } from '../knowledge/vocabulary.js';
 import type { Environment } from '../models/index.js';
 import type { Server } from '../models/redis/server.js';
 import type { Entry } from './entries.js';
-import { interruptWork, keyOfRequest } from './overlap.js';
+import { interruptWork, isAtWork, keyOfRequest } from './overlap.js';
 import type { Plan, ReturnedStep, Step } from './trace.js';
 
 export interface StepResult {
@@ -22,7 +22,11 @@ export interface StepResult {
   readonly threw: boolean;
 }
 
-export function runSteps({ steps, overlap }: Plan, module: Module, environment: Environment): StepResult[] {
+export function runSteps(
+  { steps, overlap, meanwhile }: Plan,
+  module: Module,
+  environment: Environment,
+): StepResult[] {
   const { run } = module;
   const { server } = environment;
   const results: Record<Request, StepResult[]> = { A: [], B: [] };
@@ -34,6 +38,15 @@ export function runSteps({ steps, overlap }: Plan, module: Module, environment: 
     }
   };
   run.secondRequest = overlap ? new SecondRequest(overlap.distinct) : null;
+  if (meanwhile)
+    run.scheduler.interruptWhen(
+      () => isAtWork('A', meanwhile, run, server),
+      () => {
+        run.scheduler.park();
+        settle(() => startStep(meanwhile.step, [], results.A, module, environment), run);
+        run.scheduler.runUntil();
+      },
+    );
   try {
     if (!overlap) runAs('A', 0);
     else if ('depth' in overlap.repeats) {

@@ -9,7 +9,7 @@ import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/
 import type { Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
 import type { Entry } from './entries.js';
-import type { Overlap } from './overlap.js';
+import type { Meanwhile, Overlap } from './overlap.js';
 import { linkFile, type Helper } from './prescan/imported-helpers.js';
 import { prescan } from './prescan/index.js';
 import { Receivers, type ReceiverHost } from './receivers.js';
@@ -33,6 +33,7 @@ export interface Plan extends Steering {
   readonly interleaving?: Interleaving;
   /** Runs request B through the program. An `interleaving` only models B's effect on the key. */
   readonly overlap?: Overlap;
+  readonly meanwhile?: Meanwhile;
   readonly preheld?: PreheldKey;
   /** Loads only constants from other files. */
   readonly isolated?: boolean;
@@ -175,6 +176,8 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
   a.steps.every((step, index) => originOf(step) === originOf(b.steps[index])) &&
   a.branchOverrides?.size === b.branchOverrides?.size &&
   [...(a.branchOverrides ?? [])].every(([id, value]) => b.branchOverrides?.get(id) === value) &&
+  originOf(a.meanwhile?.step) === originOf(b.meanwhile?.step) &&
+  a.meanwhile?.acquire === b.meanwhile?.acquire &&
   a.goal === b.goal &&
   a.until === b.until &&
   faultSignature(a) === faultSignature(b);

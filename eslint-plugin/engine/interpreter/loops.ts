@@ -193,7 +193,8 @@ export function* forIn(
 
 function namesOf(value: Value, scope: Scope): Value[] {
   if (value.kind === 'constant') return [];
-  if (value.kind === 'object' && !value.open) return ownEntries(value, scope).map(([key]) => key);
+  if (value.kind === 'object' && (!value.open || value.keys))
+    return ownEntries(value, scope).map(([key]) => key);
   if (value.kind === 'list' && !value.open) return value.items.map((_, index) => constant(String(index)));
   return [unknown(`key of ${value.id}`, 'member', { from: [value] })];
 }

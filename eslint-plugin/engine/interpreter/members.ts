@@ -217,7 +217,7 @@ export const SERVICE = 'service:';
 /** The enumerable own properties, as `Object.entries` and spread see them. */
 export const ownEntries = (object: Instance, scope: Scope): [key: Value, value: Value, name: string][] =>
   inOrder(object.properties.keys()).map((name) => [
-    keyOfName(name),
+    object.keys?.get(name) ?? keyOfName(name),
     lookUp(object, object, name, scope),
     name,
   ]);

@@ -147,11 +147,12 @@ export interface Reference {
 export function* referTo(node: Node, scope: Scope): Flow<Reference> {
   const target = unwrapExpression(node);
   if (target.type === 'MemberExpression') {
-    const { object, name } = yield* member(target, scope);
+    const { object, name, key } = yield* member(target, scope);
     const of = target.object.type === 'Super' ? scope.activation.self : object;
     return {
       read: () => propertyOf(of, name, scope),
       write: (value) => {
+        if (of.kind === 'object' && key && key.kind !== 'constant') (of.keys ??= new Map()).set(name, key);
         setProperty(of, name, value, target, scope);
         return value;
       },

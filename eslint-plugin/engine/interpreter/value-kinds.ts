@@ -81,6 +81,8 @@ export interface Instance {
   open: boolean;
   /** The unknown object in `{ ...order }`, which supplies missing properties. */
   spread?: Unknown;
+  /** The computed keys by their property names, which lose a key's structure. */
+  keys?: Map<string, Value>;
 }
 
 /** A getter and setter. It occurs only in property maps, never as the value of an expression. */

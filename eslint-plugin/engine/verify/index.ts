@@ -263,10 +263,12 @@ export class FixVerifier {
 
   /** The paths with a finding on the lock or on changed code, and the shortest others that reach each of its remaining commands. */
   private selectPaths(pattern: string | null): Trace[] {
-    const { locks, findings } = this.analysis;
+    const { locks, findings, traces } = this.analysis;
     const isRelevant = ({ keyState, baselineTrace }: LockOnPath | Finding): boolean =>
       keyState.pattern === pattern || this.isTouched(baselineTrace);
     const paths = new Set(findings.filter(isRelevant).map(({ baselineTrace }) => baselineTrace));
+    const others = findings.filter(isRelevant).map(({ faultTrace }) => faultTrace?.plan.meanwhile?.from);
+    for (const trace of traces) if (others.includes(trace.plan)) paths.add(trace);
     for (const { keyState, faultTrace } of findings)
       if (
         faultTrace &&

@@ -140,11 +140,15 @@ function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | nul
 
 /** B has the lock, and A acts as if it had it. */
 function contentionSteps(deed: RaceDeed, finding: Finding): RaceStep[] {
-  const { keyState, faultTrace } = finding;
+  const { keyState, faultTrace, related } = finding;
   const attempt = faultTrace?.commands[keyState.acquire.number] ?? keyState.acquire;
+  const notices =
+    related && related.number < keyState.acquire.number
+      ? commandStep('A', 'reads', related, 'B')
+      : commandStep('A', 'isRefused', attempt, 'B');
   return [
     commandStep('B', 'takes', keyState.acquire, 'B'),
-    ...(deed === 'ignoresRefusal' ? [] : [commandStep('A', 'isRefused', attempt, 'B')]),
+    ...(deed === 'ignoresRefusal' ? [] : [notices]),
     harmStep(deed, finding, deed === 'ignoresRefusal' ? attempt : commandAt(finding)),
   ];
 }

@@ -67,7 +67,9 @@ const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release',
 /** The commands that change the key but that no checker has seen, because their own file does not treat them as a lock. */
 function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
   if (lock.confidence === 'undecided') return [];
-  const explained = new Set(lock.gaps.map(idOfLocation));
+  const explained = new Set(
+    [...lock.gaps, ...lock.basis.filter(({ kind }) => kind === 'forcedChange')].map(idOfLocation),
+  );
   const isChecked = (use: Use): boolean => {
     const innermost = [...use.callStack, use]
       .filter(({ path }) => use.checkedIn === undefined || path !== use.path)

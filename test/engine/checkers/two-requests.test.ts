@@ -470,11 +470,13 @@ describe('a lock without a defect of its token rests on', () => {
        export const releaseLock = (key, token) => redis.eval(UNLOCK, 1, key, token);`,
       'notReleased',
     ],
-    'a shutdown hook that deletes the keys of a set': [
-      `const open = new Set();
-       process.once('SIGTERM', async () => { for (const key of open) await redis.del(key); });
-       export async function run(key) {
-         const token = randomUUID(); open.add(key); try { ${section('key', 'token')} } finally { open.delete(key); }
+    'a shutdown hook of a factory that deletes the keys of a set': [
+      `export function createRunner() {
+         const open = new Set();
+         process.once('SIGTERM', async () => { for (const key of open) await redis.del(key); });
+         return async (key) => {
+           const token = randomUUID(); open.add(key); try { ${section('key', 'token')} } finally { open.delete(key); }
+         };
        }`,
       'listNotFollowed',
       'twoRequests',

@@ -70,10 +70,11 @@ const onEntries =
         callSite,
         of.items.map((item, index) => collect(constant(String(index)), item, callSite)),
       );
-    if (of.kind !== 'object' || of.open) return undefined;
+    if (of.kind !== 'object' || (of.open && !of.keys)) return undefined;
     return newList(
       callSite,
       ownEntries(of, callSite.scope).map(([key, value]) => collect(key, value, callSite)),
+      of.open,
     );
   };
 

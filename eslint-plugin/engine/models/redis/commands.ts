@@ -269,7 +269,7 @@ const setAllNew: Handler = (args, context) => {
 /** TTL and PTTL: -2 for no key, -1 for one that stays for ever. */
 const timeLeft: Handler = ([key = NULL], context) => {
   const { server, command, range } = context;
-  const keyState = server.find(key);
+  const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState && !keyState.expires) return constant(-1);
   if (!keyState && wasDeleted(key, server)) return constant(-2);
