@@ -1,5 +1,6 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
 import { areIndependent, chainFixes } from '../fixes/index.js';
+import { inFixOrder } from '../fixes/order.js';
 import type { Rewrite } from '../fixes/result.js';
 import type { FileSummary, Finding } from '../project/records.js';
 
@@ -34,7 +35,7 @@ export async function* applyFixes(
     const summary = await project.summarize(file);
     const budget = budgets.get(file) ?? summary.findings.length * MAX_FIXES_PER_FINDING;
     const batch: AppliedRewrite[] = [];
-    for (const finding of budget > 0 ? summary.findings : []) {
+    for (const finding of budget > 0 ? inFixOrder(summary.findings) : []) {
       if (batch.some((earlier) => earlier.finding.lockId === finding.lockId)) continue;
       const fix = await choose(finding, summary);
       if (!fix) continue;

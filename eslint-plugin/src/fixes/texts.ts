@@ -446,6 +446,14 @@ export const CHANGES = {
   },
   stopsWhenBusy: { en: 'The work no longer runs while the lock is busy', zh: '锁被占用时不再执行工作' },
   stopsWhenLost: { en: 'The work now fails when the lease is lost', zh: '租约丢失时工作会失败' },
+  tokenUnproven: {
+    en: 'The value could not be shown to differ between requests; if two share it, the race remains',
+    zh: '无法确认各个请求的值互不相同；如果两个请求共用同一个值，竞态依然存在',
+  },
+  uncheckedChange: {
+    en: 'A command that could not be checked still deletes or renews the lock, whoever holds it',
+    zh: '仍有一条无法检查的命令会删除或续期这把锁，不论持有者是谁',
+  },
   unconfirmed: { en: 'This key is only likely to be a lock', zh: '尚不能确定这个键是锁' },
   unknownClient: {
     en: 'The client could not be identified and must support EVAL',

@@ -2,7 +2,7 @@
 import { calledOn, calleeName, classOf, functionOf, parentOf, unwrap } from './ast.js';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
-import { targetOf } from './definitions.js';
+import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
 import { isLogCall } from './logging.js';
 import { referencesTo } from './references.js';
@@ -213,5 +213,12 @@ function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
     call.type === 'CallExpression' && /^(?:push|add)$/.test(calleeName(call) ?? '') && flow.path.length === 0
       ? calledOn(call)
       : null;
-  return collection && bind(collection, flow);
+  return collection && stepIntoCollection(collection, flow);
+}
+
+/** Other files may import a collection of the module. */
+function stepIntoCollection(collection: Node, flow: Flow): Flow[] | null {
+  const [made, another] = bindingOf(collection) ? valuesOf(collection) : [];
+  const node = !another && made?.node?.parent?.type === 'VariableDeclarator' ? made.node : null;
+  return node && !functionOf(node) ? followName({ ...flow, node }) : bind(collection, flow);
 }

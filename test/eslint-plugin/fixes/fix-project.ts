@@ -11,6 +11,7 @@ import {
   type Project,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
+import { inFixOrder } from '../../../eslint-plugin/src/fixes/order.js';
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -98,11 +99,14 @@ async function findNextFix(
   { apply = 'safe', singleFile }: FixOptions,
 ): Promise<Planned<Rewrite> | Planned[]> {
   const left: Planned[] = [];
-  for (const finding of findings) {
+  const byFile = [...new Set(findings.map(({ path }) => path))].flatMap((file) =>
+    inFixOrder(findings.filter(({ path }) => path === file)),
+  );
+  for (const finding of byFile) {
     const alternatives = apply === 'alternative' ? await project.planFixes(finding, { singleFile }) : [];
     const fix = alternatives.at(-1) ?? (await project.planFix(finding, { singleFile }));
     if (fix.kind === 'safe' || (fix.kind === 'unsafe' && apply !== 'safe')) return { ...finding, fix };
-    left.push({ ...finding, fix });
+    left[findings.indexOf(finding)] = { ...finding, fix };
   }
   return left;
 }

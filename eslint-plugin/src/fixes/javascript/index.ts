@@ -28,6 +28,7 @@ import { fixOwnership, swapInRuntime } from './lock/index.js';
 import { ORDERING_FIXERS } from './ordering/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
+import { noteUncheckedChanges } from './lock/unchecked-changes.js';
 import { dropsStaleComment } from './text/comments.js';
 import { spreadBlocks } from './text/spread-blocks.js';
 import { groupBy } from '../../support/groups.js';
@@ -141,10 +142,11 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
         : null;
     const read = messageId.startsWith('compare') ? located?.relatedCall?.call : undefined;
     const check = read && planCheckFix(file, lock, node, read);
-    if (check?.isPreferred) yield finishDraft(request, check.write());
-    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node))
-      yield finishDraft(request, candidate);
-    if (check?.isPreferred === false) yield finishDraft(request, check.write());
+    const finish = (candidate: Candidate): Candidate =>
+      finishDraft(request, noteUncheckedChanges(file, lock, candidate));
+    if (check?.isPreferred) yield finish(check.write());
+    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node)) yield finish(candidate);
+    if (check?.isPreferred === false) yield finish(check.write());
   }
   yield finishDraft(
     request,

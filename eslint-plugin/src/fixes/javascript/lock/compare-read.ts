@@ -7,7 +7,7 @@
  * What the code concluded from a value holds while the key still has that value. No value, caller or reader changes, so other uses
  * of the key are no obstacle.
  */
-import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { TOKEN_DEFECTS, type Basis } from 'lockproof-engine';
 import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
@@ -16,7 +16,7 @@ import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
@@ -70,27 +70,23 @@ export function planCheckFix(
     isPreferred: read.role === 'readValue' && !use.guard?.owner,
     write: () =>
       catchObstacle(() => {
-        if (
-          !isValueReported &&
-          !isOverlapUndecided(file, lock) &&
-          use.guard?.owner &&
-          isKeptPerProcess(use.guard.owner, use.key)
-        )
+        const doubt = isValueReported ? undefined : findDoubt(file, lock);
+        if (!isValueReported && !doubt && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
           decline('sharedState', use.guard.owner);
         if (!isValueReported && isValueShared(file, lock, uses)) decline('sharedState', use.call);
-        return writeCheckFix(use, read, uses);
+        const draft = writeCheckFix(use, read, uses);
+        const caveats = doubt ? [{ change: 'tokenUnproven' as const, at: spanOf(doubt.site) }] : [];
+        return { ...draft, caveats: [...(draft.caveats ?? []), ...caveats] };
       }),
   };
 }
 
-/** Such a lock stays undecided after the fix, so a shared token does not pass unnoticed. */
-const isOverlapUndecided = (file: OpenFile, { releases: [release] }: FileLock): boolean =>
+/** Why the analysis could not tell whether two requests share the lock's value. No finding would remain to show that race. */
+const findDoubt = (file: OpenFile, { releases: [release] }: FileLock): Basis | undefined =>
   file
     .locks()
-    .locks.some(
-      ({ acquire, bases }) =>
-        acquire?.pattern === release?.pattern && bases.some(({ name }) => name === 'overlapNotFollowed'),
-    );
+    .locks.flatMap(({ acquire, bases }) => (acquire?.pattern === release?.pattern ? bases : []))
+    .find(({ name }) => name === 'overlapNotFollowed' || name === 'tokenNotFollowed');
 
 /** A finding names the first GET of a request, and a release may have its own. */
 const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaScriptUse | undefined =>
