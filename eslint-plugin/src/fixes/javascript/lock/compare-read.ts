@@ -12,7 +12,7 @@ import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproo
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
@@ -25,6 +25,7 @@ import { isPure } from '../text/purity.js';
 import { insertBefore, replaceRange, statementOf, statementsIn, withParentheses } from '../text/edits.js';
 import { listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
+import { repliesWithText } from './custom-client.js';
 import { namesSameKey, returnsRawValue } from './generic-wrappers.js';
 import { makeAtomic } from './make-atomic.js';
 import { findMocks } from './mocks.js';
@@ -161,10 +162,6 @@ function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScrip
   );
   return stringRef(name, isNullable);
 }
-
-/** False for the list of an MGET, the bytes of `getBuffer`, and a raw command, whose reply has no known type. */
-const repliesWithText = ({ op, call }: RedisCommand): boolean =>
-  op === 'get' && call.arguments.length === 1 && /^get(?:Async)?$/i.test(calleeName(call) ?? '');
 
 /** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
 function isNarrowedByChain(place: Node, get: CallExpression): boolean {

@@ -1,14 +1,17 @@
 /**
- * Finds settings under which a client treats a script otherwise than the command that it replaces. They are searched for in the
- * whole project, because they may reach the client through any options object, or apply to all clients.
+ * Finds settings under which a client converts replies, or treats a script otherwise than the command that it replaces. They are
+ * searched for in the whole project, because they may reach the client through any options object, or apply to all clients.
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, stringValue } from '../../../semantic/ast.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
 import { nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 
 /** By a word that its file contains. */
-const SETTINGS: Readonly<Record<string, (node: Node) => boolean>> = {
+type Settings = Readonly<Record<string, (node: Node) => boolean>>;
+
+const SCRIPT_SETTINGS: Settings = {
   // With these two, a script that fails replies '0', which is truthy.
   stringNumbers: (node) =>
     node.type === 'Property' &&
@@ -23,7 +26,26 @@ const SETTINGS: Readonly<Record<string, (node: Node) => boolean>> = {
     /^(?:p?set(?:nx|ex)?)?$/.test(stringValue(node.arguments[0]) ?? ''),
 };
 
-export const findCustomSetting = (from: Node): Node | undefined =>
-  Object.entries(SETTINGS).flatMap(([word, isSetting]) =>
+/** With these, a GET may reply with bytes, or with whatever a transformer makes of the text. */
+const REPLY_SETTINGS: Settings = {
+  BLOB_STRING: (node) =>
+    node.type === 'Property' && node.computed && propertyName(node.key) === 'BLOB_STRING',
+  setReplyTransformer: (node) =>
+    node.type === 'CallExpression' &&
+    calleeName(node) === 'setReplyTransformer' &&
+    /^(?:get)?$/.test(stringValue(node.arguments[0]) ?? ''),
+};
+
+const findSetting = (settings: Settings, from: Node): Node | undefined =>
+  Object.entries(settings).flatMap(([word, isSetting]) =>
     searchPrograms(from, word).flatMap(nodesIn).filter(isSetting),
   )[0];
+
+export const findCustomSetting = (from: Node): Node | undefined => findSetting(SCRIPT_SETTINGS, from);
+
+/** False for the list of an MGET, the bytes of `getBuffer`, a raw command, whose reply has no known type, and a client that may convert it. */
+export const repliesWithText = ({ op, call }: RedisCommand): boolean =>
+  op === 'get' &&
+  call.arguments.length === 1 &&
+  /^get(?:Async)?$/i.test(calleeName(call) ?? '') &&
+  !findSetting(REPLY_SETTINGS, call);

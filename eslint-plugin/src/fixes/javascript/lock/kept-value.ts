@@ -16,6 +16,7 @@ import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { append, replaceRange, stringLiteral, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
+import { repliesWithText } from './custom-client.js';
 import { mayConvertValue, serialisedOperandOf } from './generic-wrappers.js';
 import { chainOf, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
 import { isRecord, type TokenPlan } from './token.js';
@@ -25,7 +26,7 @@ const PASSES_PROMISE = new Set(['ArrowFunctionExpression', 'AwaitExpression', 'R
 
 /** True for an awaited or returned GET whose reply is the stored text. Upstash parses it. */
 export function readsRawText({ call, command, wrappers, role }: JavaScriptUse): boolean {
-  if (command.op !== 'get' || wrappers.length > 0 || role === 'testExists') return false;
+  if (wrappers.length > 0 || role === 'testExists' || !repliesWithText(command)) return false;
   const client = catchObstacle(() => identifyClient(command));
   return (
     PASSES_PROMISE.has(call.parent.type) && !(client instanceof Obstacle) && client.library !== 'upstash'

@@ -133,7 +133,7 @@ function isUncalledParameter(node: Node): boolean {
   return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
 }
 
-const namesTime = words('time\\w*|date|now|stamp|expir\\w+|at$');
+const namesTime = words('time\\w*|date|now|stamp|deadline|until|expir\\w+|at$');
 
 /** True if the value reaches every comparison, and nothing but the lock reads it. */
 function mayReplace(origin: Node, sites: readonly Site[]): boolean {
