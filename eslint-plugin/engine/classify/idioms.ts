@@ -102,6 +102,12 @@ export const isUndoneInCatch = (facts: Facts): boolean =>
 export const isNamedAndReleased = (facts: Facts): boolean =>
   facts.names.lock && (!isKeptAfterWork(facts) || !facts.deletes || isKeyPassedOn(facts));
 
+/** A key named as a marker is one, unless it is also named as a lock, and successful work ends or shortens its hold. */
+export const isKeptAsMarker = (facts: Facts): boolean =>
+  facts.names.markerKey &&
+  (!facts.names.lock || isKeptAfterWork(facts)) &&
+  !(hasLockSegment(facts.keyState.pattern) && !facts.deletes);
+
 export const isNamedAsMarker = (facts: Facts): boolean =>
   (facts.names.marker && !facts.names.lock) ||
   (facts.names.markerKey && !facts.names.acquire && !namesLockKey(facts.keyState.pattern));

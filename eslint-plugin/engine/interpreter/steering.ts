@@ -137,9 +137,16 @@ export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }:
 const endsWithContinue = (consequent: Node): boolean =>
   (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
 
-/** True if an argument falls back to a string, or to a variable that holds a generated value. */
+/** `AsyncLocalStorage` has no store outside a request, as in a scheduled job. */
+const isFromAsyncContext = (value: Value | undefined): boolean =>
+  value?.kind === 'unknown' &&
+  (value.origin === 'member'
+    ? isFromAsyncContext(value.from[0])
+    : value.origin === 'result' && value.name === 'getStore');
+
+/** True if an argument or a request's context falls back to a string, or to a variable that holds a generated value. */
 export function hasTokenFallback(value: Value, other: Node, scope: Scope): boolean {
-  if (value.kind !== 'unknown' || value.origin !== 'parameter') return false;
+  if (value.kind !== 'unknown' || (value.origin !== 'parameter' && !isFromAsyncContext(value))) return false;
   if (other.type === 'Identifier') return hasFresh(readVariable(other.name, scope));
   return other.type === 'Literal' && typeof other.value === 'string' && other.value !== '';
 }

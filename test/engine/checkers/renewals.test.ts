@@ -60,3 +60,19 @@ expectMarked(['droppedRenewal', 'uncheckedRelease'], {
       try { await load(); } finally { await release('export:lock', token); }
     }`,
 });
+
+const shortened = (prefix: string, mark = ''): string => `${START}
+  export async function sendCode(phone) {
+    const key = '${prefix}' + phone;
+    if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+    await send(phone);
+    await redis.pexpire(key, 700);${mark}
+  }`;
+
+expectMarked(['blindRenew'], {
+  'a lock with a marker word in its key is cut short after the work': shortened(
+    'otp:lock:',
+    ' // ! blindRenew',
+  ),
+  'a marker is cut short after the work': shortened('otp:sent:'),
+});

@@ -39,6 +39,9 @@ expectMarked(TOKEN_DEFECTS, {
       await mutex.acquire(); // ! sharedToken
       try { await print(); } finally { await mutex.release(); }
     }`,
+  'a fixed owner for calls outside an async context': `${START}
+    import { AsyncLocalStorage } from 'node:async_hooks'; const context = new AsyncLocalStorage();
+    export async function run() { const owner = context.getStore()?.requestId ?? 'system'; ${section(FIXED, 'owner', 'fixedValue')} }`,
   'one store for the async contexts of all calls': `${START} ${CONTEXT.replace('return;', 'return; // ! sharedToken')}
     const STORE = { t: randomUUID() };
     export const run = (desk) => context.run(STORE, () => work(desk));`,
