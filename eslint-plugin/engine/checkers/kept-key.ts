@@ -17,16 +17,22 @@ import { ancestorsOf, nodesWithin, receiverName } from '../syntax.js';
 import { reportDamage } from './expired-lease.js';
 
 const MAX_OTHER_STEPS = 4;
+const STEPS_PER_FILE = 15_000;
 
 export function checkKeptKey(lock: LockContext): void {
-  const { baselineTrace, traces } = lock;
-  const runs = traces
+  const { baselineTrace, keyState, traces } = lock;
+  const { budget } = baselineTrace.context;
+  // The holder of a library's lock keeps a handle, which compares its own token.
+  const runs = (keyState.acquire.library === null ? traces : [])
     .flatMap((alone) => {
       const step = mayTakeKeyFromState(alone) ? stepBeside(baselineTrace, alone) : null;
       return step ? { step, alone } : [];
     })
     .slice(0, MAX_OTHER_STEPS)
-    .map(({ step, alone }) => runMeanwhile(step, alone, lock));
+    .flatMap(
+      ({ step, alone }) =>
+        budget.spend('meanwhile', STEPS_PER_FILE, () => runMeanwhile(step, alone, lock)) ?? [],
+    );
   noteUnreachedReleases([...traces, ...runs], lock);
 }
 

@@ -102,11 +102,11 @@ export const isUndoneInCatch = (facts: Facts): boolean =>
 export const isNamedAndReleased = (facts: Facts): boolean =>
   facts.names.lock && (!isKeptAfterWork(facts) || !facts.deletes || isKeyPassedOn(facts));
 
-/** A key named as a marker is one, unless it is also named as a lock, and successful work ends or shortens its hold. */
+/** A key named as a marker is one, unless it is also named as a lock or as busy, and successful work ends or shortens its hold. */
 export const isKeptAsMarker = (facts: Facts): boolean =>
   facts.names.markerKey &&
   (!facts.names.lock || isKeptAfterWork(facts)) &&
-  !(hasLockSegment(facts.keyState.pattern) && !facts.deletes);
+  !((hasLockSegment(facts.keyState.pattern) || facts.names.busyKey) && !facts.deletes);
 
 export const isNamedAsMarker = (facts: Facts): boolean =>
   (facts.names.marker && !facts.names.lock) ||

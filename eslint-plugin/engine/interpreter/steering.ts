@@ -144,9 +144,10 @@ const isFromAsyncContext = (value: Value | undefined): boolean =>
     ? isFromAsyncContext(value.from[0])
     : value.origin === 'result' && value.name === 'getStore');
 
-/** True if an argument or a request's context falls back to a string, or to a variable that holds a generated value. */
+/** True if an argument or a request's context falls back to a string, a stand-in context, or a variable with a generated value. */
 export function hasTokenFallback(value: Value, other: Node, scope: Scope): boolean {
   if (value.kind !== 'unknown' || (value.origin !== 'parameter' && !isFromAsyncContext(value))) return false;
+  if (other.type === 'ObjectExpression') return isFromAsyncContext(value);
   if (other.type === 'Identifier') return hasFresh(readVariable(other.name, scope));
   return other.type === 'Literal' && typeof other.value === 'string' && other.value !== '';
 }

@@ -74,5 +74,11 @@ expectMarked(['blindRenew'], {
     'otp:lock:',
     ' // ! blindRenew',
   ),
+  'a busy key with a marker word is cut short in a finally': `${START}
+    export async function charge(id) {
+      const key = 'idempotency:in-flight:' + id;
+      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+      try { await pay(id); } finally { await redis.pexpire(key, 500); } // ! blindRenew
+    }`,
   'a marker is cut short after the work': shortened('otp:sent:'),
 });

@@ -42,6 +42,9 @@ expectMarked(TOKEN_DEFECTS, {
   'a fixed owner for calls outside an async context': `${START}
     import { AsyncLocalStorage } from 'node:async_hooks'; const context = new AsyncLocalStorage();
     export async function run() { const owner = context.getStore()?.requestId ?? 'system'; ${section(FIXED, 'owner', 'fixedValue')} }`,
+  'a fixed context for calls outside an async context': `${START}
+    import { AsyncLocalStorage } from 'node:async_hooks'; const context = new AsyncLocalStorage();
+    export async function run() { const { requestId } = context.getStore() ?? { requestId: 'system' }; ${section(FIXED, 'requestId', 'fixedValue')} }`,
   'one store for the async contexts of all calls': `${START} ${CONTEXT.replace('return;', 'return; // ! sharedToken')}
     const STORE = { t: randomUUID() };
     export const run = (desk) => context.run(STORE, () => work(desk));`,
