@@ -38,6 +38,8 @@ export interface CallOptions {
   readonly throws: boolean;
   /** True if a renewal sets the TTL that the lock was acquired with. */
   readonly keepsTtl: boolean;
+  /** True if a rejection would end the process. The runtime's time limit must then not add one. */
+  readonly isUnhandled?: boolean;
   /** The name for one key, if the command acts on a list of them. */
   readonly element?: string | undefined;
 }
@@ -54,7 +56,7 @@ export function writeAtomicCall(
   plan: TokenPlan,
   use: JavaScriptUse,
   token: TokenRef,
-  { throws, keepsTtl, element }: CallOptions,
+  { throws, keepsTtl, isUnhandled = false, element }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
   const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || !!element);
@@ -65,11 +67,11 @@ export function writeAtomicCall(
   const newValue = use.role === 'overwrite' ? readNewValue(use, library) : null;
   const ttl = use.role !== 'release' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const conditions = isOptionalChain(call) ? [client] : [];
+  const mayCrash = isUnhandled && (!!ttl || throws);
+  const prefersRuntime = !mayCrash && mayImportRuntime(fileOf(call)) && (!!element || suitsRuntime(use.key));
   // Only the runtime can tell how an unidentified client spells `eval`.
-  if (
-    !library ||
-    (!newValue && (token.isLease || (mayImportRuntime(fileOf(call)) && (!!element || suitsRuntime(use.key)))))
-  ) {
+  if (!library || (!newValue && (token.isLease || prefersRuntime))) {
+    if (mayCrash) plan.caveats.push({ change: 'runtimeErrors', at: use });
     const callee = plan.names.import(call, ttl ? 'renewLease' : 'releaseLease');
     const rest = ttl
       ? [ttl.text, ...(keepsTtl && ttl.suitsLease ? [] : [['exact: true']])]
