@@ -71,8 +71,10 @@ export function planCheckFix(
     isPreferred: read.role === 'readValue' && !use.guard?.owner,
     write: () =>
       catchObstacle(() => {
-        const doubt = isValueReported ? undefined : findDoubt(file, lock);
-        if (!isValueReported && !doubt && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
+        const doubt = isValueReported ? undefined : findBasis(file, lock, 'tokenNotFollowed');
+        // A lock whose requests may overlap stays undecided after the fix, so a shared token does not pass unnoticed.
+        const isNoticed = isValueReported || !!findBasis(file, lock, 'overlapNotFollowed');
+        if (!isNoticed && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
           decline('sharedState', use.guard.owner);
         if (!isValueReported && isValueShared(file, lock, uses)) decline('sharedState', use.call);
         const draft = writeCheckFix(use, read, uses);
@@ -82,12 +84,16 @@ export function planCheckFix(
   };
 }
 
-/** Why the analysis could not tell whether two requests share the lock's value. No finding would remain to show that race. */
-const findDoubt = (file: OpenFile, { releases: [release] }: FileLock): Basis | undefined =>
+/** Searches all locks on the key, since the acquire may be in another function. */
+const findBasis = (
+  file: OpenFile,
+  { releases: [release] }: FileLock,
+  wanted: Basis['name'],
+): Basis | undefined =>
   file
     .locks()
     .locks.flatMap(({ acquire, bases }) => (acquire?.pattern === release?.pattern ? bases : []))
-    .find(({ name }) => name === 'overlapNotFollowed' || name === 'tokenNotFollowed');
+    .find(({ name }) => name === wanted);
 
 /** A finding names the first GET of a request, and a release may have its own. */
 const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaScriptUse | undefined =>
