@@ -19,6 +19,7 @@ import {
 } from '../text/edits.js';
 import { clientText, identifyClient, type IdentifiedClient } from './client.js';
 import { convertedBy, type TokenPlan, type TokenRef } from './token.js';
+import { mayRejectUnhandled } from './unhandled.js';
 import type { JavaScriptUse } from './uses.js';
 import { liftOperand } from './generic-wrappers.js';
 
@@ -38,8 +39,6 @@ export interface CallOptions {
   readonly throws: boolean;
   /** True if a renewal sets the TTL that the lock was acquired with. */
   readonly keepsTtl: boolean;
-  /** True if a rejection would end the process. The runtime's time limit must then not add one. */
-  readonly isUnhandled?: boolean;
   /** The name for one key, if the command acts on a list of them. */
   readonly element?: string | undefined;
 }
@@ -56,7 +55,7 @@ export function writeAtomicCall(
   plan: TokenPlan,
   use: JavaScriptUse,
   token: TokenRef,
-  { throws, keepsTtl, isUnhandled = false, element }: CallOptions,
+  { throws, keepsTtl, element }: CallOptions,
 ): AtomicCall {
   const { call, command } = use;
   const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || !!element);
@@ -67,7 +66,8 @@ export function writeAtomicCall(
   const newValue = use.role === 'overwrite' ? readNewValue(use, library) : null;
   const ttl = use.role !== 'release' ? (ttlOf(use) ?? decline('otherCommand', call)) : null;
   const conditions = isOptionalChain(call) ? [client] : [];
-  const mayCrash = isUnhandled && (!!ttl || throws);
+  // The runtime rejects when Redis stalls, where the client would have waited.
+  const mayCrash = (!!ttl || throws) && mayRejectUnhandled(call);
   const prefersRuntime = !mayCrash && mayImportRuntime(fileOf(call)) && (!!element || suitsRuntime(use.key));
   // Only the runtime can tell how an unidentified client spells `eval`.
   if (!library || (!newValue && (token.isLease || prefersRuntime))) {

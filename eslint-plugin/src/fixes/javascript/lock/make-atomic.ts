@@ -31,7 +31,6 @@ import { findClientText, repliesWithBooleans } from './client.js';
 import { isReleasedAgain, trackHeld } from './held.js';
 import { writeLossWarning } from './loss.js';
 import { mergeOptionalCheck, type OptionalCheck } from './optional-check.js';
-import { isRejectionUnhandled } from './unhandled.js';
 import { hasSameKey } from './route/same-key.js';
 import { connect, isAcquire, isPaired, pairedSitesOf, type Site } from './route/sites.js';
 import { findPlainCheck, mergeGuard, recordLossInGuard } from './merge-guard.js';
@@ -123,7 +122,6 @@ export function makeAtomic(
       : writeAtomicCall(plan, use, token, {
           throws,
           keepsTtl: hasOneTtl(context.all),
-          isUnhandled: isRejectionUnhandled(call, site),
           element: context.element,
         }),
   );

@@ -1,39 +1,39 @@
-/** Finds the commands whose rejection no code receives. In Node.js, such a rejection ends the process. */
+/** Finds the commands whose rejection no code may receive. In Node.js, such a rejection ends the process. */
 import { isPromiseMethod } from 'lockproof-engine/syntax';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { isErrorHandled } from '../../../semantic/functions.js';
-import type { CallExpression } from '../../../support/types.js';
-import { isOnTimer } from './loss.js';
-import { connect, type Site } from './route/sites.js';
+import { chainedCall, isErrorHandled, isInvocation } from '../../../semantic/functions.js';
+import { callersOf } from '../../../semantic/references.js';
+import type { Node } from '../../../support/types.js';
 
-/** @param site leads to the callers of the command's helper */
-export function isRejectionUnhandled(command: CallExpression, site: Site | undefined): boolean {
-  const callers = connect(site ? [site] : [], ({ call, helper, partners }) =>
-    partners.length > 0 || isErrorHandled(call) ? [] : (helper?.callers ?? []),
-  );
-  return [command, ...callers.map(({ call }) => call)].some(
-    (call) => isOnTimerWithoutHandler(call) || isLeftToCallee(call) || isFloating(call),
-  );
-}
+const MAX_CALLERS_DEEP = 4;
 
-const isOnTimerWithoutHandler = (call: CallExpression): boolean => isOnTimer(call) && !isErrorHandled(call);
-
-/** A `try` around the statement does not see its rejection. */
-function isFloating(call: CallExpression): boolean {
-  const { parent } = call;
-  return (
-    replyNode(call) === call &&
-    (parent.type === 'ExpressionStatement' ||
-      (parent.type === 'UnaryExpression' && parent.operator === 'void'))
-  );
-}
-
-/** True for `finalize(() => redis.del(key))`. A function that cannot be read may drop its callback's promise. */
-function isLeftToCallee(call: CallExpression): boolean {
+/** Follows the rejection through promise chains and callers, up to a handler. */
+export function mayRejectUnhandled(call: Node, depth = MAX_CALLERS_DEEP): boolean {
+  const next = chainedCall(call);
+  if (next)
+    return calleeName(next) !== 'catch' && next.arguments.length < 2 && mayRejectUnhandled(next, depth);
+  if (isFloating(call)) return true;
   const fn = functionOf(call);
-  if (fn?.body !== call || fn.parent.type !== 'CallExpression' || isErrorHandled(call)) return false;
-  const name = calleeName(fn.parent);
-  return !targetOf(fn.parent.callee) && !isPromiseMethod(name) && name !== 'map';
+  if (!fn || depth === 0 || isErrorHandled(call)) return false;
+  const isLostAt = (reference: Node): boolean => {
+    const user = parentOf(wrapped(reference));
+    if (!isInvocation(user)) return false;
+    const name = user.type === 'CallExpression' ? calleeName(user) : null;
+    const passesOn = user.callee === wrapped(reference) || isPromiseMethod(name) || name === 'map';
+    // A timer, an emitter or any other function that cannot be read may drop its callback's promise.
+    return passesOn ? mayRejectUnhandled(user, depth - 1) : !targetOf(user.callee);
+  };
+  if (isInvocation(parentOf(wrapped(fn)))) return isLostAt(fn);
+  const { calls, passedOn } = callersOf(fn);
+  return calls.some((caller) => mayRejectUnhandled(caller, depth - 1)) || passedOn.some(isLostAt);
+}
+
+/** A `try` around such a statement does not see its rejection. */
+function isFloating(call: Node): boolean {
+  const parent = parentOf(call);
+  return (
+    parent?.type === 'ExpressionStatement' ||
+    (parent?.type === 'UnaryExpression' && parent.operator === 'void')
+  );
 }
