@@ -1,8 +1,9 @@
 /** Bounded loop unrolling. */
 import type { Node, TSESTree } from '../syntax.js';
+import { makeError } from './built-in/errors.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
-import type { Flow } from './flow.js';
+import { raise, type Flow } from './flow.js';
 import { eachAwaited, eachItem, ITEMS_OF_MANY } from './iteration.js';
 import { ownEntries } from './members.js';
 import { bind, readVariable } from './patterns.js';
@@ -65,7 +66,10 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
       } else if (!test) {
         // The exit depends on external state.
         open ||= run.events.length > eventCount || run.branches.length > branchCount;
-        if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) yield pending('for ever');
+        if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) {
+          if (endsOnAbort(node)) raise(abortError(scope));
+          yield pending('for ever');
+        }
       }
       activation.prefersExit = open && round === MAX_OPEN_ROUNDS;
       run.widenings = [];
@@ -81,6 +85,19 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
     widenings?.push(...(run.widenings ?? []));
     run.widenings = widenings;
   }
+}
+
+/** True for `try { for (;;) await sleep(ms, null, { signal }) } catch {}`, which only the signal's rejection ends. */
+const endsOnAbort = (node: Loop): boolean =>
+  node.parent.parent?.type === 'TryStatement' &&
+  node.parent.parent.block === node.parent &&
+  !!node.parent.parent.handler &&
+  identifiersIn(node).has('signal');
+
+function abortError(scope: Scope): Value {
+  const error = makeError('Error', [], `${scope.activation.callPath}:abort`, scope);
+  error.properties.set('name', constant('AbortError'));
+  return error;
 }
 
 /** Copies the loop variables, so that closures capture the values of their own iteration. */

@@ -82,3 +82,19 @@ expectMarked(['blindRenew'], {
     }`,
   'a marker is cut short after the work': shortened('otp:sent:'),
 });
+
+expectMarked(['blindDelete', 'blindRenew'], {
+  'the release waits for a renewal loop that only an abort ends': `${START}
+    import { setTimeout as sleep } from 'node:timers/promises';
+    async function keepAlive(key, signal) {
+      try {
+        for (;;) { await sleep(700, null, { signal }); await redis.expire(key, 25); } // ! blindRenew
+      } catch (error) { if (error.name !== 'AbortError') throw error; }
+    }
+    export async function copy(repo) {
+      const key = 'copy:' + repo, stop = new AbortController();
+      if (!(await redis.set(key, '1', 'EX', 25, 'NX'))) return;
+      const renewing = keepAlive(key, stop.signal);
+      try { await push(repo); } finally { stop.abort(); await renewing; await redis.del(key); } // ! blindDelete
+    }`,
+});
