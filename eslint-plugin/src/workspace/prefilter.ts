@@ -9,7 +9,7 @@ import { commandsOfKind } from 'lockproof-engine/commands';
  * literal and looks behind only after a match.
  */
 const LOCK =
-  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent)[(:<]/;
+  /lock(?<![bcBC]lock|[dD]eadlock)|Lock|LOCK(?<![BC]LOCK)|lease(?<!(?:[rR]e|[pP])lease)|Lease|LEASE(?<!RELEASE)|[mM]utex|MUTEX|[lL]eader|LEADER|[eE]xclusive|EXCLUSIVE|[rR]unning[\w:'"`-]|Running(?<=\wRunning)|RUNNING|[pP]rocessing[\w:'"`-]|Processing(?<=\wProcessing)|PROCESSING|[iI]n[_-]?[pP]rogress|IN_PROGRESS|:(?:busy|refreshing|syncing|generating|in[_-]?flight)|[nN][xX]|onlyIfDoesNotExist|redis\.p?call|[iI]f(?:NotExists?|Absent|Missing)[(:<]/;
 
 /** The opening parenthesis of a call, with the type arguments in front of it. */
 export const OPEN_CALL = String.raw`(?:<[^()\n]{1,80}>)?\(`;
@@ -53,7 +53,7 @@ const mayAcquire = (text: string): boolean =>
   LOCK.test(text) || (CONDITIONAL.test(text) && !isClientAdapter(text)) || guardsWithFlag(text);
 
 const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(
