@@ -1,4 +1,5 @@
 /** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
+import { isMadeOfInputs } from '../classify/success-path.js';
 import { dependsOnReply, guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   comparesToken,
@@ -13,8 +14,10 @@ import {
 } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
+import type { Branch } from '../interpreter/run.js';
 import { commandSpec } from '../knowledge/commands.js';
-import type { Command, Interleaving } from '../models/redis/server.js';
+import type { Command, Interleaving, KeyState } from '../models/redis/server.js';
+import { contains, type Node } from '../syntax.js';
 import { comparesWithOwnRead } from './expired-lease.js';
 
 const MAX_FLIPS = 3;
@@ -32,6 +35,7 @@ export function checkTakeover(lock: LockContext): void {
     );
   const ttl = reads.find(({ name }) => commandSpec(name)?.kind === 'ttl');
   if (ttl) acceptRepair(ttl, lock);
+  acceptRequestedReset(lock);
 }
 
 /** @param trace a run in which B holds the lock */
@@ -52,11 +56,28 @@ function checkHeldLock(trace: Trace, { keyState, replay, report, restOn }: LockC
     if (!comparesToken(use.command))
       report({
         defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
-        site: blameSite(use.command, keyState.key),
+        site: siteBesideAcquire(use.command, keyState),
         related,
         faultTrace,
       });
     else if (comparesWithOwnRead(use.command, faultTrace)) restOn('forcedChange', localSite(use.command));
+  }
+}
+
+/** An imported `clearStale(key)` does not know that its key is a lock, so the file with the acquire reports the call. */
+function siteBesideAcquire(command: Command, { acquire, key }: KeyState): Node {
+  const site = blameSite(command, key);
+  const isApart = acquire.activation.module.tag === '' && command.activation.module.tag !== '';
+  return isApart && site === command.site && command.number < acquire.number ? localSite(command) : site;
+}
+
+/** In `if (override) del(key)` ahead of the acquire, the caller asks for the lock whoever holds it. */
+function acceptRequestedReset({ baselineTrace: { commands, run }, keyState, restOn }: LockContext): void {
+  for (const command of commands.slice(0, keyState.acquire.number)) {
+    const clears = command.effects.some(({ kind, key }) => kind === 'miss' && key.id === keyState.key.id);
+    const isRequested = ({ site, condition }: Branch): boolean =>
+      site?.type === 'IfStatement' && contains(site, localSite(command)) && isMadeOfInputs(condition);
+    if (clears && run.branches.some(isRequested)) restOn('forcedChange', localSite(command));
   }
 }
 

@@ -137,21 +137,32 @@ function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[], trac
     .some(
       (node) =>
         node.type === 'IfStatement' &&
-        !ignoresWork(node, trace) &&
+        !ignoresWork(node, release, trace) &&
         !workSites.some((site) => contains(node, site) && !contains(node.test, site)),
     );
 }
 
 /** True for `if (!options.keep)` and `if (Date.now() < deadline)`, which test nothing that the work produces. */
-function ignoresWork(statement: TSESTree.IfStatement, { run }: Trace): boolean {
+function ignoresWork(statement: TSESTree.IfStatement, release: Command, { run }: Trace): boolean {
   const tests = run.branches.filter(
     ({ site }) => site && (site === statement || contains(statement.test, site)),
   );
-  return tests.length > 0 && tests.every(({ condition }) => isMadeOfInputs(condition));
+  return (
+    tests.length > 0 &&
+    tests.every(({ condition }) => isMadeOfInputs(condition) || countsKeys(condition, release))
+  );
+}
+
+/** True for the `keys.length` of `if (keys.length) await redis.del(...keys)`. */
+function countsKeys(condition: Value, release: Command): boolean {
+  if (condition.kind !== 'unknown') return false;
+  const [of] = condition.from;
+  if (condition.origin === 'computed') return condition.from.some((part) => countsKeys(part, release));
+  return of?.kind === 'list' && release.effects.some(({ key }) => of.items.some(({ id }) => id === key.id));
 }
 
 /** The request's arguments, the environment, the clock and constants. */
-function isMadeOfInputs(value: Value): boolean {
+export function isMadeOfInputs(value: Value): boolean {
   if (value.kind === 'constant') return true;
   if (value.kind === 'fresh') return value.source === 'clock';
   if (value.kind !== 'unknown') return false;

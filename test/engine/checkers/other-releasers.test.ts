@@ -68,6 +68,7 @@ expectMarked(['blindDelete', 'compareInClient'], {
 
 test.each([
   ['only if it still holds the value read', `${IF_STALE} await redis.eval(UNLOCK, 1, key, seen);`],
+  ['when the caller asks for it', 'if (desk.urgent) await redis.del(key);'],
   ['only if it has no TTL', 'if ((await redis.ttl(key)) === -1) await redis.del(key);'],
 ])('a lock that is removed %s rests on an assumption', (_, clear) => {
   const { findings, bases } = judged(afterClearing(clear));

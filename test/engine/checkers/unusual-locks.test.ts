@@ -150,3 +150,16 @@ expectMarked(['uncheckedAcquire'], {
       try { await spool(); } finally { await redis.eval(UNLOCK, 1, key, token); }
     }`,
 });
+
+expectMarked(['blindDelete'], {
+  'the keys that were acquired are deleted if there are any': `${START}
+    export async function book(seats) {
+      const keys = seats.map((seat) => 'seat:' + seat);
+      const replies = await Promise.all(keys.map((key) => redis.set(key, 'held', 'EX', 30, 'NX')));
+      const mine = keys.filter((_, index) => replies[index] === 'OK');
+      try {
+        if (mine.length < keys.length) return;
+        await sell(seats);
+      } finally { if (mine.length > 0) await redis.del(...mine); } // ! blindDelete
+    }`,
+});
