@@ -71,7 +71,7 @@ function siteBesideAcquire(command: Command, { acquire, key }: KeyState): Node {
   return isApart && site === command.site && command.number < acquire.number ? localSite(command) : site;
 }
 
-/** In `if (override) del(key)` ahead of the acquire, the caller asks for the lock whoever holds it. */
+/** Treats a DEL before the acquire as a forced release if only the request's inputs decide on it: `if (override) del(key)`. */
 function acceptRequestedReset({ baselineTrace: { commands, run }, keyState, restOn }: LockContext): void {
   for (const command of commands.slice(0, keyState.acquire.number)) {
     const clears = command.effects.some(({ kind, key }) => kind === 'miss' && key.id === keyState.key.id);

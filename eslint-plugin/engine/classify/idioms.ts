@@ -102,7 +102,7 @@ export const isUndoneInCatch = (facts: Facts): boolean =>
 export const isNamedAndReleased = (facts: Facts): boolean =>
   facts.names.lock && (!isKeptAfterWork(facts) || !facts.deletes || isKeyPassedOn(facts));
 
-/** A key named as a marker is one, unless it is also named as a lock or as busy, and successful work ends or shortens its hold. */
+/** True for a key with a marker word. One that also has a lock or busy word is no marker if its holder releases it or changes its TTL. */
 export const isKeptAsMarker = (facts: Facts): boolean =>
   facts.names.markerKey &&
   (!facts.names.lock || isKeptAfterWork(facts)) &&

@@ -81,7 +81,7 @@ export interface Instance {
   open: boolean;
   /** The unknown object in `{ ...order }`, which supplies missing properties. */
   spread?: Unknown;
-  /** The computed keys by their property names, which lose a key's structure. */
+  /** The value of each computed key, by property name. A name alone does not keep the parts of a template. */
   keys?: Map<string, Value>;
 }
 
