@@ -18,6 +18,7 @@ import type { Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
+import { isOwnerName } from '../knowledge/vocabulary.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
@@ -66,6 +67,25 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (!needsStableOwner(lock, valueDefectOf(keyState))) return null;
   // All competitors for a key are the same owner if the key names it.
   return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
+}
+
+/** True for the `driver` of `assign(ride, driver)`, which the request stores and also hands to its work. A callback may need the token itself. */
+export function isInputOfWork(
+  { baselineTrace, keyState: { acquire, value } }: KeyContext,
+  release: Command,
+): boolean {
+  const isParameter = (part: Value | undefined): boolean =>
+    part?.kind === 'unknown' && part.origin === 'parameter';
+  return (
+    value.kind === 'unknown' &&
+    isParameter(value) &&
+    !isOwnerName(value.name) &&
+    isSameRequest(release, acquire, baselineTrace) &&
+    baselineTrace.events.some(
+      ({ kind, callee, values }) =>
+        kind === 'call' && !isParameter(callee) && values.flatMap(leavesOf).some(({ id }) => id === value.id),
+    )
+  );
 }
 
 /** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */

@@ -122,6 +122,11 @@ export const BASES = {
     en: 'The value that this release compares could not be traced to the token of its acquire',
     zh: '无法确认这次释放比较的值就是加锁时的令牌',
   },
+  tokenIsData: {
+    kind: 'gap',
+    en: 'The value is an argument that the work also uses, so it may be an id that two requests share',
+    zh: '写入的值是一个参数，业务逻辑也在使用它，因此它可能是两个请求共有的 id',
+  },
   tokenNotFollowed: {
     kind: 'gap',
     en: 'The source of the token could not be followed, so two requests may store the same value',

@@ -20,7 +20,12 @@ export interface LockToken extends Token {
   readonly lifetime: 'acquisition' | 'caller' | 'shared' | 'unknown';
 }
 
-const UNKNOWN: ReadonlySet<BasisName> = new Set(['calledOnce', 'overlapNotFollowed', 'tokenNotFollowed']);
+const UNKNOWN: ReadonlySet<BasisName> = new Set([
+  'calledOnce',
+  'overlapNotFollowed',
+  'tokenIsData',
+  'tokenNotFollowed',
+]);
 const UP_TO_CALLERS: ReadonlySet<BasisName> = new Set([
   'callerToken',
   'objectPerRequest',

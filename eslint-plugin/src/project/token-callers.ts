@@ -17,6 +17,15 @@ export function locksThrough(acquire: Node, file: OpenFile, path: string): FileL
   return analysis && reaches(analysis) ? analysis.locks.filter(reaches) : null;
 }
 
+/** True if other files call the helper, and none of them leaves the token to its own callers in turn. */
+export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean {
+  const acquire = lock.acquire?.call;
+  const callers = acquire ? listCallerFiles(file, lock).map((path) => locksThrough(acquire, file, path)) : [];
+  const passesArgumentOn = ({ bases }: FileLock): boolean => bases.some(({ name }) => name === 'callerToken');
+  // A caller that was not followed leaves the lock undecided.
+  return callers.length > 0 && !callers.some((locks) => locks?.some(passesArgumentOn));
+}
+
 const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);
 
 /** The offsets of the acquires whose token two requests may share in this file, but in none of the files that call them. */

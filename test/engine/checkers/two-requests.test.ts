@@ -608,6 +608,23 @@ describe('a lock without a defect of its token rests on', () => {
       'twoRequests',
       'callerToken',
     ],
+    'an argument that the work uses too': [
+      `export async function assign(ride, driver) {
+         if (!(await redis.set('ride:' + ride, driver, 'EX', 9, 'NX'))) return;
+         try { await rides.assign(ride, driver); } finally { if (!(await redis.eval(UNLOCK, 1, 'ride:' + ride, driver))) console.warn('lost'); }
+       }`,
+      'tokenIsData',
+      'twoRequests',
+      'callerToken',
+    ],
+    "an argument that is handed to the caller's callback": [
+      `export async function run(key, ticket, work) {
+         if (!(await redis.set('lock:' + key, ticket, 'EX', 9, 'NX'))) return;
+         try { await work(ticket); } finally { if (!(await redis.eval(UNLOCK, 1, 'lock:' + key, ticket))) console.warn('lost'); }
+       }`,
+      'twoRequests',
+      'callerToken',
+    ],
     'a value from code that is not read': [
       `export async function run(desk) { const token = await registry.issue(); ${section(BY_DESK, 'token')} }`,
       'tokenNotFollowed',

@@ -14,7 +14,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
-import { checkUniqueToken, findTokenExemption, reportToken } from '../unique-token.js';
+import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
 import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
@@ -65,6 +65,7 @@ export function judge(lock: KeyContext): boolean {
   }
   if (release && !hasThreads && comparesUntracedValue(lock, release))
     restOn('releaseNotFollowed', localSite(release));
+  if (release && !hasThreads && isInputOfWork(lock, release)) restOn('tokenIsData');
   const run = overlap(lock);
   if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
   // A token generated once but stored under keys from callers is shared by all requests, even without a run.

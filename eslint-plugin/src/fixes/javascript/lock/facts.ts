@@ -2,6 +2,7 @@
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { isTokenJudgedAtCallers } from '../../../project/token-callers.js';
 import { PROJECT, type Reach } from '../../../semantic/reach.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -72,8 +73,9 @@ function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): 
   const isShared =
     (RESTS_ON_NO_OVERLAP.some(restsOn) || (ASSUMES_OWN_TOKEN.some(restsOn) && sites.some(outlivesRequest))) &&
     !perAcquisitionClass(sites);
-  // Callers have had no reason to pass a unique value if no release compares it.
-  const isUnproven = restsOn('callerToken') && !sites.some(({ use }) => use.role === 'release' && use.value);
+  // Only callers in the project can show that an argument is unique, and they have had no reason to if no release compares it.
+  const isCompared = sites.some(({ use }) => use.role === 'release' && use.value);
+  const isUnproven = restsOn('callerToken') && !(isCompared && isTokenJudgedAtCallers(file, lock));
   return {
     isAccepted,
     isShared,
