@@ -5,6 +5,7 @@ import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, type Value } from '../interpreter/values.js';
 import { isFailureHandlerName } from '../knowledge/vocabulary.js';
+import { msOfTtl } from '../models/redis/commands.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -48,6 +49,15 @@ export function isReleasedAfterWork(facts: Facts): boolean {
     );
   });
 }
+
+/** True if the request ends its hold by shortening the TTL, in a `finally` after its work. */
+export const isCutShortAfterWork = ({ baselineTrace, keyState, mutations }: Facts): boolean =>
+  mutations.some(
+    ({ command, effect }) =>
+      msOfTtl(effect.ttl) < msOfTtl(keyState.ttl) &&
+      command.callStack.some(isInFinally) &&
+      workUnder(keyState, baselineTrace, command).length > 0,
+  );
 
 /** True if the key stays set on some path whose work succeeds. */
 export const isKeptAfterWork = (facts: Facts): boolean => workOnKeepingPaths(facts).length > 0;

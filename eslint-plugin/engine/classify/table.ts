@@ -73,6 +73,7 @@ import { hasLockingCaller, isSetNxWrapper } from './names.js';
 import { storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
+  isCutShortAfterWork,
   isDeletedInFinally,
   isDeletedOnlyByFailureHandler,
   isKeptAfterWork,
@@ -127,6 +128,7 @@ const ONE_REQUEST: Section = {
     ...PAIRED,
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
     ['confirmed', 'renewedDuringWork', (f) => f.mutations.some(isHeartbeat) && !f.names.markerKey],
+    ['confirmed', 'releasedAfterWork', (f) => isCutShortAfterWork(f) && f.contended.skipsWork],
     ['notALock', 'markerName', isKeptAsMarker],
     ['undecided', 'unclearDelete', isDeletedOnlyByFailureHandler],
     ['confirmed', 'releasedByHolder', (f) => f.names.busyKey && isDeletedInFinally(f)],

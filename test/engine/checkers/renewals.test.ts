@@ -80,6 +80,18 @@ expectMarked(['blindRenew'], {
       if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
       try { await pay(id); } finally { await redis.pexpire(key, 500); } // ! blindRenew
     }`,
+  'a key with only a marker word is cut short in a finally': `${START}
+    export async function resend(id) {
+      const key = 'resend:' + id;
+      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+      try { await send(id); } finally { await redis.pexpire(key, 50); } // ! blindRenew
+    }`,
+  'a cooldown starts again in a finally': `${START}
+    export async function resend(id) {
+      const key = 'resend:' + id;
+      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+      try { await send(id); } finally { await redis.expire(key, 30); }
+    }`,
   'a marker is cut short after the work': shortened('otp:sent:'),
 });
 

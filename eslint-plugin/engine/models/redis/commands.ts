@@ -137,8 +137,11 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
 
 const IMMEDIATE_MS = 10;
 
-export const isImmediate = ({ unit, value }: Ttl): boolean =>
-  value.kind === 'constant' && Number(value.value) * (MS_PER_UNIT[unit] ?? NaN) <= IMMEDIATE_MS;
+/** NaN unless the TTL is a constant duration. */
+export const msOfTtl = (ttl: Ttl | null): number =>
+  ttl?.value.kind === 'constant' ? Number(ttl.value.value) * (MS_PER_UNIT[ttl.unit] ?? NaN) : NaN;
+
+export const isImmediate = (ttl: Ttl): boolean => msOfTtl(ttl) <= IMMEDIATE_MS;
 
 /** Recognises `SET key 'free' PX 1`, which lets a lock that this run acquired expire at once. */
 function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Value, ttl: Ttl | null): boolean {
