@@ -1,5 +1,5 @@
 /** Bounded loop unrolling. */
-import type { Node, TSESTree } from '../syntax.js';
+import { contains, type Node, type TSESTree } from '../syntax.js';
 import { makeError } from './built-in/errors.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
@@ -67,7 +67,7 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
         // The exit depends on external state.
         open ||= run.events.length > eventCount || run.branches.length > branchCount;
         if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) {
-          if (endsOnAbort(node)) raise(abortError(scope));
+          if (endsOnAbort(node, scope)) raise(abortError(scope));
           yield pending('for ever');
         }
       }
@@ -88,11 +88,11 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
 }
 
 /** True for `try { for (;;) await sleep(ms, null, { signal }) } catch {}`, which only the signal's rejection ends. */
-const endsOnAbort = (node: Loop): boolean =>
+const endsOnAbort = (node: Loop, { run }: Scope): boolean =>
   node.parent.parent?.type === 'TryStatement' &&
   node.parent.parent.block === node.parent &&
   !!node.parent.parent.handler &&
-  identifiersIn(node).has('signal');
+  run.delays.some(({ site, isAbortable }) => isAbortable && contains(node, site));
 
 function abortError(scope: Scope): Value {
   const error = makeError('Error', [], `${scope.activation.callPath}:abort`, scope);
