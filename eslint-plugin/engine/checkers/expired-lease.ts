@@ -18,6 +18,7 @@ import {
   stepIndexOf,
   type KeyContext,
   type KeyUse,
+  type Report,
 } from '../explore/key-context.js';
 import { callerNames, findForceTest } from '../explore/names.js';
 import { blameSite, localSite } from '../explore/sites.js';
@@ -31,7 +32,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { checkNonHolder } from './non-holder.js';
 import { commonCall, siteIn } from './ordering/section.js';
-import { ancestorsOf, isLoop } from '../syntax.js';
+import { ancestorsOf, isLoop, type Node } from '../syntax.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
@@ -93,14 +94,22 @@ export function checkExpiredLease(lock: KeyContext): void {
       reportDamage(harm, late, command.number, lock);
       continue;
     }
-    report({
-      defect: hasEffect(harm, 'delete') ? 'compareInClient' : 'compareThenRenew',
-      site: blameSite(command, effect.key),
-      related: ownerRead.command,
-      faultTrace: late,
-    });
+    report(describeClientCheck(harm, ownerRead.command, late, blameSite(command, effect.key)));
   }
 }
+
+/** The finding for a change of B's lock that follows an owner check in the client. */
+export const describeClientCheck = (
+  harm: KeyUse,
+  read: Command,
+  faultTrace: Trace,
+  site: Node = blameSite(harm.command, harm.effect.key),
+): Report => ({
+  defect: hasEffect(harm, 'delete') ? 'compareInClient' : 'compareThenRenew',
+  site,
+  related: read,
+  faultTrace,
+});
 
 /** The assumption under which a command that changes B's lock is no defect. */
 function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): BasisName | null {
@@ -175,12 +184,7 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
   if (read) {
     // The client checked the owner, and the command checks that the value is unchanged.
     if (effect.range || (comparesToken(command) && comparesWithOwnRead(command, faultTrace))) return;
-    report({
-      defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
-      site,
-      related: read,
-      faultTrace,
-    });
+    report(describeClientCheck(use, read, faultTrace, site));
     return;
   }
   const refusedRelease = earlierRefusedRelease(faultTrace, from, use, uses);

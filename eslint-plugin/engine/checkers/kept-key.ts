@@ -8,13 +8,13 @@ import { callerNames } from '../explore/names.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { unreachedBy } from '../explore/path.js';
 import { prescan } from '../explore/prescan/index.js';
-import { blameSite, localSite } from '../explore/sites.js';
+import { localSite } from '../explore/sites.js';
 import type { Step, Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { isTakeoverName } from '../knowledge/vocabulary.js';
 import { dependsOnInput } from '../models/redis/keys.js';
 import { ancestorsOf, nodesWithin, receiverName } from '../syntax.js';
-import { reportDamage } from './expired-lease.js';
+import { describeClientCheck, reportDamage } from './expired-lease.js';
 
 const MAX_OTHER_STEPS = 4;
 const STEPS_PER_FILE = 15_000;
@@ -77,13 +77,7 @@ function runMeanwhile(step: Step, alone: Trace, lock: LockContext): Trace {
   const faultTrace = replay({ meanwhile, interleaving: { at: change.number, when: 'expiredAndTaken' } });
   const [harm] = damageToCompetitor(faultTrace, change.number, keyState);
   const read = uses.find(({ command }) => readsValue(command) && command.number < change.number)?.command;
-  if (harm && read && !harm.effect.range)
-    report({
-      defect: hasEffect(harm, 'delete') ? 'compareInClient' : 'compareThenRenew',
-      site: blameSite(harm.command, harm.effect.key),
-      related: read,
-      faultTrace,
-    });
+  if (harm && read && !harm.effect.range) report(describeClientCheck(harm, read, faultTrace));
   else if (harm) reportDamage(harm, faultTrace, change.number, lock);
   return trace;
 }

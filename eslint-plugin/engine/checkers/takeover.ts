@@ -18,7 +18,7 @@ import type { Branch } from '../interpreter/run.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { Command, Interleaving, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
-import { comparesWithOwnRead } from './expired-lease.js';
+import { comparesWithOwnRead, describeClientCheck } from './expired-lease.js';
 
 const MAX_FLIPS = 3;
 
@@ -54,12 +54,7 @@ function checkHeldLock(trace: Trace, { keyState, replay, report, restOn }: LockC
     const related = faultTrace.commands.find((read) => guardsCommand(read, use.command, faultTrace));
     if (!related) continue;
     if (!comparesToken(use.command))
-      report({
-        defect: hasEffect(use, 'delete') ? 'compareInClient' : 'compareThenRenew',
-        site: siteBesideAcquire(use.command, keyState),
-        related,
-        faultTrace,
-      });
+      report(describeClientCheck(use, related, faultTrace, siteBesideAcquire(use.command, keyState)));
     else if (comparesWithOwnRead(use.command, faultTrace)) restOn('forcedChange', localSite(use.command));
   }
 }

@@ -4,6 +4,7 @@ import { patternOfKey } from '../../../project/fragments.js';
 import { recordOf } from '../../../project/key-search/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { spanOf } from '../../../semantic/sources.js';
+import { once } from '../../../support/once.js';
 import type { Node, Span } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { findUses, type JavaScriptUse } from './uses.js';
@@ -33,25 +34,29 @@ const overlap = (a: Span, b: Span): boolean =>
 const isRewritten = (use: JavaScriptUse, { edits }: Draft, home: string): boolean =>
   edits.some(({ path = home, range }) => overlap({ path, range }, use));
 
-/** True if the command is taken for a forced one, or an analysis has reported it, or has run it as part of a lock or on another key. */
+/** The calls that an analysis has reported, has taken for forced ones, or has run as part of a lock. */
+const judgedCalls = once(
+  ({ analysis, locks }: Locks): ReadonlySet<Node> =>
+    new Set([
+      ...[...analysis.findings, ...analysis.bases.filter(({ name }) => name === 'forcedChange')].map(
+        ({ site }) => site,
+      ),
+      ...locks.flatMap(({ commands }) => commands).flatMap(({ command }) => command.callStack),
+    ]),
+);
+
+/** True if the command is a forced release, or an analysis has judged it or has run it on another key. */
 function isJudged({ call, path }: JavaScriptUse, file: OpenFile, lock: FileLock): boolean {
   const { uses, keyPattern } = recordOf(file, lock);
   const isForced = uses.some(
     ({ role, callStack }) => role === 'forceRelease' && callStack.some((one) => overlap(one, spanOf(call))),
   );
-  const hasOtherKey = (traced: TracedCommand): boolean => ![null, keyPattern].includes(patternOfKey(traced));
-  const listJudged = ({ analysis, locks, commands }: Locks): Node[] => [
-    ...[...analysis.findings, ...analysis.bases.filter(({ name }) => name === 'forcedChange')].map(
-      ({ site }) => site,
-    ),
-    ...[...locks.flatMap((one) => one.commands), ...commands.filter(hasOtherKey)].flatMap(
-      ({ command }) => command.callStack,
-    ),
-  ];
+  const isOnOtherKey = (traced: TracedCommand): boolean =>
+    traced.command.callStack.includes(call) && ![null, keyPattern].includes(patternOfKey(traced));
   return (
     isForced ||
     [file, path === file.path ? null : file.open(path)].some(
-      (one) => one && listJudged(one.locks()).includes(call),
+      (one) => one && (judgedCalls(one.locks()).has(call) || one.locks().commands.some(isOnOtherKey)),
     )
   );
 }
