@@ -1,16 +1,17 @@
 /** The commands that the pages show for this repository, typed as they stand there, in their order. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { ofRepository } from './commands.js';
-import { root } from './support.js';
+import { root, run } from './support.js';
 
 /** These run with every change. */
 const continuous = readFileSync(join(root, '.ci/run'), 'utf8').split('\n');
 const isContinuous = (command: string): boolean =>
-  command.split(' && ').every((part) => continuous.some((line) => line.startsWith(part)));
+  continuous.some((line) => line === command || line.includes(` ${command} -- `));
 
 /** The same programs in less time. */
 const SHORTER: Readonly<Record<string, string>> = {
@@ -21,7 +22,9 @@ const SHORTER: Readonly<Record<string, string>> = {
   'npm run bench:editor': 'npm run bench:editor -- --quick',
 };
 
-const commands = ofRepository.map(({ command }) => SHORTER[command] ?? command);
+const steps = new Set(ofRepository.flatMap(({ command }) => command.split(' && ')));
+const commands = [...steps].filter((step) => !isContinuous(step)).map((step) => SHORTER[step] ?? step);
+const isForEditor = (command: string): boolean => command.startsWith('code ');
 const SLOW = 900_000;
 
 /** 1 is a verdict: files differ, or a figure missed its target on this machine. */
@@ -30,7 +33,7 @@ const GOOD = [0, 1];
 const SERVES = /http:\/\/(?:localhost|127\.0\.0\.1):\d+/;
 const servers: Promise<unknown>[] = [];
 
-test.each([...new Set(commands)].filter((command) => !isContinuous(command)))(
+test.each(commands.filter((command) => !isForEditor(command)))(
   '%s',
   async (command) => {
     const [program = '', ...args] = command.split(' ');
@@ -50,6 +53,23 @@ test.each([...new Set(commands)].filter((command) => !isContinuous(command)))(
     else expect(GOOD).toContain(outcome);
     expect(said.stdout).not.toBe('');
     expect(said.stderr).not.toMatch(/^ +at /m);
+  },
+  SLOW,
+);
+
+// The tests' VS Code stands in for `code`, so that the developer's own editor is left alone.
+test.each(commands.filter(isForEditor))(
+  '%s',
+  async (command) => {
+    const prepared = await run('node', ['scripts/setup/e2e.mjs'], { cwd: root });
+    const { vscode } = JSON.parse(prepared.stdout) as { vscode: string };
+    const home = mkdtempSync(join(tmpdir(), 'lockproof-code-'));
+    onTestFinished(() => {
+      rmSync(home, { recursive: true, force: true });
+    });
+    const args = [join(vscode, 'server/out/server-main.js'), ...command.split(' ').slice(1)];
+    const { stdout } = await run(join(vscode, 'node'), args, { cwd: root, env: { HOME: home } });
+    expect(stdout).toContain('successfully installed');
   },
   SLOW,
 );
