@@ -69,7 +69,10 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
 }
 
-/** True for the `driver` of `assign(ride, driver)`, which the request stores and also hands to its work. A callback may need the token itself. */
+/**
+ * True for the `driver` of `assign(ride, driver)`, which the request stores and also hands to its work. A caller's callback does not
+ * count, because it may need the token itself.
+ */
 export function isInputOfWork(
   { baselineTrace, keyState: { acquire, value } }: KeyContext,
   release: Command,

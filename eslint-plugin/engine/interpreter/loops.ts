@@ -1,5 +1,5 @@
 /** Bounded loop unrolling. */
-import { contains, type Node, type TSESTree } from '../syntax.js';
+import type { Node, TSESTree } from '../syntax.js';
 import { makeError } from './built-in/errors.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
@@ -88,11 +88,18 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
 }
 
 /** True for `try { for (;;) await sleep(ms, null, { signal }) } catch {}`, which only the signal's rejection ends. */
-const endsOnAbort = (node: Loop, { run }: Scope): boolean =>
+const endsOnAbort = (node: Loop, scope: Scope): boolean =>
   node.parent.parent?.type === 'TryStatement' &&
   node.parent.parent.block === node.parent &&
   !!node.parent.parent.handler &&
-  run.delays.some(({ site, isAbortable }) => isAbortable && contains(node, site));
+  [...identifiersIn(node)].some(
+    (name) => name === SIGNAL || isSignal(scope.declaringScope(name)?.names.get(name)),
+  );
+
+/** The property of an `AbortController`, and the option of the functions that it aborts. */
+const SIGNAL = 'signal';
+
+const isSignal = (value: Value | undefined): boolean => value?.kind === 'unknown' && value.name === SIGNAL;
 
 function abortError(scope: Scope): Value {
   const error = makeError('Error', [], `${scope.activation.callPath}:abort`, scope);

@@ -94,8 +94,6 @@ interface Marker {
 /** A sleep or a `setTimeout`. */
 interface Delay extends Marker {
   readonly ms: Value;
-  /** True if it was given an abort signal, whose abort rejects it. */
-  readonly isAbortable?: boolean;
   /** The number of events when it ended; null if it never did. */
   readonly endedAt: number | null;
 }

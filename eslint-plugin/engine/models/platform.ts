@@ -182,7 +182,7 @@ export class Platform {
         scope,
       );
     if (waits && functionsIn(args).length === 0)
-      return recordDelay(call, args, unknown(activation.idAt(site), 'result', { name, from: args }));
+      return recordDelay(call, args[0], unknown(activation.idAt(site), 'result', { name, from: args }));
     if ((isPure || derives) && functionsIn(args).length === 0) {
       const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       return unknown(boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`), 'computed', {
@@ -218,7 +218,7 @@ export class Platform {
         return timer;
       }
     }
-    if (name === 'setTimeout') recordDelay({ site, scope }, [delay], timer);
+    if (name === 'setTimeout') recordDelay({ site, scope }, delay, timer);
     const action = (): void => {
       run.markSettled(timer);
       ignoreThrown(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));
@@ -277,21 +277,11 @@ export function platformMember(of: Unknown, name: string): Value | undefined {
 }
 
 /** @returns `handle`, which ends the delay when it is marked as settled */
-const carriesSignal = (value: Value): boolean =>
-  value.kind === 'object'
-    ? value.properties.has('signal')
-    : value.kind === 'unknown' && value.name === 'signal';
-
-function recordDelay(
-  { site, scope }: CallSite,
-  [ms, ...options]: readonly (Value | undefined)[],
-  handle: Value,
-): Value {
+function recordDelay({ site, scope }: CallSite, ms: Value | undefined, handle: Value): Value {
   const { delays, events, loading, settledAt } = scope.run;
   if (!loading)
     delays.push({
       ms: ms ?? UNDEFINED,
-      isAbortable: options.some((option) => !!option && carriesSignal(option)),
       site,
       scope,
       eventIndex: events.length,

@@ -96,6 +96,20 @@ expectMarked(['blindRenew'], {
 });
 
 expectMarked(['blindDelete', 'blindRenew'], {
+  'a helper waits for the abort, under another name': `${START}
+    import { setTimeout as sleep } from 'node:timers/promises';
+    const nap = (ms, signal) => sleep(ms, null, { signal });
+    async function keepAlive(key, until) {
+      try {
+        for (;;) { await nap(700, until); await redis.expire(key, 25); } // ! blindRenew
+      } catch (error) { if (error.name !== 'AbortError') throw error; }
+    }
+    export async function copy(repo) {
+      const key = 'copy:' + repo, stop = new AbortController();
+      if (!(await redis.set(key, '1', 'EX', 25, 'NX'))) return;
+      const renewing = keepAlive(key, stop.signal);
+      try { await push(repo); } finally { stop.abort(); await renewing; await redis.del(key); } // ! blindDelete
+    }`,
   'the release waits for a renewal loop that only an abort ends': `${START}
     import { setTimeout as sleep } from 'node:timers/promises';
     async function keepAlive(key, signal) {
