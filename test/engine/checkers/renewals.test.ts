@@ -69,58 +69,55 @@ const shortened = (prefix: string, mark = ''): string => `${START}
     await redis.pexpire(key, 700);${mark}
   }`;
 
+const endedInFinally = (prefix: string, command: string, mark = ''): string => `${START}
+  export async function run(id) {
+    const key = '${prefix}' + id;
+    if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
+    try { await send(id); } finally { await redis.${command}; }${mark}
+  }`;
+
 expectMarked(['blindRenew'], {
   'a lock with a marker word in its key is cut short after the work': shortened(
     'otp:lock:',
     ' // ! blindRenew',
   ),
-  'a busy key with a marker word is cut short in a finally': `${START}
-    export async function charge(id) {
-      const key = 'idempotency:in-flight:' + id;
-      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
-      try { await pay(id); } finally { await redis.pexpire(key, 500); } // ! blindRenew
-    }`,
-  'a key with only a marker word is cut short in a finally': `${START}
-    export async function resend(id) {
-      const key = 'resend:' + id;
-      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
-      try { await send(id); } finally { await redis.pexpire(key, 50); } // ! blindRenew
-    }`,
-  'a cooldown starts again in a finally': `${START}
-    export async function resend(id) {
-      const key = 'resend:' + id;
-      if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
-      try { await send(id); } finally { await redis.expire(key, 30); }
-    }`,
+  'a busy key with a marker word is cut short in a finally': endedInFinally(
+    'idempotency:in-flight:',
+    'pexpire(key, 500)',
+    ' // ! blindRenew',
+  ),
+  'a key with only a marker word is cut short in a finally': endedInFinally(
+    'resend:',
+    'pexpire(key, 50)',
+    ' // ! blindRenew',
+  ),
+  'a cooldown starts again in a finally': endedInFinally('resend:', 'expire(key, 30)'),
   'a marker is cut short after the work': shortened('otp:sent:'),
 });
 
+const renewedUntilAbort = (parameter: string, wait: string, helper = ''): string => `${START}
+  import { setTimeout as sleep } from 'node:timers/promises';
+  ${helper}
+  async function keepAlive(key, ${parameter}) {
+    try {
+      for (;;) { await ${wait}; await redis.expire(key, 25); } // ! blindRenew
+    } catch (error) { if (error.name !== 'AbortError') throw error; }
+  }
+  export async function copy(repo) {
+    const key = 'copy:' + repo, stop = new AbortController();
+    if (!(await redis.set(key, '1', 'EX', 25, 'NX'))) return;
+    const renewing = keepAlive(key, stop.signal);
+    try { await push(repo); } finally { stop.abort(); await renewing; await redis.del(key); } // ! blindDelete
+  }`;
+
 expectMarked(['blindDelete', 'blindRenew'], {
-  'a helper waits for the abort, under another name': `${START}
-    import { setTimeout as sleep } from 'node:timers/promises';
-    const nap = (ms, signal) => sleep(ms, null, { signal });
-    async function keepAlive(key, until) {
-      try {
-        for (;;) { await nap(700, until); await redis.expire(key, 25); } // ! blindRenew
-      } catch (error) { if (error.name !== 'AbortError') throw error; }
-    }
-    export async function copy(repo) {
-      const key = 'copy:' + repo, stop = new AbortController();
-      if (!(await redis.set(key, '1', 'EX', 25, 'NX'))) return;
-      const renewing = keepAlive(key, stop.signal);
-      try { await push(repo); } finally { stop.abort(); await renewing; await redis.del(key); } // ! blindDelete
-    }`,
-  'the release waits for a renewal loop that only an abort ends': `${START}
-    import { setTimeout as sleep } from 'node:timers/promises';
-    async function keepAlive(key, signal) {
-      try {
-        for (;;) { await sleep(700, null, { signal }); await redis.expire(key, 25); } // ! blindRenew
-      } catch (error) { if (error.name !== 'AbortError') throw error; }
-    }
-    export async function copy(repo) {
-      const key = 'copy:' + repo, stop = new AbortController();
-      if (!(await redis.set(key, '1', 'EX', 25, 'NX'))) return;
-      const renewing = keepAlive(key, stop.signal);
-      try { await push(repo); } finally { stop.abort(); await renewing; await redis.del(key); } // ! blindDelete
-    }`,
+  'a helper waits for the abort, under another name': renewedUntilAbort(
+    'until',
+    'nap(700, until)',
+    'const nap = (ms, signal) => sleep(ms, null, { signal });',
+  ),
+  'the release waits for a renewal loop that only an abort ends': renewedUntilAbort(
+    'signal',
+    'sleep(700, null, { signal })',
+  ),
 });
