@@ -15,7 +15,7 @@ import {
 } from '../explore/key-context.js';
 import { prescan } from '../explore/prescan/index.js';
 import type { Trace } from '../explore/trace.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
@@ -77,8 +77,6 @@ export function isInputOfWork(
   { baselineTrace, keyState: { acquire, value } }: KeyContext,
   release: Command,
 ): boolean {
-  const isParameter = (part: Value | undefined): boolean =>
-    part?.kind === 'unknown' && part.origin === 'parameter';
   return (
     value.kind === 'unknown' &&
     isParameter(value) &&

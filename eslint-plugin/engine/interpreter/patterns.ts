@@ -11,6 +11,7 @@ import type { Scope } from './scope.js';
 import {
   constant,
   fingerprint,
+  isParameter,
   isUndefined,
   listOf,
   plainObject,
@@ -76,7 +77,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
 /** True for a property of an unknown argument, which the caller may omit. */
 function isOption(value: Value): boolean {
   const [of] = value.kind === 'unknown' && value.origin === 'member' ? value.from : [];
-  return of?.kind === 'unknown' && of.origin === 'parameter';
+  return isParameter(of);
 }
 
 /**

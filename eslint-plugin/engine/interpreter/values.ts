@@ -173,6 +173,10 @@ export function leavesOf(value: Value): Value[] {
   return leaves;
 }
 
+/** True for an argument that an entry received from its unknown caller. */
+export const isParameter = (value: Value | undefined): boolean =>
+  value?.kind === 'unknown' && value.origin === 'parameter';
+
 function partsOf(value: Value): Iterable<Value> | null {
   switch (value.kind) {
     case 'template':

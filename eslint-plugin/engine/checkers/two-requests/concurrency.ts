@@ -6,7 +6,7 @@ import { bindingsIn } from '../../explore/prescan/module-bindings.js';
 import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { somePart, type Class, type Value } from '../../interpreter/values.js';
+import { isParameter, somePart, type Class, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import {
   isElectionName,
@@ -57,7 +57,6 @@ export function findReasonNotToOverlap(
     [pattern, ...callerNames(acquire)].some(isElectionName) &&
     (outlivesCall ? 'singleHolder' : findKeptLease(lock));
   if (leadership) return leadership;
-  const isParameter = (part: Value): boolean => part.kind === 'unknown' && part.origin === 'parameter';
   // An object that A cached for this argument has A's copy of it.
   const isOwnParameter = (part: Value): boolean =>
     part.kind === 'unknown' && !!call.fn?.params.flatMap(boundNames).includes(part.name);
@@ -98,7 +97,7 @@ export function findReasonNotToOverlap(
 }
 
 const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
-  events.some(({ callee }) => callee?.kind === 'unknown' && callee.origin === 'parameter');
+  events.some(({ callee }) => isParameter(callee));
 
 const isListItem = ({ id }: Value): boolean => /\[\d+\]›$/.test(id);
 
