@@ -71,7 +71,7 @@ export function planCheckFix(
     isPreferred: read.role === 'readValue' && !use.guard?.owner,
     write: () =>
       catchObstacle(() => {
-        const doubt = isValueReported ? undefined : findBasis(file, lock, 'tokenNotFollowed');
+        const doubt = isValueReported ? undefined : findBasis(file, lock, 'tokenNotFollowed', 'tokenIsData');
         // A lock whose requests may overlap stays undecided after the fix, so a shared token does not pass unnoticed.
         const isNoticed = isValueReported || !!findBasis(file, lock, 'overlapNotFollowed');
         if (!isNoticed && use.guard?.owner && isKeptPerProcess(use.guard.owner, use.key))
@@ -88,12 +88,12 @@ export function planCheckFix(
 const findBasis = (
   file: OpenFile,
   { releases: [release] }: FileLock,
-  wanted: Basis['name'],
+  ...wanted: Basis['name'][]
 ): Basis | undefined =>
   file
     .locks()
     .locks.flatMap(({ acquire, bases }) => (acquire?.pattern === release?.pattern ? bases : []))
-    .find(({ name }) => name === wanted);
+    .find(({ name }) => wanted.includes(name));
 
 /** A finding names the first GET of a request, and a release may have its own. */
 const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaScriptUse | undefined =>
