@@ -26,7 +26,7 @@ import {
   type Program,
 } from '../syntax.js';
 import { boundName } from './prescan/call-graph.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 
 export interface Entry {
   /** `LockService.acquire` */
@@ -52,7 +52,7 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
   const entries: Entry[] = [];
   const seen = new Set<Node>();
   const bindings = new Set(
-    [...prescan(module.program).relevantCalls].filter(
+    [...scanOf(module).relevantCalls].filter(
       (call) => call.type === 'CallExpression' && boundName(call) !== null,
     ),
   );
@@ -83,7 +83,7 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
   /** A constructor is an entry if it starts lock work itself, as from a `setInterval`. */
   const addConstructor = (name: string, { node }: Class, find: Find): void => {
     const fn = layoutOf(node).constructorNode?.value;
-    if (!fn || !prescan(module.program).acquireCalls.some((call) => contains(fn, call))) return;
+    if (!fn || !scanOf(module).acquireCalls.some((call) => contains(fn, call))) return;
     seen.add(fn);
     entries.push({
       name: `${name}.constructor`,

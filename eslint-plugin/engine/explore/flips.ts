@@ -9,13 +9,13 @@ import {
   isFunction,
   nodesWithin,
   type Node,
-  type Program,
 } from '../syntax.js';
 import { mayBeLock } from './candidates.js';
 import type { Entry } from './entries.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { prescan, type Prescan } from './prescan/index.js';
+import type { Prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { execute, flipBranch, type AnalysisContext, type Trace } from './trace.js';
 
 /** Branches flipped per entry, one at a time. */
@@ -43,7 +43,7 @@ export function* flippedPaths(defaults: readonly Path[], context: AnalysisContex
 function isWorthFlipping(path: Path): boolean {
   const { entry, trace } = path;
   if (trace.plan.steps.length > 1 || trace.stopped) return false;
-  const { acquireCalls, keyedCalls } = prescan(trace.context.program);
+  const { acquireCalls, keyedCalls } = scanOf(trace.context);
   const calls = nodesWithin(entry.node, acquireCalls, trace.commands.length > 0 ? keyedCalls : []);
   if (calls.length === 0) return holdsLock(trace);
   return !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
@@ -69,49 +69,43 @@ function onlyCaches(path: Path, calls: readonly Node[]): boolean {
 }
 
 /** False for a branch in a function that has nothing to do with Redis, and for one that only selects data or skips work. */
-function mayAffectLock(
-  { site, condition, value }: Branch,
-  { context: { program }, commands }: Trace,
-): boolean {
-  if (!site || !contains(program, site)) return true;
-  const { lockFunctions, transitiveAcquireCalls, releaseCalls } = prescan(program);
+function mayAffectLock({ site, condition, value }: Branch, { context, commands }: Trace): boolean {
+  if (!site || !contains(context.program, site)) return true;
+  const { lockFunctions, transitiveAcquireCalls, releaseCalls } = scanOf(context);
   const ancestors = ancestorsOf(site);
   const fn = ancestors.findLast(isFunction);
   if (fn && !lockFunctions.has(fn))
     return commands.some(({ reply }) => reply && derivesFrom(condition, reply));
   if (site.type === 'IfStatement')
-    return !value || site.alternate !== null || !onlyWorks(site.consequent, program);
+    return !value || site.alternate !== null || !onlyWorks(site.consequent, context);
   const user = ancestors.find(({ type }) => type !== 'LogicalExpression' && type !== 'ConditionalExpression');
   if (user?.type !== 'Property' && user?.type !== 'TemplateLiteral') return true;
-  const statement = ancestors.find(({ type }) => /Statement$|Declaration$/.test(type)) ?? program;
+  const statement = ancestors.find(({ type }) => /Statement$|Declaration$/.test(type)) ?? context.program;
   return nodesWithin(statement, transitiveAcquireCalls, releaseCalls).length > 0;
 }
 
 /** True if a statement neither leaves, assigns nor operates on a lock. */
-function onlyWorks(node: Node, program: Program): boolean {
+function onlyWorks(node: Node, context: AnalysisContext): boolean {
   if (/^(?:Return|Throw|Break|Continue|Assignment|Update)/.test(node.type)) return false;
   if (
     node.type === 'CallExpression' &&
-    (node.callee.type === 'Identifier' || prescan(program).relevantCalls.has(node))
+    (node.callee.type === 'Identifier' || scanOf(context).relevantCalls.has(node))
   )
     return false;
-  return childrenOf(node).every((child) => onlyWorks(child, program));
+  return childrenOf(node).every((child) => onlyWorks(child, context));
 }
 
 /** The branches of a trace that are worth flipping, one per site. */
-export function branchesToFlip(
-  { plan, run, commands }: Trace,
-  { program }: AnalysisContext,
-): readonly Branch[] {
+export function branchesToFlip({ plan, run, commands }: Trace, context: AnalysisContext): readonly Branch[] {
   const sites = new Set<Node>();
   const [first] = plan.steps;
   const untilRedis = commands[0]?.eventIndex ?? Infinity;
   const replies = commands.flatMap(({ reply }) => reply ?? []);
-  const scan = prescan(program);
+  const scan = scanOf(context);
   const candidates = run.branches.filter(({ site, loading, eventIndex, condition }) => {
     if (loading || (site && sites.has(site))) return false;
     // Another file's branches are explored when that file is analysed, unless they depend on a Redis reply.
-    if (site && !contains(program, site) && !replies.some((reply) => derivesFrom(condition, reply)))
+    if (site && !contains(context.program, site) && !replies.some((reply) => derivesFrom(condition, reply)))
       return false;
     if (site) sites.add(site);
     const isLate = eventIndex > untilRedis || !first || !('entry' in first);

@@ -9,11 +9,10 @@ import {
   nodesWithin,
   unwrapExpression,
   type Node,
-  type Program,
 } from '../syntax.js';
 import { callerNames } from './names.js';
 import { isLockCandidate } from './path.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { bindingsIn } from './prescan/module-bindings.js';
 import { isVisibleAcquire } from './prescan/roles.js';
 import { localSite } from './sites.js';
@@ -79,44 +78,44 @@ function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
   return truncated.filter(({ acquire }) => !finished.has(localSite(acquire)));
 }
 
-function findUnreachedAcquires({ program }: AnalysisContext, traces: readonly Trace[]): Gap[] {
-  const unreached = new Set(prescan(program).lockCalls);
+function findUnreachedAcquires(context: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const unreached = new Set(scanOf(context).lockCalls);
   for (const { run } of traces) for (const call of run.reachedCalls) unreached.delete(call);
   return [...unreached]
-    .filter((site) => showsLock(site, program) && !callsFunctionWithoutRedis(site, program))
+    .filter((site) => showsLock(site, context) && !callsFunctionWithoutRedis(site, context))
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
 
 /** The acquires that took no key, because their receiver or callee was not resolved. */
-function findUnresolvedReceivers({ program, receivers }: AnalysisContext, traces: readonly Trace[]): Gap[] {
-  const calls = prescan(program).acquireCalls.filter(
+function findUnresolvedReceivers(context: AnalysisContext, traces: readonly Trace[]): Gap[] {
+  const calls = scanOf(context).acquireCalls.filter(
     (call) =>
       call.type === 'CallExpression' &&
       !traces.some(({ server }) => server.acquired.some(({ acquire }) => acquire.callStack.includes(call))) &&
-      receivers.mayHideHelper(unwrapExpression(call.callee)),
+      context.receivers.mayHideHelper(unwrapExpression(call.callee)),
   );
   return calls.map((site) => ({ kind: 'unresolvedReceiver', site, pattern: null }));
 }
 
 /** False for a call such as `templates.create(…)`, whose callee writes conditionally but whose caller does nothing that a holder does. */
-function showsLock(call: Node, program: Program): boolean {
+function showsLock(call: Node, context: AnalysisContext): boolean {
   if (call.type !== 'CallExpression') return true;
   const name = calledName(call);
-  const caller = ancestorsOf(call).find(isFunction) ?? program;
+  const caller = ancestorsOf(call).find(isFunction) ?? context.program;
   return (
     isVisibleAcquire(call, name) ||
     isAcquireName(name) ||
     call.arguments.some(isFunction) ||
-    nodesWithin(caller, prescan(program).releaseCalls).length > 0
+    nodesWithin(caller, scanOf(context).releaseCalls).length > 0
   );
 }
 
 /** True for a call of the file's own `acquireRunLock(url)` that leads to no command, such as a database's advisory lock. */
-function callsFunctionWithoutRedis(call: Node, program: Program): boolean {
+function callsFunctionWithoutRedis(call: Node, context: AnalysisContext): boolean {
   if (call.type !== 'CallExpression' || call.callee.type !== 'Identifier') return false;
   const { name } = call.callee;
-  const callee = bindingsIn(program).find((binding) => binding.name === name)?.value;
-  const { lockFunctions, keyFunctions } = prescan(program);
+  const callee = bindingsIn(context.program).find((binding) => binding.name === name)?.value;
+  const { lockFunctions, keyFunctions } = scanOf(context);
   return !!callee && isFunction(callee) && !lockFunctions.has(callee) && !keyFunctions.has(callee);
 }
 

@@ -2,7 +2,7 @@
 import { ancestorsOf, contains, isFunction, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
 import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { receivesLockKey } from './prescan/named-keys.js';
 import { localSite } from './sites.js';
 import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from './trace.js';
@@ -14,7 +14,7 @@ const MAX_DETOURS = 6;
 const STEPS_FOR_DETOURS = 6_000;
 
 export function* pathsToUnreached(known: readonly Path[], context: AnalysisContext): Generator<Path> {
-  const { acquireCalls, releaseCalls, lockCalls } = prescan(context.program);
+  const { acquireCalls, releaseCalls, lockCalls } = scanOf(context);
   const unreached = new Set(unreachedBy(known, [...acquireCalls, ...releaseCalls]));
   for (const path of known.filter(({ trace }) => !trace.plan.branchOverrides)) {
     const { entry, trace } = path;
@@ -46,7 +46,7 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
 /** The paths on which work under a lock ends the process. The work's own branches are otherwise left on their default side. */
 export function* pathsToExits(known: readonly Path[], context: AnalysisContext): Generator<Path> {
   const reached = new Set(known.map(({ trace }) => trace.run.exit?.site));
-  for (const goal of prescan(context.program).exitCalls.filter((call) => !reached.has(call))) {
+  for (const goal of scanOf(context).exitCalls.filter((call) => !reached.has(call))) {
     const work = ancestorsOf(goal).findLast(isFunction);
     const path = work && known.find(({ trace }) => !trace.plan.branchOverrides && runsUnderLock(work, trace));
     const found = path && withEntryBudget(path, 'exits', () => steerToExit(goal, path.trace.plan, context));
@@ -120,7 +120,7 @@ const releasesAt = ({ commands }: Trace, call: Node): boolean =>
 
 /** Reaches a release in a `catch` by failing the work under the lock. */
 function failTo(goal: Node, trace: Trace, context: AnalysisContext): Trace | null {
-  const clause = prescan(context.program).catches.find((each) => contains(each, goal));
+  const clause = scanOf(context).catches.find((each) => contains(each, goal));
   const left =
     trace.server.keyStates.find(({ holder }) => holder === 'A') ??
     (trace.plan.goal && trace.server.acquired[0]);

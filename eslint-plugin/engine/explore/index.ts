@@ -8,7 +8,7 @@ import { blockEntries, enclosingLockMethods } from './inner-entries.js';
 import { callStack } from './key-context.js';
 import { explorePairs } from './pairs.js';
 import { unreachedBy, type Path } from './path.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { returnedBy } from './returned.js';
 import { execute, startRun, type AnalysisContext, type Plan, type Trace } from './trace.js';
 
@@ -24,7 +24,7 @@ export interface Paths {
 export function explore(context: AnalysisContext): Paths {
   const { program, budget } = context;
   const { lockFunctions, suspectFunctions, lockCalls, acquireCalls, releaseCalls, acquiresAtTopLevel } =
-    prescan(program);
+    scanOf(context);
   const single: Path[] = [];
   const enter = (entries: readonly Entry[], isEssential: (node: Node) => boolean = () => true): void => {
     for (const entry of entries) {
@@ -56,7 +56,7 @@ export function explore(context: AnalysisContext): Paths {
 
 /** The default path through an entry, and through the functions that it returns. */
 function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
-  const { lockFunctions } = prescan(context.program);
+  const { lockFunctions } = scanOf(context);
   const after = (trace: Trace): Trace[] =>
     returnedBy(trace, lockFunctions).map((step) =>
       execute(context, { ...trace.plan, steps: [...trace.plan.steps, step] }),
@@ -70,7 +70,7 @@ function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
 
 /** Retries in isolation if imports keep the run from this file's commands, by using up the steps or by exporting a stub. */
 function firstRun(entry: Entry, context: AnalysisContext): Trace {
-  const { acquireCalls, releaseCalls } = prescan(context.program);
+  const { acquireCalls, releaseCalls } = scanOf(context);
   const own = nodesWithin(entry.node, acquireCalls, releaseCalls);
   const sent = ({ commands }: Trace): number =>
     own.filter((call) => commands.some((command) => command.callStack.includes(call))).length;

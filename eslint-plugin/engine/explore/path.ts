@@ -5,7 +5,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
 import type { Entry } from './entries.js';
 import { creationKind } from './key-context.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import type { Trace } from './trace.js';
 
 export interface Path {
@@ -50,9 +50,9 @@ export function withEntryBudget<Result>(
   phase: 'flips' | 'goals' | 'exits',
   work: () => Result,
 ): Result | undefined {
-  const { budget, program } = trace.context;
+  const { budget } = trace.context;
   const acquires =
-    nodesWithin(entry.node, prescan(program).lockCalls).length > 0 ||
+    nodesWithin(entry.node, scanOf(trace.context).lockCalls).length > 0 ||
     trace.server.acquired.some(isLockCandidate);
   return acquires
     ? budget.spend(`${phase} ${entry.node.range.join()}`, STEPS_PER_ENTRY, work)

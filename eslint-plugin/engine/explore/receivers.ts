@@ -8,7 +8,7 @@ import { isModelledCommand } from '../knowledge/commands.js';
 import { isLibrary } from '../knowledge/libraries.js';
 import { importsClient } from '../models/redis/packages.js';
 import { ancestorsOf, childrenOf, isFunction, nodesWithin, propertyName, type Node } from '../syntax.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { bindingsIn, importsOf } from './prescan/module-bindings.js';
 
 /** A top-level class, or without a name the file's object literal with the method. It holds no node, so it also fits an edited file. */
@@ -70,7 +70,7 @@ export class Receivers {
     for (const candidates of this.host?.candidatesOf(expression, method) ?? []) {
       const acquiring = candidates
         .map((lineage) => lineage.flatMap((owner) => this.locate(file, owner, method)))
-        .filter((lineage) => lineage.some((each) => hasCalls(each, 'acquireCalls')));
+        .filter((lineage) => lineage.some((each) => hasCalls(this.files, each, 'acquireCalls')));
       if (acquiring.length === 0) continue;
       // An in-memory twin has lock methods too.
       const [only, another] =
@@ -85,7 +85,7 @@ export class Receivers {
     if (isModelledCommand(canonicalName(method))) return null;
     const [only, another] = (this.host?.providersOf(expression, method) ?? [])
       .flatMap((owner) => this.locate(file, owner, method))
-      .filter((each) => hasCalls(each, 'lockCalls'));
+      .filter((each) => hasCalls(this.files, each, 'lockCalls'));
     return another ? null : (only ?? null);
   }
 
@@ -95,7 +95,7 @@ export class Receivers {
     if (name !== null) return { file, name };
     const [only, another] = literalsWith(file.program, method)
       .map((object) => ({ file, object }))
-      .filter((each) => hasCalls(each, 'acquireCalls'));
+      .filter((each) => hasCalls(this.files, each, 'acquireCalls'));
     return only && !another ? only : [];
   }
 }
@@ -105,13 +105,13 @@ const literalsWith = (node: Node, method: string): Node[] =>
     ? [node]
     : childrenOf(node).flatMap((child) => literalsWith(child, method));
 
-function hasCalls(receiver: ProjectReceiver, kind: 'acquireCalls' | 'lockCalls'): boolean {
+function hasCalls(files: Files, receiver: ProjectReceiver, kind: 'acquireCalls' | 'lockCalls'): boolean {
   const { program } = receiver.file;
   const code =
     'object' in receiver
       ? codeOfLiteral(receiver.object)
       : bindingsIn(program).find(({ name }) => name === receiver.name)?.value;
-  return !!code && nodesWithin(code, prescan(program)[kind]).length > 0;
+  return !!code && nodesWithin(code, scanOf({ files, program })[kind]).length > 0;
 }
 
 /** The methods of `return { enter, leave }` stand beside the literal. */

@@ -2,6 +2,7 @@
 import { writesOnlyLocals } from '../interpreter/call-budget.js';
 import { callValue } from '../interpreter/calls.js';
 import { identifiersIn } from '../interpreter/facts.js';
+import type { Files } from '../interpreter/files.js';
 import { propertyOf } from '../interpreter/members.js';
 import { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
@@ -35,7 +36,7 @@ import { singletonAt } from './inner-entries.js';
 import { callStack } from './key-context.js';
 import { isLockCandidate } from './path.js';
 import { constructedIn } from './prescan/constructed.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
 import type { Receivers } from './receivers.js';
 import { haveSameClass } from './returned.js';
@@ -49,11 +50,19 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];
   private readonly isolated: boolean;
+  private readonly files: Files;
   private readonly receivers: Receivers;
 
-  constructor(options: EnvironmentOptions & { readonly isolated: boolean; readonly receivers: Receivers }) {
+  constructor(
+    options: EnvironmentOptions & {
+      readonly isolated: boolean;
+      readonly files: Files;
+      readonly receivers: Receivers;
+    },
+  ) {
     super(options);
     this.isolated = options.isolated;
+    this.files = options.files;
     this.receivers = options.receivers;
   }
 
@@ -63,7 +72,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       callee.kind === 'unknown' &&
       site.type === 'CallExpression' &&
       calledName(site) === name &&
-      prescan(scope.activation.module.program).relevantCalls.has(site);
+      scanOf(scope.activation.module).relevantCalls.has(site);
     if (!mayBeLockCall) return this.callModel(call);
     const method = unwrapExpression(site.callee);
     const result = this.callResolvedReceiver(call, method);
@@ -122,7 +131,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   reachesLock({ node, scope }: Function): boolean {
-    return prescan(scope.activation.module.program).lockFunctions.has(node);
+    return scanOf(scope.activation.module).lockFunctions.has(node);
   }
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
@@ -130,15 +139,16 @@ export class GuidedEnvironment extends Environment implements Externals {
     const { tag, program, path, files } = fn.scope.activation.module;
     if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
     if (isCheckedInOwnFile(fn) && !this.server.keyStates.some(isLockCandidate)) return false;
+    const scan = scanOf({ files, program });
     return (
       tag === '' ||
       this.reachesLock(fn) ||
-      prescan(program).keyFunctions.has(fn.node) ||
-      (functionName(fn.node) === 'get' && prescan(program).lockFunctions.size > 0) ||
+      scan.keyFunctions.has(fn.node) ||
+      (functionName(fn.node) === 'get' && scan.lockFunctions.size > 0) ||
       isShort(fn.node) ||
       buildsKeyOrToken(fn.node) ||
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
-      prescan(program).holders.some((name) => constructedIn(fn.node).has(name)) ||
+      scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn)
     );
   }
@@ -163,7 +173,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
-    const { lockFunctions, holders, scripts } = prescan(program);
+    const { lockFunctions, holders, scripts } = scanOf({ files: this.files, program });
     const hasLockCode = lockFunctions.size > 0;
     if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
     return (
@@ -179,14 +189,14 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** Only a class that may acquire a lock or make its token is instantiated. */
   shouldInstantiate({ node, scope }: Class): boolean {
     const [start, end] = node.range;
-    const { acquireCalls } = prescan(scope.activation.module.program);
+    const { acquireCalls } = scanOf(scope.activation.module);
     return nodesBetween(acquireCalls, start, end).length > 0 || mayGenerateToken(node);
   }
 
   prefersBranch(node: Node, { activation }: Scope): boolean {
     const { program } = activation.module;
     if (!activation.fn && createsClientIn(program, node)) return true;
-    const { transitiveAcquireCalls, releaseCalls } = prescan(program);
+    const { transitiveAcquireCalls, releaseCalls } = scanOf(activation.module);
     const [first, last] = activation.fn?.range ?? [0, Infinity];
     // Later calls are counted from the end of the whole `if`, so the other side does not count.
     const { parent } = node;
@@ -303,7 +313,7 @@ function opaquePartOf(
   if (command?.name === 'eval') return command.effects.some(({ keyState }) => keyState) ? args[0] : undefined;
   const isOpaque = command
     ? command.library === OPAQUE_WRAPPER
-    : prescan(scope.activation.module.program).lockCalls.has(site);
+    : scanOf(scope.activation.module).lockCalls.has(site);
   return isOpaque ? callee : undefined;
 }
 
@@ -314,10 +324,10 @@ const isWarmUp = (fn: Function, site: Node): boolean =>
   !contains(site, fn.node) &&
   fn.node.async &&
   writesOnlyLocals(fn) &&
-  !prescan(fn.scope.activation.module.program).suspectFunctions.has(fn.node);
+  !scanOf(fn.scope.activation.module).suspectFunctions.has(fn.node);
 
-const isForeignSection = (fn: Node | null, { tag, program }: Module): boolean =>
-  tag !== '' && !!fn && prescan(program).criticalSections.has(fn);
+const isForeignSection = (fn: Node | null, module: Module): boolean =>
+  module.tag !== '' && !!fn && scanOf(module).criticalSections.has(fn);
 
 /** True for another file's critical section whose lock is the same for every caller. Only a caller that holds a lock adds to it. */
 const isCheckedInOwnFile = ({
@@ -325,7 +335,7 @@ const isCheckedInOwnFile = ({
   scope: {
     activation: { module },
   },
-}: Function): boolean => module.tag !== '' && prescan(module.program).closedSections.has(node);
+}: Function): boolean => module.tag !== '' && scanOf(module).closedSections.has(node);
 
 /** Another file's critical section is entered to find nested acquires. Those that it calls in turn are left to that file's analysis. */
 const isDistantSection = (

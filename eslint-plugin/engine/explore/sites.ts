@@ -14,7 +14,7 @@ import { isSuffixOf, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
 import { comparesToken } from './key-context.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 
 /**
  * The site at which to report a command: the command itself, or the call of a function that only forwards the key, such
@@ -38,7 +38,7 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
   const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
   // A file that acquires nothing does not know that its `release(key)` is given a lock.
   const knowsLock =
-    last.module.tag === home || comparesToken(command) || prescan(last.module.program).lockCalls.size > 0;
+    last.module.tag === home || comparesToken(command) || scanOf(last.module).lockCalls.size > 0;
   const isHelper =
     (isReleaseName(name) || isAcquireName(name)) &&
     (hasLockWord(`${owner} ${name}`) || (knowsLock && (owner === '' || last.args.length > 1)));

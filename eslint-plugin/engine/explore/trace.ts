@@ -1,17 +1,16 @@
 /** Executes a plan (entry points, branch choices and injected faults) and returns its trace. */
-import { Files, type Resolve } from '../interpreter/files.js';
+import type { Files, Resolve } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
-import { isLibrary } from '../knowledge/libraries.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
 import type { Entry } from './entries.js';
 import type { Meanwhile, Overlap } from './overlap.js';
-import { linkFile, type Helper } from './prescan/imported-helpers.js';
-import { prescan } from './prescan/index.js';
+import type { Helper } from './prescan/imported-helpers.js';
+import { ScannedFiles, scanOf } from './prescan/scanned-files.js';
 import { Receivers, type ReceiverHost } from './receivers.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
 import { runSteps, type StepResult } from './steps.js';
@@ -103,6 +102,8 @@ export interface Host {
   readonly separatedByCallers?: ReadonlySet<number>;
   /** Called before each run. It cancels the analysis by throwing. */
   readonly checkCancelled?: () => void;
+  /** Called after each run, for benchmarks. */
+  readonly onRun?: (trace: Trace) => void;
 }
 
 /** For each key pattern of this file, another file that acquires or releases it. */
@@ -115,13 +116,7 @@ export interface CrossFileFacts {
 }
 
 export function createContext(program: Program, host: Host): AnalysisContext {
-  linkFile({ path: host.path, program }, host);
-  const resolve: Resolve = (from, source) => {
-    const file = isLibrary(source) ? null : host.resolve(from, source);
-    if (file) linkFile(file, host);
-    return file;
-  };
-  const files = new Files(resolve, host.mayExport);
+  const files = new ScannedFiles(program, host);
   const receivers = new Receivers(files, host.receivers);
   return { ...host, program, files, receivers, budget: new Budget(), runs: new Map() };
 }
@@ -136,7 +131,8 @@ export function startRun(
     outage: plan.outage ?? null,
     isolated: plan.isolated ?? false,
     receivers,
-    scripts: (each) => prescan(each).scripts,
+    files,
+    scripts: (each) => scanOf({ files, program: each }).scripts,
     majors,
     names,
   });
@@ -168,6 +164,7 @@ export function execute(context: AnalysisContext, plan: Plan): Trace {
     stopped,
   };
   context.runs.set(start, [...earlier, trace]);
+  context.onRun?.(trace);
   return trace;
 }
 

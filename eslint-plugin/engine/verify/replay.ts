@@ -1,14 +1,14 @@
 /** Runs the paths of a program again on its fixed version. */
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from '../explore/entries.js';
 import { blockEntries, enclosingLockMethods } from '../explore/inner-entries.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { startRun, type AnalysisContext, type Plan, type Step, type Trace } from '../explore/trace.js';
 import { childrenOf, type Node, type Program } from '../syntax.js';
 
 /** @param original a function that was an entry stays one, although a helper that the fix adds is not known to lead to Redis */
 export function listEntries(context: AnalysisContext, original: ReadonlySet<Node>): Entry[] {
   const { program } = context;
-  const { lockFunctions, acquireCalls, releaseCalls } = prescan(program);
+  const { lockFunctions, acquireCalls, releaseCalls } = scanOf(context);
   const { module } = startRun(context, { steps: [] });
   return [
     ...findEntries(

@@ -3,7 +3,7 @@ import { parse } from '@typescript-eslint/parser';
 import type { Redis } from 'ioredis';
 import { findEntries } from '../../../eslint-plugin/engine/dist/explore/entries.js';
 import type { Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
-import { prescan } from '../../../eslint-plugin/engine/dist/explore/prescan/index.js';
+import { scanOf } from '../../../eslint-plugin/engine/dist/explore/prescan/scanned-files.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
 import { startRun, execute, createContext } from '../../../eslint-plugin/engine/dist/explore/trace.js';
 import { NO_NAMES } from '../../../eslint-plugin/engine/dist/models/index.js';
@@ -54,7 +54,7 @@ export async function runForReal(program: string, redis: Redis): Promise<readonl
 export function simulate(program: string): Value {
   const ast = linkParents(parse(program, { range: true, loc: true }) as Program);
   const context = createContext(ast, { path: 'main.js', resolve: () => null, names: NO_NAMES });
-  const [entry] = findEntries(startRun(context, { steps: [] }).module, prescan(ast).lockFunctions);
+  const [entry] = findEntries(startRun(context, { steps: [] }).module, scanOf(context).lockFunctions);
   if (!entry) throw new Error('the program leads to no Redis');
   const { stepResults, stopped } = execute(context, { steps: [{ entry }] });
   const [stage] = stepResults;
