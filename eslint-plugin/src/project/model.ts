@@ -20,6 +20,7 @@ import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
 import { mayCallHelper } from './providers.js';
 import { createSourceFile } from './source-file.js';
+import { countParse } from './work.js';
 
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;
@@ -83,12 +84,12 @@ export class ProjectModel {
   parse(path: string): SourceFile | Error {
     this.workspace.inputs.markRead(path);
     if (this.adopted?.path === path) return this.adopted;
-    return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path)));
+    return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path), 'parse'));
   }
 
   /** Stricter than `parse`, because the edit may have caused a grammar error. */
   parseEdited(path: string, text: string): Program | null {
-    const parsed = this.parseText(path, text);
+    const parsed = this.parseText(path, text, 'verify');
     return parsed instanceof Error || 'hasGrammarErrors' in parsed.sourceCode.ast
       ? null
       : parsed.sourceCode.ast;
@@ -213,11 +214,12 @@ export class ProjectModel {
     this.derived.trim();
   }
 
-  private parseText(path: string, text: string | null): SourceFile | Error {
+  private parseText(path: string, text: string | null, purpose: string): SourceFile | Error {
     this.checkCancelled();
     const language = languageOfFile(path, text ?? '');
     const frontend = language === 'lua' ? null : this.frontendFor(language);
     if (!frontend || text === null || text.length > MAX_FILE_BYTES) return new Error(`Cannot parse ${path}`);
+    countParse(path, purpose);
     return attempt(() => createSourceFile(this, parseFile(frontend, path, text)));
   }
 }

@@ -15,6 +15,7 @@ import { helpersReceivedBy } from './providers.js';
 import { createReceiverHost } from './receivers.js';
 import type { LockFragment } from './records.js';
 import { findSeparatedByCallers } from './token-callers.js';
+import { countRun } from './work.js';
 import type { Program } from '../support/types.js';
 import { findFile, type SourceFile } from '../semantic/sources.js';
 
@@ -106,5 +107,6 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
     majors: traits.language ? {} : majorsFor(path),
     annotationAt: findAnnotation,
     checkCancelled: model.checkCancelled,
+    onRun: countRun,
   };
 }

@@ -26,6 +26,7 @@ function createSources(model: ProjectModel, from: string): Sources {
     files: workspace.store,
     textOf: workspace.store.readText,
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
+    importsOf: (path) => workspace.index.importsOf(path),
     mayExport: (path, name) => !isScript(path) || workspace.index.mayExport(path, name),
     mayUse: (path, module) => model.mayUse(path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),

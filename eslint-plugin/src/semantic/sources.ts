@@ -25,6 +25,8 @@ export interface Sources {
   readonly files: Pick<FileStore, 'exists' | 'listFolder' | 'readText'>;
   readonly textOf: (path: string) => string | null;
   readonly resolve: (from: string, specifier: string) => string | null;
+  /** The project's files that a script imports, read from its text. */
+  readonly importsOf: (path: string) => readonly string[];
   /** False if neither a module nor those behind its `export *` have the export. */
   readonly mayExport: (path: string, name: string) => boolean;
   /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */

@@ -3,6 +3,7 @@ import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
 import { childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
+import { countRun } from '../../project/work.js';
 import { findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
@@ -53,7 +54,14 @@ export function createVerifiers(
     return new FixVerifier(
       file.locks().analysis,
       { program, isChanged, isBesideEdit, hasNewSignature },
-      { ...host, resolve, ...(host.receivers && { receivers: withOriginals(host.receivers, files) }) },
+      {
+        ...host,
+        resolve,
+        onRun: (trace) => {
+          countRun(trace, 'verify');
+        },
+        ...(host.receivers && { receivers: withOriginals(host.receivers, files) }),
+      },
     );
   };
   return {

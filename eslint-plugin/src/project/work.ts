@@ -1,0 +1,40 @@
+/** Publishes the work of an analysis on a diagnostics channel. Unlike times, these counts are the same on every machine. */
+import { channel } from 'node:diagnostics_channel';
+import type { Trace } from 'lockproof-engine';
+
+export interface Work {
+  readonly path: string;
+  readonly purpose: string;
+  readonly parses: number;
+  readonly runs: number;
+  readonly steps: number;
+}
+
+const WORK = channel('lockproof:work');
+
+export function countParse(path: string, purpose: string): void {
+  WORK.publish({ path, purpose, parses: 1, runs: 0, steps: 0 } satisfies Work);
+}
+
+/** The fields of a plan that make its run more than an entry's default path, the most specific first. */
+const VARIATIONS = [
+  'overlap',
+  'meanwhile',
+  'outage',
+  'interleaving',
+  'failingCall',
+  'preheld',
+  'goal',
+  'branchOverrides',
+] as const;
+
+export function countRun({ context, plan, run }: Trace, purpose?: string): void {
+  if (!WORK.hasSubscribers) return;
+  WORK.publish({
+    path: context.path,
+    purpose: purpose ?? VARIATIONS.find((field) => plan[field] !== undefined) ?? 'default path',
+    parses: 0,
+    runs: 1,
+    steps: run.steps + run.hiddenSteps,
+  } satisfies Work);
+}
