@@ -38,7 +38,7 @@ export function splitAtSeparator(whole: Value, [separator, limit]: readonly Valu
 const FIRST_PLACEHOLDER = 0xe000;
 
 /** Spells values with one character for each symbolic part. A match between such texts holds whatever the parts are. */
-function createSpeller(): (value: Value) => string {
+export function createSpeller(): (value: Value) => string {
   const ids: string[] = [];
   const spell = (value: Value): string => {
     if (value.kind === 'constant') return String(value.value);

@@ -19,11 +19,13 @@ import {
   wireArguments,
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
-import { executeCommand } from './commands.js';
+import { executeCommand, globOf } from './commands.js';
 import { FieldLocks } from './field-lock.js';
+import { matchesGlob } from './keys.js';
 import { isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT } from './rest.js';
+import { streamOf } from './scan-stream.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
 
@@ -81,6 +83,7 @@ export class Clients {
     }
     const self = call.self ?? receiverOf(call.callee);
     const { name } = call;
+    if (name === 'scanStream' || name === 'scanIterator') return this.scanAll(call);
     if (name === 'defineCommand') this.scripts.define(call.args);
     const args = [...call.args];
     const callback = isCallback(args.at(-1)) ? args.pop() : undefined;
@@ -110,6 +113,16 @@ export class Clients {
       return reply;
     });
     return self;
+  }
+
+  /** A client's loop around SCAN. It is left to count as external work unless it would find a key of this run. */
+  private scanAll(call: ExternalCall): Value | undefined {
+    const glob = globOf({ name: 'scan', args: wireArguments('scan', call.args) });
+    if (!this.server.keyStates.some(({ key }) => matchesGlob(glob, key))) return undefined;
+    const keys = this.dispatch('keys', [glob], call);
+    if (call.name === 'scanStream') return streamOf(keys);
+    // Since version 5, node-redis yields batches instead of single keys.
+    return (this.majors.redis ?? 0) >= 5 ? listOf(`batches of ${keys.id}`, [keys]) : keys;
   }
 
   /** Further clients in a list are assumed to be quorum members that reply like the first. */

@@ -20,7 +20,7 @@ import {
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
-import { patternOf } from './keys.js';
+import { matchesGlob, patternOf } from './keys.js';
 import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
 
 export interface CommandContext {
@@ -219,8 +219,16 @@ const wasDeleted = (key: Value, { commands }: Server): boolean =>
     effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
   );
 
-/** A list with one key that represents all matches of a pattern. */
-const keysLike = (pattern: Value, { number }: Command): Value => {
+/** The pattern of a KEYS or SCAN. */
+export function globOf({ name, args }: Pick<Command, 'name' | 'args'>): Value {
+  const glob = name === 'keys' ? args[0] : args.find((_, index) => wordOf(args[index - 1]) === 'MATCH');
+  return glob ?? constant('*');
+}
+
+/** A list with one key that represents all matches of a pattern: a lock that B has just taken over, or else an invented key. */
+const keysLike = (pattern: Value, { server, command }: CommandContext): Value => {
+  const { number } = command;
+  const taken = server.takenOverAt(command).find(({ key }) => matchesGlob(pattern, key));
   const any = unknown(`key#${number}`, 'parameter', { name: 'key' });
   const filled = (part: Value): Value[] =>
     part.kind === 'constant'
@@ -229,7 +237,7 @@ const keysLike = (pattern: Value, { number }: Command): Value => {
           .flatMap((piece, index) => (index > 0 ? [any, constant(piece)] : [constant(piece)]))
       : [part];
   const key = concat((pattern.kind === 'template' ? pattern.parts : [pattern]).flatMap(filled));
-  return { kind: 'list', id: `keys#${number}`, items: [key], open: true };
+  return { kind: 'list', id: `keys#${number}`, items: [taken?.key ?? key], open: true };
 };
 
 const count: Handler = ([key = NULL], context) => {
@@ -340,12 +348,11 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
     if (numbers.includes(null)) return replies.find(({ kind }) => kind !== 'constant') ?? ZERO;
     return constant(numbers.reduce<number>((sum, number) => sum + Number(number), 0));
   },
-  keys: ([pattern = NULL], { command }) => keysLike(pattern, command),
-  scan: ([, ...words], { command }) => {
-    const at = words.findIndex((word) => word.kind === 'constant' && /^match$/i.test(String(word.value)));
-    const found = keysLike(words[at + 1] ?? constant('*'), command);
+  keys: ([pattern = NULL], context) => keysLike(pattern, context),
+  scan: (args, context) => {
+    const found = keysLike(globOf({ name: 'scan', args }), context);
     // Some clients return a pair, others an object.
-    return plainObject(`scan#${command.number}`, [
+    return plainObject(`scan#${context.command.number}`, [
       ['0', constant('0')],
       ['1', found],
       ['cursor', constant('0')],

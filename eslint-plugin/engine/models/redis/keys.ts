@@ -1,4 +1,5 @@
 /** Key identity, patterns and aliasing. */
+import { createSpeller } from '../../interpreter/built-in/substrings.js';
 import { concat as joined, leavesOf, type Value } from '../../interpreter/values.js';
 import { memoizeByName } from '../../memoize.js';
 
@@ -112,4 +113,10 @@ export function sharedPattern(pattern: string): string | null {
   let shared = pattern;
   for (let before = ''; before !== shared;) [before, shared] = [shared, shared.replaceAll(/⟨[^⟨⟩]*⟩/g, ANY)];
   return /\w/.test(shared) ? shared.replaceAll(/\*+/g, ANY) : null;
+}
+
+/** True if a pattern of KEYS or SCAN matches the key whatever their symbolic parts are. Only `*` counts as a wildcard. */
+export function matchesGlob(glob: Value, key: Value): boolean {
+  const spell = createSpeller();
+  return matcherOf(spell(glob)).test(spell(key));
 }

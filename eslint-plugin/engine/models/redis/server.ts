@@ -199,6 +199,11 @@ export class Server {
       for (const keyState of this.released.splice(0)) this.takeNext(keyState);
   }
 
+  /** The keys that B holds, if the plan lets it act just before this command. */
+  takenOverAt({ number }: Command): KeyState[] {
+    return this.plan.interleaving?.at === number ? this.keyStates.filter(({ holder }) => holder === 'B') : [];
+  }
+
   /** True if the command falls into the planned outage. */
   isDown({ number }: Command): boolean {
     const [first, next] = this.plan.outage ?? [0, 0];
