@@ -1,0 +1,29 @@
+/** What a fix says about the tests that it would break, or has updated. */
+import type { Texts } from '../../../support/text.js';
+
+export const TEST_CHANGES = {
+  doubleLacksScripts: {
+    en: 'A test replaces the client with a double that does not run the new script; pass it to `answerLockScripts` of `lockproof/testing`',
+    zh: '有测试用替身代替了客户端，而它不会执行新的脚本；请把它传给 `lockproof/testing` 的 `answerLockScripts`',
+  },
+  doubleUpdated: {
+    en: "A test's double of the client now answers the new script, through `answerLockScripts`",
+    zh: '测试中客户端的替身现在通过 `answerLockScripts` 应答新的脚本',
+  },
+  testAcceptsToken: {
+    en: 'An assertion of a test now expects a token',
+    zh: '测试中的一条断言现在期望收到令牌',
+  },
+  testExpectsArguments: {
+    en: 'A test expects the old arguments of a call that now also passes the token',
+    zh: '有测试断言了某次调用原来的参数，而该调用现在还会传入令牌',
+  },
+  testExpectsCall: {
+    en: 'A test stubs or expects a call that the fix replaces',
+    zh: '有测试模拟或断言了被修复替换掉的调用',
+  },
+  testMocksCrypto: {
+    en: 'A test replaces `crypto`, which now makes the token',
+    zh: '有测试替换了 `crypto`，而令牌现在由它生成',
+  },
+} satisfies Texts;
