@@ -26,4 +26,4 @@ export const TEST_CHANGES = {
     en: 'A test replaces `crypto`, which now makes the token',
     zh: '有测试替换了 `crypto`，而令牌现在由它生成',
   },
-} satisfies Texts;
+} satisfies Texts<string>;
