@@ -8,6 +8,16 @@ const HARMLESS: ReadonlySet<Operation | undefined> = new Set(['read', 'reload', 
 const PASSIVE =
   /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text|compute|calculate)(?![a-z])(?!.*And[A-Z])/;
 
+/** True if a call's name or SQL says that it changes data, and does not merely leave that open. */
+export function isNamedWrite(method: string, sql: string | null): boolean {
+  const operation = (sql ? operationOfSql(sql) : undefined) ?? operationOfMethod(method);
+  return (operation === 'insert' || operation === 'update') && !isBookkeepingName(method);
+}
+
+/** True for the name of a function or object by which a handler answers its request, as in `next(error)` and `res.send()`. */
+export const isResponseName = (name: string): boolean =>
+  /^(?:next|done|resolve|reject|res|resp|reply|(?:[A-Z]\w*)?[rR]esponse)$/.test(name);
+
 /** @param sql the call's first argument, if that is a known string */
 export function mayWrite(method: string, sql: string | null): boolean {
   const statement = sql ? operationOfSql(sql) : undefined;

@@ -1,7 +1,9 @@
+import { findUncheckedWrite, listRenewedSections } from '../locks/work/index.js';
 import { defineRule } from './define-rule.js';
+import { describeSite } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
-export default defineRule<'unrenewedLease'>({
+export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
   name: 'require-renewal',
   description: {
     en: 'require a lease to be renewed or checked while work writes under it',
@@ -11,12 +13,27 @@ export default defineRule<'unrenewedLease'>({
   level: 'warn',
   fix: 'suggestion',
   messages: {
+    uncheckedWrite: {
+      en: 'The lease on {{key}} is renewed, but losing it does not stop the write {{place}}: that may run while another request holds the lock. Call `lease.throwIfLost()` before it, or make it a guarded write, as with `guardedUpdate`.',
+      zh: '{{key}} 的租约会续期，但租约丢失并不会阻止{{place}}的写入：它可能在其他请求持锁期间执行。请在写入前调用 `lease.throwIfLost()`，或改用带条件的写入（如 `guardedUpdate`）。',
+    },
     unrenewedLease: {
       en: 'Nothing renews or checks the lease on {{key}}: if the work outlasts the TTL, line {{counterpart}} writes while another request holds the lock. Renew the lease, and check it before each write.',
       zh: '{{key}} 的租约既不续期也不检查：任务一旦超过 TTL，第 {{counterpart}} 行就会在其他请求持锁期间写入。请为租约续期，并在每次写入前检查它。',
     },
   },
-  check({ locks, language, report }) {
-    if (!language) orderingProblems(locks, 'unrenewedLease').forEach(report);
+  check({ locks, language, sourceCode, report }) {
+    if (language) return;
+    orderingProblems(locks, 'unrenewedLease').forEach(report);
+    for (const section of listRenewedSections(locks)) {
+      const write = findUncheckedWrite(section);
+      if (write)
+        report({
+          node: section.acquire,
+          messageId: 'uncheckedWrite',
+          lock: section.lock,
+          data: { place: describeSite(write, sourceCode) },
+        });
+    }
   },
 });

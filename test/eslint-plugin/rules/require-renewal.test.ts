@@ -40,7 +40,7 @@ const section = (work = WORK, release = 'await releaseLease(redis, key, token);'
     ${release}
   }`;
 
-test.each([
+test.each<[name: string, body: string, left?: string[]]>([
   [
     'a fixed value and a DEL',
     `
@@ -90,6 +90,7 @@ test.each([
     } catch {
       await db.update(key);
     }`),
+    ['uncheckedWrite'],
   ],
   [
     'a lease of the runtime',
@@ -106,14 +107,14 @@ test.each([
     'clean-up that may throw before the release',
     section(WORK, 'scanner.close();\n    await releaseLease(redis, key, token);'),
   ],
-])('renews %s', (_, body) => {
+])('renews %s', (_, body, left = []) => {
   const code = service(body);
   const [report, ...others] = lint(code);
   const { range, text } = report?.suggestions?.[0]?.fix ?? expect.fail(report?.message ?? 'no report');
   const fixed = code.slice(0, range[0]) + text + code.slice(range[1]);
   expect(others).toEqual([]);
   expect(fixed.slice(fixed.indexOf('export'))).toMatchSnapshot();
-  expect(lint(fixed)).toEqual([]);
+  expect(lint(fixed).map(({ messageId }) => messageId)).toEqual(left);
 });
 
 test.each([

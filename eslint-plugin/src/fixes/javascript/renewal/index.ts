@@ -4,8 +4,9 @@
  *     const ok = await redis.set(key, token, 'PX', ttl, 'NX');   const lease = await tryAcquireLease(redis, key, { ttlMs: ttl, renew: true });
  *     await save();                                              lease.throwIfLost(); await save();
  */
-import { decline, type Draft } from '../../plan/draft.js';
+import { catchObstacle, decline, type Candidate, type Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
+import { swapInRuntime } from '../lock/index.js';
 import { TokenPlan } from '../lock/token.js';
 
 import { passLeaseToCallbacks } from './callbacks.js';
@@ -14,6 +15,17 @@ import { swapInLeases, type Swap } from './hand-written.js';
 import { turnOnRenewal } from './runtime-lease.js';
 import { indentWrapped } from './section.js';
 import { withoutUnreadNames } from '../text/unread.js';
+
+/** Lazily, best first. Empty for the message of another rule. */
+export function* listRenewals(request: FixRequest): Generator<Candidate> {
+  // ESLint cannot edit the callbacks in other files.
+  if (request.messageId === 'unrenewedLease')
+    for (const reachesCallers of [true, false])
+      yield catchObstacle(() => addRenewal(request, reachesCallers));
+}
+
+export const rewriteAsWithLock = ({ file, lock }: FixRequest): Candidate =>
+  lock ? catchObstacle(() => swapInRuntime(file, lock, 'useWithLock')) : null;
 
 /** @param reachesCallers false leaves the callbacks that callers pass as they are */
 export function addRenewal(request: FixRequest, reachesCallers: boolean): Draft {

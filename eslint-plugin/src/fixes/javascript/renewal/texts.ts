@@ -39,3 +39,8 @@ export const RENEWAL_REASONS = {
     zh: '工作代码可能再次等待同一把锁，而会续期的租约永远不会让它拿到：请把这个调用移到锁外',
   },
 } satisfies Texts<string>;
+
+/** What behaves differently after the fix. Each is said only if the edits make it so. */
+export const RENEWAL_CHANGES = {
+  keepsLease: { en: 'The lease is renewed during the work', zh: '工作期间会自动续期' },
+} satisfies Texts<string>;

@@ -1,0 +1,194 @@
+/** What one call of the work does. The trace answers where a path ran it, and its definition or name elsewhere. */
+import {
+  isBookkeepingName,
+  isNamedWrite,
+  isResponseName,
+  mayWrite,
+  operationOfMethod,
+  operationOfSql,
+  type TracedWork,
+} from 'lockproof-engine';
+import {
+  contains,
+  functionName,
+  isFunction,
+  isPromiseMethod,
+  lastName,
+  propertyName,
+} from 'lockproof-engine/syntax';
+import { hasLockWord, isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
+import { calledOn, calleeName, rootOf, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
+import { valuesOf } from '../../semantic/definitions.js';
+import { asParameter, chainedCall } from '../../semantic/functions.js';
+import { isLogCall } from '../../semantic/logging.js';
+import { PROJECT } from '../../semantic/reach.js';
+import { holderOf } from '../../semantic/reply-uses.js';
+import { fileOf, importsReach, SearchTooLarge } from '../../semantic/sources.js';
+import { resolve } from '../../semantic/values.js';
+import { bindingOf, readsOf } from '../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
+
+export type Call = CallExpression | TSESTree.TaggedTemplateExpression;
+
+export const isCall = (node: Node): node is Call =>
+  node.type === 'CallExpression' || node.type === 'TaggedTemplateExpression';
+
+export const calleeOf = (call: Call): Node => unwrap(call.type === 'CallExpression' ? call.callee : call.tag);
+
+const methodOf = (call: Call): string => propertyName(calleeOf(call)) ?? '';
+
+const LIST_METHODS = new Set(['every', 'filter', 'flatMap', 'map', 'reduce', 'some']);
+
+/** True for a method of arrays, which calls its callback at once. */
+export const isListMethod = (call: Call): boolean => LIST_METHODS.has(methodOf(call));
+
+/** True if a call's promise settles only after that of its callback. Any other function may keep a callback for later. */
+export const awaitsCallback = (call: Call): boolean =>
+  isListMethod(call) || isPromiseMethod(methodOf(call)) || operationOfMethod(methodOf(call)) === 'begin';
+
+/** The `await` or `return` that takes over a promise, also through variables, lists and `.then`. Null if nothing waits for it. */
+export function findConsumer(promise: Node, seen = new Set<Node>()): Node | null {
+  const node = wrapped(promise);
+  const { parent } = node;
+  if (node.type === 'AwaitExpression') return node;
+  if (!parent || seen.has(node)) return null;
+  seen.add(node);
+  const follow = (next: Node): Node | null => findConsumer(next, seen);
+  const list = parent.type === 'CallExpression' && calleeName(parent) === 'push' ? calledOn(parent) : null;
+  const variable = list ? bindingOf(list) : holderOf(node);
+  // A variable that is only returned mostly holds a plain value.
+  if (variable)
+    return (
+      readsOf(variable)
+        .map(follow)
+        .find((one) => one?.type === 'AwaitExpression') ?? null
+    );
+  switch (parent.type) {
+    case 'ArrowFunctionExpression':
+    case 'AwaitExpression':
+    case 'ReturnStatement':
+      return parent;
+    case 'ArrayExpression':
+    case 'LogicalExpression':
+    case 'SpreadElement':
+      return follow(parent);
+    case 'ConditionalExpression':
+      return parent.test === node ? null : follow(parent);
+    case 'CallExpression':
+      return isCombinator(parent) || isAsyncCall(promise) ? follow(parent) : null;
+    default: {
+      const next = chainedCall(node);
+      return next && isPromiseMethod(calleeName(next)) ? follow(next) : null;
+    }
+  }
+}
+
+const isCombinator = ({ callee }: CallExpression): boolean =>
+  !!qualifiedNameOf(callee)?.startsWith('Promise.');
+
+/** True for the argument in `withTimeout(save())` and `withTimeout(work())`. */
+const isAsyncCall = (node: Node): boolean =>
+  node.type === 'CallExpression' &&
+  (!!asParameter(node.callee) || listFunctions(node.callee).some(({ async }) => async));
+
+/** The project's functions that an expression may name. Callers and implementations are searched only if the imports do not say. */
+export function listFunctions(expression: Node): FunctionNode[] {
+  const near = valuesOf(expression, importsReach(expression));
+  const isOpen =
+    fileOf(expression).settings.imports &&
+    near.every(({ kind, node }) => kind !== 'package' && !(node && isFunction(node)));
+  try {
+    return (isOpen ? valuesOf(expression, PROJECT) : near).flatMap(({ node }) =>
+      node && isFunction(node) ? node : [],
+    );
+  } catch (error) {
+    if (error instanceof SearchTooLarge) return [];
+    throw error;
+  }
+}
+
+/** The functions in which to look for a call's writes. Empty if the call itself shows what it does. */
+export function listCallees(call: Call, { callees }: TracedWork): FunctionNode[] {
+  if (call.type !== 'CallExpression' || sqlOf(call) || isPassive(call)) return [];
+  const passed = call.arguments.flatMap((one) => (one.type === 'Identifier' ? resolve(one) : []));
+  const entered = [...(callees.get(call) ?? [])].filter((fn) => !contains(call, fn) && !passed.includes(fn));
+  return [...new Set([...entered, ...listFunctions(call.callee)])];
+}
+
+/** True for a helper of another lock. Its commands change no data. */
+export function isLockHelper(fn: FunctionNode): boolean {
+  const name = functionName(fn);
+  const { commands } = fileOf(fn).facts();
+  return (
+    (hasLockWord(name) || commands.some(({ call }) => contains(fn, call))) &&
+    (isAcquireName(name) || isReleaseName(name)) &&
+    commands.some(({ options }) => options.nx)
+  );
+}
+
+/** True for a call that computes, logs, answers the request, or is a guarded write of the runtime. */
+export function isPassive(call: Call): boolean {
+  if (call.type !== 'CallExpression') return false;
+  const [owner = ''] = qualifiedNameOf(call.callee)?.split(/[./]/) ?? [];
+  return (
+    PASSIVE_OWNERS.has(owner) ||
+    isListMethod(call) ||
+    isPromiseMethod(calleeName(call)) ||
+    resultOfBuiltIn(call) !== null ||
+    isLogCall(call) ||
+    isResponse(call)
+  );
+}
+
+const PASSIVE_OWNERS = new Set(['Array', 'Boolean', 'JSON', 'Math', 'Object', 'Promise', 'lockproof']);
+
+/** True for `return next(error)`, `return res.send(…)` and `return fail(new Error(…))`. */
+function isResponse(call: CallExpression): boolean {
+  if (call.parent.type === 'AwaitExpression' || isNamedWrite(methodOf(call), null)) return false;
+  const isError = (node: Node): boolean =>
+    node.type === 'NewExpression' && /(?:Error|Exception)$/.test(lastName(node.callee));
+  return isResponseName(lastName(rootOf(call.callee))) || call.arguments.some(isError);
+}
+
+/** The statement in a tagged template, or in a call's first argument. */
+function sqlOf(call: Call): string | null {
+  const [first] = call.type === 'CallExpression' ? call.arguments : [call];
+  const node = first && resolve(first);
+  const literal = node?.type === 'TaggedTemplateExpression' ? node.quasi : node;
+  const text =
+    literal?.type === 'TemplateLiteral'
+      ? literal.quasis.map(({ value }) => value.raw).join('?')
+      : stringValue(literal);
+  return text && operationOfSql(text) ? text : null;
+}
+
+/** The calls of `knex('seats').where(…).update(…)`, last first. */
+function listLinks(call: Call): Call[] {
+  const callee = calleeOf(call);
+  return [
+    call,
+    ...(callee.type === 'MemberExpression' && isCall(callee.object) ? listLinks(callee.object) : []),
+  ];
+}
+
+/** `createQueryBuilder()` creates no data. */
+const isWritingLink = (link: Call): boolean =>
+  isNamedWrite(methodOf(link), sqlOf(link)) && !methodOf(link).endsWith('Builder');
+
+/** True if a call's name or SQL says that it changes data. A DEL does not count: in clean-up it frees another lock or a cache. */
+export const isCertainWrite = (call: Call): boolean =>
+  fileOf(call).facts().commandOf.get(call)?.op !== 'del' && listLinks(call).some(isWritingLink);
+
+/** For a call whose code is not in the project. */
+export function isExternalWrite(call: Call, { isWrite }: TracedWork): boolean {
+  if (isPassive(call)) return false;
+  const sql = sqlOf(call);
+  if (sql && !mayWrite('', sql)) return false;
+  const traced = isWrite.get(call);
+  if (traced !== undefined) return traced;
+  const receiver = call.type === 'CallExpression' && calledOn(call);
+  if (receiver && isBookkeepingName(lastName(receiver))) return false;
+  const links = listLinks(call);
+  return links.some(isWritingLink) || links.every((link) => mayWrite(methodOf(link), sqlOf(link)));
+}

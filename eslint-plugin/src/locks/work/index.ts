@@ -1,0 +1,82 @@
+/** The work under a lock, for the rule that reports its unchecked writes and for the fix that checks them. */
+import { findRenewingCall, traceWork, type HeldKey } from 'lockproof-engine';
+import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { sourceOf } from '../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { groupBy } from '../../support/groups.js';
+import type { CallExpression, Node, Variable } from '../../support/types.js';
+import type { FileLock, Locks } from '../index.js';
+import { WorkOutliner, type Outline } from './outline.js';
+
+/** The code from an acquire to its release, in the function that has both. */
+export interface WorkSection {
+  readonly lock: FileLock;
+  readonly key: HeldKey;
+  /** That function's call that leads to the acquire. */
+  readonly acquire: CallExpression;
+  /** The call that returns a renewing lease; null if nothing renews the lock. */
+  readonly renewal: Node | null;
+  /** Its calls that the explored paths saw release the lock. */
+  readonly releases: readonly Node[];
+  readonly work: Outline;
+  readonly outliner: WorkOutliner;
+}
+
+/** Null unless one function of the file both acquires and releases. */
+export function describeSection({ analysis }: Locks, lock: FileLock, key: HeldKey): WorkSection | null {
+  const traced = traceWork(key, analysis);
+  if (traced?.acquire.type !== 'CallExpression') return null;
+  const { acquire, owner, releases } = traced;
+  const renewal = findRenewingCall(key);
+  const outliner = new WorkOutliner(traced, acquire, renewal ? listResultVariables(renewal) : []);
+  return { lock, key, acquire, renewal, releases: [...releases], work: outliner.outline(owner), outliner };
+}
+
+/** The sections whose lease the runtime renews, and whose variable shows every check of it. */
+export function listRenewedSections(locks: Locks): WorkSection[] {
+  return [...groupBy(locks.analysis.locks, findRenewingCall)].flatMap(([renewal, [key]]) => {
+    const variables = renewal ? listResultVariables(renewal) : [];
+    if (variables.length === 0 || variables.flatMap(readsOf).some(escapes)) return [];
+    const lock = locks.locks.find(({ commands }) =>
+      commands.some(({ command }) => command === key.keyState.acquire),
+    );
+    return (lock && describeSection(locks, lock, key)) ?? [];
+  });
+}
+
+/** True if the lease is stored elsewhere, or its signal is taken. Other code may then stop the work. */
+const escapes = ({ parent }: Node): boolean =>
+  parent?.type === 'MemberExpression'
+    ? propertyName(parent) === 'signal'
+    : parent?.type === 'Property' ||
+      parent?.type === 'VariableDeclarator' ||
+      parent?.type === 'AssignmentExpression';
+
+/** The variables that receive a call's result, or parts of it. */
+export function listResultVariables(call: Node): Variable[] {
+  const target = ancestorsOf(call).find(
+    (node) => isFunction(node) || node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression',
+  );
+  if (target?.type === 'VariableDeclarator') return [...sourceOf(call).getDeclaredVariables(target)];
+  const variable = target?.type === 'AssignmentExpression' && bindingOf(target.left);
+  return variable ? [variable] : [];
+}
+
+/** An outline and those of all functions that it leads to. */
+export function listOutlines(outline: Outline): Outline[] {
+  const outlines = new Set([outline]);
+  for (const { calls } of outlines) for (const { callee } of calls) outlines.add(callee);
+  return [...outlines];
+}
+
+/** The owner's calls that run unknown work, with no check after them. Such work cannot be stopped, but its loss can be reported. */
+export function listUnreportedWork({ unknownWork, calls, checks }: Outline): CallExpression[] {
+  const leading = calls.filter(({ callee }) => listOutlines(callee).some((one) => one.unknownWork.size > 0));
+  return [...new Set([...unknownWork, ...leading.map(({ call }) => call)])].filter(
+    (call) => ![...checks].some(({ range }) => range[0] >= call.range[1]),
+  );
+}
+
+/** The first write, in any file, that a lost lease would not stop. */
+export const findUncheckedWrite = ({ work }: WorkSection): Node | undefined =>
+  listOutlines(work).flatMap(({ lateWrites }) => [...lateWrites.keys()])[0] ?? listUnreportedWork(work)[0];

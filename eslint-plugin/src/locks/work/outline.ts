@@ -1,0 +1,332 @@
+/**
+ * Finds the writes that a lost lease would not stop. A lease can be lost unnoticed only while the holder waits, so these are the
+ * writes that follow an `await` with no check in between. Called functions are outlined once each.
+ */
+import type { TracedWork } from 'lockproof-engine';
+import { ancestorsOf, contains, isFinallyBlock, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/ast.js';
+import { runFlow } from '../../semantic/flow.js';
+import { asParameter, parametersOf, patternOf } from '../../semantic/functions.js';
+import { outcomeAt } from '../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../semantic/sources.js';
+import { resolve } from '../../semantic/values.js';
+import { bindingOf } from '../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
+import {
+  awaitsCallback,
+  calleeOf,
+  findConsumer,
+  isCall,
+  isCertainWrite,
+  isExternalWrite,
+  isListMethod,
+  isLockHelper,
+  isPassive,
+  listCallees,
+  listFunctions,
+  type Call,
+} from './calls.js';
+
+export interface LateWrite {
+  /** The write, or the call of a function that starts with one. */
+  readonly site: Node;
+  /** The wait before it. */
+  readonly wait: Node;
+  /** False in clean-up, which has to run after a loss too, and in code that may run after the release. */
+  readonly mayCheck: boolean;
+}
+
+export interface WorkCall {
+  readonly call: CallExpression;
+  readonly callee: Outline;
+  /** False also if `call` only passes the function on. */
+  readonly mayCheck: boolean;
+}
+
+/** The work of one function, with its inline callbacks. */
+export interface Outline {
+  readonly fn: FunctionNode;
+  /** The parameter in which it receives the lease. */
+  readonly lease: Variable | null;
+  /** The writes that may run before the function first waits. A check in front of its call covers them. */
+  readonly earlyWrites: Set<Node>;
+  readonly lateWrites: Map<Node, LateWrite>;
+  readonly calls: WorkCall[];
+  /** The calls of work that code outside the project passes in. */
+  readonly unknownWork: Set<CallExpression>;
+  /** The positions of the parameters that it calls and waits for. */
+  readonly callbacks: Set<number>;
+  /** Where it waits while it holds the lock. */
+  readonly waits: Set<Node>;
+  readonly checks: Set<Node>;
+  readonly releases: Set<Node>;
+}
+
+interface State {
+  /** `perhaps` where only some paths have released the lock. */
+  readonly held: 'no' | 'perhaps' | 'yes';
+  /** The last wait, unless a check has followed it or the function has not waited yet. */
+  readonly since: Node | 'check' | 'entry';
+}
+
+const NOT_ACQUIRED: State = { held: 'no', since: 'entry' };
+const RELEASED: State = { held: 'no', since: 'check' };
+
+function join(a: State, b: State): State {
+  if (a === NOT_ACQUIRED || b === NOT_ACQUIRED) return a === NOT_ACQUIRED ? b : a;
+  const isLater = b.since !== 'check' && (b.since !== 'entry' || a.since === 'check');
+  return { held: a.held === b.held ? a.held : 'perhaps', since: isLater ? b.since : a.since };
+}
+
+/** A place in the work. `mayCheck` is false within a callback that may outlast the lock. */
+interface Place {
+  readonly outline: Outline;
+  readonly mayCheck: boolean;
+}
+
+/** Beyond this many functions, a call is judged by its name. */
+const MAX_FUNCTIONS = 300;
+
+export class WorkOutliner {
+  private readonly traced: TracedWork;
+  private readonly acquire: CallExpression;
+  private readonly leases: readonly Variable[];
+  private readonly outlines: Outline[] = [];
+
+  /** @param leases the owner's variables that hold the lease */
+  constructor(traced: TracedWork, acquire: CallExpression, leases: readonly Variable[]) {
+    this.traced = traced;
+    this.acquire = acquire;
+    this.leases = leases;
+  }
+
+  outline(fn: FunctionNode, lease: Variable | null = null): Outline {
+    const known = this.outlines.find((one) => one.fn === fn && one.lease === lease);
+    if (known) return known;
+    const outline: Outline = {
+      fn,
+      lease,
+      earlyWrites: new Set(),
+      lateWrites: new Map(),
+      calls: [],
+      unknownWork: new Set(),
+      callbacks: new Set(),
+      waits: new Set(),
+      checks: new Set(),
+      releases: new Set(),
+    };
+    this.outlines.push(outline);
+    this.run(fn, fn === this.traced.owner ? NOT_ACQUIRED : { held: 'yes', since: 'entry' }, {
+      outline,
+      mayCheck: true,
+    });
+    return outline;
+  }
+
+  private run({ body }: FunctionNode, initial: State, place: Place): void {
+    runFlow(body, initial, { join, transfer: (node, state) => this.transfer(node, state, place) });
+  }
+
+  private transfer(node: Node, state: State, place: Place): State {
+    const { outline } = place;
+    if ((isCall(node) || node.type === 'AwaitExpression') && contains(node, this.acquire))
+      return { held: 'yes', since: 'check' };
+    if (node.type === 'CallExpression' && this.isRelease(node, outline)) {
+      outline.releases.add(node);
+      return RELEASED;
+    }
+    if (state.held === 'no') return state;
+    if (this.isCheck(node, outline)) {
+      outline.checks.add(node);
+      return { ...state, since: 'check' };
+    }
+    const wait =
+      node.type === 'AwaitExpression'
+        ? node
+        : node.type === 'ForOfStatement' && node.await
+          ? node.right
+          : null;
+    const isAssignment = node.type === 'AssignmentExpression' || node.type === 'UpdateExpression';
+    if (!(wait ?? (isCall(node) || isAssignment)) || this.isOutsideWork(node, outline)) return state;
+    if (isCall(node)) return this.call(node, state, place);
+    if (!wait)
+      return this.traced.isWrite.get(node) && isSharedState(node) ? this.write(node, state, place) : state;
+    outline.waits.add(wait);
+    return { ...state, since: wait };
+  }
+
+  /** True for what the owner does before it has the lock, or after a refusal. */
+  private isOutsideWork(node: Node, { fn }: Outline): boolean {
+    const { acquire, traced } = this;
+    return (
+      fn === traced.owner &&
+      (node.range[1] <= acquire.range[1] ||
+        traced.refusal.has(unwrap(node)) ||
+        outcomeAt(node, acquire) === false)
+    );
+  }
+
+  /** A release that no path has reached is known by its likeness to one that was, unless the function has a lock of its own. */
+  private isRelease(call: CallExpression, { fn }: Outline): boolean {
+    const { releases, owner } = this.traced;
+    const isAlike = (other: Node): boolean =>
+      other.type === 'CallExpression' &&
+      calleeName(other) === calleeName(call) &&
+      operandsOf(other) === operandsOf(call);
+    const acquires = (node: Node): boolean =>
+      node.type === 'CallExpression' && calleeName(node) === calleeName(this.acquire);
+    return [...releases].some(isAlike) && (contains(owner, fn) || !nodesIn(fn).some(acquires));
+  }
+
+  private isLease(node: Node, { lease }: Outline): boolean {
+    const variable = bindingOf(unwrap(node));
+    return !!variable && (variable === lease || this.leases.includes(variable));
+  }
+
+  /** `lease.throwIfLost()`, `lease.held`, and `assertHeld(lease)`. */
+  private isCheck(node: Node, outline: Outline): boolean {
+    if (node.type === 'CallExpression')
+      return (
+        node.parent.type === 'ExpressionStatement' &&
+        node.arguments.some((one) => this.isLease(one, outline)) &&
+        !isPassive(node)
+      );
+    return (
+      node.type === 'MemberExpression' &&
+      CHECKS.has(propertyName(node)) &&
+      this.isLease(rootOf(node), outline)
+    );
+  }
+
+  private write(site: Node, state: State, place: Place, writes: Iterable<Node> = [site]): State {
+    const { since } = state;
+    const { outline } = place;
+    // Clean-up mostly closes what the work has opened.
+    const counted = [...writes].filter(
+      (one) => !this.isCleanUp(site, outline) || (isCall(one) && isCertainWrite(one)),
+    );
+    if (since === 'check' || counted.length === 0) return state;
+    if (since === 'entry') {
+      for (const one of counted) outline.earlyWrites.add(one);
+      return state;
+    }
+    const mayCheck = this.mayCheckAt(site, state, place);
+    outline.lateWrites.set(site, { site, wait: since, mayCheck });
+    // The check that this write needs also covers those that follow at once.
+    return mayCheck ? { ...state, since: 'check' } : state;
+  }
+
+  private mayCheckAt(site: Node, { held }: State, { outline, mayCheck }: Place): boolean {
+    return mayCheck && held === 'yes' && !this.isCleanUp(site, outline);
+  }
+
+  private isCleanUp(site: Node, { fn }: Outline): boolean {
+    return ancestorsOf(site).some(
+      (node) => isCleanUpBlock(node) && contains(fn, node) && !contains(node, this.acquire),
+    );
+  }
+
+  private call(call: Call, state: State, place: Place): State {
+    const { traced } = this;
+    const consumer = findConsumer(call);
+    if (!consumer)
+      return traced.isWrite.get(call) && !isPassive(call) ? this.write(call, state, place) : state;
+    if (call.type !== 'CallExpression')
+      return isExternalWrite(call, traced) ? this.write(call, state, place) : state;
+    // The owner's `finally` does not wait for a promise that it returns.
+    const isAwaited = consumer.type === 'AwaitExpression' || functionOf(consumer) !== traced.owner;
+    const inner = { ...place, mayCheck: isAwaited && this.mayCheckAt(call, state, place) };
+    const callees = this.enter(calleeOf(call), call, inner);
+    const writes =
+      callees?.flatMap(({ earlyWrites }) => [...earlyWrites]) ??
+      (isExternalWrite(call, traced) && !this.handsOverLease(call, place.outline) ? [call] : []);
+    const after = this.write(call, state, place, writes);
+    for (const [index, argument] of call.arguments.entries()) {
+      const isRun = callees
+        ? callees.some(({ callbacks }) => callbacks.has(index))
+        : awaitsCallback(call) && (index === 0 || isFunction(argument));
+      if (isRun || isFunction(resolve(argument)))
+        this.callBack(unwrap(argument), call, isListMethod(call) ? after : { ...after, since: call.callee }, {
+          ...inner,
+          mayCheck: inner.mayCheck && isRun,
+        });
+    }
+    if (!callees?.some(({ releases }) => releases.size > 0)) return after;
+    place.outline.releases.add(call);
+    return { ...after, held: 'perhaps' };
+  }
+
+  /** Code outside the project that is given the lease is trusted to check it. */
+  private handsOverLease(call: CallExpression, outline: Outline): boolean {
+    return call.arguments.some((one) => this.isLease(one, outline));
+  }
+
+  private callBack(callback: Node, call: CallExpression, state: State, place: Place): void {
+    if (isFunction(callback)) this.run(callback, state, place);
+    else if (callback.type === 'Identifier' || callback.type === 'MemberExpression') {
+      const callees = this.enter(callback, call, { ...place, mayCheck: false }) ?? [];
+      this.write(
+        call,
+        state,
+        place,
+        callees.flatMap(({ earlyWrites }) => [...earlyWrites]),
+      );
+    }
+  }
+
+  /** Outlines the functions that `called` names, as the callee or an argument of `call`. Null if they are not in the project. */
+  private enter(called: Node, call: CallExpression, { outline, mayCheck }: Place): Outline[] | null {
+    const { traced } = this;
+    const isDirect = called === calleeOf(call);
+    if (isDirect && isPassive(call)) return null;
+    const parameter = asParameter(called);
+    if (parameter?.fn === outline.fn && outline.fn !== traced.owner) {
+      outline.callbacks.add(parameter.index);
+      return [];
+    }
+    const functions =
+      this.outlines.length > MAX_FUNCTIONS
+        ? []
+        : isDirect
+          ? listCallees(call, traced)
+          : listFunctions(called);
+    if (functions.length === 0) {
+      if (parameter && !this.handsOverLease(call, outline) && !this.isCleanUp(call, outline))
+        outline.unknownWork.add(call);
+      return null;
+    }
+    const position = isDirect ? call.arguments.findIndex((one) => this.isLease(one, outline)) : -1;
+    const callees = functions
+      .filter((fn) => fn !== traced.owner && !isLockHelper(fn))
+      .map((fn) => {
+        const receiver = parametersOf(fn)[position];
+        return this.outline(
+          fn,
+          receiver ? bindingOf(patternOf(receiver)) : contains(outline.fn, fn) ? outline.lease : null,
+        );
+      });
+    for (const callee of callees) {
+      const index = outline.calls.findIndex((one) => one.call === call && one.callee === callee);
+      outline.calls[index < 0 ? outline.calls.length : index] = { call, callee, mayCheck };
+    }
+    return callees;
+  }
+}
+
+const CHECKS: ReadonlySet<string | null> = new Set(['aborted', 'held', 'throwIfAborted', 'throwIfLost']);
+
+const operandsOf = ({ callee, arguments: args }: CallExpression): string =>
+  [rootOf(callee), ...args].map(textOf).join().replaceAll(/\s/g, '');
+
+/** A `catch` or `finally`, as a clause or as the handler of a promise. */
+function isCleanUpBlock(node: Node): boolean {
+  const method = isFunction(node) && node.parent.type === 'CallExpression' ? calleeName(node.parent) : null;
+  return node.type === 'CatchClause' || isFinallyBlock(node) || method === 'catch' || method === 'finally';
+}
+
+/** False for a field of a record that the function has loaded itself: saving the record is the write. */
+function isSharedState(assignment: Node): boolean {
+  const [, target = assignment] = nodesIn(assignment);
+  const [definition] = bindingOf(rootOf(target))?.defs ?? [];
+  return definition?.node.type !== 'VariableDeclarator' || !functionOf(definition.node);
+}
