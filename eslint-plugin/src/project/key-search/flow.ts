@@ -225,23 +225,38 @@ function searchScans(from: Node, own: string): readonly string[] {
 
 function traceWiderKeys(from: Node, own: string): Flow[] {
   const mayBeWider = ({ pattern, isGlob: hasStar }: Mention): boolean =>
-    hasStar ? isListedBy(own, pattern) : isDistinctive(pattern) && mayOverlap(own, pattern);
+    hasStar
+      ? isListedBy(own, pattern)
+      : isDistinctive(pattern) && (mayOverlap(own, pattern) || isStemOf(own, pattern));
   const words = wordsOf(own);
   const paths = [
     ...words.flatMap((word) => searchMentions(from, word, mayBeWider)),
     ...searchScans(from, own),
   ];
   const strings = [...new Set(paths)].flatMap((path) => openProgram(from, path) ?? []).flatMap(stringsIn);
+  const spelt = strings.filter(
+    ({ node, text }) => words.some((word) => text.includes(word)) || (text.includes('*') && isGlob(node)),
+  );
+  const stems = spelt.flatMap(({ node, text }) => (isDistinctive(text) && isStemOf(own, text) ? node : []));
   const starts = new Set(
-    strings
-      .filter(
-        ({ node, text }) => words.some((word) => text.includes(word)) || (text.includes('*') && isGlob(node)),
-      )
-      .map(({ node }) => outermostString(node))
+    [...spelt.map(({ node }) => node), ...listCompletions(stems, own)]
+      .map(outermostString)
       .filter((node) => isWider(node, own)),
   );
   // A generic wrapper may put a prefix in front.
   return traceValue([...starts], (built) => built.stack.length > 0 || starts.has(built.node));
+}
+
+const isStemOf = (own: string, other: string): boolean => own !== other && own.startsWith(other);
+
+/** The strings that are built from the start of the key, such as `${base}:${part}` from `export:${id}`. */
+function listCompletions(stems: readonly Node[], own: string): Node[] {
+  const built: Node[] = [];
+  traceValue(stems, ({ node, stack }) => {
+    built.push(node);
+    return isStemOf(own, keyPatternOf(evaluateString(node, stack, IMPORTS)));
+  });
+  return built;
 }
 
 const isGlob = (node: Node): boolean =>
